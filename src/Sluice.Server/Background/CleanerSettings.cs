@@ -5,8 +5,8 @@ namespace Sluice.Server.Background;
 
 /// <summary>The settings <c>log.cleaner.*</c> of the node. Each round of compaction uses the current ones.</summary>
 /// <param name="BackoffMs"><c>log.cleaner.backoff.ms</c>: how long a lane waits if there was nothing to compact.</param>
-/// <param name="BytesPerMs">The share of a lane of <c>log.cleaner.io.max.bytes.per.second</c>.</param>
-/// <param name="Limits">The share of a lane of the buffers.</param>
+/// <param name="BytesPerMs">One lane's share of <c>log.cleaner.io.max.bytes.per.second</c>.</param>
+/// <param name="Limits">One lane's share of the buffers.</param>
 internal readonly record struct CleanerSettings(long BackoffMs, double BytesPerMs, CompactionLimits Limits)
 {
     /// <summary>More lanes than this would only compete for the disk.</summary>

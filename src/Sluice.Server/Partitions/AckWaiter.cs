@@ -4,7 +4,8 @@ using Sluice.Replication.Isr;
 namespace Sluice.Server.Partitions;
 
 /// <summary>
-/// Waits until appended records are committed, flushed, or both: for a produce request, or for the responses of a coordinator.
+/// Waits until appended records are committed, flushed, or both: for a produce request, for the responses of a coordinator, or for
+/// the next fetch of a follower.
 /// </summary>
 internal abstract class AckWaiter(Lane lane) : PartitionWaiter(lane)
 {

@@ -159,7 +159,10 @@ internal sealed partial class Partition
     /// <summary>Runs the work as soon as nobody else writes to the log.</summary>
     public SubmitResult Submit(PartitionWork work, Lane lane) => _writer?.Submit(work, lane) ?? SubmitResult.NoLog;
 
-    /// <summary>Lets the log's writer do something, and passes the result to <paramref name="lane"/>. It is null if that failed.</summary>
+    /// <summary>
+    /// Lets the log's writer do something, and passes the result to <paramref name="lane"/>. If that failed, or if the replica has no log,
+    /// the result is the default of its type.
+    /// </summary>
     public void Ask<T>(Lane lane, Func<PartitionLog, long, T> work, Action<T?> onDone, bool isSlow = false)
     {
         var task = new LogTask((log, current) =>

@@ -17,7 +17,10 @@ internal static class ProduceChecks
     /// <summary>For up to so many partitions, comparing each with all others is cheaper than a hash set.</summary>
     private const int ComparedSlots = 16;
 
-    /// <summary>The message of Kafka 4.3.1 while there is no transaction coordinator.</summary>
+    /// <summary>
+    /// The message of Kafka 4.3.1 while there is no transaction coordinator. Kafka sends it with
+    /// <see cref="ErrorCode.NotEnoughReplicas"/>, although no replica is missing (KIP-890).
+    /// </summary>
     private const string NoTransactions = "Unable to verify the partition has been added to the transaction. "
         + "Underlying error: COORDINATOR_NOT_AVAILABLE";
 
@@ -32,7 +35,7 @@ internal static class ProduceChecks
         return true;
     }
 
-    /// <summary>Finds the partitions, and refuses those that this broker doesn't lead and those that the request has twice.</summary>
+    /// <summary>Finds the partitions, and refuses those without a replica on this broker and those that the request has twice.</summary>
     private static void FindPartitions(ProduceOperation operation, BrokerView view)
     {
         HostedTopics topics = view.Topics;

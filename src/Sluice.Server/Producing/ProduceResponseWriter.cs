@@ -59,7 +59,7 @@ internal static class ProduceResponseWriter
         if (flexible) WriteTags(writer, version, slot);
     }
 
-    /// <summary>From version 10 on, the error "not leader" comes with the current leader (KIP-951).</summary>
+    /// <summary>From version 10 on, the error "not leader" comes with the current leader, if the slot has one (KIP-951).</summary>
     private static void WriteTags(WireWriter writer, short version, in ProducePartition slot)
     {
         if (version < 10 || slot.Error != ErrorCode.NotLeaderOrFollower || slot.LeaderId < 0)

@@ -51,7 +51,7 @@ internal static class QuorumEpochMessages
         })],
     };
 
-    /// <summary>Returns null if the request isn't about the metadata log, and nothing else.</summary>
+    /// <summary>Returns null unless the request is about the metadata log alone.</summary>
     public static RaftMessage.BeginEpoch? Read(BeginQuorumEpochRequest request) =>
         request.Topics is [{ TopicName: TopicNames.ClusterMetadata, Partitions: [{ PartitionIndex: 0 } partition] }]
             ? new(
@@ -113,7 +113,7 @@ internal static class QuorumEpochMessages
         })],
     };
 
-    /// <summary>Returns null if the request isn't about the metadata log, and nothing else.</summary>
+    /// <summary>Returns null unless the request is about the metadata log alone.</summary>
     public static RaftMessage.EndEpoch? Read(EndQuorumEpochRequest request) =>
         request.Topics is [{ TopicName: TopicNames.ClusterMetadata, Partitions: [{ PartitionIndex: 0 } partition] }]
             ? new(

@@ -70,7 +70,7 @@ internal static class QuorumFetchMessages
         ],
     };
 
-    /// <summary>Returns null if the request isn't about the metadata log, and nothing else.</summary>
+    /// <summary>Returns null unless the request is about the metadata log alone.</summary>
     public static RaftMessage.Fetch? Read(FetchRequest request, short version)
     {
         if (request.Topics is not [{ Partitions: [{ Partition: 0 } partition] } topic]) return null;

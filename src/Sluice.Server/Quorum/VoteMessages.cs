@@ -58,7 +58,7 @@ internal static class VoteMessages
         ],
     };
 
-    /// <summary>Returns null if the request isn't about the metadata log, and nothing else.</summary>
+    /// <summary>Returns null unless the request is about the metadata log alone.</summary>
     public static RaftMessage.Vote? Read(VoteRequest request) =>
         request.Topics is [{ TopicName: TopicNames.ClusterMetadata, Partitions: [{ PartitionIndex: 0 } partition] }]
             ? new(

@@ -13,7 +13,8 @@ namespace Sluice.Server.Requests;
 
 /// <summary>
 /// A handler of requests that only the active controller can decide. The metadata lane decides if the controller runs in this process;
-/// otherwise a broker forwards the request to it (KIP-590). The response is sent after the records are committed, from the replica lane.
+/// otherwise a broker forwards the request to it (KIP-590). The response is sent after the records are committed; a broker sends it
+/// from its replica lane.
 /// </summary>
 internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver driver) : RequestHandler<TRequest>, IForwardedHandler
     where TRequest : class, IMessage, new()

@@ -11,7 +11,7 @@ internal abstract class GroupHandler<TRequest, TResponse>(GroupCoordinator coord
     where TRequest : class, IMessage, new()
     where TResponse : class, IMessage
 {
-    /// <summary>Smaller requests are not counted: there is one of each connection.</summary>
+    /// <summary>Smaller requests are not counted: a connection has only one of them at a time.</summary>
     private const int LargeBytes = 4 * 1024;
 
     protected sealed override void Handle(RequestContext context, BrokerView view, TRequest request)
@@ -35,7 +35,7 @@ internal abstract class GroupHandler<TRequest, TResponse>(GroupCoordinator coord
     /// <summary>Returns the id of the group.</summary>
     protected abstract string GroupOf(TRequest request);
 
-    /// <summary>Lets the shard decide. Runs on the lane of the coordinator.</summary>
+    /// <summary>Lets the shard decide. Runs on the processor loop of the shard, which need not be that of the request.</summary>
     protected abstract void Decide(GroupShard shard, PendingResponse<TResponse> to, TRequest request, Decision decision);
 
     /// <summary>Creates the response for an error that concerns the whole request.</summary>

@@ -13,8 +13,9 @@ namespace Sluice.Server.Requests;
 /// Gives out producer ids from blocks that the controller allocates (KIP-730). The allocation of a block is committed before its first id
 /// is given out, so no id is ever given out twice. All loops share one allocator. Requests that come while a block is being allocated
 /// wait for it.
-/// <para>If the metadata is older than the logs, for example from a backup, it allocates ids that producers had before. These are left out:
-/// the first records of a new producer would count as duplicates of older ones, and be acknowledged without being written.</para>
+/// <para>If the metadata is older than the logs, for example from a backup, the controller allocates ids that producers had before. These
+/// are left out: the first records of a new producer would count as duplicates of older ones, and be acknowledged without being
+/// written.</para>
 /// </summary>
 internal sealed class ProducerIdAllocator(MetadataDriver driver, PublishedView view, int nodeId)
 {

@@ -4,8 +4,9 @@ using Sluice.Storage.Segments;
 namespace Sluice.Storage.Logs;
 
 /// <summary>
-/// Ends the active segment and begins the next. Called by the log's writer. To flush the old one is the flusher's work, unless it ends at
-/// the recovery point: the checkpoint may have that, and the next start would trust indexes that a power cut has taken.
+/// Ends the active segment and begins the next. Called by the log's writer. The old segment is usually flushed later. If it ends at the
+/// recovery point, it is flushed here: the checkpoint may have that offset already, so after a power cut the next start would trust
+/// indexes that never reached the disk.
 /// </summary>
 internal static class LogRoll
 {
