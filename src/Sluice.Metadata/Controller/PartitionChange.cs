@@ -81,6 +81,9 @@ internal sealed class PartitionChange
         List<int> isr = TargetIsr.FindAll(replica => !TargetRemoving.Contains(replica));
         List<int> replicas = TargetReplicas.FindAll(replica => !TargetRemoving.Contains(replica));
         if (isr.Count == 0 || replicas.Count == 0 || !TargetAdding.TrueForAll(isr.Contains)) return;
+
+        // The replicas that are removed delete their logs. If fewer take their place, none of those that stay may be behind.
+        if (TargetAdding.Count < TargetRemoving.Count && !replicas.TrueForAll(isr.Contains)) return;
         TargetIsr = isr;
         TargetReplicas = replicas;
         TargetRemoving = [];

@@ -55,17 +55,19 @@ public sealed class ReassignmentTests
     [Fact]
     public void A_replica_that_was_removed_and_added_again_is_not_eligible_to_lead()
     {
-        ControllerHarness harness = new ControllerHarness(new Dictionary<string, string> { ["min.insync.replicas"] = "3" }).WithBrokers(4);
+        ControllerHarness harness = new ControllerHarness(new Dictionary<string, string> { ["min.insync.replicas"] = "4" }).WithBrokers(5);
         harness.Assign("t", [1, 2, 3, 4]);
         harness.Heartbeat(2, fence: true);
         harness.Heartbeat(3, fence: true);
-        Assert.Equal([3], Partition(harness).EligibleLeaderReplicas);
-        Assert.Equal(ErrorCode.None, Reassign(harness, [1, 2, 4]));
+        Assert.Equal([2, 3], Partition(harness).EligibleLeaderReplicas);
+        Assert.Equal(ErrorCode.None, Reassign(harness, [1, 2, 4, 5]));
+        ChangeIsr(harness, leader: 1, 1, 4, 5);
         harness.Heartbeat(3);
-        Assert.Equal(ErrorCode.None, Reassign(harness, [1, 2, 3, 4]));
+        Assert.Equal(ErrorCode.None, Reassign(harness, [1, 2, 3, 4, 5]));
 
         harness.Heartbeat(1, fence: true);
         harness.Heartbeat(4, fence: true);
+        harness.Heartbeat(5, fence: true);
 
         Assert.Equal(PartitionImage.NoLeader, Partition(harness).Leader);
     }
@@ -87,9 +89,24 @@ public sealed class ReassignmentTests
         Assert.Equal(ErrorCode.None, Reassign(harness, [1, 2]));
         Assert.Equal(3, Partition(harness).Leader);
         harness.Heartbeat(1);
-        ChangeIsr(harness, leader: 3, 3, 1);
+        harness.Heartbeat(2);
+        ChangeIsr(harness, leader: 3, 3, 1, 2);
         Assert.Equal([1, 2], Partition(harness).Replicas);
         Assert.Equal(1, Partition(harness).Leader);
+    }
+
+    [Fact]
+    public void A_partition_gets_fewer_replicas_only_when_all_that_stay_are_in_sync()
+    {
+        ControllerHarness harness = new ControllerHarness().WithBrokers(3);
+        harness.Assign("t", [1, 2, 3]);
+        ChangeIsr(harness, leader: 1, 1, 3);
+
+        Assert.Equal(ErrorCode.None, Reassign(harness, [1, 2]));
+        Assert.Equal([1, 3], Partition(harness).Isr);
+
+        ChangeIsr(harness, leader: 1, 1, 2, 3);
+        Assert.Equal([1, 2], Partition(harness).Replicas);
     }
 
     private static ControllerHarness Harness()
