@@ -274,7 +274,7 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
         ResponseFrame frame = context.BeginResponse();
         try
         {
-            FetchResponseWriter.Write(frame, context.ApiVersion, this);
+            FetchResponseWriter.Write(frame, context.ApiVersion, this, new LeaderHints(_view.Current.Image, context.Listener.Name));
         }
         catch
         {

@@ -60,9 +60,6 @@ internal struct FetchPartition
     /// <summary>The end of the records that the client's log and this one have in common. The epoch is −1 if they don't diverge.</summary>
     public EpochEnd Diverging;
 
-    /// <summary>The epoch of <see cref="LeaderId"/>.</summary>
-    public int LeaderEpoch;
-
     /// <summary>The records with a lease on their file, or null if there are none.</summary>
     public FileRegion? Records;
 
@@ -71,9 +68,6 @@ internal struct FetchPartition
 
     /// <summary>The aborted transactions that have some of the records, or null if the client reads uncommitted records.</summary>
     public List<AbortedTxn>? Aborted;
-
-    /// <summary>The current leader, which the response names if the client used another one or an old epoch. −1 if it is unknown.</summary>
-    public int LeaderId;
 
     /// <summary>The replica from which the consumer should read instead, or −1.</summary>
     public int NearerReplica;
@@ -139,8 +133,6 @@ internal struct FetchPartition
         Error = ErrorCode.None;
         HighWatermark = LastStableOffset = LogStartOffset = -1;
         Diverging = new EpochEnd(-1, -1);
-        LeaderEpoch = -1;
-        LeaderId = -1;
         NearerReplica = -1;
     }
 }

@@ -39,7 +39,6 @@ internal static class FetchReader
                 ? partition.UseLogAsReplica(target.CurrentLeaderEpoch, ref read, static (log, leader, ref r) => r.Run(log, leader))
                 : partition.UseLogAsLeader(target.CurrentLeaderEpoch, ref read, static (log, leader, ref r) => r.Run(log, leader));
             target = read.Target;
-            target.LeaderEpoch = partition.LeaderEpoch;
             if (error != ErrorCode.None) target.Fail(error);
             if (target.Error != ErrorCode.None || target.Diverging.Epoch >= 0 || target.NearerReplica >= 0) mustRespond = true;
             mustRespond |= !parameters.IsConsumer && target.Entry is { } entry && entry.SentLogStartOffset != target.LogStartOffset;

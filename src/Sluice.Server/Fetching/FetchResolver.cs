@@ -1,4 +1,3 @@
-using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
 using Sluice.Server.Partitions;
 using Sluice.Server.Requests;
@@ -24,16 +23,9 @@ internal static class FetchResolver
         target.Topic = topic.Name;
         if (target.MaxBytes < 0) target.Fail(ErrorCode.InvalidRequest);
         else if (!topic.Has(target.Index)) target.Fail(ErrorCode.UnknownTopicOrPartition);
-        else if (replicaId >= 0 && !IsFollower(view, topic, target.Index, replicaId)) FailNotFollower(view, ref target, topic);
-        else if (topic[target.Index] is { } partition) SetPartition(view, ref target, partition);
-        else FailNotLeader(view, ref target, topic);
-    }
-
-    /// <summary>Also sets the leader, because the response names it to clients with an old leader epoch.</summary>
-    private static void SetPartition(BrokerView view, ref FetchPartition target, Partition partition)
-    {
-        target.Partition = partition;
-        target.LeaderId = view.NodeId;
+        else if (replicaId >= 0 && !IsFollower(view, topic, target.Index, replicaId)) FailNotFollower(ref target);
+        else if (topic[target.Index] is { } partition) target.Partition = partition;
+        else target.Fail(ErrorCode.NotLeaderOrFollower);
     }
 
     private static bool IsFollower(BrokerView view, HostedTopic topic, int index, int replicaId) =>
@@ -43,17 +35,6 @@ internal static class FetchResolver
     /// <summary>
     /// A broker that sends a leader epoch may already know that it's a follower, before this one does. So it must try again.
     /// </summary>
-    private static void FailNotFollower(BrokerView view, ref FetchPartition target, HostedTopic topic)
-    {
-        if (target.CurrentLeaderEpoch >= 0) target.Fail(ErrorCode.UnknownLeaderEpoch);
-        else FailNotLeader(view, ref target, topic);
-    }
-
-    private static void FailNotLeader(BrokerView view, ref FetchPartition target, HostedTopic topic)
-    {
-        target.Fail(ErrorCode.NotLeaderOrFollower);
-        if (view.Image.Topics.Find(topic.Id)?.Partition(target.Index) is not { } state) return;
-        target.LeaderId = state.Leader;
-        target.LeaderEpoch = state.LeaderEpoch;
-    }
+    private static void FailNotFollower(ref FetchPartition target) =>
+        target.Fail(target.CurrentLeaderEpoch >= 0 ? ErrorCode.UnknownLeaderEpoch : ErrorCode.NotLeaderOrFollower);
 }

@@ -1,5 +1,7 @@
+using Sluice.Metadata.Images;
 using Sluice.Protocol.Wire;
 using Sluice.Server.Network;
+using Sluice.Server.Requests;
 using Sluice.Storage.Indexes;
 
 namespace Sluice.Server.Fetching;
@@ -14,7 +16,7 @@ internal static class FetchResponseWriter
     private const short FirstTopicIdVersion = 13;
     private const short FirstVersionWithLeader = 16;
 
-    public static void Write(ResponseFrame frame, short version, FetchOperation fetch)
+    public static void Write(ResponseFrame frame, short version, FetchOperation fetch, LeaderHints hints)
     {
         WireWriter writer = frame.Writer;
         bool flexible = version >= FirstFlexibleVersion;
@@ -43,11 +45,12 @@ internal static class FetchResponseWriter
                 if (!targets[i].IsIncluded) continue;
                 fetch.Context.CountError(targets[i].Error);
                 WritePartition(writer, version, flexible, ref targets[i], frame, fetch.Parameters.IsConsumer);
+                if (flexible) WriteTags(writer, version, targets[i], ref hints);
             }
             if (flexible) writer.WriteUnsignedVarint(0);
             start = end;
         }
-        if (flexible) writer.WriteUnsignedVarint(0);
+        if (flexible) hints.WriteEndpoints(writer);
     }
 
     private static int CountTopics(ReadOnlySpan<FetchPartition> targets)
@@ -101,7 +104,6 @@ internal static class FetchResponseWriter
             target.Partition!.Traffic.OnSent(records.Length, toFollower: !isConsumer);
             target.Records = null;
         }
-        if (flexible) WriteTags(writer, version, target);
     }
 
     /// <summary>Up to version 5, clients don't know the storage error. The other code makes them look for a new leader, too.</summary>
@@ -128,12 +130,13 @@ internal static class FetchResponseWriter
         }
     }
 
-    private static void WriteTags(WireWriter writer, short version, in FetchPartition target)
+    private static void WriteTags(WireWriter writer, short version, in FetchPartition target, ref LeaderHints hints)
     {
         bool diverging = target.Diverging.Epoch >= 0;
-        bool leader = version >= FirstVersionWithLeader && target is { LeaderId: >= 0, LeaderEpoch: >= 0 }
+        bool namesLeader = version >= FirstVersionWithLeader
             && target.Error is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch;
-        writer.WriteUnsignedVarint((diverging ? 1u : 0) + (leader ? 1u : 0));
+        PartitionImage? leader = namesLeader ? hints.Find(target.Topic, target.Index) : null;
+        writer.WriteUnsignedVarint((diverging ? 1u : 0) + (leader is null ? 0 : 1u));
         if (diverging)
         {
             int tag = writer.BeginTag(0);
@@ -142,13 +145,6 @@ internal static class FetchResponseWriter
             writer.WriteUnsignedVarint(0);
             writer.EndTag(tag);
         }
-        if (leader)
-        {
-            int tag = writer.BeginTag(1);
-            writer.WriteInt32(target.LeaderId);
-            writer.WriteInt32(target.LeaderEpoch);
-            writer.WriteUnsignedVarint(0);
-            writer.EndTag(tag);
-        }
+        if (leader is not null) LeaderHints.WriteLeader(writer, tag: 1, leader);
     }
 }

@@ -48,18 +48,10 @@ internal static class ProduceChecks
                 if (topic.Topic is not { } found) slot.Refuse(byId ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition);
                 else if (!found.Has(slot.Index)) slot.Refuse(ErrorCode.UnknownTopicOrPartition);
                 else if (found[slot.Index] is { } partition) slot.Partition = partition;
-                else RefuseNotLeader(ref slot, found, view);
+                else slot.Refuse(ErrorCode.NotLeaderOrFollower);
             }
         }
         RefuseDuplicates(operation);
-    }
-
-    private static void RefuseNotLeader(ref ProducePartition slot, HostedTopic topic, BrokerView view)
-    {
-        slot.Refuse(ErrorCode.NotLeaderOrFollower);
-        if (view.Image.Topics.Find(topic.Id)?.Partition(slot.Index) is not { } state) return;
-        slot.LeaderId = state.Leader;
-        slot.LeaderEpoch = state.LeaderEpoch;
     }
 
     /// <summary>

@@ -4,6 +4,7 @@ using Sluice.Protocol.Errors;
 using Sluice.Protocol.Wire;
 using Sluice.Server.Network;
 using Sluice.Server.Partitions;
+using Sluice.Server.Requests;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Producing;
@@ -24,10 +25,11 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     private byte[] _names = [];
     private List<ProduceWaiter>? _waiters;
     private RequestContext? _context;
+    private PublishedView? _view;
     private int _topicCount;
     private int _slotCount;
     private int _staged; // Batches that were not appended yet.
-    private int _open;   // Staged batches, waiters, and 1 until Close was called. At 0 the request is complete.
+    private int _open;   // Staged batches, waiters, and 1 until EndStaging was called. At 0 the request is complete.
     private bool _holdsFrame;
     private bool _isWaiting;
     private int _generation;
@@ -52,10 +54,11 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     public ReadOnlySpan<byte> NameOf(in ProduceTopic topic) =>
         (_holdsFrame ? Context.Frame.Span : _names.AsSpan()).Slice(topic.NameStart, topic.NameLength);
 
-    /// <summary>Starts to serve a request. It isn't completed before <see cref="Close"/>.</summary>
-    public void Begin(RequestContext context)
+    /// <summary>Starts to serve a request. It isn't completed before <see cref="EndStaging"/>.</summary>
+    public void Begin(RequestContext context, PublishedView view)
     {
         _context = context;
+        _view = view;
         _holdsFrame = true;
         _open = 1;
     }
@@ -84,8 +87,6 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
             BaseOffset = -1,
             LogAppendTimeMs = -1,
             LogStartOffset = -1,
-            LeaderId = -1,
-            LeaderEpoch = -1,
         };
         _topics[_topicCount - 1].SlotCount++;
     }
@@ -105,7 +106,7 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     }
 
     /// <summary>Responds as soon as no batch is staged or waiting. The handler calls it last.</summary>
-    public void Close() => CompleteOne();
+    public void EndStaging() => CompleteOne();
 
     /// <summary>Ends an operation whose request was malformed, without a response.</summary>
     public void Discard() => Recycle();
@@ -152,7 +153,8 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     }
 
     /// <inheritdoc/>
-    public void Write(WireWriter writer, short version) => ProduceResponseWriter.Write(writer, version, this);
+    public void Write(WireWriter writer, short version) =>
+        ProduceResponseWriter.Write(writer, version, this, new LeaderHints(_view!.Current.Image, Context.Listener.Name));
 
     /// <inheritdoc/>
     public void CountErrors(ref ErrorTally errors)

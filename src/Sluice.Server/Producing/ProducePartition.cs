@@ -43,12 +43,6 @@ internal struct ProducePartition
     /// <summary>A message for people, or null if the error code says enough.</summary>
     public string? ErrorMessage;
 
-    /// <summary>The current leader, which is reported with <see cref="ErrorCode.NotLeaderOrFollower"/>, or −1 if it is unknown.</summary>
-    public int LeaderId;
-
-    /// <summary>The epoch of <see cref="LeaderId"/>.</summary>
-    public int LeaderEpoch;
-
     /// <summary>Sets <see cref="Replacement"/>, and releases the one before.</summary>
     public void Replace(NativeBuffer? replacement)
     {

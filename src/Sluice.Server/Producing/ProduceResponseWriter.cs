@@ -1,5 +1,7 @@
+using Sluice.Metadata.Images;
 using Sluice.Protocol.Records;
 using Sluice.Protocol.Wire;
+using Sluice.Server.Requests;
 
 namespace Sluice.Server.Producing;
 
@@ -7,9 +9,10 @@ namespace Sluice.Server.Producing;
 internal static class ProduceResponseWriter
 {
     private const short FirstFlexibleVersion = 9;
+    private const short FirstVersionWithLeader = 10;
     private const short FirstTopicIdVersion = 13;
 
-    public static void Write(WireWriter writer, short version, ProduceOperation operation)
+    public static void Write(WireWriter writer, short version, ProduceOperation operation, LeaderHints hints)
     {
         bool flexible = version >= FirstFlexibleVersion;
         writer.WriteArrayLength(operation.Topics.Length, flexible);
@@ -21,11 +24,13 @@ internal static class ProduceResponseWriter
             foreach (ref readonly ProducePartition slot in operation.SlotsOf(topic))
             {
                 WriteSlot(writer, version, flexible, slot);
+                bool namesLeader = version >= FirstVersionWithLeader && slot.Error == ErrorCode.NotLeaderOrFollower;
+                if (flexible) WriteTags(writer, namesLeader ? hints.Find(topic.Topic!.Name, slot.Index) : null);
             }
             if (flexible) writer.WriteUnsignedVarint(0);
         }
         writer.WriteInt32(operation.Context.ThrottleTimeMs);
-        if (flexible) writer.WriteUnsignedVarint(0);
+        if (flexible) hints.WriteEndpoints(writer);
     }
 
     private static void WriteName(WireWriter writer, bool flexible, ReadOnlySpan<byte> utf8)
@@ -56,22 +61,11 @@ internal static class ProduceResponseWriter
             }
             writer.WriteNullableString(slot.ErrorMessage, flexible);
         }
-        if (flexible) WriteTags(writer, version, slot);
     }
 
-    /// <summary>From version 10 on, the error "not leader" comes with the current leader, if the slot has one (KIP-951).</summary>
-    private static void WriteTags(WireWriter writer, short version, in ProducePartition slot)
+    private static void WriteTags(WireWriter writer, PartitionImage? leader)
     {
-        if (version < 10 || slot.Error != ErrorCode.NotLeaderOrFollower || slot.LeaderId < 0)
-        {
-            writer.WriteUnsignedVarint(0);
-            return;
-        }
-        writer.WriteUnsignedVarint(1);
-        int tag = writer.BeginTag(0);
-        writer.WriteInt32(slot.LeaderId);
-        writer.WriteInt32(slot.LeaderEpoch);
-        writer.WriteUnsignedVarint(0);
-        writer.EndTag(tag);
+        writer.WriteUnsignedVarint(leader is null ? 0u : 1u);
+        if (leader is not null) LeaderHints.WriteLeader(writer, tag: 0, leader);
     }
 }

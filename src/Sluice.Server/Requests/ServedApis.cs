@@ -28,7 +28,7 @@ internal static class ServedApis
             .. GroupApis.All(groups, autoCreation),
             .. AdminApis.All(metadata),
             .. others,
-            new ProduceHandler(pool),
+            new ProduceHandler(view, pool),
             new FetchHandler(view, sessions),
             new ListOffsetsHandler(pool),
             new MetadataHandler(autoCreation),

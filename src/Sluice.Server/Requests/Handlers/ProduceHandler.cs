@@ -13,14 +13,14 @@ namespace Sluice.Server.Requests.Handlers;
 /// 0 Produce (KIP-98, KIP-516, KIP-951): checks the batch of each partition and stages it on the loop, which writes all batches of a step
 /// together. What is refused is decided in <see cref="ProduceChecks"/> and <see cref="BatchPreparer"/>.
 /// </summary>
-internal sealed class ProduceHandler(BlockingPool pool) : RequestHandler
+internal sealed class ProduceHandler(PublishedView published, BlockingPool pool) : RequestHandler
 {
     public override ApiKey Key => ApiKey.Produce;
 
     internal override void Handle(RequestContext context, BrokerView view, LoopState loop, ref WireReader body)
     {
         ProduceOperation operation = loop.Produces.Rent();
-        operation.Begin(context);
+        operation.Begin(context, published);
         try
         {
             ProduceRequestParser.Parse(ref body, context.ApiVersion, operation);
@@ -55,7 +55,7 @@ internal sealed class ProduceHandler(BlockingPool pool) : RequestHandler
             if (slot.Error != ErrorCode.None) continue;
             loop.Appends.Add(slot.Partition!, operation.Stage(slot), slot.Header, operation, i);
         }
-        operation.Close();
+        operation.EndStaging();
     }
 
     /// <summary>Checks the batches on a worker of the pool, then stages them on the loop.</summary>
