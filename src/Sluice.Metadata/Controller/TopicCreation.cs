@@ -11,7 +11,7 @@ namespace Sluice.Metadata.Controller;
 
 /// <summary>
 /// Decides on CreateTopics. Each topic is checked on its own: first the name, then the settings, then partitions and replicas. Those that
-/// pass are created together. Access rights are checked by the server.
+/// pass are created together.
 /// </summary>
 internal static class TopicCreation
 {
