@@ -10,12 +10,10 @@ internal sealed class ClientSubscriptions(ConfigLayers layers)
     private const string AllMetrics = "*";
     private const int DefaultIntervalMs = 300_000;
 
-    private readonly ClientSubscription[] _all =
-    [
-        .. from entry in layers.Configs.Resources
-           where entry.Key.Type == ConfigResourceType.ClientMetrics
-           select new ClientSubscription(new ResourceConfig(SettingScope.ClientMetrics, entry.Value, layers)),
-    ];
+    /// <summary>Each pattern needs some kilobytes, and each client is compared with all of them.</summary>
+    private const int MaxPatterns = 1000;
+
+    private readonly ClientSubscription[] _all = [.. Read(layers)];
 
     /// <summary>The settings from which the subscriptions were made.</summary>
     public ConfigLayers Source => layers;
@@ -38,5 +36,20 @@ internal sealed class ClientSubscriptions(ConfigLayers layers)
         string[] metrics = [.. matching.SelectMany(static subscription => subscription.Metrics).Distinct().Order(StringComparer.Ordinal)];
         int intervalMs = matching.Select(static subscription => subscription.IntervalMs).DefaultIfEmpty(DefaultIntervalMs).Min();
         return (metrics.Contains(AllMetrics) ? [AllMetrics] : metrics, intervalMs);
+    }
+
+    /// <summary>Leaves out the subscriptions whose patterns would exceed the limit, in the order of their names.</summary>
+    private static IEnumerable<ClientSubscription> Read(ConfigLayers layers)
+    {
+        int left = MaxPatterns;
+        foreach (var entry in layers.Configs.Resources.Where(static entry => entry.Key.Type == ConfigResourceType.ClientMetrics))
+        {
+            var settings = new ResourceConfig(SettingScope.ClientMetrics, entry.Value, layers);
+            int patterns = Math.Max(1, settings.List("match").Count);
+            if (patterns > left) continue;
+            left -= patterns;
+            yield return new ClientSubscription(settings);
+            if (left == 0) break;
+        }
     }
 }

@@ -122,6 +122,16 @@ public sealed class TelemetryRequestTests
         Assert.InRange(kept.Sum(static one => one.Series.Sum(static series => 2L * series.Labels.Length)), keptBytes / 2, keptBytes);
     }
 
+    [Fact]
+    public void Subscriptions_beyond_a_thousand_patterns_have_no_effect()
+    {
+        string patterns = string.Join(',', Enumerable.Range(0, 10).Select(static i => $"client_id=app|{i}"));
+        for (int i = 0; i < 99; i++) Subscribe($"early-{i}", ("metrics", "early"), ("match", patterns));
+        Subscribe("late", ("metrics", "late"), ("match", patterns));
+
+        Assert.Equal(["early", "sent"], Ask().RequestedMetrics);
+    }
+
     private GetTelemetrySubscriptionsResponse Ask(Uuid id = default) => Ask(_client, id);
 
     private ErrorCode Push(
