@@ -84,6 +84,7 @@ public sealed class GroupAdministration(GroupShard shard)
 
         // To find out whether anybody is subscribed may take long, and a request can name very many partitions.
         Dictionary<string, bool> subscribed = new(StringComparer.Ordinal);
+        HashSet<(Uuid Topic, int Partition)> deleted = [];
         decision.Respond(to, new OffsetDeleteResponse
         {
             ErrorCode = (short)error,
@@ -93,7 +94,7 @@ public sealed class GroupAdministration(GroupShard shard)
                 Partitions = topic.Partitions.ConvertAll(partition => new OffsetDeleteResponsePartition
                 {
                     PartitionIndex = partition.PartitionIndex,
-                    ErrorCode = (short)DeleteOffset(group!, topic.Name, partition.PartitionIndex, subscribed, decision),
+                    ErrorCode = (short)DeleteOffset(group!, topic.Name, partition.PartitionIndex, subscribed, deleted, decision),
                 }),
             }),
         });
@@ -147,7 +148,7 @@ public sealed class GroupAdministration(GroupShard shard)
     }
 
     private ErrorCode DeleteOffset(
-        Group group, string topic, int partition, Dictionary<string, bool> subscribed, Decision decision)
+        Group group, string topic, int partition, Dictionary<string, bool> subscribed, HashSet<(Uuid, int)> deleted, Decision decision)
     {
         if (decision.Cluster.FindTopic(topic) is not { } info || partition < 0 || partition >= info.PartitionCount)
         {
@@ -155,7 +156,7 @@ public sealed class GroupAdministration(GroupShard shard)
         }
         if (!subscribed.TryGetValue(topic, out bool isSubscribed)) subscribed[topic] = isSubscribed = group.IsSubscribedTo(topic);
         if (isSubscribed) return ErrorCode.GroupSubscribedToTopic;
-        _shard.Offsets.TryDelete(group.Id, topic, partition, decision);
+        if (deleted.Add((info.Id, partition))) _shard.Offsets.TryDelete(group.Id, topic, partition, decision);
         return ErrorCode.None;
     }
 }

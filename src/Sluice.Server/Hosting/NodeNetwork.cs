@@ -42,7 +42,7 @@ internal sealed class NodeNetwork
             ClientTelemetry = new ClientTelemetry(settings.Int("telemetry.max.bytes"), seams.Scheduler.Time, seams.Random);
         ApiTable table = ServedApis.Table(
             parts.View, parts.Metadata, parts.Groups, FetchSessions,
-            [.. ReplicaApis.All(directories, parts.Mover), .. TelemetryApis.All(ClientTelemetry, Pool)], Pool);
+            [.. ReplicaApis.All(directories, parts.Mover, Pool), .. TelemetryApis.All(ClientTelemetry, Pool)], Pool);
         Quotas = new QuotaMeters(settings.Quotas, seams.Scheduler.Time);
         var lane = new LaneSettings("", MailboxCapacity: 65_536, SpinNs: settings.Network.SpinUs * 1000);
         for (int i = 0; i < loops.Length; i++)

@@ -55,7 +55,8 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
     {
         var request = new TRequest();
         request.Read(ref body, forwarded.Version);
-        if (!driver.TrySubmit(new ForwardedWork(this, forwarded, request))) forwarded.Refuse(ErrorCode.RequestTimedOut);
+        var work = new ForwardedWork(this, forwarded, request) { HeldBytes = forwarded.Envelope.HeldBytes };
+        if (!driver.TrySubmit(work)) forwarded.Refuse(ErrorCode.RequestTimedOut);
     }
 
     private ControllerResult<TResponse> Decide(ControllerTurn turn, TRequest request, short version, MutationCharge? mutations)

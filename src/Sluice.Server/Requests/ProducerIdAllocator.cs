@@ -88,7 +88,7 @@ internal sealed class ProducerIdAllocator(MetadataDriver driver, PublishedView v
     /// <summary>Returns the ids from <paramref name="first"/> on that producers in the logs have.</summary>
     private HashSet<long> FindUsed(long first)
     {
-        (long First, HashSet<long> Ids) used = (first, []);
+        (long First, HashSet<long> Ids) used = (first, new(SeededNumbers.Comparer));
         foreach (HostedTopic topic in view.Current.Topics.Topics)
         {
             foreach (Partition? partition in topic.Partitions)

@@ -1,3 +1,4 @@
+using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Logs;
@@ -12,8 +13,8 @@ namespace Sluice.Storage.Producers;
 /// </summary>
 internal sealed class ProducerStates(ProducerBudget budget)
 {
-    private readonly Dictionary<long, ProducerEntry> _entries = [];
-    private readonly Dictionary<long, ProducerEntry> _added = []; // by the append under way
+    private readonly Dictionary<long, ProducerEntry> _entries = new(SeededNumbers.Comparer);
+    private readonly Dictionary<long, ProducerEntry> _added = new(SeededNumbers.Comparer); // by the append under way
     private StagedProducer[] _staged = [];
     private TransactionStep[] _steps = [];
     private int _stagedCount;

@@ -13,43 +13,51 @@ namespace Sluice.Server.Requests.Handlers;
 /// <summary>
 /// 34 AlterReplicaLogDirs (KIP-113): begins to move replicas of this node to other log directories. DescribeLogDirs shows how far they are.
 /// </summary>
-internal sealed class AlterReplicaLogDirsHandler(IReadOnlyList<LogDirectory> directories, ReplicaMover mover)
+internal sealed class AlterReplicaLogDirsHandler(IReadOnlyList<LogDirectory> directories, ReplicaMover mover, WaitingRequests waiting)
     : RequestHandler<AlterReplicaLogDirsRequest>
 {
     public override ApiKey Key => ApiKey.AlterReplicaLogDirs;
 
     protected override void Handle(RequestContext context, BrokerView view, AlterReplicaLogDirsRequest request)
     {
-        // As in Kafka, the last directory counts for a partition that the request names more than once.
-        var wanted = new Dictionary<TopicPartition, string>();
-        foreach (AlterReplicaLogDirsRequestDir directory in request.Dirs)
+        long heldBytes = context.HeldBytes;
+        if (!waiting.TryHold(heldBytes))
         {
-            foreach (AlterReplicaLogDirsRequestTopic topic in directory.Topics)
-            {
-                foreach (int partition in topic.Partitions) wanted[new TopicPartition(topic.Name, partition)] = directory.Path;
-            }
+            context.Close(CloseReason.OutOfMemory); // too many wait, and the client connects again later
+            return;
         }
-        mover.Run(() => context.CloseIfFails(moves => context.Respond(MoveAll(view, moves)), wanted));
+        mover.Run(() =>
+        {
+            context.CloseIfFails(asked => context.Respond(MoveAll(view, asked)), request);
+            waiting.Release(heldBytes);
+        });
     }
 
-    private AlterReplicaLogDirsResponse MoveAll(BrokerView view, Dictionary<TopicPartition, string> wanted) => new()
+    /// <summary>As in Kafka, the last directory counts for a partition that the request names more than once.</summary>
+    private AlterReplicaLogDirsResponse MoveAll(BrokerView view, AlterReplicaLogDirsRequest request)
     {
-        Results = [.. wanted.GroupBy(static replica => replica.Key.Topic, (topic, replicas) => new AlterReplicaLogDirsResponseResult
+        var response = new AlterReplicaLogDirsResponse();
+        var topics = request.Dirs.SelectMany(static one => one.Topics, static (directory, topic) => (directory.Path, Topic: topic));
+        foreach (var named in topics.GroupBy(static one => one.Topic.Name))
         {
-            TopicName = topic,
-            Partitions = [.. replicas.Select(replica => new AlterReplicaLogDirsResponsePartition
+            var result = new AlterReplicaLogDirsResponseResult { TopicName = named.Key };
+            var moves = named.SelectMany(static one => one.Topic.Partitions, static (one, index) => (one.Path, Index: index));
+            foreach (var move in moves.GroupBy(static one => one.Index, static one => one.Path, SeededNumbers.Comparer))
             {
-                PartitionIndex = replica.Key.Partition,
-                ErrorCode = (short)Move(view, replica.Key, replica.Value),
-            })],
-        })],
-    };
+                ErrorCode error = Move(view, new TopicPartition(named.Key, move.Key), move.Last());
+                result.Partitions.Add(new AlterReplicaLogDirsResponsePartition { PartitionIndex = move.Key, ErrorCode = (short)error });
+            }
+            if (result.Partitions.Count > 0) response.Results.Add(result);
+        }
+        return response;
+    }
 
     /// <summary>Checks everything in the order of Kafka.</summary>
     private ErrorCode Move(BrokerView view, TopicPartition name, string path)
     {
-        int length = PartitionDirectoryName.For(name, PartitionDirectoryKind.Future, Uuid.Zero).Length;
-        if (length > PartitionDirectoryName.MaxLength) return ErrorCode.InvalidTopicException;
+        bool isTooLong = name.Topic.Length > PartitionDirectoryName.MaxLength
+            || PartitionDirectoryName.For(name, PartitionDirectoryKind.Future, Uuid.Zero).Length > PartitionDirectoryName.MaxLength;
+        if (isTooLong) return ErrorCode.InvalidTopicException;
         if (!view.Settings.Disk.LogDirs.Contains(path)) return ErrorCode.LogDirNotFound;
         LogDirectory? target = directories.FirstOrDefault(directory => directory.Path == path);
         if (target is not { IsOffline: false }) return ErrorCode.KafkaStorageError;

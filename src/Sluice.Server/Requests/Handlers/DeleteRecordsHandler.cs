@@ -26,7 +26,7 @@ internal sealed class DeleteRecordsHandler(PublishedView published) : RequestHan
         foreach (IGrouping<string, DeleteRecordsRequestTopic> topic in request.Topics.GroupBy(topic => topic.Name))
         {
             var deleted = new DeleteRecordsResponseTopic { Name = topic.Key };
-            foreach (var partition in topic.SelectMany(part => part.Partitions).GroupBy(partition => partition.PartitionIndex))
+            foreach (var partition in topic.SelectMany(part => part.Partitions).GroupBy(one => one.PartitionIndex, SeededNumbers.Comparer))
                 deleted.Partitions.Add(Delete(view, topic.Key, partition.Last(), wait));
             if (deleted.Partitions.Count > 0) response.Topics.Add(deleted);
         }

@@ -16,14 +16,14 @@ internal sealed class DescribeLogDirsHandler(IReadOnlyList<LogDirectory> directo
     protected override void Handle(RequestContext context, BrokerView view, DescribeLogDirsRequest request)
     {
         // Null stands for all topics. A request may name a topic more than once.
-        HashSet<TopicPartition>? wanted = request.Topics?
-            .SelectMany(topic => topic.Partitions, (topic, partition) => new TopicPartition(topic.Topic, partition)).ToHashSet();
+        NamedPartitions? wanted = request.Topics is null ? null : new();
+        foreach (DescribeLogDirsRequestTopic topic in request.Topics ?? []) wanted!.Of(topic.Topic).UnionWith(topic.Partitions);
         var response = new DescribeLogDirsResponse();
         foreach (LogDirectory directory in directories) response.Results.Add(Describe(directory, view, wanted));
         context.Respond(response);
     }
 
-    private static DescribeLogDirsResponseResult Describe(LogDirectory directory, BrokerView view, HashSet<TopicPartition>? wanted)
+    private static DescribeLogDirsResponseResult Describe(LogDirectory directory, BrokerView view, NamedPartitions? wanted)
     {
         var result = new DescribeLogDirsResponseResult
         {
@@ -54,8 +54,7 @@ internal sealed class DescribeLogDirsHandler(IReadOnlyList<LogDirectory> directo
         return result;
     }
 
-    private static List<DescribeLogDirsResponsePartition> Describe(
-        LogDirectory directory, HostedTopic topic, HashSet<TopicPartition>? wanted)
+    private static List<DescribeLogDirsResponsePartition> Describe(LogDirectory directory, HostedTopic topic, NamedPartitions? wanted)
     {
         List<DescribeLogDirsResponsePartition> partitions = [];
         for (int i = 0; i < topic.PartitionCount; i++)

@@ -27,16 +27,17 @@ internal sealed class DescribeProducersHandler(BlockingPool pool) : SlowHandler<
     protected override IMessage Respond(BrokerView view, DescribeProducersRequest request)
     {
         int described = 0;
-        HashSet<(string Topic, int Partition)> named = [];
+        var named = new NamedPartitions();
         var response = new DescribeProducersResponse();
         foreach (DescribeProducersRequestTopic topic in request.Topics)
         {
             var result = new DescribeProducersResponseTopic { Name = topic.Name };
             ApiError name = TopicNames.Check(topic.Name);
+            HashSet<int> indexes = named.Of(topic.Name);
             foreach (int index in topic.PartitionIndexes)
             {
                 DescribeProducersResponsePartition partition =
-                    !named.Add((topic.Name, index)) ? Refuse(index, ErrorCode.InvalidRequest, NamedTwice)
+                    !indexes.Add(index) ? Refuse(index, ErrorCode.InvalidRequest, NamedTwice)
                     : described >= MaxProducers ? Refuse(index, ErrorCode.PolicyViolation, TooMany)
                     : Describe(view, topic.Name, name, index);
                 described += partition.ActiveProducers.Count;

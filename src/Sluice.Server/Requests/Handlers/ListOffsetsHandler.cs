@@ -65,7 +65,7 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
         foreach (IGrouping<string, ListOffsetsRequestTopic> topic in request.Topics.GroupBy(topic => topic.Name))
         {
             var found = new ListOffsetsResponseTopic { Name = topic.Key };
-            foreach (var asked in topic.SelectMany(part => part.Partitions).GroupBy(partition => partition.PartitionIndex))
+            foreach (var asked in topic.SelectMany(part => part.Partitions).GroupBy(one => one.PartitionIndex, SeededNumbers.Comparer))
             {
                 found.Partitions.Add(asked.Count() > 1
                     ? Refuse(asked.First(), ErrorCode.InvalidRequest)

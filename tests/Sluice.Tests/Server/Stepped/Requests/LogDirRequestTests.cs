@@ -61,6 +61,36 @@ public sealed class LogDirRequestTests
         Assert.Equal(ErrorCode.LogDirNotFound, (ErrorCode)Assert.Single(Assert.Single(response.Results).Partitions).ErrorCode);
     }
 
+    [Fact]
+    public void A_long_name_is_not_copied_for_each_partition_that_is_to_be_moved()
+    {
+        AlterReplicaLogDirsRequest request = MoveOf(new string('x', 32_000), partitions: 10_000);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        _client.Call<AlterReplicaLogDirsResponse>(ApiKey.AlterReplicaLogDirs, 2, request);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 20_000_000);
+    }
+
+    [Fact]
+    public void Only_so_many_requests_wait_for_the_mover()
+    {
+        SteppedNode node = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 512 << 20 });
+        SteppedClient[] clients = [.. Enumerable.Range(0, 4).Select(i => node.Connect($"client-{i}"))];
+        node.Scheduler.Held = static lane => lane == "mover";
+
+        foreach (SteppedClient client in clients)
+        {
+            client.Send(ApiKey.AlterReplicaLogDirs, 2, MoveOf("t", partitions: 100_000));
+            client.Settle();
+        }
+
+        Assert.Equal([false, false, true, true], clients.Select(static client => client.IsClosed));
+    }
+
+    private static AlterReplicaLogDirsRequest MoveOf(string topic, int partitions) =>
+        new() { Dirs = [new() { Path = "/b", Topics = [new() { Name = topic, Partitions = [.. Enumerable.Range(0, partitions)] }] }] };
+
     private ErrorCode Move(string topic, int partition, string directory) =>
         (ErrorCode)Assert.Single(Assert.Single(Move((topic, partition, directory)).Results).Partitions).ErrorCode;
 
