@@ -14,6 +14,7 @@ internal sealed class SimulatedLinks(Prng random, long maxLatencyNs) : IMemoryLi
     private readonly Dictionary<(string From, string To), Link> _links = [];
     private SteppingScheduler? _scheduler;
     private Lane? _lane;
+    private bool _isLosing;
 
     /// <summary>Must be called before the first connection.</summary>
     public void Use(SteppingScheduler scheduler)
@@ -35,10 +36,19 @@ internal sealed class SimulatedLinks(Prng random, long maxLatencyNs) : IMemoryLi
         link.Schedule(this);
     }
 
+    /// <summary>Runs an action, and loses whatever it sends, such as the news that connections have ended.</summary>
+    public void Lose(Action action)
+    {
+        _isLosing = true;
+        action();
+        _isLosing = false;
+    }
+
     public bool IsCut(string from, string to) => Find(from, to).IsCut;
 
     void IMemoryLinks.Carry(string from, string to, Action arrive)
     {
+        if (_isLosing) return;
         Link link = Find(from, to);
         Instant due = new(Clock.Now(_scheduler!.Time).Nanoseconds + random.NextInt((int)link.MaxLatencyNs));
         if (due < link.Last) due = link.Last; // nothing overtakes

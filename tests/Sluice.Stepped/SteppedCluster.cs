@@ -17,29 +17,32 @@ internal sealed class SteppedCluster
     /// <param name="seed">Determines everything random.</param>
     /// <param name="isDynamic">True if the log names the voters (kraft.version 1), false if the settings do.</param>
     /// <param name="properties">Settings of all nodes.</param>
-    /// <param name="interleaveOneIn">At one in so many released locks, other lanes run before the caller goes on. 0: never.</param>
+    /// <param name="options">What only simulations vary.</param>
     /// <param name="rolesOf">The roles of each node. By default all are controllers only.</param>
     /// <param name="voters">So many controllers vote from the beginning, and the others join later. By default all vote.</param>
     public SteppedCluster(
         int size, ulong seed, bool isDynamic = false, IReadOnlyList<(string Name, string Value)>? properties = null,
-        int interleaveOneIn = 0, Func<int, ProcessRoles>? rolesOf = null, int voters = int.MaxValue)
+        ClusterOptions? options = null, Func<int, ProcessRoles>? rolesOf = null, int voters = int.MaxValue)
     {
         var random = new Prng(seed, "quorum");
         Size = size;
+        Options = options ?? new ClusterOptions();
         RolesOf = rolesOf ?? (static _ => ProcessRoles.Controller);
         ControllerIds = [.. Enumerable.Range(1, size).Where(id => RolesOf(id).HasFlag(ProcessRoles.Controller))];
         VoterIds = [.. ControllerIds.Take(voters)];
         IsDynamic = isDynamic;
         Time = new ManualTimeProvider();
-        Scheduler = new SteppingScheduler(Time, random.Stream("scheduler")) { InterleaveOneIn = interleaveOneIn };
+        Scheduler = new SteppingScheduler(Time, random.Stream("scheduler")) { InterleaveOneIn = Options.InterleaveOneIn };
         Links = new SimulatedLinks(random.Stream("links"), MaxLatencyNs);
         Links.Use(Scheduler);
-        Network = new MemoryNetwork(new MemoryNetworkSettings(Links: Links));
+        Network = new MemoryNetwork(Options.Network with { Links = Links });
         Members = [.. Enumerable.Range(1, size).Select(id =>
             new SteppedMember(this, id, properties ?? [], new Prng(seed, SteppedMember.HostOf(id))))];
     }
 
     public int Size { get; }
+
+    public ClusterOptions Options { get; }
 
     public Func<int, ProcessRoles> RolesOf { get; }
 

@@ -66,6 +66,9 @@ internal sealed class SteppedMember : ISteppedHost
 
     public bool HasStopped { get; private set; }
 
+    /// <summary>True if the node has stopped or given up, and only <see cref="Kill"/> is missing.</summary>
+    public bool HasEnded => HasStopped || Failure is not null;
+
     /// <summary>True if the broker accepts connections of clients, or the controller has the metadata.</summary>
     public bool IsServing { get; private set; }
 
@@ -147,6 +150,7 @@ internal sealed class SteppedMember : ISteppedHost
                 new FormatRequest
                 {
                     ClusterId = SteppedNode.ClusterId,
+                    Release = _cluster.Options.Release,
                     Features = _cluster.IsDynamic ? [] : ["kraft.version=0"],
                     InitialControllers = _cluster.IsDynamic && _cluster.VoterIds.Contains(Id) ? VotersOf(_cluster) : null,
                     NoInitialControllers = _cluster.IsDynamic && IsController && !_cluster.VoterIds.Contains(Id),

@@ -31,8 +31,8 @@ public sealed class SteppingProcess : IScheduler
     /// <summary>True for the names of its lanes that do not run for now. Null when there are none.</summary>
     public Func<string, bool>? Held { get; set; }
 
-    /// <summary>How far its wall clock is ahead of the right time.</summary>
-    public TimeSpan ClockError { get => _clock.Error; set => _clock.Error = value; }
+    /// <summary>Sets its wall clock ahead of the right time, and lets it run at another speed: 1 is right, and 0 stands still.</summary>
+    public void SetWallClock(TimeSpan error, double rate) => _clock.Set(error, rate);
 
     /// <inheritdoc/>
     public Lane Create(LaneSettings settings, ILaneOwner owner, ITransport? transport, Action<Lane, Exception> fault)
@@ -58,12 +58,16 @@ public sealed class SteppingProcess : IScheduler
 
     private sealed class WallClock(TimeProvider right) : TimeProvider
     {
-        public TimeSpan Error { get; set; }
+        private DateTimeOffset _setAt = right.GetUtcNow();
+        private TimeSpan _error;
+        private double _rate = 1;
+
+        public void Set(TimeSpan error, double rate) => (_setAt, _error, _rate) = (right.GetUtcNow(), error, rate);
 
         public override long TimestampFrequency => right.TimestampFrequency;
 
         public override long GetTimestamp() => right.GetTimestamp();
 
-        public override DateTimeOffset GetUtcNow() => right.GetUtcNow() + Error;
+        public override DateTimeOffset GetUtcNow() => _setAt + _error + ((right.GetUtcNow() - _setAt) * _rate);
     }
 }

@@ -3,10 +3,8 @@ using Sluice.Metadata.Images;
 using Sluice.Protocol.Records;
 using Sluice.Server.Partitions;
 using Sluice.Simulation.Checkers;
-using Sluice.Simulation.Faults;
 using Sluice.Simulation.Runs;
 using Sluice.Stepped;
-using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Simulation.Clusters;
@@ -23,14 +21,13 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
     private readonly Dictionary<string, PartitionImage> _newest = [];
     private readonly Dictionary<string, int[]> _placed = []; // where partitions are while nobody moves them
     private readonly Dictionary<string, long> _committed = [];
-    private bool _hasDiskFailed;
 
     /// <summary>Checks all nodes as they are now.</summary>
     public void Check()
     {
+        world.CheckNodes();
         foreach (SteppedMember member in world.Cluster.Members)
         {
-            CheckDisk(member);
             if (member.Broker is null) continue;
             foreach (ClusterPartition partition in partitions)
             {
@@ -40,7 +37,8 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
             }
         }
         foreach (ClusterPartition partition in partitions) CheckInSync(partition);
-        if (!_hasDiskFailed && world.Cluster.Log.Errors.FirstOrDefault() is { } error) throw new ViolationException("error-logged", error);
+        if (!world.HasBadDisk && world.Cluster.Log.Errors.FirstOrDefault() is { } error)
+            throw new ViolationException("error-logged", error);
     }
 
     /// <summary>
@@ -131,16 +129,6 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
                 $"{header.BaseOffset}-{header.LastOffset} epoch {header.PartitionLeaderEpoch} {header.Crc:x8}; ");
         }
         return text.ToString();
-    }
-
-    /// <summary>A node may give up only because its disk has failed.</summary>
-    private void CheckDisk(SteppedMember member)
-    {
-        DiskFaultPlan disk = world.Disks[member.Id - 1];
-        if (disk.UseUnderLock is { } use) throw new ViolationException("disk-under-lock", use);
-        _hasDiskFailed |= disk.HasFailed;
-        bool isExcused = disk.HasFailed && member.Failure is DiskException or LogDirectoryException;
-        if (member.Failure is { } failure && !isExcused) throw new ViolationException("node-failed", $"{member.Id}: {failure}");
     }
 
     private void Check(SteppedMember member, string name, Partition replica, PartitionLog log)

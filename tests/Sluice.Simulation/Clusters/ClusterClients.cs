@@ -1,4 +1,6 @@
+using Sluice.Base;
 using Sluice.Metadata.Images;
+using Sluice.Simulation.Quorums;
 using Sluice.Stepped;
 
 namespace Sluice.Simulation.Clusters;
@@ -10,28 +12,30 @@ internal sealed class ClusterClients
     private readonly ClusterProducer[] _producers;
     private readonly ClusterConsumer[] _consumers;
     private readonly ClusterCommitter[] _committers;
-    private readonly ClusterDeleter[] _deleters;
     private readonly SettingAdmin[] _settingAdmins;
     private readonly ClusterTopicAdmin[] _topicAdmins;
-    private readonly ReassignmentAdmin _reassignmentAdmin;
-    private readonly DirectoryMover _directoryMover;
+    private readonly List<ClusterClient> _admins; // all clients that change the cluster
+    private readonly UncleanTopicClient _unclean;
+    private readonly RudeClient _rude;
+    private readonly VoterChanger? _voterChanger; // null if the settings name the voters
+    private readonly QuotaAdmin? _quotaAdmin; // null if there are no quotas
     private readonly ClusterGroups _groups;
     private ClusterConsumer[] _replicaReaders = [];
-    private bool _areEnding;
+    private bool _areAdminsGone;
 
     /// <summary>The topic must exist.</summary>
     public ClusterClients(ClusterWorld world, ClusterPlan plan, Uuid topicId, IReadOnlyList<ClusterPartition> partitions)
     {
         _world = world;
         _producers = [.. partitions.SelectMany((partition, i) => Enumerable.Range(0, 2).Select(j =>
-            new ClusterProducer(world, $"producer-{i}-{j}", (2 * i) + j + 1, partition)))];
+            new ClusterProducer(world, $"producer-{i}-{j}", (2 * i) + j + 1, partition, plan.HasLargeRecords)))];
         _consumers = [.. partitions.Select((partition, i) => new ClusterConsumer(world, $"consumer-{i}", partition))];
-        _deleters = plan.IsCompact ? [] : [.. partitions.Select((partition, i) => new ClusterDeleter(world, $"deleter-{i}", partition))];
         _committers = [.. Enumerable.Range(0, 2).Select(i => new ClusterCommitter(world, $"group-{i}", partitions[0]))];
         _groups = new ClusterGroups(world, plan.Members, ClusterPlan.Topic, topicId);
         _topicAdmins = [.. Enumerable.Range(1, 2).Select(i => new ClusterTopicAdmin(world, $"temporary-{i}", firstWriter: i * 1000))];
-        _reassignmentAdmin = new ReassignmentAdmin(world, "admin", partitions);
-        _directoryMover = new DirectoryMover(world, "mover", partitions);
+        _unclean = new UncleanTopicClient(world, "unclean", writer: 100);
+        if (plan.BytesPerSecond > 0) _quotaAdmin = new QuotaAdmin(world, "quota-admin");
+        _rude = new RudeClient(world);
         _settingAdmins =
         [
             new SettingAdmin(world, "topic-admin", ConfigResource.Topic(ClusterPlan.Topic),
@@ -39,6 +43,14 @@ internal sealed class ClusterClients
             new SettingAdmin(world, "cluster-admin", ConfigResource.ClusterDefault,
                 ["message.max.bytes", "log.flush.interval.messages", "log.cleaner.io.buffer.size", "log.index.interval.bytes"]),
         ];
+        _admins = [.. _settingAdmins, .. _topicAdmins, _unclean, new DirectoryMover(world, "mover", partitions)];
+        if (!plan.IsCompact) _admins.AddRange(partitions.Select((partition, i) => new ClusterDeleter(world, $"deleter-{i}", partition)));
+        if (plan.ChangesRules) _admins.Add(new RuleAdmin(world, "rule-admin", plan.HasRetention));
+
+        // A move could leave the damaged replica as the only one with all records.
+        if (plan.Losses != LossRule.AnythingOnOne) _admins.Add(new ReassignmentAdmin(world, "admin", partitions));
+        if (plan.IsDynamic && world.Random.NextInt(3) == 0)
+            _voterChanger = new VoterChanger(world, world.Random.Stream("voters"), turns: 100);
     }
 
     /// <summary>True if everything that was begun is done, all records are read, and the groups are stable.</summary>
@@ -58,18 +70,26 @@ internal sealed class ClusterClients
         foreach (ClusterConsumer reader in _replicaReaders) reader.Turn();
         foreach (ClusterCommitter committer in _committers) committer.Turn();
         _groups.Turn();
-        if (_areEnding) return;
-        foreach (ClusterDeleter deleter in _deleters) deleter.Turn();
-        foreach (SettingAdmin admin in _settingAdmins) admin.Turn();
-        foreach (ClusterTopicAdmin admin in _topicAdmins) admin.Turn();
-        _reassignmentAdmin.Turn();
-        _directoryMover.Turn();
+        if (_areAdminsGone)
+        {
+            _quotaAdmin?.Turn();
+            return;
+        }
+        foreach (ClusterClient admin in _admins) admin.Turn();
+        _rude.Turn();
+        _voterChanger?.Turn();
+    }
+
+    /// <summary>Only producers, consumers and groups go on.</summary>
+    public void EndAdministration()
+    {
+        _areAdminsGone = true;
+        _rude.Leave();
     }
 
     /// <summary>Begins nothing new, except for what shows that the cluster works again.</summary>
     public void BeginLast()
     {
-        _areEnding = true;
         foreach (ClusterProducer producer in _producers) producer.BeginLast();
         foreach (ClusterCommitter committer in _committers) committer.BeginLast();
         _groups.BeginLast();
@@ -88,6 +108,9 @@ internal sealed class ClusterClients
 
     /// <summary>The partitions of the topics that clients have created meanwhile, and not deleted.</summary>
     public ClusterPartition[] FindTemporary() => [.. _topicAdmins.SelectMany(admin => admin.FindPartitions(Image))];
+
+    /// <summary>The partitions that may have lost records.</summary>
+    public IEnumerable<ClusterPartition> FindUnclean() => _unclean.FindPartitions(Image);
 
     /// <summary>True if a broker has files of a topic that was deleted.</summary>
     public bool HasRemains() => _topicAdmins.Any(admin => admin.HasRemains(Image));

@@ -2,7 +2,9 @@ using Sluice.Base;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Protocol.Records;
 using Sluice.Simulation.Checkers;
+using Sluice.Simulation.Runs;
 using Sluice.Simulation.Workloads;
 using Sluice.Stepped;
 
@@ -47,14 +49,18 @@ internal sealed class ClusterConsumer(ClusterWorld world, string name, ClusterPa
         }
         FetchRequest request = SteppedRequests.FetchOf(Partition.Topic, (Partition.Index, _next));
         request.MaxWaitMs = World.Random.NextInt(500);
-        Ask<FetchResponse>(
-            leader, ApiKey.Fetch, SteppedRequests.FetchVersion, request, response => OnResponse(response.Responses[0].Partitions[0]));
+        Ask<FetchResponse>(leader, ApiKey.Fetch, SteppedRequests.FetchVersion, request, response =>
+        {
+            if (response.ThrottleTimeMs > 0) World.Tally.Count(Counter.ThrottledResponses);
+            if (response.Responses is [{ Partitions: [var told] }]) OnResponse(told);
+        });
     }
 
     private void OnResponse(FetchResponsePartition told)
     {
         var error = (ErrorCode)told.ErrorCode;
-        if (error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition or ErrorCode.KafkaStorageError)
+        bool isDamaged = World.EverDamaged.Contains(Leader!) && (error == ErrorCode.CorruptMessage || HasWrongChecksum(told.Records));
+        if (isDamaged || error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition or ErrorCode.KafkaStorageError)
         {
             Leader = null;
             return;
@@ -79,6 +85,15 @@ internal sealed class ClusterConsumer(ClusterWorld world, string name, ClusterPa
             _newest[Values.Key(record.Id)] = record.Offset;
         }
         _next = World.Records.NextOffset;
+    }
+
+    private static bool HasWrongChecksum(ReadOnlySpan<byte> records)
+    {
+        for (; RecordBatchView.TryRead(records, out RecordBatchView batch); records = records[batch.Bytes.Length..])
+        {
+            if (!batch.ChecksumIsValid) return true;
+        }
+        return false;
     }
 
     /// <summary>The next records were deleted.</summary>

@@ -1,7 +1,9 @@
 using System.Globalization;
 using Sluice.Base;
+using Sluice.Base.Transports.Memory;
 using Sluice.Server.Settings;
 using Sluice.Simulation.Workloads;
+using Sluice.Stepped;
 
 namespace Sluice.Simulation.Clusters;
 
@@ -17,16 +19,22 @@ internal sealed class ClusterPlan
     {
         bool isFlushing = random.NextInt(2) == 0;
         int minInSync = 1 + random.NextInt(2);
-        PowerCuts = isFlushing ? PowerCutRule.Any : minInSync > 1 ? PowerCutRule.One : PowerCutRule.Never;
+        Losses = minInSync > 1 && random.NextInt(3) == 0 ? LossRule.AnythingOnOne
+            : isFlushing ? LossRule.Unflushed
+            : minInSync > 1 ? LossRule.UnflushedOnOne : LossRule.Nothing;
+        ChangesRules = Losses is LossRule.Nothing or LossRule.Unflushed && random.NextInt(2) == 0;
         IsCompact = random.NextInt(4) == 0;
         HasRetention = random.NextInt(3) == 0;
-        _controllers = random.NextInt(3) == 0 ? 3 : 0;
+        HasWildClocks = random.NextInt(4) == 0;
+        HasLargeRecords = random.NextInt(16) == 0;
+        BytesPerSecond = !HasLargeRecords && random.NextInt(8) == 0 ? 2000 + random.NextInt(8000) : 0;
+        _controllers = random.NextInt(Losses == LossRule.AnythingOnOne ? 4 : 9) < 3 ? 3 : 0;
         _brokers = 3 + random.NextInt(3);
         IsDynamic = random.NextInt(2) == 0;
-        InterleaveOneIn = random.NextInt(3) == 0 ? 20 : 0;
+        Options = DrawOptions(random);
         Partitions = 1 + random.NextInt(3);
         Members = ClusterGroups.DrawPlan(random, Partitions);
-        Settings = [.. DrawSettings(random, isFlushing, minInSync), .. ClusterGroups.DrawSettings(random, Members)];
+        Settings = [.. DrawSettings(random, isFlushing, minInSync), .. ClusterGroups.DrawSettings(random, Members), .. FindLimits()];
         TopicSettings = [.. DrawTopicSettings(random)];
     }
 
@@ -35,10 +43,21 @@ internal sealed class ClusterPlan
     /// <summary>True if the metadata log names the voters.</summary>
     public bool IsDynamic { get; }
 
-    /// <summary>How often other lanes run in the middle of a step; 0 never.</summary>
-    public int InterleaveOneIn { get; }
+    public ClusterOptions Options { get; }
 
-    public PowerCutRule PowerCuts { get; }
+    public LossRule Losses { get; }
+
+    /// <summary>True if <c>min.insync.replicas</c> and features change. Then no other replica need have what a broker loses.</summary>
+    public bool ChangesRules { get; }
+
+    /// <summary>True if clocks may be wrong by years. Then brokers forget producers, whose records may be repeated.</summary>
+    public bool HasWildClocks { get; }
+
+    /// <summary>True if some records take all the memory that a broker has for requests.</summary>
+    public bool HasLargeRecords { get; }
+
+    /// <summary>The quota of each client, and of replicas that catch up; 0 if there is none.</summary>
+    public int BytesPerSecond { get; }
 
     /// <summary>Settings of all nodes.</summary>
     public IReadOnlyList<(string Name, string Value)> Settings { get; }
@@ -89,8 +108,43 @@ internal sealed class ClusterPlan
 
     private static string Text(int value) => value.ToString(CultureInfo.InvariantCulture);
 
+    private ClusterOptions DrawOptions(Prng random)
+    {
+        bool isNarrow = !HasLargeRecords && random.NextInt(6) == 0;
+        var network = new MemoryNetworkSettings(CanSendFile: random.NextInt(2) == 0);
+        if (isNarrow)
+            network = network with { PipeBytes = 4096, Chunks = random.Stream("chunks"), MaxChunkBytes = 16 << random.NextInt(6) };
+        return new ClusterOptions
+        {
+            InterleaveOneIn = random.NextInt(3) == 0 ? 20 : 0,
+            Network = network,
+            Release = ChangesRules && random.NextInt(2) == 0 ? "4.0" : null,
+        };
+    }
+
+    private IEnumerable<(string, string)> FindLimits()
+    {
+        if (HasLargeRecords)
+        {
+            yield return ("socket.request.max.bytes", Text(ClusterProducer.LargestRequestBytes));
+            yield return ("queued.max.request.bytes", Text(ClusterProducer.LargestRequestBytes));
+        }
+        if (!HasWildClocks) yield break;
+
+        // Otherwise a broker whose clock is years ahead is right to delete everything.
+        yield return ("log.retention.ms", "-1");
+        yield return ("log.cleaner.delete.retention.ms", "1000000000000");
+        yield return ("log.message.timestamp.after.max.ms", "1000000000000");
+        yield return ("offsets.retention.minutes", Text(int.MaxValue));
+    }
+
     private IEnumerable<(string, string)> DrawTopicSettings(Prng random)
     {
+        if (BytesPerSecond > 0)
+        {
+            yield return ("leader.replication.throttled.replicas", "*");
+            yield return ("follower.replication.throttled.replicas", "*");
+        }
         if (!IsCompact && !HasRetention) yield break;
         yield return ("cleanup.policy", !IsCompact ? "delete" : HasRetention ? "compact,delete" : "compact");
         yield return ("segment.ms", Text(20 + random.NextInt(3000)));

@@ -13,9 +13,11 @@ namespace Sluice.Simulation.Clusters;
 /// An idempotent producer with acks=all. It repeats each batch until it is acknowledged, on whichever broker leads by then. So every record
 /// must be in the log exactly once, and in order.
 /// </summary>
-internal sealed class ClusterProducer(ClusterWorld world, string name, int writer, ClusterPartition partition)
+internal sealed class ClusterProducer(ClusterWorld world, string name, int writer, ClusterPartition partition, bool hasLargeRecords)
     : PartitionClient(world, name, partition)
 {
+    public const int LargestRequestBytes = 200_000;
+
     private const short ProduceVersion = 12;
     private const int MostRecords = 5;
 
@@ -62,7 +64,8 @@ internal sealed class ClusterProducer(ClusterWorld world, string name, int write
         for (int i = 0; i < _ids.Length; i++)
         {
             _ids[i] = Values.Id(writer, _written++);
-            byte[] value = Values.Make(_ids[i], World.Random.NextInt(100));
+            bool isLarge = hasLargeRecords && i == 0 && World.Random.NextInt(15) == 0;
+            byte[] value = Values.Make(_ids[i], World.Random.NextInt(isLarge ? LargestRequestBytes - 2000 : 100));
             if (!Partition.Model.IsCompact) builder.Append(World.Cluster.NowMs, key: null, value);
             else if (!Values.IsDeletion(_ids[i])) builder.Append(World.Cluster.NowMs, KeyOf(_ids[i]), value);
             else builder.Append(World.Cluster.NowMs, KeyOf(_ids[i]), value: null, new RecordHeader("value", value));

@@ -1,4 +1,7 @@
+using System.Globalization;
 using Sluice.Base;
+using Sluice.Metadata.Images;
+using Sluice.Replication.Raft;
 using Sluice.Simulation.Checkers;
 using Sluice.Simulation.Runs;
 using Sluice.Stepped;
@@ -29,14 +32,16 @@ internal sealed class ClusterSimulation : IDisposable
     {
         var random = new Prng(seed, "turns");
         _plan = new ClusterPlan(random);
-        var cluster = new SteppedCluster(_plan.Nodes, seed, _plan.IsDynamic, _plan.Settings, _plan.InterleaveOneIn, _plan.RolesOf);
+        var cluster = new SteppedCluster(_plan.Nodes, seed, _plan.IsDynamic, _plan.Settings, _plan.Options, _plan.RolesOf);
         _world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running });
         _partitions = [.. Enumerable.Range(0, _plan.Partitions).Select(i => new ClusterPartition(ClusterPlan.Topic, i,
-            new PartitionModel($"{ClusterPlan.Topic}-{i}", _plan.HasRetention, _world.Tally) { IsCompact = _plan.IsCompact }))];
+            new PartitionModel($"{ClusterPlan.Topic}-{i}", _plan.HasRetention, _world.Tally)
+            {
+                IsCompact = _plan.IsCompact, MayRepeat = _plan.HasWildClocks,
+            }))];
         _checker = new ClusterChecker(_world, _partitions);
         _metadata = new MetadataChecker(cluster, _world.Tally);
-        _faults = new ClusterFaults(
-            cluster, new Prng(seed, "faults"), _world.Tally, _world.Trace, _plan.PowerCuts, _world.Disks);
+        _faults = new ClusterFaults(_world, new Prng(seed, "faults"), _plan.Losses, _plan.HasWildClocks);
     }
 
     /// <summary>Runs a seed. Never throws: whatever goes wrong is part of the result.</summary>
@@ -54,43 +59,65 @@ internal sealed class ClusterSimulation : IDisposable
 #pragma warning restore CA1031
         {
             failure = exception;
-            foreach (string line in world.Cluster.Log.Lines) world.Trace.Add($"logged: {line}");
             world.Trace.Add($"{simulation._checker.Describe()}");
             world.Trace.Add($"{simulation._clients?.Describe()}");
         }
-        world.Tally.Count(Counter.SimulatedMs, world.Cluster.Time.Now.Nanoseconds / 1_000_000);
-        world.Tally.Count(Counter.Steps, world.Cluster.Scheduler.Steps);
-        world.Tally.Count(Counter.Interleavings, world.Cluster.Scheduler.Interleavings);
-        return new SimulationResult(world.Cluster.Scheduler.TraceHash, world.Tally, failure, world.Trace.Lines);
+        return world.Finish(failure);
     }
 
     public void Dispose() => _world.Dispose();
 
     private void Play()
     {
-        SteppedCluster cluster = _world.Cluster;
-        foreach (SteppedMember member in cluster.Members) _faults.Start(member);
-        if (!cluster.RunUntil(AreServing, HealingLimitMs)) throw new ViolationException("stuck", "the cluster does not start");
-        Uuid topicId = cluster.Members[0].Connect().CreateTopic(
-            ClusterPlan.Topic, _plan.Partitions, replicas: 3, _plan.TopicSettings);
-        _clients = new ClusterClients(_world, _plan, topicId, _partitions);
+        _clients = Start();
         int turns = 50 + _world.Random.NextInt(150);
         for (int turn = 0; turn < turns || (IsShort && turn < MostTurns); turn++)
         {
             for (int step = 0; step < StepsPerTurn; step++) Step();
             _faults.Turn();
         }
+        _clients.EndAdministration();
         _faults.Heal(StepUntil);
+        if (_world.Random.NextInt(3) == 0) WorkWithoutOneNode();
         _clients.BeginLast();
-        StepUntil(() => AreServing() && _clients.AreDone && _checker.AreInSync() && _metadata.AreEqual());
+        StepUntil(() => AreServing() && _clients.AreDone && _checker.AreInSync() && _world.AreAllInSync && _metadata.AreEqual());
         _clients.Check();
         _partitions.AddRange(_clients.FindTemporary());
+        ClusterPartition[] readable = [.. _partitions];
+        _partitions.AddRange(_clients.FindUnclean());
         _checker.Check();
         StepUntil(() => _checker.AreInSync() && !_clients.HasRemains());
         _checker.CompareReplicas();
-        _clients.ReadReplicas(_partitions);
+        _clients.ReadReplicas(readable);
         StepUntil(() => _clients.HaveReadReplicas);
         if (_plan.IsCompact) _clients.CheckNewest();
+    }
+
+    private ClusterClients Start()
+    {
+        _faults.StartAll();
+        if (!_world.Cluster.RunUntil(AreServing, HealingLimitMs)) throw new ViolationException("stuck", "the cluster does not start");
+        SteppedClient admin = _world.Brokers[0].Connect();
+        Uuid topicId = admin.CreateTopic(ClusterPlan.Topic, _plan.Partitions, replicas: 3, _plan.TopicSettings);
+        UncleanTopicClient.CreateTopic(admin);
+        if (_plan.BytesPerSecond > 0) QuotaAdmin.Limit(admin, _plan.BytesPerSecond);
+        return new ClusterClients(_world, _plan, topicId, _partitions);
+    }
+
+    /// <summary>A healthy cluster must go on without any one of its nodes, wherever the others are enough to acknowledge records.</summary>
+    private void WorkWithoutOneNode()
+    {
+        StepUntil(() => AreServing() && _world.AreAllInSync && _metadata.AreEqual() && _world.Cluster.Leader is not null);
+        SteppedMember away = _world.Cluster.Members[_world.Random.NextInt(_world.Cluster.Size)];
+        VoterSet voters = _world.Cluster.Leader!.Metadata!.Node.Membership.Voters;
+        if (voters.Count < 3 && voters.Find(away.Id) is not null) return;
+        _world.Tally.Count(Counter.RunsWithNodeAway);
+        _faults.TakeAway(away);
+        StepUntil(() => _world.Cluster.Leader is { } leader && leader != away && _world.Partitions.All(partition =>
+            partition.HasLeader && partition.Isr.Order().SequenceEqual(partition.Replicas.Where(id => id != away.Id).Order())));
+        long[] ends = [.. _partitions.Select(static one => one.Model.End)];
+        StepUntil(() => _partitions.All(one => one.Model.End > ends[one.Index] || !HasEnoughInSync(one)));
+        _faults.Heal(StepUntil);
     }
 
     private void StepUntil(Func<bool> isDone)
@@ -114,6 +141,14 @@ internal sealed class ClusterSimulation : IDisposable
 
     /// <summary>True if clients have had few responses so far, so that the seed has hardly tested anything.</summary>
     private bool IsShort => _world.Tally.Counts[(int)Counter.Responses] < FewestOperations;
+
+    private bool HasEnoughInSync(ClusterPartition partition)
+    {
+        MetadataImage image = _world.NewestImage!;
+        PartitionImage state = image.Topics.Find(partition.Topic)!.Partitions[partition.Index];
+        string? needed = image.Configs.Value(ConfigResource.Topic(partition.Topic), "min.insync.replicas");
+        return state.Isr.Length >= (needed is null ? 2 : int.Parse(needed, CultureInfo.InvariantCulture));
+    }
 
     private bool AreServing() => _world.Cluster.Members.All(static one =>
         one.Process is not null && (one.Broker is null || one.IsServing));

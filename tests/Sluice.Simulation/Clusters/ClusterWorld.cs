@@ -1,8 +1,11 @@
 using Sluice.Base;
+using Sluice.Metadata.Images;
 using Sluice.Simulation.Checkers;
 using Sluice.Simulation.Faults;
 using Sluice.Simulation.Runs;
 using Sluice.Stepped;
+using Sluice.Storage.Disks;
+using Sluice.Storage.Logs;
 
 namespace Sluice.Simulation.Clusters;
 
@@ -22,6 +25,52 @@ internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace T
 
     /// <summary>Reads records and checks what holds for every log.</summary>
     public RecordWalk Records { get; } = new();
+
+    /// <summary>The broker whose logs have a damaged batch until it gets a new disk, or null.</summary>
+    public SteppedMember? Damaged { get; set; }
+
+    /// <summary>The brokers that had a damaged batch at some time. Their responses may still be on the way.</summary>
+    public HashSet<SteppedMember> EverDamaged { get; } = [];
+
+    /// <summary>The newest metadata that a running node has, or null if none runs.</summary>
+    public MetadataImage? NewestImage =>
+        Cluster.Members.Select(static one => one.Metadata?.Image).MaxBy(static image => image?.Provenance.Offset ?? -1);
+
+    /// <summary>All partitions of all topics, as the newest metadata has them.</summary>
+    public IEnumerable<PartitionImage> Partitions => NewestImage?.Topics.ByName.Values.SelectMany(static topic => topic.Partitions) ?? [];
+
+    /// <summary>True if the newest metadata says that all replicas of all partitions are in sync.</summary>
+    public bool AreAllInSync => Partitions.All(static partition =>
+        partition.HasLeader && !partition.IsReassigning && partition.Isr.Length == partition.Replicas.Length);
+
+    /// <summary>True once a disk has failed or a file was damaged, which nodes log as errors.</summary>
+    public bool HasBadDisk { get; set; }
+
+    /// <summary>A node may give up only because its disk has failed.</summary>
+    public void CheckNodes()
+    {
+        foreach (SteppedMember member in Cluster.Members)
+        {
+            DiskFaultPlan disk = Disks[member.Id - 1];
+            if (disk.UseUnderLock is { } use) throw new ViolationException("disk-under-lock", use);
+            HasBadDisk |= disk.HasFailed;
+            bool isExcused = disk.HasFailed && member.Failure is DiskException or LogDirectoryException;
+            if (member.Failure is { } failure && !isExcused) throw new ViolationException("node-failed", $"{member.Id}: {failure}");
+        }
+    }
+
+    /// <summary>Ends a run, and adds what the scheduler has counted.</summary>
+    public SimulationResult Finish(Exception? failure)
+    {
+        if (failure is not null)
+        {
+            foreach (string line in Cluster.Log.Lines) Trace.Add($"logged: {line}");
+        }
+        Tally.Count(Counter.SimulatedMs, Cluster.Time.Now.Nanoseconds / 1_000_000);
+        Tally.Count(Counter.Steps, Cluster.Scheduler.Steps);
+        Tally.Count(Counter.Interleavings, Cluster.Scheduler.Interleavings);
+        return new SimulationResult(Cluster.Scheduler.TraceHash, Tally, failure, Trace.Lines);
+    }
 
     /// <inheritdoc/>
     public void Dispose() => Records.Dispose();

@@ -17,6 +17,7 @@ internal sealed class MetadataChecker(SteppedCluster cluster, Tally tally)
 {
     private readonly Dictionary<long, (int Node, MetadataImage Image, byte[] Content)> _known = []; // by offset
     private readonly Dictionary<int, (int Life, long Offset)> _newest = []; // by node
+    private readonly HashSet<(int Partition, int LeaderEpoch)> _uncleanEpochs = [];
     private readonly WireWriter _writer = new();
     private int _epoch; // of the last controller that has committed anything
 
@@ -42,11 +43,24 @@ internal sealed class MetadataChecker(SteppedCluster cluster, Tally tally)
             if (_epoch > 0 && image.Provenance.Epoch > _epoch) tally.Count(Counter.ControllerChanges);
             _epoch = Math.Max(_epoch, image.Provenance.Epoch);
             byte[] content = Encode(image);
-            if (_known.TryAdd(offset, (member.Id, image, content))) continue;
+            if (_known.TryAdd(offset, (member.Id, image, content)))
+            {
+                CountUncleanElections(image);
+                continue;
+            }
             var known = _known[offset];
             if (image.Provenance.Epoch == known.Image.Provenance.Epoch && content.AsSpan().SequenceEqual(known.Content)) continue;
             throw new ViolationException("metadata-register",
                 $"{member.Id} has other metadata than {known.Node}:\n{Describe(image)}\nnot\n{Describe(known.Image)}");
+        }
+    }
+
+    private void CountUncleanElections(MetadataImage image)
+    {
+        foreach ((int index, PartitionImage partition) in image.Topics.Find(UncleanTopicClient.Topic)?.Partitions.Index() ?? [])
+        {
+            bool isUnclean = partition.LeaderRecoveryState == LeaderRecoveryState.Recovering;
+            if (isUnclean && _uncleanEpochs.Add((index, partition.LeaderEpoch))) tally.Count(Counter.UncleanElections);
         }
     }
 

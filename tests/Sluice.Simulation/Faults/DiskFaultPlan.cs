@@ -15,6 +15,7 @@ internal sealed class DiskFaultPlan(Prng random, Tally tally, bool forbidsUseUnd
     private const int LongestStallNs = 200_000_000;
 
     private string? _failedPath;
+    private string? _fullPath;
     private string? _path;
     private DiskOperationKind _kind;
     private int _failuresLeft;
@@ -35,7 +36,7 @@ internal sealed class DiskFaultPlan(Prng random, Tally tally, bool forbidsUseUnd
     public bool HasFailed { get; private set; }
 
     /// <summary>True if an operation has failed since <see cref="Repair"/>, or will fail.</summary>
-    public bool IsBroken => HasFailed || _failedPath is not null || _failuresLeft > 0;
+    public bool IsBroken => HasFailed || _failedPath is not null || _fullPath is not null || _failuresLeft > 0;
 
     /// <summary>A flush failed since <see cref="Repair"/>. What the page cache holds can't be trusted until the machine restarts.</summary>
     public bool HasFailedFlush { get; private set; }
@@ -56,6 +57,9 @@ internal sealed class DiskFaultPlan(Prng random, Tally tally, bool forbidsUseUnd
     /// <summary>All operations below a path fail until <see cref="Repair"/>.</summary>
     public void FailAll(string path) => _failedPath = path;
 
+    /// <summary>No file below a path can be written until <see cref="Repair"/>, because there is no space.</summary>
+    public void Fill(string path) => _fullPath = path;
+
     /// <summary>Some of the next reads, writes and flushes take long.</summary>
     public void Stall(int operations) => _stallsLeft = operations;
 
@@ -63,6 +67,7 @@ internal sealed class DiskFaultPlan(Prng random, Tally tally, bool forbidsUseUnd
     public void StopFailing()
     {
         _failedPath = null;
+        _fullPath = null;
         _path = null;
         _failuresLeft = 0;
         _stallsLeft = 0;
@@ -81,13 +86,15 @@ internal sealed class DiskFaultPlan(Prng random, Tally tally, bool forbidsUseUnd
         bool isForbidden = forbidsUseUnderLocks && operation.Kind != DiskOperationKind.Read && LeafLock.IsAnyHeldByCurrentThread;
         if (isForbidden) UseUnderLock ??= $"{operation.Kind} of {operation.Path}\n{Environment.StackTrace}";
         if (_takeImage is not null && Image is null && --_operationsLeft <= 0) Image = _takeImage();
-        if (MustFail(operation))
+        bool isFull = _fullPath is not null && operation.Path.StartsWith(_fullPath, StringComparison.Ordinal)
+            && operation.Kind is DiskOperationKind.Write or DiskOperationKind.Allocate or DiskOperationKind.CreateDirectory;
+        if (isFull || MustFail(operation))
         {
             tally.Count(FaultKind.DiskError);
             HasFailed = true;
             HasFailedFlush |= operation.Kind is DiskOperationKind.Flush or DiskOperationKind.SyncDirectory;
             int most = (int)Math.Clamp(operation.Length, 1, int.MaxValue);
-            return new DiskFault(DiskFailure.Io, DoneBytes: random.NextInt(most));
+            return new DiskFault(isFull ? DiskFailure.Full : DiskFailure.Io, DoneBytes: random.NextInt(most));
         }
         if (_stallsLeft <= 0 || operation.Kind is not (DiskOperationKind.Read or DiskOperationKind.Write or DiskOperationKind.Flush))
         {

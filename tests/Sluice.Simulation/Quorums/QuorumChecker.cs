@@ -8,8 +8,8 @@ using Sluice.Stepped;
 namespace Sluice.Simulation.Quorums;
 
 /// <summary>
-/// What must always hold for a quorum: one leader in each epoch, the same metadata at the same offset on every controller, no committed
-/// offset taken back, and no acknowledged change lost.
+/// What must always hold for a quorum: one leader and one vote in each epoch, the same metadata at the same offset on every controller, no
+/// committed offset taken back, and no acknowledged change lost.
 /// </summary>
 internal sealed class QuorumChecker(SteppedCluster quorum, Tally tally)
 {
@@ -17,6 +17,7 @@ internal sealed class QuorumChecker(SteppedCluster quorum, Tally tally)
     private readonly Dictionary<long, (int Epoch, ImmutableSortedDictionary<QuotaEntity, ImmutableSortedDictionary<string, double>> Quotas)>
         _committed = [];
     private readonly Dictionary<string, (double Value, int Epoch)> _acknowledged = [];
+    private readonly Dictionary<int, QuorumState> _states = []; // by controller
     private readonly Dictionary<int, (int Life, long End)> _ends = []; // of the logs, by controller
 
     /// <summary>A client was told that its change is in the metadata.</summary>
@@ -30,9 +31,9 @@ internal sealed class QuorumChecker(SteppedCluster quorum, Tally tally)
     {
         foreach (SteppedMember controller in quorum.Members)
         {
-            if (controller.Failure is { } failure) throw new ViolationException("node-failed", $"{controller.Id}: {failure}");
-            if (controller.Metadata is not { } metadata) continue;
+            if (controller.Failure is not null || controller.Metadata is not { } metadata) continue;
             CountChanges(controller, metadata.Node.Log);
+            CheckVote(controller.Id, metadata.Node.State);
             if (metadata.Node.Role == RaftRoleKind.Leader) CheckLeader(metadata.Node.Epoch, controller.Id);
             CheckImage(controller.Id, metadata.Image);
         }
@@ -55,6 +56,16 @@ internal sealed class QuorumChecker(SteppedCluster quorum, Tally tally)
         if (life != controller.Life) return;
         if (log.EndOffset < end) tally.Count(Counter.Truncations);
         else if (log.StartOffset > end) tally.Count(Counter.InstalledSnapshots);
+    }
+
+    /// <summary>Whatever a controller knows between two steps is on its disk, so not even a power cut may change it.</summary>
+    private void CheckVote(int id, QuorumState state)
+    {
+        QuorumState before = _states.GetValueOrDefault(id, QuorumState.Initial);
+        _states[id] = state;
+        bool isOtherVote = before.VotedKey is not null && state.VotedKey?.Id != before.VotedKey?.Id && state.LeaderId != id;
+        if (state.Epoch < before.Epoch || (state.Epoch == before.Epoch && isOtherVote))
+            throw new ViolationException("forgotten-vote", $"controller {id} had {before}, and now has {state}");
     }
 
     private void CheckLeader(int epoch, int id)

@@ -8,10 +8,10 @@ using Sluice.Stepped;
 namespace Sluice.Simulation.Quorums;
 
 /// <summary>
-/// One run of several controllers: they elect leaders and replicate changes while machines, processes and links fail. At the end all faults
-/// are repaired, and the quorum must work again.
+/// One run of several controllers: they elect leaders and replicate changes while machines, processes, links and disks fail. At the end all
+/// faults are repaired, and the quorum must work again.
 /// </summary>
-internal sealed class QuorumSimulation
+internal sealed class QuorumSimulation : IDisposable
 {
     private const long HealingLimitMs = 60_000; // of simulated time
     private const int LongestTurnMs = 300;
@@ -25,29 +25,28 @@ internal sealed class QuorumSimulation
     private readonly bool _comeBack;
     private readonly int _turnMs;
     private readonly Prng _random;
-    private readonly Trace _trace;
-    private readonly Tally _tally = new();
+    private readonly ClusterWorld _world;
 
     private QuorumSimulation(ulong seed, bool isTraced)
     {
         _random = new Prng(seed, "turns");
-        _trace = new Trace(isTraced);
         _comeBack = _random.NextInt(4) == 0;
         _turnMs = _random.NextInt(3) == 0 ? ShortTurnMs : LongestTurnMs;
         _quorum = new SteppedCluster(
             _random.NextInt(5) == 0 ? 5 : 3, seed, isDynamic: _random.NextInt(3) > 0,
             [.. DrawSettings(_random), ("controller.quorum.auto.join.enable", _comeBack ? "true" : "false")],
-            interleaveOneIn: _random.NextInt(3) == 0 ? 20 : 0);
-        _checker = new QuorumChecker(_quorum, _tally);
-        _faults = new ClusterFaults(_quorum, new Prng(seed, "faults"), _tally, _trace);
-        if (_quorum.IsDynamic) _changer = new VoterChanger(_quorum, new Prng(seed, "voters"), _tally, _trace);
-        _writers = [.. Enumerable.Range(0, 2).Select(i => new QuorumWriter(_quorum, _checker, $"user-{i}", _random, _trace))];
+            new ClusterOptions { InterleaveOneIn = _random.NextInt(3) == 0 ? 20 : 0 });
+        _world = new ClusterWorld(_quorum, _random, new Trace(isTraced), new Tally { Phase = LifePhase.Running });
+        _checker = new QuorumChecker(_quorum, _world.Tally);
+        _faults = new ClusterFaults(_world, new Prng(seed, "faults"), LossRule.Unflushed, hasWildClocks: true);
+        if (_quorum.IsDynamic) _changer = new VoterChanger(_world, new Prng(seed, "voters"), turns: 8);
+        _writers = [.. Enumerable.Range(0, 2).Select(i => new QuorumWriter(_quorum, _checker, $"user-{i}", _random, _world.Trace))];
     }
 
     /// <summary>Runs a seed. Never throws: whatever goes wrong is part of the result.</summary>
     public static SimulationResult Run(ulong seed, bool isTraced = false)
     {
-        var simulation = new QuorumSimulation(seed, isTraced);
+        using var simulation = new QuorumSimulation(seed, isTraced);
         Exception? failure = null;
         try
         {
@@ -58,13 +57,11 @@ internal sealed class QuorumSimulation
 #pragma warning restore CA1031
         {
             failure = exception;
-            foreach (string line in simulation._quorum.Log.Lines) simulation._trace.Add($"logged: {line}");
         }
-        simulation._tally.Count(Counter.SimulatedMs, simulation._quorum.Time.Now.Nanoseconds / 1_000_000);
-        simulation._tally.Count(Counter.Steps, simulation._quorum.Scheduler.Steps);
-        simulation._tally.Count(Counter.Interleavings, simulation._quorum.Scheduler.Interleavings);
-        return new SimulationResult(simulation._quorum.Scheduler.TraceHash, simulation._tally, failure, simulation._trace.Lines);
+        return simulation._world.Finish(failure);
     }
+
+    public void Dispose() => _world.Dispose();
 
     private static List<(string, string)> DrawSettings(Prng random)
     {
@@ -83,7 +80,7 @@ internal sealed class QuorumSimulation
 
     private void Play()
     {
-        foreach (SteppedMember controller in _quorum.Members) _faults.Start(controller);
+        _faults.StartAll();
         int turns = 200 + _random.NextInt(600);
         for (int turn = 0; turn < turns; turn++)
         {
@@ -110,6 +107,7 @@ internal sealed class QuorumSimulation
     private void Step(int milliseconds)
     {
         _quorum.Scheduler.RunFor(milliseconds, int.MaxValue);
+        _world.CheckNodes();
         _checker.Check();
         foreach (QuorumWriter writer in _writers) writer.Turn();
     }

@@ -1,6 +1,6 @@
 using Sluice.Base;
 using Sluice.Replication.Raft;
-using Sluice.Simulation.Checkers;
+using Sluice.Simulation.Clusters;
 using Sluice.Simulation.Runs;
 using Sluice.Stepped;
 
@@ -9,8 +9,9 @@ namespace Sluice.Simulation.Quorums;
 /// <summary>
 /// Removes voters and adds them again, with one request at a time. In the end the voters must be those that the acknowledged changes left.
 /// </summary>
-internal sealed class VoterChanger(SteppedCluster quorum, Prng random, Tally tally, Trace trace)
+internal sealed class VoterChanger(ClusterWorld world, Prng random, int turns)
 {
+    private readonly SteppedCluster _quorum = world.Cluster;
     private readonly Dictionary<int, bool> _expected = []; // what the last change of each controller came to, if that is known
     private VoterChange? _sent;
     private SteppedMember? _to;
@@ -24,28 +25,28 @@ internal sealed class VoterChanger(SteppedCluster quorum, Prng random, Tally tal
     {
         if (_sent is { Error: { } error })
         {
-            trace.Add($"{(_isAdded ? "adding" : "removing")} {_changed} is answered with {error} {_sent.Reason}");
+            world.Trace.Add($"{(_isAdded ? "adding" : "removing")} {_changed} is answered with {error} {_sent.Reason}");
             _sent = null;
             if (error != ErrorCode.None) return;
-            tally.Count(Counter.VoterChanges);
+            world.Tally.Count(Counter.VoterChanges);
             if (_isCommitted) _expected[_changed] = _isAdded;
         }
         else if (_sent is not null)
         {
             if (_to!.Life != _life) _sent = null; // nobody knows what became of it
         }
-        else if (random.NextInt(8) == 0 && quorum.Leader is { } leader)
+        else if (random.NextInt(turns) == 0 && _quorum.Leader is { } leader)
         {
-            Send(leader, quorum.Members[random.NextInt(quorum.Size)]);
+            Send(leader, _quorum.Members[_quorum.ControllerIds[random.NextInt(_quorum.ControllerIds.Count)] - 1]);
         }
     }
 
     /// <summary>True if all controllers know the same voters, and an acknowledged change is undone by nothing but another one.</summary>
     public bool AreEqual(bool comeBack)
     {
-        VoterSet voters = quorum.Members[0].Metadata!.Node.Membership.Voters;
-        if (comeBack && voters.Count < quorum.Size) return false;
-        foreach (SteppedMember member in quorum.Members)
+        VoterSet voters = _quorum.Members[0].Metadata!.Node.Membership.Voters;
+        if (comeBack && voters.Count < _quorum.Size) return false;
+        foreach (SteppedMember member in _quorum.Members)
         {
             if (!member.Metadata!.Node.Membership.Voters.All.SequenceEqual(voters.All)) return false;
             if (comeBack || !_expected.TryGetValue(member.Id, out bool isVoter)) continue;
@@ -63,6 +64,6 @@ internal sealed class VoterChanger(SteppedCluster quorum, Prng random, Tally tal
         if (!leader.Metadata.TrySubmit(change)) return;
         (_sent, _to, _life, _changed, _isAdded) = (change, leader, leader.Life, member.Id, voter is null);
         _expected.Remove(member.Id);
-        trace.Add($"{leader.Id} is asked to {(_isAdded ? "add" : "remove")} {_changed}");
+        world.Trace.Add($"{leader.Id} is asked to {(_isAdded ? "add" : "remove")} {_changed}");
     }
 }

@@ -34,11 +34,11 @@ internal sealed class Tally
     {
         var text = new StringBuilder("  ");
         text.AppendJoin(", ", Enum.GetValues<Counter>().Select(counter => $"{counter} {Counts[(int)counter]}"));
-        text.Append(CultureInfo.InvariantCulture, $"\n  {"",-16}");
+        text.Append(CultureInfo.InvariantCulture, $"\n  {"",-20}");
         foreach (LifePhase phase in Phases) text.Append(CultureInfo.InvariantCulture, $"{phase,10}");
         foreach (FaultKind kind in Kinds)
         {
-            text.Append(CultureInfo.InvariantCulture, $"\n  {kind,-16}");
+            text.Append(CultureInfo.InvariantCulture, $"\n  {kind,-20}");
             foreach (long count in FaultCounts.AsSpan((int)kind * Phases.Length, Phases.Length))
             {
                 text.Append(CultureInfo.InvariantCulture, $"{count,10}");

@@ -20,7 +20,8 @@ public sealed class TopicRecreationDuringStartTests
     public void The_new_topic_does_not_get_the_offsets_of_the_old_one()
     {
         var cluster = new SteppedCluster(
-            3, seed: 1, rolesOf: static _ => ProcessRoles.Broker | ProcessRoles.Controller, interleaveOneIn: 1);
+            3, seed: 1, rolesOf: static _ => ProcessRoles.Broker | ProcessRoles.Controller,
+            options: new() { InterleaveOneIn = 1 });
         foreach (SteppedMember member in cluster.Members) member.Start();
         ClusterFixture.WaitForBrokers(cluster);
         SteppedMember late = cluster.Members[2];

@@ -1,0 +1,17 @@
+namespace Sluice.Simulation.Clusters;
+
+/// <summary>What brokers may lose of their records without the loss of any that was acknowledged.</summary>
+internal enum LossRule
+{
+    /// <summary>Nothing: a single replica may be enough to acknowledge records, and does not have them on its disk.</summary>
+    Nothing,
+
+    /// <summary>What was not flushed, at any time: records are on the disk before they are acknowledged.</summary>
+    Unflushed,
+
+    /// <summary>What was not flushed, on one broker at a time: others end only when all replicas are in sync again.</summary>
+    UnflushedOnOne,
+
+    /// <summary>Anything, on one broker at a time: files may also be damaged, and a whole disk may be replaced.</summary>
+    AnythingOnOne,
+}

@@ -1,0 +1,16 @@
+using Sluice.Base.Transports.Memory;
+
+namespace Sluice.Stepped;
+
+/// <summary>The surroundings of a <see cref="SteppedCluster"/>.</summary>
+internal sealed record ClusterOptions
+{
+    /// <summary>At one in so many released locks, other lanes run before the caller goes on. 0: never.</summary>
+    public int InterleaveOneIn { get; init; }
+
+    /// <summary>How connections carry bytes. The cluster adds its links.</summary>
+    public MemoryNetworkSettings Network { get; init; } = new();
+
+    /// <summary>The release that the disks are formatted for, or null for the newest.</summary>
+    public string? Release { get; init; }
+}
