@@ -13,7 +13,8 @@ internal sealed class Comparison(Options options, Random random, TsvFile tsv)
 {
     public List<ServerRuns> Run(Cell cell, IEnumerable<Server> servers, RunPlace place)
     {
-        List<ServerRuns> all = [.. servers.Where(server => cell.Includes(server.Source.Kind)).Select(server => new ServerRuns(server))];
+        IEnumerable<Server> able = servers.Where(server => cell.Includes(server.Source.Kind) && server.Nodes.Count == cell.Nodes);
+        List<ServerRuns> all = [.. able.Select(server => new ServerRuns(server))];
         var workloads = new Dictionary<ServerRuns, IWorkload>();
         try
         {

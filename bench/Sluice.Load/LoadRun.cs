@@ -60,7 +60,7 @@ internal sealed class LoadRun(Options options) : IDisposable
     private void Abandon(PosixSignalContext context)
     {
         context.Cancel = true;
-        Server.KillAll();
+        Node.KillAll();
         try
         {
             Directory.Delete(_directory, recursive: true);
@@ -100,7 +100,8 @@ internal sealed class LoadRun(Options options) : IDisposable
                 _servers.RemoveAt(i);
             }
             Progress.Say($"{source.Name} starts");
-            _servers.Insert(i, Server.Start(source, _directory, [.. cell.Settings(source.Kind), .. options.SettingsFor(source)]));
+            string[] settings = [.. cell.Settings(source.Kind), .. options.SettingsFor(source)];
+            _servers.Insert(i, Server.Start(source, _directory, settings, cell.Nodes));
         }
     }
 

@@ -24,11 +24,14 @@ internal abstract record Cell(string Name)
     /// <summary>The highest number of runs, for work that takes long and varies little.</summary>
     public int MostPairs { get; init; } = int.MaxValue;
 
+    /// <summary>The number of nodes of each server. Their CPU times are added.</summary>
+    public int Nodes { get; init; } = 1;
+
     /// <summary>Settings for which the cell needs its own servers. If there are none, it uses the shared ones.</summary>
     public virtual string[] Settings(ServerKind kind) => [];
 
     /// <summary>Cells with the same mode share servers.</summary>
-    public virtual string Mode => "";
+    public virtual string Mode => Nodes > 1 ? "cluster" : "";
 
     public abstract IWorkload Open(Server server, RunPlace place);
 

@@ -7,13 +7,19 @@ namespace Sluice.Load.Cells;
 /// <param name="Name">The name on the command line.</param>
 /// <param name="IsFetch">True for Fetch, false for Produce.</param>
 /// <param name="Bytes">The size of a batch, or of a fetch.</param>
-/// <param name="Connections">The number of connections, which use 8 partitions.</param>
+/// <param name="Connections">The number of connections.</param>
 /// <param name="Depth">The number of requests that a connection sends without waiting.</param>
 /// <param name="Requests">The number of requests in a run.</param>
 internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int Connections, int Depth, int Requests) : Cell(Name)
 {
     private const int SmallBytes = 4096;
     private const string FlushMode = "flush";
+
+    /// <summary>The number of partitions that the connections use.</summary>
+    public int Partitions { get; init; } = 8;
+
+    /// <summary>The warm-up repeats this number of requests until its time is over, so it sends at least as many.</summary>
+    public int WarmRequests { get; init; } = Math.Max(Requests / 5, Connections);
 
     /// <summary>True if the page cache of the log is emptied before each run.</summary>
     public bool IsCold { get; init; }
@@ -23,7 +29,7 @@ internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int 
 
     public override bool Includes(ServerKind kind) => kind != ServerKind.Floor || !IsFlushed;
 
-    public override string Mode => IsFlushed ? FlushMode : "";
+    public override string Mode => IsFlushed ? FlushMode : base.Mode;
 
     /// <summary>True if the cost is given per 100,000 requests, and false if it is given per GiB.</summary>
     public bool IsPerRequest => Bytes < SmallBytes;

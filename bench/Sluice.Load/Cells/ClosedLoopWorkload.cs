@@ -10,11 +10,9 @@ namespace Sluice.Load.Cells;
 /// </summary>
 internal sealed class ClosedLoopWorkload : IWorkload
 {
-    private const int Partitions = 8;
     private const int StoredBatchBytes = 16 << 10;
     private const long RingBytes = 64 << 20;
     private const int MostFetchFrames = 32;
-    private const int WarmParts = 5;
     private const int FloorMisalignment = 1024;
 
     private readonly ClosedLoopCell _cell;
@@ -32,13 +30,13 @@ internal sealed class ClosedLoopWorkload : IWorkload
         _place = place;
         _batch = Requests.Batch(cell.IsFetch ? StoredBatchBytes : cell.Bytes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         _fetchFrames = cell.IsCold ? cell.Requests / cell.Connections : (int)Math.Clamp(RingBytes / cell.Bytes, 1, MostFetchFrames);
-        _loop = new LoadLoop(server.Endpoint, cell.Connections, cell.Depth);
+        _loop = new LoadLoop(connection => server.LeaderOf(connection % cell.Partitions), cell.Connections, cell.Depth);
         if (cell.IsFetch) RenewTopic();
     }
 
     public void Warm(double seconds)
     {
-        int part = Math.Max(_cell.Requests / WarmParts, _cell.Connections);
+        int part = _cell.WarmRequests;
         // Reads everything once, because the floor creates its records when they are requested for the first time.
         if (_cell.IsFetch) _loop.RunEvenly(_fetchFrames * _cell.Connections);
         for (double done = 0; done < seconds;)
@@ -51,10 +49,10 @@ internal sealed class ClosedLoopWorkload : IWorkload
 
     public void Prepare()
     {
-        if (_cell.IsCold) LogCache.Drop(_server.DataDirectory ?? throw new NotSupportedException("whose logs are where is not known"));
+        if (_cell.IsCold) LogCache.Drop(_server.Node.DataDirectory ?? throw new NotSupportedException("whose logs are where is not known"));
         if (_cell.IsFetch) return;
         RenewTopic();
-        MemoryBacking.Back(_place.Directory, (long)_cell.Requests * _cell.Bytes);
+        MemoryBacking.Back(_place.Directory, (long)_cell.Requests * _cell.Bytes * _cell.Nodes);
     }
 
     public Sample Run()
@@ -85,8 +83,8 @@ internal sealed class ClosedLoopWorkload : IWorkload
     private void RenewTopic()
     {
         _topic?.Dispose();
-        _topic = new Topic(_server, _place, Partitions);
-        int used = Math.Min(Partitions, _cell.Connections);
+        _topic = new Topic(_server, _place, _cell.Partitions);
+        int used = Math.Min(_cell.Partitions, _cell.Connections);
         // The topic begins with a small batch, so that the others don't begin at the beginning of a memory page.
         for (int i = 0; i < used && _cell.IsFetch; i++) _topic.Fill(i, _batch, (_fetchFrames + 1) * (_cell.Bytes / StoredBatchBytes));
         FrameRing[] rings = [.. Enumerable.Range(0, used).Select(i => _cell.IsFetch ? FetchRing(i) : ProduceRing(i))];
@@ -96,7 +94,7 @@ internal sealed class ClosedLoopWorkload : IWorkload
     private FrameRing ProduceRing(int partition)
     {
         ResponseCheck check = _server.Endpoint.IsFloor ? ResponseCheck.None : ResponseCheck.ForProduce(_topic!.Name);
-        return FrameRing.Repeat(Requests.Produce(_topic!.Name, partition, _batch), _cell.Depth, check);
+        return FrameRing.Repeat(Requests.Produce(_topic!.Name, partition, _batch, _server.Acks), _cell.Depth, check);
     }
 
     // Each fetch begins where the previous one ended.

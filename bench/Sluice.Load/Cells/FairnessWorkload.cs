@@ -96,7 +96,10 @@ internal sealed class FairnessWorkload : IWorkload
             Cost = capped.Percentile(P99) / p99,
             Also = uncapped.Percentile(P99) / p99,
             Server = new ServerReading(
-                Cpu() - before, MemoryReading.ResidentMiB(_server.ProcessId), MemoryReading.PeakMiB(_server.ProcessId), double.NaN),
+                Cpu() - before,
+                MemoryReading.ResidentMiB(_server.Node.ProcessId),
+                MemoryReading.PeakMiB(_server.Node.ProcessId),
+                double.NaN),
         };
     }
 
@@ -119,13 +122,13 @@ internal sealed class FairnessWorkload : IWorkload
         + $"{Figures.Short(cores)} cores");
 
     // Includes both brokers, so that neither counts as another program.
-    private ProcessReading Cpu() => ProcessReading.Of(_server.ProcessId) + ProcessReading.Of(_other.ProcessId);
+    private ProcessReading Cpu() => ProcessReading.Of(_server.Node.ProcessId) + ProcessReading.Of(_other.Node.ProcessId);
 
     private (double Responses, ProcessReading Cpu) Flooded(FloodSource source, double perSecond, LatencyHistogram latencies)
     {
         using Flood flood = source.Open(perSecond * PhaseSeconds);
         double answered;
-        ProcessReading before = ProcessReading.Of(source.Server.ProcessId);
+        ProcessReading before = ProcessReading.Of(source.Server.Node.ProcessId);
         flood.Start(perSecond);
         try
         {
@@ -135,7 +138,7 @@ internal sealed class FairnessWorkload : IWorkload
         {
             answered = flood.Stop();
         }
-        ProcessReading cpu = ProcessReading.Of(source.Server.ProcessId) - before;
+        ProcessReading cpu = ProcessReading.Of(source.Server.Node.ProcessId) - before;
         source.Clean();
         return (answered, cpu);
     }

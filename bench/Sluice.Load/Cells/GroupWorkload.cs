@@ -20,7 +20,7 @@ internal sealed class GroupWorkload : IWorkload
         _topic = new Topic(server, place, partitions: 1);
         using var admin = new AdminConnection(server.Endpoint);
         FrameRing[] rings = [.. Enumerable.Range(0, cell.Members).Select(i => Ring(admin, $"{_topic.Name}-{i:d4}"))];
-        _loop = new LoadLoop(server.Endpoint, cell.Members, depth: 1);
+        _loop = new LoadLoop(_ => server.Endpoint, cell.Members, depth: 1);
         _loop.Use(connection => rings[connection]);
     }
 

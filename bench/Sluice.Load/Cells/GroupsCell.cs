@@ -31,20 +31,20 @@ internal sealed record GroupsCell(string Name, int Groups, int OffsetsPerGroup) 
 
         public void Warm(double seconds)
         {
+            _server.CreateTopic(_topic, _cell.OffsetsPerGroup);
             using (var admin = new AdminConnection(_server.Endpoint))
             {
-                admin.CreateTopic(_topic, _cell.OffsetsPerGroup);
                 admin.FindCoordinator("group");
                 for (int group = 0; group < _cell.Groups; group++) admin.CommitOffsets($"group-{group:d6}", _topic, _cell.OffsetsPerGroup);
             }
-            _server.Kill();
+            _server.Node.Kill();
         }
 
         public Sample Run()
         {
             long start = Stopwatch.GetTimestamp();
-            _server.Launch(isProbed: false);
-            using AdminConnection admin = _server.AwaitAdmin();
+            _server.Node.Launch(isProbed: false);
+            using AdminConnection admin = _server.Node.AwaitAdmin();
             long accepted = Stopwatch.GetTimestamp();
             admin.AwaitGroups(_cell.Groups);
             double loaded = Stopwatch.GetElapsedTime(accepted).TotalSeconds;
@@ -54,11 +54,11 @@ internal sealed record GroupsCell(string Name, int Groups, int OffsetsPerGroup) 
                 Count = 1,
                 Cost = loaded,
                 Also = Stopwatch.GetElapsedTime(start, accepted).TotalSeconds,
-                Server = ServerReading.SinceStart(_server.ProcessId),
+                Server = ServerReading.SinceStart(_server.Nodes),
             };
         }
 
-        public void Clean() => _server.Kill();
+        public void Clean() => _server.Node.Kill();
 
         public void Dispose() => _server.Dispose();
     }

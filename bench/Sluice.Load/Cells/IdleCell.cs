@@ -37,7 +37,7 @@ internal sealed record IdleCell(string Name, int Connections) : Cell(Name)
 
         public Sample Run()
         {
-            int processId = _server!.ProcessId;
+            int processId = _server!.Node.ProcessId;
             double before = MemoryReading.ResidentMiB(processId);
             ProcessReading cpu = ProcessReading.Of(processId);
             double seconds = _swarm!.Open(cell.Connections, AtATime, isKept: true);

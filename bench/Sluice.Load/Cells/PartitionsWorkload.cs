@@ -30,7 +30,7 @@ internal sealed class PartitionsWorkload : IWorkload
         long start = Stopwatch.GetTimestamp();
         _topic = new Topic(server, place, cell.Partitions);
         _createdInSeconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
-        _loop = new LoadLoop(server.Endpoint, Connections, cell.IsFetch ? 1 : Depth);
+        _loop = new LoadLoop(_ => server.Endpoint, Connections, cell.IsFetch ? 1 : Depth);
         byte[] batch = Requests.Batch(BatchBytes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         _loop.Use(connection => cell.IsFetch ? FetchRing(connection) : ProduceRing(connection, batch));
     }

@@ -37,28 +37,25 @@ internal sealed record RestartCell(string Name, int Topics, int PartitionsPerTop
 
         public void Warm(double seconds)
         {
-            using (var admin = new AdminConnection(_server.Endpoint))
-            {
-                foreach (string topic in _topics) admin.CreateTopic(topic, _cell.PartitionsPerTopic);
-            }
+            foreach (string topic in _topics) _server.CreateTopic(topic, _cell.PartitionsPerTopic);
             Append(Requests.Batch(LogBytes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
-            _server.Stop();
+            _server.Node.Stop();
         }
 
         public void Prepare()
         {
             if (!_cell.IsKilled) return;
-            _server.Launch(isProbed: false);
-            _server.AwaitListening();
+            _server.Node.Launch(isProbed: false);
+            _server.AwaitReady();
             Append(_small);
-            _server.Kill();
+            _server.Node.Kill();
         }
 
         public Sample Run()
         {
             long start = Stopwatch.GetTimestamp();
-            _server.Launch(isProbed: false);
-            using AdminConnection first = _server.AwaitAdmin();
+            _server.Node.Launch(isProbed: false);
+            using AdminConnection first = _server.Node.AwaitAdmin();
             double accepted = Stopwatch.GetElapsedTime(start).TotalSeconds;
             first.Produce(_topics[^1], _cell.PartitionsPerTopic - 1, _small);
             double acknowledged = Stopwatch.GetElapsedTime(start).TotalSeconds;
@@ -68,11 +65,11 @@ internal sealed record RestartCell(string Name, int Topics, int PartitionsPerTop
                 Count = 1,
                 Cost = acknowledged,
                 Also = accepted,
-                Server = ServerReading.SinceStart(_server.ProcessId),
+                Server = ServerReading.SinceStart(_server.Nodes),
             };
         }
 
-        public void Clean() => _server.Stop();
+        public void Clean() => _server.Node.Stop();
 
         public void Dispose() => _server.Dispose();
 

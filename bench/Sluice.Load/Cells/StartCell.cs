@@ -27,8 +27,8 @@ internal sealed record StartCell(string Name) : Cell(Name)
         public Sample Run()
         {
             long start = Stopwatch.GetTimestamp();
-            _server.Launch(isProbed: false);
-            using AdminConnection first = _server.AwaitAdmin();
+            _server.Node.Launch(isProbed: false);
+            using AdminConnection first = _server.Node.AwaitAdmin();
             double accepted = Stopwatch.GetElapsedTime(start).TotalSeconds;
             first.AskApiVersions();
             double answered = Stopwatch.GetElapsedTime(start).TotalSeconds;
@@ -38,11 +38,11 @@ internal sealed record StartCell(string Name) : Cell(Name)
                 Count = 1,
                 Cost = accepted,
                 Also = answered,
-                Server = ServerReading.SinceStart(_server.ProcessId),
+                Server = ServerReading.SinceStart(_server.Nodes),
             };
         }
 
-        public void Clean() => _server.Stop();
+        public void Clean() => _server.Node.Stop();
 
         public void Dispose() => _server.Dispose();
     }

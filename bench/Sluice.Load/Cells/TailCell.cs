@@ -8,7 +8,7 @@ namespace Sluice.Load.Cells;
 /// <param name="Depth">The number of requests that a producer sends without waiting, or 0 for a fixed rate.</param>
 internal sealed record TailCell(string Name, int RecordsPerPartition, int Depth) : Cell(Name)
 {
-    public const int Partitions = 4;
+    public int Partitions { get; init; } = 4;
 
     public override IWorkload Open(Server server, RunPlace place) => new TailWorkload(this, server, place);
 }

@@ -21,22 +21,22 @@ internal sealed class TailWorkload : IWorkload
     {
         _cell = cell;
         _place = place;
-        _topic = new Topic(server, place, TailCell.Partitions);
+        _topic = new Topic(server, place, cell.Partitions);
         byte[] batch = Requests.Batch(BatchBytes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         ResponseCheck check = ResponseCheck.ForProduce(_topic.Name);
         FrameRing[] rings =
         [
-            .. Enumerable.Range(0, TailCell.Partitions)
-                .Select(i => FrameRing.Repeat(Requests.Produce(_topic.Name, i, batch), Math.Max(1, cell.Depth), check)),
+            .. Enumerable.Range(0, cell.Partitions)
+                .Select(i => FrameRing.Repeat(Requests.Produce(_topic.Name, i, batch, server.Acks), Math.Max(1, cell.Depth), check)),
         ];
-        _loop = new TailLoop(server.Endpoint, _topic.Name, rings, offset: 1);
+        _loop = new TailLoop(server.LeaderOf, _topic.Name, rings, offset: 1);
     }
 
     public void Warm(double seconds)
     {
         for (double done = 0; done < seconds;) done += _loop.RunClosed(WarmRecords, WarmDepth);
         // Warms up with the fixed rate, too, because that is what will be measured.
-        if (_cell.Depth == 0) _loop.RunPaced(_place.Rate / TailCell.Partitions, _place.Rate);
+        if (_cell.Depth == 0) _loop.RunPaced(_place.Rate / _cell.Partitions, _place.Rate);
     }
 
     public Sample Run()
@@ -45,7 +45,7 @@ internal sealed class TailWorkload : IWorkload
         double seconds = isPaced
             ? _loop.RunPaced(_cell.RecordsPerPartition, _place.Rate)
             : _loop.RunClosed(_cell.RecordsPerPartition, _cell.Depth);
-        double count = (double)_cell.RecordsPerPartition * TailCell.Partitions;
+        double count = (double)_cell.RecordsPerPartition * _cell.Partitions;
         return new Sample
         {
             Seconds = seconds,

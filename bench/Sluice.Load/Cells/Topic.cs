@@ -10,15 +10,13 @@ internal sealed class Topic : IDisposable
     private const double GoneSeconds = 10;
 
     private readonly Server _server;
-    private readonly AdminConnection _admin;
 
     public Topic(Server server, RunPlace place, int partitions)
     {
         _server = server;
         Name = place.NextTopic();
-        _admin = new AdminConnection(server.Endpoint);
-        if (!server.Endpoint.IsFloor) _admin.CreateTopic(Name, partitions);
-        else _admin.RenewFloor();
+        if (!server.Endpoint.IsFloor) server.CreateTopic(Name, partitions);
+        else RenewFloor();
     }
 
     public string Name { get; }
@@ -27,28 +25,29 @@ internal sealed class Topic : IDisposable
     public void Fill(int partition, byte[] batch, int count)
     {
         if (_server.Endpoint.IsFloor) return;
-        for (int i = 0; i < count; i++) _admin.Produce(Name, partition, batch);
+        using var leader = new AdminConnection(_server.LeaderOf(partition));
+        for (int i = 0; i < count; i++) leader.Produce(Name, partition, batch, _server.Acks);
     }
 
     /// <summary>Deletes the topic and waits until its files are deleted, so that the system doesn't write them to the disk.</summary>
     public void Dispose()
     {
-        try
+        if (_server.HasEnded) return;
+        if (_server.Endpoint.IsFloor)
         {
-            if (_server.HasEnded) return;
-            if (_server.Endpoint.IsFloor) _admin.RenewFloor();
-            else _admin.DeleteTopic(Name);
-            if (_server.DataDirectory is not { } data || _server.Endpoint.IsFloor) return;
-            long start = Stopwatch.GetTimestamp();
-            while (Directory.EnumerateDirectories(data, $"{Name}-*").Any())
-            {
-                if (Stopwatch.GetElapsedTime(start).TotalSeconds > GoneSeconds) return;
-                Thread.Sleep(20);
-            }
+            RenewFloor();
+            return;
         }
-        finally
-        {
-            _admin.Dispose();
-        }
+        using (var admin = new AdminConnection(_server.Endpoint)) admin.DeleteTopic(Name);
+        long start = Stopwatch.GetTimestamp();
+        while (_server.Nodes.Any(HasFiles) && Stopwatch.GetElapsedTime(start).TotalSeconds < GoneSeconds) Thread.Sleep(20);
+    }
+
+    private bool HasFiles(Node node) => node.DataDirectory is { } data && Directory.EnumerateDirectories(data, $"{Name}-*").Any();
+
+    private void RenewFloor()
+    {
+        using var admin = new AdminConnection(_server.Endpoint);
+        admin.RenewFloor();
     }
 }

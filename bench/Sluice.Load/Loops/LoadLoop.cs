@@ -20,13 +20,15 @@ internal sealed class LoadLoop : IDisposable
     private FrameRing[] _rings = [];
     private int _left;
 
-    public LoadLoop(Endpoint endpoint, int connections, int depth)
+    /// <summary>Opens the connections, each to the address for its number.</summary>
+    public LoadLoop(Func<int, Endpoint> endpointOf, int connections, int depth)
     {
         var transport = new EpollTransport();
         _poller = transport.CreatePoller();
         _depth = depth;
         for (int i = 0; i < connections; i++)
         {
+            Endpoint endpoint = endpointOf(i);
             var connection = new LoadConnection(transport.Connect(endpoint.Host, endpoint.Port));
             connection.Connection.Register(_poller, connection);
             _connections.Add(connection);

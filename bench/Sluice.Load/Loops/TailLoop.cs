@@ -23,22 +23,20 @@ internal sealed class TailLoop : IDisposable
     private readonly FrameRing[] _rings;
 
     /// Creates the clients. Every partition of <paramref name="topic"/> already has <paramref name="offset"/> records.
-    public TailLoop(Endpoint endpoint, string topic, FrameRing[] rings, long offset)
+    public TailLoop(Func<int, Endpoint> leaderOf, string topic, FrameRing[] rings, long offset)
     {
         var transport = new EpollTransport();
         _poller = transport.CreatePoller();
         _rings = rings;
-        _producers = [.. rings.Select(_ => new LoadConnection(transport.Connect(endpoint.Host, endpoint.Port)))];
+        _producers = [.. rings.Select((_, i) => new LoadConnection(Connect(i)))];
         for (int i = 0; i < rings.Length; i++)
         {
             _producers[i].Use(rings[i]);
             _producers[i].Connection.Register(_poller, _producers[i]);
         }
-        _consumers =
-        [
-            .. Enumerable.Range(0, rings.Length)
-                .Select(i => new TailConsumer(transport.Connect(endpoint.Host, endpoint.Port), _poller, topic, i, offset)),
-        ];
+        _consumers = [.. rings.Select((_, i) => new TailConsumer(Connect(i), _poller, topic, i, offset))];
+
+        IConnection Connect(int partition) => transport.Connect(leaderOf(partition).Host, leaderOf(partition).Port);
     }
 
     /// <summary>The times from sending a record until its acknowledgement.</summary>

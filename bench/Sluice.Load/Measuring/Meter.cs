@@ -12,20 +12,17 @@ internal static class Meter
     {
         Machine.AwaitQuiet(QuietSeconds);
         workload.Prepare();
-        if (!server.HasEnded) MemoryReading.ResetPeak(server.ProcessId);
+        Node[] nodes = server.HasEnded ? [] : [.. server.Nodes];
+        foreach (Node node in nodes) MemoryReading.ResetPeak(node.ProcessId);
         double allocated = Allocated(server);
-        ProcessReading cpu = server.HasEnded ? default : ProcessReading.Of(server.ProcessId);
+        ProcessReading cpu = ProcessReading.Of(nodes);
         ProcessReading self = ProcessReading.Of(Environment.ProcessId);
         double busy = Machine.BusySeconds();
         long start = System.Diagnostics.Stopwatch.GetTimestamp();
         Sample sample = workload.Run();
         double seconds = System.Diagnostics.Stopwatch.GetElapsedTime(start).TotalSeconds;
         self = ProcessReading.Of(Environment.ProcessId) - self;
-        ServerReading reading = sample.Server ?? new ServerReading(
-            ProcessReading.Of(server.ProcessId) - cpu,
-            MemoryReading.ResidentMiB(server.ProcessId),
-            MemoryReading.PeakMiB(server.ProcessId),
-            Allocated(server) - allocated);
+        ServerReading reading = sample.Server ?? ServerReading.Since(cpu, nodes) with { AllocatedBytes = Allocated(server) - allocated };
         busy = Machine.BusySeconds() - busy;
         var result = new RunResult
         {
@@ -49,7 +46,7 @@ internal static class Meter
     }
 
     private static double Allocated(Server server) =>
-        server.HasEnded ? double.NaN : server.Allocations?.AllocatedBytes() ?? double.NaN;
+        server.HasEnded ? double.NaN : server.Nodes.Sum(node => node.Allocations?.AllocatedBytes() ?? double.NaN);
 
     private static double Milliseconds(Sample sample, double share) =>
         sample.Latencies is null ? double.NaN : sample.Latencies.Percentile(share) / 1000;

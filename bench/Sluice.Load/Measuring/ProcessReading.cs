@@ -1,4 +1,5 @@
 using System.Globalization;
+using Sluice.Load.Servers;
 
 namespace Sluice.Load.Measuring;
 
@@ -16,6 +17,9 @@ internal readonly record struct ProcessReading(double UserSeconds, double System
         string[] fields = line[(line.LastIndexOf(')') + 2)..].Split(' ');
         return new ProcessReading(Ticks(fields[11]), Ticks(fields[12]));
     }
+
+    public static ProcessReading Of(IEnumerable<Node> nodes) =>
+        nodes.Aggregate(default(ProcessReading), (sum, node) => sum + Of(node.ProcessId));
 
     public static ProcessReading operator -(ProcessReading later, ProcessReading earlier) =>
         new(later.UserSeconds - earlier.UserSeconds, later.SystemSeconds - earlier.SystemSeconds);

@@ -33,7 +33,7 @@ internal sealed class TargetTable
     {
         Dictionary<ServerKind, double> resident = servers.Where(server => !server.HasEnded)
             .DistinctBy(server => server.Source.Kind)
-            .ToDictionary(server => server.Source.Kind, server => MemoryReading.ResidentMiB(server.ProcessId));
+            .ToDictionary(server => server.Source.Kind, server => MemoryReading.ResidentMiB(server.Node.ProcessId));
         if (!resident.TryGetValue(ServerKind.Sluice, out double ours) || !resident.TryGetValue(ServerKind.Kafka, out double theirs)) return;
         string measured = $"{Figures.Short(ours)} of {Figures.Short(theirs)} MiB";
         _rows.Add(("resident memory after the matrix ≤ 1/5 of Apache Kafka's", measured, ours <= theirs / 5));

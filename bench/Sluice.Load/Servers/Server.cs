@@ -1,67 +1,53 @@
-using System.Collections.Concurrent;
-using System.Diagnostics;
-using System.Globalization;
-using System.Net.Sockets;
 using Sluice.Load.Wire;
 
 namespace Sluice.Load.Servers;
 
 /// <summary>
-/// A server with its own directory, which is deleted afterwards. Kafka and Sluice are formatted and started by the same tools,
-/// <c>kafka-storage</c> and <c>kafka-server-start</c>, with the same settings. A server can be stopped and started again.
+/// What is measured: one node, or a cluster of several. In a cluster, every node has a replica of every partition, and the nodes lead the
+/// partitions in turn. So the tool knows all leaders without asking for them.
 /// </summary>
 internal sealed class Server : IDisposable
 {
-    private const int StopMs = 30_000;
-    private const double ReadySeconds = 120;
+    private const int FirstBatchBytes = 1024;
 
-    private static readonly ConcurrentDictionary<int, Process> Running = new();
-
-    private readonly string? _directory;
-    private Process? _process;
-
-    /// <summary>Formats the directory. <see cref="Launch"/> starts the server.</summary>
-    public Server(ServerSource source, string parentDirectory, IReadOnlyList<string> settings)
+    /// <summary>Formats the nodes without starting them. The floor and a server that is already running always have one node.</summary>
+    public Server(ServerSource source, string parentDirectory, IReadOnlyList<string> settings, int nodes = 1)
     {
         Source = source;
-        Endpoint = source.RunningAt;
-        if (source.IsRunning) return;
-        _directory = Directory.CreateDirectory(Path.Combine(parentDirectory, $"{source.Name}-{Guid.NewGuid():N}"[..^24])).FullName;
-        DataDirectory = Path.Combine(_directory, "data");
-        int port = source.Kind == ServerKind.Floor
-            ? ServerProperties.FreePorts().First
-            : ServerProperties.Write(PropertiesFile, DataDirectory, settings);
-        Endpoint = new Endpoint("127.0.0.1", port, source.Kind == ServerKind.Floor);
-        if (source.Kind != ServerKind.Floor) Format();
+        bool isFormatted = !source.IsRunning && source.Kind != ServerKind.Floor;
+        int count = isFormatted ? nodes : 1;
+        int[] ports = ServerProperties.FreePorts(2 * count);
+        Nodes = [.. ports[..count].Select((port, i) => new Node(source, parentDirectory, i + 1, port))];
+        if (isFormatted) Format([.. ports[count..].Select(port => $"127.0.0.1:{port}")], settings);
     }
 
     public ServerSource Source { get; }
 
     public string Name => Source.Name;
 
-    public Endpoint Endpoint { get; }
+    public IReadOnlyList<Node> Nodes { get; }
 
-    public int ProcessId => _process?.Id ?? Source.RunningProcessId;
+    /// <summary>The only node, for cells that don't know clusters.</summary>
+    public Node Node => Nodes.Single();
 
-    /// <summary>The log directory, or null if the server was already running.</summary>
-    public string? DataDirectory { get; }
+    /// <summary>An address for requests that any node can answer.</summary>
+    public Endpoint Endpoint => Nodes[0].Endpoint;
 
-    /// <summary>Reports the allocated bytes, or null if the server can't.</summary>
-    public AllocationProbe? Allocations { get; private set; }
+    /// <summary>The <c>acks</c> of producers, which wait for all replicas in a cluster.</summary>
+    public short Acks => IsCluster ? Requests.AllAcks : (short)1;
 
-    public bool HasEnded => _process is null ? !Directory.Exists($"/proc/{Source.RunningProcessId}") : _process.HasExited;
+    /// <summary>True if any node has ended.</summary>
+    public bool HasEnded => Nodes.Any(node => node.HasEnded);
 
-    private string LogFile => Path.Combine(_directory!, "server.log");
+    private bool IsCluster => Nodes.Count > 1;
 
-    private string PropertiesFile => Path.Combine(_directory!, "server.properties");
-
-    public static Server Start(ServerSource source, string parentDirectory, IReadOnlyList<string> settings)
+    public static Server Start(ServerSource source, string parentDirectory, IReadOnlyList<string> settings, int nodes = 1)
     {
-        var server = new Server(source, parentDirectory, settings);
+        var server = new Server(source, parentDirectory, settings, nodes);
         try
         {
-            server.Launch(isProbed: true);
-            server.AwaitListening();
+            foreach (Node node in server.Nodes) node.Launch(isProbed: true);
+            server.AwaitReady();
             return server;
         }
         catch
@@ -71,102 +57,50 @@ internal sealed class Server : IDisposable
         }
     }
 
-    /// <summary>Kills all servers that were started.</summary>
-    public static void KillAll()
+    /// <summary>Waits until all nodes listen and know each other. A topic that is created earlier would get other leaders.</summary>
+    public void AwaitReady()
     {
-        foreach (Process process in Running.Values)
+        foreach (Node node in Nodes)
         {
-            process.Kill();
-            process.WaitForExit();
+            using AdminConnection admin = node.AwaitAdmin();
+            if (IsCluster) admin.AwaitBrokers(Nodes.Count);
         }
     }
 
-    /// <summary>Starts the process without waiting for it.</summary>
-    public void Launch(bool isProbed)
-    {
-        if (Source.IsRunning) return;
-        _process?.Dispose();
-        string[] command = Source.Kind == ServerKind.Floor
-            ? [Path.Combine(Source.Place, "Sluice.Floor"), Endpoint.Port.ToString(CultureInfo.InvariantCulture), DataDirectory!]
-            : [.. Tool("kafka-server-start"), PropertiesFile];
-        var info = new ProcessStartInfo("sh", ["-c", "exec \"$@\" >> \"$0\" 2>&1 < /dev/null", LogFile, .. command]);
-        if (isProbed && Source.Kind != ServerKind.Kafka) Allocations = AllocationProbe.Create(_directory!, info.Environment);
-        _process = Process.Start(info)!;
-        Running[_process.Id] = _process;
-    }
+    public Endpoint LeaderOf(int partition) => Nodes[partition % Nodes.Count].Endpoint;
 
-    public void AwaitListening() => AwaitAdmin().Dispose();
-
-    /// <summary>Waits until the server accepts a connection.</summary>
-    public AdminConnection AwaitAdmin()
+    /// <summary>Creates a topic and writes one batch to each partition, which shows that its leader and its followers are ready.</summary>
+    public void CreateTopic(string topic, int partitions)
     {
-        long start = Stopwatch.GetTimestamp();
-        while (true)
+        using (var admin = new AdminConnection(Endpoint)) admin.CreateTopic(topic, partitions, Nodes.Count);
+        byte[] batch = Requests.Batch(FirstBatchBytes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        foreach (IGrouping<Endpoint, int> led in Enumerable.Range(0, partitions).GroupBy(LeaderOf))
         {
-            try
-            {
-                return new AdminConnection(Endpoint);
-            }
-            catch (SocketException)
-            {
-                if (HasEnded) throw new InvalidOperationException($"{Name} ended while it started:\n{LastWords()}");
-                if (Stopwatch.GetElapsedTime(start).TotalSeconds > ReadySeconds) throw new TimeoutException($"{Name} does not listen");
-                Thread.Sleep(1);
-            }
+            using var leader = new AdminConnection(led.Key);
+            foreach (int partition in led) leader.Produce(topic, partition, batch, Acks);
         }
     }
 
-    /// <summary>The last lines of its output, for error messages.</summary>
-    public string LastWords() =>
-        _directory is null || !File.Exists(LogFile) ? "" : string.Join('\n', File.ReadLines(LogFile).TakeLast(12));
-
-    /// <summary>Kills the process.</summary>
-    public void Kill()
-    {
-        _process?.Kill();
-        _process?.WaitForExit();
-    }
-
-    /// <summary>Stops the process with SIGTERM.</summary>
-    public void Stop()
-    {
-        if (_process is null) return;
-        if (!_process.HasExited)
-        {
-            using Process kill = Process.Start("kill", [ProcessId.ToString(CultureInfo.InvariantCulture)]);
-            kill.WaitForExit();
-            if (!_process.WaitForExit(StopMs)) _process.Kill();
-            _process.WaitForExit();
-        }
-        Running.TryRemove(_process.Id, out _);
-        Allocations?.Dispose();
-        Allocations = null;
-    }
+    /// <summary>The last lines of the nodes that have ended, for error messages.</summary>
+    public string LastWords() => string.Join('\n', Nodes.Where(node => node.HasEnded).Select(node => node.LastWords()));
 
     public void Dispose()
     {
-        Stop();
-        _process?.Dispose();
-        if (_directory is not null) Directory.Delete(_directory, recursive: true);
-    }
-
-    private void Format()
-    {
-        string id = Convert.ToBase64String(Guid.NewGuid().ToByteArray()).Replace('+', 'A').Replace('/', 'B').TrimEnd('=');
-        string[] tool = Tool("kafka-storage");
-        var info = new ProcessStartInfo(tool[0], [.. tool[1..], "format", "-t", id, "-c", PropertiesFile, "--standalone"])
+        foreach (Node node in Nodes)
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using Process format = Process.Start(info)!;
-        Task<string> errors = format.StandardError.ReadToEndAsync();
-        string said = format.StandardOutput.ReadToEnd();
-        format.WaitForExit();
-        if (format.ExitCode != 0) throw new InvalidOperationException($"{Name}: kafka-storage failed:\n{said}{errors.Result}");
+            // In an orderly stop, the last node would wait for a quorum that is gone.
+            if (IsCluster) node.Kill();
+            node.Dispose();
+        }
     }
 
-    private string[] Tool(string name) => Source.Kind == ServerKind.Kafka
-        ? [Path.Combine(Source.Place, "bin", "kafka"), name]
-        : [Path.Combine(Source.Place, "sluice"), name];
+    private static string NewId() => Convert.ToBase64String(Guid.NewGuid().ToByteArray()).Replace('+', 'A').Replace('/', 'B').TrimEnd('=');
+
+    // If a setting is named twice, the last value counts.
+    private void Format(string[] controllers, IReadOnlyList<string> settings)
+    {
+        string voters = string.Join(',', Nodes.Select(node => $"{node.Id}@{controllers[node.Id - 1]}:{NewId()}"));
+        string[] options = IsCluster ? ["-t", NewId(), "--initial-controllers", voters] : ["-t", NewId(), "--standalone"];
+        foreach (Node node in Nodes) node.Format([.. ServerProperties.Of(node, controllers), .. settings], options);
+    }
 }

@@ -1,30 +1,24 @@
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 
 namespace Sluice.Load.Servers;
 
-/// <summary>Writes the <c>server.properties</c> for Kafka and Sluice, with two free ports.</summary>
+/// <summary>The <c>server.properties</c> for Kafka and Sluice. Every node is both a broker and a controller.</summary>
 internal static class ServerProperties
 {
-    /// <summary>Writes the file and returns the broker's port.</summary>
-    /// <param name="path">The path of the file.</param>
-    /// <param name="dataDirectory">The log directory.</param>
-    /// <param name="settings">More settings as <c>key=value</c>. If one is named twice, the last value counts.</param>
-    public static int Write(string path, string dataDirectory, IEnumerable<string> settings)
+    /// <summary>Returns the lines for a node. <paramref name="controllers"/> are the addresses of all nodes, ordered by id.</summary>
+    public static string[] Of(Node node, string[] controllers)
     {
-        (int port, int controllerPort) = FreePorts();
-        string listeners = string.Create(
-            CultureInfo.InvariantCulture, $"PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controllerPort}");
+        string listeners = $"PLAINTEXT://127.0.0.1:{node.Endpoint.Port},CONTROLLER://{controllers[node.Id - 1]}";
         string[] lines =
         [
             "process.roles=broker,controller",
-            "node.id=1",
-            string.Create(CultureInfo.InvariantCulture, $"controller.quorum.bootstrap.servers=127.0.0.1:{controllerPort}"),
+            $"node.id={node.Id}",
+            $"controller.quorum.bootstrap.servers={string.Join(',', controllers)}",
             $"listeners={listeners}",
             $"advertised.listeners={listeners}",
             "controller.listener.names=CONTROLLER",
-            $"log.dirs={dataDirectory}",
+            $"log.dirs={node.DataDirectory}",
             "offsets.topic.replication.factor=1",
             "transaction.state.log.replication.factor=1",
             "transaction.state.log.min.isr=1",
@@ -34,16 +28,17 @@ internal static class ServerProperties
             // Deletes topics soon, before the system writes their records to the disk.
             "log.segment.delete.delay.ms=300",
         ];
-        File.WriteAllLines(path, lines.Concat(settings));
-        return port;
+        // Otherwise Kafka deletes nothing in the first 30 s after a start, and the tool would wait for that after each failover.
+        return controllers.Length == 1 ? lines : [.. lines, "log.initial.task.delay.ms=300"];
     }
 
-    public static (int First, int Second) FreePorts()
+    /// <summary>Returns free ports. They differ, because all are held until the last one is found.</summary>
+    public static int[] FreePorts(int count)
     {
-        using var first = new TcpListener(IPAddress.Loopback, 0);
-        using var second = new TcpListener(IPAddress.Loopback, 0);
-        first.Start();
-        second.Start();
-        return (((IPEndPoint)first.LocalEndpoint).Port, ((IPEndPoint)second.LocalEndpoint).Port);
+        TcpListener[] listeners = [.. Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0))];
+        foreach (TcpListener listener in listeners) listener.Start();
+        int[] ports = [.. listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port)];
+        foreach (TcpListener listener in listeners) listener.Dispose();
+        return ports;
     }
 }

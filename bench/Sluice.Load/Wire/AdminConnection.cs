@@ -30,27 +30,54 @@ internal sealed class AdminConnection : IDisposable
         }
     }
 
-    /// <summary>Creates a topic and waits until all partitions can be written.</summary>
-    public void CreateTopic(string topic, int partitions)
+    /// <summary>Creates a topic with a replica on each of so many nodes.</summary>
+    public void CreateTopic(string topic, int partitions, int nodes)
     {
-        ErrorCode error = Responses.CreateTopic(Ask(Requests.CreateTopic(topic, partitions)));
+        ErrorCode error = Responses.CreateTopic(Ask(Requests.CreateTopic(topic, partitions, nodes)));
         if (error != ErrorCode.None) throw new InvalidOperationException($"creating {topic}: {error}");
-        byte[] batch = Requests.Batch(1024, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
-        for (int partition = 0; partition < partitions; partition++) Produce(topic, partition, batch);
     }
 
     /// <summary>Produces a batch. Tries again while the partition has no leader.</summary>
-    public void Produce(string topic, int partition, byte[] batch)
+    public void Produce(string topic, int partition, byte[] batch, short acks = 1) => ProduceToAny([this], topic, partition, batch, acks);
+
+    /// <summary>Offers a batch to one node after the other, until the leader is among them and accepts it.</summary>
+    public static void ProduceToAny(IReadOnlyList<AdminConnection> nodes, string topic, int partition, byte[] batch, short acks)
     {
-        byte[] frame = Requests.Produce(topic, partition, batch);
+        byte[] frame = Requests.Produce(topic, partition, batch, acks);
         for (int attempt = 0; ; attempt++)
         {
-            ErrorCode error = Responses.Produce(Ask(frame));
-            if (error == ErrorCode.None) return;
-            bool isTransient = error is ErrorCode.UnknownTopicOrPartition or ErrorCode.NotLeaderOrFollower or ErrorCode.LeaderNotAvailable;
-            if (!isTransient || attempt == MostAttempts) throw new InvalidOperationException($"producing to {topic}-{partition}: {error}");
+            foreach (AdminConnection node in nodes)
+            {
+                ErrorCode error = Responses.Produce(node.Ask(frame));
+                if (error == ErrorCode.None) return;
+                bool isTransient = error is ErrorCode.UnknownTopicOrPartition or ErrorCode.NotLeaderOrFollower
+                    or ErrorCode.LeaderNotAvailable or ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend;
+                if (!isTransient || attempt == MostAttempts)
+                    throw new InvalidOperationException($"producing to {topic}-{partition}: {error}");
+            }
             Thread.Sleep(RetryMs);
         }
+    }
+
+    /// <summary>Waits until the node knows so many brokers that are not fenced.</summary>
+    public void AwaitBrokers(int count)
+    {
+        for (int attempt = 0; ; attempt++)
+        {
+            int known = Responses.Read<MetadataResponse>(Ask(Requests.Metadata()), ApiKey.Metadata, 9).Brokers.Count;
+            if (known == count) return;
+            if (attempt == MostAttempts) throw new InvalidOperationException($"{known} of {count} brokers are there");
+            Thread.Sleep(RetryMs);
+        }
+    }
+
+    /// <summary>Returns the id of the active controller. Metadata responses don't tell it: they name any broker.</summary>
+    public int ActiveController()
+    {
+        var quorum = Responses.Read<DescribeQuorumResponse>(Ask(Requests.DescribeQuorum()), ApiKey.DescribeQuorum, 0);
+        var error = (ErrorCode)(quorum.ErrorCode != 0 ? quorum.ErrorCode : quorum.Topics[0].Partitions[0].ErrorCode);
+        if (error != ErrorCode.None) throw new InvalidOperationException($"describing the quorum: {error}");
+        return quorum.Topics[0].Partitions[0].LeaderId;
     }
 
     public void DeleteTopic(string topic)

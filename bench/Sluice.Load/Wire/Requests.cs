@@ -10,6 +10,7 @@ internal static class Requests
 {
     public const short ProduceVersion = 9;
     public const short FetchVersion = 12;
+    public const short AllAcks = -1;
 
     private const int RecordBytes = 1000;
 
@@ -38,12 +39,13 @@ internal static class Requests
         throw new InvalidOperationException($"no batch of {bytes} bytes");
     }
 
-    public static byte[] Produce(string topic, int partition, byte[] batch) => Frame(ApiKey.Produce, ProduceVersion, new ProduceRequest
-    {
-        Acks = 1,
-        TimeoutMs = 30_000,
-        TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition, Records = batch }] }],
-    });
+    public static byte[] Produce(string topic, int partition, byte[] batch, short acks = 1) =>
+        Frame(ApiKey.Produce, ProduceVersion, new ProduceRequest
+        {
+            Acks = acks,
+            TimeoutMs = 30_000,
+            TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition, Records = batch }] }],
+        });
 
     /// <summary>The ApiVersions request that clients send first.</summary>
     public static byte[] ApiVersions() => Frame(
@@ -78,20 +80,25 @@ internal static class Requests
         Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = 0, Timestamp = -1 }] }],
     });
 
-    public static byte[] CreateTopic(string topic, int partitions) => Frame(ApiKey.CreateTopics, 7, new CreateTopicsRequest
+    /// <summary>In a cluster, the request names the replicas, so that all servers have the same leaders.</summary>
+    public static byte[] CreateTopic(string topic, int partitions, int nodes)
     {
-        TimeoutMs = 30_000,
-        Topics =
-        [
-            new()
+        CreateTopicsRequestTopic wanted = nodes == 1
+            ? new() { Name = topic, NumPartitions = partitions, ReplicationFactor = 1, Assignments = [], Configs = [] }
+            : new()
             {
                 Name = topic,
-                NumPartitions = partitions,
-                ReplicationFactor = 1,
-                Assignments = [],
-                Configs = [],
-            },
-        ],
+                NumPartitions = -1,
+                ReplicationFactor = -1,
+                Assignments = [.. Enumerable.Range(0, partitions).Select(partition => Replicas(partition, nodes))],
+                Configs = [new() { Name = "min.insync.replicas", Value = "2" }],
+            };
+        return Frame(ApiKey.CreateTopics, 7, new CreateTopicsRequest { TimeoutMs = 30_000, Topics = [wanted] });
+    }
+
+    public static byte[] DescribeQuorum() => Frame(ApiKey.DescribeQuorum, 0, new DescribeQuorumRequest
+    {
+        Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new() { PartitionIndex = 0 }] }],
     });
 
     public static byte[] DeleteTopic(string topic) =>
@@ -136,6 +143,10 @@ internal static class Requests
 
     public static byte[] Heartbeat(string group, string member, int generation) =>
         Frame(ApiKey.Heartbeat, 4, new HeartbeatRequest { GroupId = group, MemberId = member, GenerationId = generation });
+
+    // The first replica leads, and must be the one that Server.LeaderOf returns.
+    private static CreateTopicsRequestAssignment Replicas(int partition, int nodes) =>
+        new() { PartitionIndex = partition, BrokerIds = [.. Enumerable.Range(partition, nodes).Select(i => (i % nodes) + 1)] };
 
     private static OffsetCommitRequestPartition CommittedPartition(int partition) =>
         new() { PartitionIndex = partition, CommittedOffset = 1, CommittedMetadata = "" };
