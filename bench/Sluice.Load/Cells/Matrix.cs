@@ -40,5 +40,17 @@ internal static class Matrix
         new FairnessCell("fairness-metadata", FloodKind.Metadata, 64),
         new FairnessCell("fairness-offsets", FloodKind.ListOffsets, 64),
         new FairnessCell("fairness-storm", FloodKind.Storm, 32),
+        // Three JVMs that share the cores compile for longer than the usual warm-up, so it has a least number of requests.
+        new ClosedLoopCell("cluster-produce-1k", false, 1024, 9, 5, 10_000) { Nodes = 3, Partitions = 9, WarmRequests = 80_000 },
+        new ClosedLoopCell("cluster-produce-16k", false, 16 << 10, 9, 5, 6 << 10) { Nodes = 3, Partitions = 9, WarmRequests = 12 << 10 },
+        // Kafka works on one request of a connection at a time. With fewer producers, records would wait for the ones before them.
+        new TailCell("cluster-latency", 250, 0)
+        {
+            Nodes = 3, Partitions = 12, Counted = "records", AlsoUnit = "ms p99 of the acknowledgement",
+        },
+        // The cells share their clusters. Failovers come last, because a node that was started again compiles its code again.
+        new IdlePartitionsCell("cluster-idle", 2_000, 10) { Nodes = 3, AlsoUnit = "% on the busiest node", MostPairs = 3 },
+        new FailoverCell("cluster-failover-broker", IsController: false, 30) { Nodes = 3, MostPairs = 2 },
+        new FailoverCell("cluster-failover-controller", IsController: true, 30) { Nodes = 3, MostPairs = 2 },
     ];
 }

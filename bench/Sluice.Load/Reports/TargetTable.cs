@@ -11,11 +11,13 @@ internal sealed class TargetTable
     private const double FloorGain = 1.5;
     private const double LeastGainWithFloor = 1.3;
     private const double MostIdleMiB = 100e6 / (1 << 20);
+    private const double MostIdlePercent = 0.5;
+    private const double FailoverLimitSeconds = 1;
 
     private static readonly (string Cell, double Least)[] LeastRatios =
     [
         ("produce-1k-1", 5), ("produce-1k-8", 5), ("produce-1k-64", 5), ("produce-16k-1", 3.5), ("produce-16k-8", 3.5), ("produce-1m", 5),
-        ("fetch-64k", 3),
+        ("fetch-64k", 3), ("cluster-produce-1k", 4), ("cluster-produce-16k", 2),
     ];
 
     private static readonly (string Cell, double Most, string What)[] MostCosts =
@@ -64,6 +66,7 @@ internal sealed class TargetTable
             _rows.Add(($"{cell} ≤ {Figures.Short(most)} {what}", Figures.Short(cost), cost <= most));
         }
         AddFairness();
+        AddCluster();
         if (_rows.Count == 0) return;
         output.WriteLine();
         output.WriteLine("| target | measured | met |");
@@ -136,6 +139,28 @@ internal sealed class TargetTable
         bool isMet = all.TrueForAll(one => one.Ratio <= FairnessCell.MostRatio);
         string target = $"p99 of a quiet client beside a flood ≤ {FairnessCell.MostRatio} × with the flood at another broker";
         _rows.Add((target, measured, isMet));
+    }
+
+    private void AddCluster()
+    {
+        AddShare("cluster-latency", "cluster-latency: p99 at a fixed rate ≤ 1/2 of Apache Kafka's", run => run.P99Ms, 2, "ms");
+        AddFailover("cluster-failover-broker");
+        AddFailover("cluster-failover-controller");
+        if (Find("cluster-idle", ServerKind.Sluice) is not { } idle) return;
+        double busiest = Median(idle, run => run.Also);
+        _rows.Add(("cluster-idle: each node ≤ 0.5 % of a core", $"busiest {Figures.Short(busiest)} %", busiest <= MostIdlePercent));
+    }
+
+    // The target says "never", so it is judged by our longest run and not by medians.
+    private void AddFailover(string name)
+    {
+        if (Find(name, ServerKind.Sluice) is not { } ours) return;
+        double longest = ours.Of(run => run.Cost).Most;
+        _rows.Add(($"{name}: our longest < 1 s", $"{Figures.Short(longest)} s", longest < FailoverLimitSeconds));
+        if (Find(name, ServerKind.Kafka) is not { } theirs) return;
+        double shortest = theirs.Of(run => run.Cost).Least;
+        string measured = $"{Figures.Short(longest)} of {Figures.Short(shortest)} s";
+        _rows.Add(($"{name}: our longest ≤ Apache Kafka's shortest", measured, longest <= shortest));
     }
 
     private ServerRuns? Find(string name, ServerKind kind) =>
