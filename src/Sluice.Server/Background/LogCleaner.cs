@@ -54,7 +54,7 @@ internal sealed class LogCleaner
         foreach (CleanerLane cleaner in _lanes) scheduler.Stop(cleaner.Lane);
     }
 
-    /// <summary>The partitions that can be considered. Those on a disk that is slow at the moment have to wait.</summary>
+    /// <summary>The partitions that can be considered, also those on a slow disk: nothing else may ever free their space.</summary>
     public List<Partition> Candidates()
     {
         List<Partition> candidates = [];
@@ -63,7 +63,7 @@ internal sealed class LogCleaner
             foreach (Partition? partition in topic.Partitions)
             {
                 if (partition is null || !partition.Rules.Log.IsCompact) continue;
-                if (partition.Log?.Directory is { IsOffline: false, IsStalling: false }) candidates.Add(partition);
+                if (partition.Log?.Directory is { IsOffline: false }) candidates.Add(partition);
             }
         }
 

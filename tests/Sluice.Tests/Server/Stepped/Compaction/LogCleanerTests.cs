@@ -1,4 +1,5 @@
 using System.Text;
+using Sluice.Base;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Records;
@@ -45,6 +46,19 @@ public sealed class LogCleanerTests
         Assert.Equal(ErrorCode.None, _client.AlterTopic("c", ("cleanup.policy", "compact,delete")));
         _node.RunUntil(() => CleanerOffset() >= 10);
         Assert.InRange(_client.ReadAll("c").Count, 1, 3);
+    }
+
+    [Fact]
+    public void A_log_is_compacted_although_the_last_write_to_its_disk_was_slow()
+    {
+        _client.CreateTopic("c");
+        for (int i = 0; i < 12; i++) Write("c", "k");
+        Instant now = Clock.Now(_node.Time);
+        _node.Node!.View.Topics.Find("c")![0]!.Directory!.OnWrite(now, now.PlusMs(6));
+
+        Assert.Equal(ErrorCode.None, _client.AlterTopic("c", ("cleanup.policy", "compact")));
+
+        _node.RunUntil(() => CleanerOffset() >= 10);
     }
 
     [Fact]
