@@ -46,5 +46,5 @@ internal sealed class ApiCounters
     }
 
     /// <summary>The first error code is −1.</summary>
-    private static int IndexOf(short errorCode) => Math.Clamp(errorCode + 1, 0, ErrorCount - 1);
+    public static int IndexOf(short errorCode) => Math.Clamp(errorCode + 1, 0, ErrorCount - 1);
 }

@@ -36,7 +36,8 @@ internal static class ExporterMetrics
             ["consumergroup", "topic"],
             static reading => from @group in reading.Groups
                               from topic in (@group.Offsets ?? []).GroupBy(static offset => offset.Topic)
-                              select new Sample(topic.Sum(offset => LagOf(reading, offset) ?? 0), @group.Id, topic.Key)),
+                              where topic.All(offset => LagOf(reading, offset) is not null) // a smaller sum would end an alert
+                              select new Sample(topic.Sum(offset => LagOf(reading, offset)!.Value), @group.Id, topic.Key)),
     ];
 
     private static MetricDefinition Partition(string name, string help, Func<PartitionReading, double?> read) => MetricDefinition.Gauge(
@@ -53,11 +54,13 @@ internal static class ExporterMetrics
     private static Sample Of((string Group, GroupOffset Offset) entry, double value) =>
         new(value, entry.Group, entry.Offset.Topic, entry.Offset.Partition.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Returns null if the partition was deleted or has no log on this node.</summary>
+    /// <summary>Returns null if this node doesn't know where the partition ends, because it has no replica that is in sync.</summary>
     private static long? LagOf(MetricsReading reading, in GroupOffset offset)
     {
         if (!reading.Node.Topics.TryGetValue(offset.Topic, out TopicReading? topic)) return null;
         if (offset.Partition >= topic.Partitions.Length) return null;
-        return topic.Partitions[offset.Partition].Log is { } log ? Math.Max(0, log.HighWatermark - offset.Offset) : null;
+        PartitionReading partition = topic.Partitions[offset.Partition];
+        if (partition.Log is not { } log || !partition.State.Isr.Contains(reading.Node.View.NodeId)) return null;
+        return Math.Max(0, log.HighWatermark - offset.Offset);
     }
 }

@@ -16,7 +16,7 @@ internal static class TopicMetrics
         Traffic("FailedProduceRequestsPerSec", "Batches that were refused.", static traffic => traffic.FailedProduces),
         Traffic("TotalFetchRequestsPerSec", "Reads of a partition.", static traffic => traffic.Fetches),
         MetricDefinition.Counter(Type + "FailedFetchRequestsPerSec", "Reads of a partition that were refused.",
-            static reading => ErrorsOf(reading, "Fetch").Skip(IndexOf(ErrorCode.None) + 1).Sum()),
+            static reading => RequestsOf(reading, "Fetch")?.Failures ?? 0),
         Refused("InvalidMessageCrcRecordsPerSec", "Refused batches whose checksum is wrong.", ErrorCode.CorruptMessage),
         Refused("InvalidOffsetOrSequenceRecordsPerSec", "Refused batches that left a gap in their producer's sequence.",
             ErrorCode.OutOfOrderSequenceNumber),
@@ -34,12 +34,10 @@ internal static class TopicMetrics
             .Select(topic => new Sample(read(topic.Traffic), topic.Name)).Prepend(new Sample(read(reading.Node.Traffic))));
 
     private static MetricDefinition Refused(string name, string help, ErrorCode error) => MetricDefinition.Counter(
-        Type + name, help, reading => ErrorsOf(reading, "Produce").ElementAtOrDefault(IndexOf(error)));
+        Type + name, help, reading => RequestsOf(reading, "Produce")?.ErrorsOf(error) ?? 0);
 
-    private static long[] ErrorsOf(MetricsReading reading, string api) =>
-        reading.Node.Requests.FirstOrDefault(requests => requests.Name == api)?.Errors ?? [];
-
-    private static int IndexOf(ErrorCode error) => (int)error + 1;
+    private static RequestReading? RequestsOf(MetricsReading reading, string api) =>
+        reading.Node.Requests.FirstOrDefault(requests => requests.Name == api);
 
     private static MetricDefinition Never(string name) => MetricDefinition.Counter(Type + name, "Always 0 in this version.", static _ => 0);
 }

@@ -1,6 +1,7 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Protocol.Wire;
 using Sluice.Server.Telemetry;
 using Xunit;
 
@@ -98,6 +99,57 @@ public sealed class MetricsTests
         Assert.Equal(0, metrics["kafka_consumergroup_members{consumergroup=\"readers\"}"]);
         Assert.Equal(1, metrics["kafka_coordinator_group_groupmetadatamanager_numgroupsempty"]);
         Assert.Equal(1, metrics["kafka_server_group_coordinator_metrics_num_partitions{state=\"active\"}"]);
+    }
+
+    [Fact]
+    public void A_group_has_no_sum_of_lags_while_one_of_its_partitions_is_offline()
+    {
+        _client.CreateTopic("t", 2);
+        for (int i = 0; i < 2; i++)
+        {
+            _client.Produce("t", i, Batches.Of("a", "b", "c"));
+            Commit("readers", "t", partition: i, offset: 1);
+        }
+        _node.Stop();
+        _node.Disk.DeleteDirectory("/data/t-1");
+        _node.Start();
+        _node.RunUntilIdle();
+
+        Dictionary<string, double> metrics = _node.Metrics();
+
+        Assert.Equal(2, metrics["kafka_consumergroup_lag{consumergroup=\"readers\",topic=\"t\",partition=\"0\"}"]);
+        Assert.DoesNotContain("kafka_consumergroup_lag_sum{consumergroup=\"readers\",topic=\"t\"}", metrics.Keys);
+    }
+
+    [Fact]
+    public void A_replica_that_is_not_in_sync_does_not_know_the_lag_of_a_group()
+    {
+        _client.CreateTopic("t");
+        Commit("readers", "t", partition: 0, offset: 0);
+        MetricsReading reading = _node.Node!.Telemetry.Read(static () => { });
+        _node.RunUntil(() => reading.IsComplete);
+        IEnumerable<Sample> Lags() => MetricCatalog.All
+            .Where(static metric => metric.Name.StartsWith("kafka_consumergroup_lag", StringComparison.Ordinal))
+            .SelectMany(metric => metric.Read(reading));
+        Assert.NotEmpty(Lags());
+
+        PartitionReading[] partitions = reading.Node.Topics["t"].Partitions;
+        partitions[0] = partitions[0] with { State = partitions[0].State with { Leader = 2, Isr = [2] } };
+
+        Assert.Empty(Lags());
+    }
+
+    [Fact]
+    public void Every_error_of_a_fetch_counts_as_a_failure()
+    {
+        var errors = default(ErrorTally);
+        errors.Add((short)ErrorCode.UnknownServerError);
+        errors.Add((short)ErrorCode.None);
+        errors.Add((short)ErrorCode.OffsetOutOfRange);
+
+        _node.Node!.Network.Loops[0].Counters.Of(ApiKey.Fetch).OnResponse(version: 12, requestBytes: 100, in errors);
+
+        Assert.Equal(2, _node.Metrics()[Topic + "failedfetchrequests_total"]);
     }
 
     [Fact]
