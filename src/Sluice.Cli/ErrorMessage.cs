@@ -1,6 +1,7 @@
 using Sluice.Base.Transports;
 using Sluice.Metadata.Records;
 using Sluice.Server.Formatting;
+using Sluice.Server.Hosting;
 using Sluice.Server.Settings;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
@@ -18,6 +19,9 @@ internal static class ErrorMessage
     public static string Of(Exception e) => e switch
     {
         DiskException { Failure: DiskFailure.Full } => $"{e.Message}. The disk is full: free some space, then start again.",
+        DiskException { Failure: DiskFailure.Denied } => $"{e.Message}. {DiskRemedy.For(DiskFailure.Denied, "DIRECTORY")} and try again.",
+        LogDirectoryException { InnerException: DiskException { Failure: DiskFailure.Denied or DiskFailure.Full } disk } unusable =>
+            $"{e.Message} {DiskRemedy.For(disk.Failure, unusable.Directory)} and try again.",
         CommandFailedException or SettingsException or StorageFormatException or LogDirectoryException => e.Message,
         CheckpointFormatException malformed => $"{e.Message}. {malformed.Advice}",
         ListenException { IsPortTaken: true } => $"{e.Message} Choose another port in listeners.",

@@ -105,7 +105,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
     private void OnFault(Lane lane, Exception failure)
     {
         if (Interlocked.Exchange(ref _hasFailed, 1) != 0) return;
-        _seams.Log.LaneFailed(lane.Name, failure);
+        NodeFailure.Log(_seams.Log, _directories, lane, failure);
         _onFailed?.Invoke(failure);
     }
 }

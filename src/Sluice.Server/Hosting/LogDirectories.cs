@@ -1,6 +1,7 @@
 using Sluice.Server.Quorum;
 using Sluice.Server.Settings;
 using Sluice.Storage.Directories;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Producers;
@@ -62,7 +63,8 @@ internal sealed class LogDirectories : IDisposable
                 }
                 if (path == disk.MetadataLogDir) throw failure!;
                 lastFailure = failure;
-                seams.Loggers.Logs.DirectoryOffline(path, failure!.Message, "Repair the disk", failure: null);
+                string remedy = DiskRemedy.For((failure!.InnerException as DiskException)?.Failure, path);
+                seams.Loggers.Logs.DirectoryOffline(path, failure.Message, remedy, failure: null);
             }
             if (!opened.Exists(directory => disk.LogDirs.Contains(directory.Path))) throw lastFailure!;
             LogDirectoryIdentity.CheckTogether(opened);

@@ -166,24 +166,9 @@ public sealed class Node : INode
     private void OnLaneFailed(Lane lane, Exception failure)
     {
         if (Interlocked.Exchange(ref _hasFailed, 1) != 0) return;
-        if (failure is DiskException disk && FindFull(disk) is { } full)
-        {
-            bool areOthersLeft = _directories.Data.Any(data => data != full && !data.IsOffline);
-            _seams.Log.DirectoryFull(full.Path, areOthersLeft ? "it holds the metadata" : "no other log directory is left");
-        }
-        else
-        {
-            _seams.Log.LaneFailed(lane.Name, failure);
-        }
-
+        NodeFailure.Log(_seams.Log, _directories, lane, failure);
         _onFailed?.Invoke(failure);
     }
-
-    /// <summary>Returns the directory whose full disk ends the node. Null if the failure has another cause.</summary>
-    private LogDirectory? FindFull(DiskException failure) =>
-        _directories.Metadata.IsFull || failure.Failure == DiskFailure.Full ? _directories.Metadata
-        : _directories.Data.All(static data => data.IsOffline) ? _directories.Data.FirstOrDefault(static data => data.IsFull)
-        : null;
 
     /// <summary>
     /// Runs on the lane that saw the disk fail. The node ends if the directory held the metadata log or if it was the last one.
@@ -196,7 +181,7 @@ public sealed class Node : INode
             _seams.Log.DirectoryOffline(
                 directory.Path,
                 directory.OfflineReason ?? "",
-                directory.IsFull ? "Free some space" : "Repair the disk",
+                DiskRemedy.For(directory.Failure, directory.Path),
                 directory.UnexpectedFailure);
             if (directory != _directories.Metadata && _directories.Data.Any(static data => !data.IsOffline)) return;
             OnLaneFailed(lane, new DiskException("use", directory.Path, directory.OfflineReason ?? "", DiskFailure.Io));

@@ -31,9 +31,8 @@ internal static partial class NodeLogMessages
     [LoggerMessage(17, LogLevel.Information, "Node {NodeId} stopped.")]
     public static partial void NodeStopped(this ILogger log, int nodeId);
 
-    [LoggerMessage(18, LogLevel.Critical,
-        "{Directory} is full, and {Consequence}, so the node stops. Free some space, then start it again.")]
-    public static partial void DirectoryFull(this ILogger log, string directory, string consequence);
+    [LoggerMessage(18, LogLevel.Critical, "{Directory} {State}, and {Consequence}, so the node stops. {Remedy}, then start it again.")]
+    public static partial void DirectoryEndsNode(this ILogger log, string directory, string state, string consequence, string remedy);
 
     [LoggerMessage(19, LogLevel.Warning, "These settings have no effect in this version of Sluice: {Names}.")]
     public static partial void SettingsWithoutEffect(this ILogger log, string names);

@@ -99,8 +99,8 @@ public sealed class LogDirectory : IDisposable
     /// <summary>Why the directory is offline, or null if it is not.</summary>
     public string? OfflineReason => _offlineReason;
 
-    /// <summary>True if the directory is offline because its disk had no space left.</summary>
-    public bool IsFull { get; private set; }
+    /// <summary>The kind of disk failure that took the directory offline, or null if none did.</summary>
+    public DiskFailure? Failure { get; private set; }
 
     /// <summary>The exception that took the directory offline, if it was not a failure of the disk: it helps to find the bug.</summary>
     public Exception? UnexpectedFailure { get; private set; }
@@ -191,7 +191,7 @@ public sealed class LogDirectory : IDisposable
         {
             if (_offlineReason is not null) return false;
             UnexpectedFailure = cause is DiskException ? null : cause;
-            IsFull = cause is DiskException { Failure: DiskFailure.Full };
+            Failure = (cause as DiskException)?.Failure;
             _offlineReason = reason;
             callbacks = [.. _onOffline];
         }

@@ -31,6 +31,16 @@ public sealed class ErrorMessageTests
     }
 
     [Fact]
+    public void A_missing_permission_comes_with_the_command_that_helps()
+    {
+        var denied = new DiskException("open", "/a/.lock", "Permission denied", DiskFailure.Denied);
+        var unusable = new LogDirectoryException("/a", LogDirectoryProblem.Disk, "It cannot be used.", denied);
+
+        Assert.Contains($"chown -R {Environment.UserName} DIRECTORY", ErrorMessage.Of(denied), StringComparison.Ordinal);
+        Assert.Contains($"chown -R {Environment.UserName} /a", ErrorMessage.Of(unusable), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_unexpected_exception_is_reported_with_its_stack_trace()
     {
         string[] lines = ErrorMessage.Of(new InvalidOperationException("odd")).Split('\n');

@@ -87,6 +87,35 @@ public sealed class DiskFailureTests
     }
 
     [Fact]
+    public void Files_of_another_user_are_not_reported_as_a_broken_disk()
+    {
+        _node.Stop();
+        _switch.FailAll("/data/a/t", DiskOperationKind.Open, DiskFailure.Denied);
+
+        _node.Start();
+
+        Assert.Contains(_node.Log.Errors, line => line.Contains($"chown -R {Environment.UserName} /data/a", StringComparison.Ordinal));
+        Assert.DoesNotContain(_node.Log.Errors, line => line.Contains("Repair the disk", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(DiskFailure.Denied, "chown -R")]
+    [InlineData(DiskFailure.Io, "Repair the disk")]
+    public void A_node_that_loses_its_last_directory_says_so_and_what_helps(DiskFailure failure, string remedy)
+    {
+        _switch.FailAll("/data", DiskOperationKind.Write, failure);
+        Assert.Throws<InvalidOperationException>(() =>
+        {
+            foreach (string topic in (string[])[_topic, _other]) _client.Produce(topic, 0, Batches.Of("x"));
+            _node.RunFor(1_000);
+        });
+
+        string fatal = Assert.Single(_node.Log.Errors, static line => line.Contains("the node stops", StringComparison.Ordinal));
+        Assert.Contains("no other log directory is left", fatal, StringComparison.Ordinal);
+        Assert.Contains(remedy, fatal, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_partition_without_a_log_refuses_batches_with_an_error_that_producers_retry()
     {
         _node.Stop();
