@@ -7,6 +7,9 @@ internal sealed class ListLogger : ILogger
 {
     private readonly List<(LogLevel Level, string Line)> _lines = [];
 
+    /// <summary>Lines below this level are not kept.</summary>
+    public LogLevel Level { get; set; } = LogLevel.Warning;
+
     /// <summary>Errors and worse. There must be none unless the test broke something.</summary>
     public IEnumerable<string> Errors => _lines.Where(l => l.Level >= LogLevel.Error).Select(l => l.Line);
 
@@ -18,7 +21,7 @@ internal sealed class ListLogger : ILogger
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= Level;
 
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)

@@ -56,7 +56,11 @@ internal sealed class ActiveController(
         var batches = new List<MetadataBatch>(encoded.Count);
         foreach (byte[] batch in encoded) MetadataBatchReader.ReadAll(batch, batches);
         var last = new Provenance(baseOffset + records.Count - 1, epoch, lane.NowMs);
-        return new PreparedDecision(encoded, batches, controller.Preview(batches.SelectMany(batch => batch.Records), last));
+        ControllerView next = controller.Preview(batches.SelectMany(batch => batch.Records), last);
+        return new PreparedDecision(encoded, batches, next)
+        {
+            Changes = log.IsEnabled(LogLevel.Information) ? MetadataChanges.Describe(records, controller.Image, next.Image) : [],
+        };
     }
 
     /// <summary>Appends a decision that was prepared just before. Returns false if this node does not lead the quorum any more.</summary>
@@ -75,12 +79,14 @@ internal sealed class ActiveController(
 
     /// <summary>
     /// Sends the response of <paramref name="work"/> when all records below <paramref name="endOffset"/> are committed. A request that led
-    /// to no records waits too, because its response may depend on records of earlier requests.
+    /// to no records waits too, because its response may depend on records of earlier requests. The changes are logged only
+    /// then, because they can still be lost before.
     /// </summary>
-    public void RespondWhenCommitted(ControllerWork work, long endOffset, long committedOffset, Lane lane)
+    public void RespondWhenCommitted(ControllerWork work, IReadOnlyList<string> changes, long endOffset, long committedOffset, Lane lane)
     {
-        if (endOffset <= committedOffset && _waiting.Count == 0) work.Finish(ErrorCode.None, lane, log);
-        else _waiting.Enqueue(new Waiting(work, endOffset));
+        var request = new Waiting(work, changes, endOffset);
+        if (endOffset <= committedOffset && _waiting.Count == 0) Finish(request, lane);
+        else _waiting.Enqueue(request);
     }
 
     /// <summary>Sends the responses that waited until all records below <paramref name="offset"/> were committed and published.</summary>
@@ -89,7 +95,7 @@ internal sealed class ActiveController(
         while (_waiting.TryPeek(out Waiting next) && next.EndOffset <= offset)
         {
             _waiting.Dequeue();
-            next.Work.Finish(ErrorCode.None, lane, log);
+            Finish(next, lane);
         }
     }
 
@@ -103,5 +109,11 @@ internal sealed class ActiveController(
         return waiting;
     }
 
-    private readonly record struct Waiting(ControllerWork Work, long EndOffset);
+    private void Finish(Waiting committed, Lane lane)
+    {
+        foreach (string change in committed.Changes) log.MetadataChanged(change);
+        committed.Work.Finish(ErrorCode.None, lane, log);
+    }
+
+    private readonly record struct Waiting(ControllerWork Work, IReadOnlyList<string> Changes, long EndOffset);
 }

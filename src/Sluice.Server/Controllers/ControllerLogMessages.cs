@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Sluice.Server.Controllers;
 
-/// <summary>What is logged about the controller: events 40 to 44.</summary>
+/// <summary>What is logged about the controller: events 40 to 44, and 49.</summary>
 internal static partial class ControllerLogMessages
 {
     [LoggerMessage(40, LogLevel.Warning, "A request to the controller failed. Nothing was changed.")]
@@ -20,4 +20,7 @@ internal static partial class ControllerLogMessages
     [LoggerMessage(43, LogLevel.Warning, "A change of the metadata was refused: topics, settings and quotas would need more than "
         + "{MaxBytes} bytes, a quarter of the memory. Delete some of them, or give the node more memory.")]
     public static partial void MetadataTooLarge(this ILogger log, long maxBytes);
+
+    [LoggerMessage(49, LogLevel.Information, "{Change}")]
+    public static partial void MetadataChanged(this ILogger log, string change);
 }

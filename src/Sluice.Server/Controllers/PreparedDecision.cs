@@ -10,4 +10,8 @@ namespace Sluice.Server.Controllers;
 /// <param name="Encoded">The encoded batches.</param>
 /// <param name="Batches">The same batches, decoded.</param>
 /// <param name="Next">The state of the controller after the last record.</param>
-internal sealed record PreparedDecision(IReadOnlyList<byte[]> Encoded, IReadOnlyList<MetadataBatch> Batches, ControllerView Next);
+internal sealed record PreparedDecision(IReadOnlyList<byte[]> Encoded, IReadOnlyList<MetadataBatch> Batches, ControllerView Next)
+{
+    /// <summary>The lines to log when the records are committed.</summary>
+    public IReadOnlyList<string> Changes { get; init; } = [];
+}

@@ -286,7 +286,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
         }
 
         if (kraftVersion is { } raised) _raft.Step(RaftInput.RaiseKRaftVersion(raised), lane);
-        active.RespondWhenCommitted(work, Node.Log.EndOffset, _committed.ReplayedOffset, lane);
+        active.RespondWhenCommitted(work, prepared.Changes, Node.Log.EndOffset, _committed.ReplayedOffset, lane);
     }
 
     private void OnLogStartAdvanced(RaftInput input)

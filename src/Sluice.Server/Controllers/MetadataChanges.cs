@@ -1,0 +1,90 @@
+using System.Globalization;
+using System.Text;
+using Sluice.Metadata.Configs;
+using Sluice.Metadata.Images;
+using Sluice.Metadata.Records;
+using Sluice.Protocol.Messages;
+
+namespace Sluice.Server.Controllers;
+
+/// <summary>
+/// Describes for the log what one request changes of topics, settings and quotas. Clients choose the names and values, so the number and
+/// the length of the lines are limited, and no text can begin a line of its own.
+/// </summary>
+internal static class MetadataChanges
+{
+    private const int MaxLines = 100;
+    private const int MaxQuotedChars = 255;
+
+    /// <summary>Returns a sentence for each change that the records make from one image to the other.</summary>
+    public static List<string> Describe(IReadOnlyList<MetadataRecord> records, MetadataImage before, MetadataImage after)
+    {
+        List<string> lines = [];
+        int leftOut = 0;
+        foreach (MetadataRecord record in records)
+        {
+            if (Describe(record, before.Topics, after.Topics) is not { } line) continue;
+            if (lines.Count < MaxLines) lines.Add(line);
+            else leftOut++;
+        }
+
+        if (leftOut > 0) lines.Add($"The same request made {leftOut} more changes, which are not listed.");
+        return lines;
+    }
+
+    private static string? Describe(MetadataRecord record, TopicsImage before, TopicsImage after) => record.Message switch
+    {
+        TopicRecord created when after.Find(created.TopicId) is { } topic =>
+            $"Topic {Quote(topic.Name)} was created with the id {topic.Id}. "
+            + $"Partitions: {topic.Partitions.Length}, replicas: {topic.Partition(0)?.Replicas.Length}.",
+
+        // Only the first of the new partitions gets a line.
+        PartitionRecord added when before.Find(added.TopicId) is { } topic && added.PartitionId == topic.Partitions.Length =>
+            $"Topic {Quote(topic.Name)} has {after.Find(topic.Id)?.Partitions.Length} partitions now, instead of {added.PartitionId}.",
+        RemoveTopicRecord removed when before.Find(removed.TopicId) is { } topic =>
+            $"Topic {Quote(topic.Name)} with the id {topic.Id} was deleted.",
+        ConfigRecord setting => Describe(setting),
+        ClientQuotaRecord quota => Describe(quota),
+        _ => null,
+    };
+
+    private static string Describe(ConfigRecord setting)
+    {
+        SettingCatalog catalog = SettingCatalog.Instance;
+        string name = Quote(setting.ResourceName);
+        (string owner, SettingDefinition? definition) = (ConfigResourceType)setting.ResourceType switch
+        {
+            ConfigResourceType.Topic => ($"topic {name}", catalog.Find(SettingScope.Topic, setting.Name)),
+            ConfigResourceType.Broker when setting.ResourceName.Length == 0 => ("all brokers", catalog.FindBroker(setting.Name)),
+            ConfigResourceType.Broker => ($"broker {name}", catalog.FindBroker(setting.Name)),
+            ConfigResourceType.Group => ($"group {name}", catalog.Find(SettingScope.Group, setting.Name)),
+            ConfigResourceType.ClientMetrics => ($"subscription {name}", catalog.Find(SettingScope.ClientMetrics, setting.Name)),
+            _ => (name, null),
+        };
+
+        // A setting that Sluice doesn't know may be the password of a plugin.
+        string change = setting.Value is null ? "removed"
+            : definition is { IsSensitive: false } ? $"set to {Quote(setting.Value)}"
+            : "set to a value that is not shown";
+        return $"The setting {Quote(setting.Name)} of {owner} was {change}.";
+    }
+
+    private static string Describe(ClientQuotaRecord quota)
+    {
+        string owner = string.Join(',', quota.Entity.Select(static part => $"{part.EntityType}={part.EntityName ?? "<default>"}"));
+        string change = quota.Remove ? "removed" : string.Create(CultureInfo.InvariantCulture, $"set to {quota.Value}");
+        return $"The quota {Quote(quota.Key)} of {Quote(owner)} was {change}.";
+    }
+
+    private static string Quote(string text)
+    {
+        var quoted = new StringBuilder("\"");
+        foreach (char c in text.AsSpan(0, Math.Min(text.Length, MaxQuotedChars)))
+        {
+            if (char.IsLetterOrDigit(c) || c is >= ' ' and <= '~' and not ('"' or '\\')) quoted.Append(c);
+            else quoted.Append(CultureInfo.InvariantCulture, $"\\u{(int)c:x4}");
+        }
+
+        return quoted.Append(text.Length > MaxQuotedChars ? "\"..." : "\"").ToString();
+    }
+}
