@@ -20,6 +20,7 @@ internal sealed class CleanerLane
     private readonly Timer _timer;
     private readonly List<(Partition Partition, LogDirtiness Dirtiness)> _due = [];
     private int _awaited;
+    private double _maxDirtyRatio;
     private bool _isWorking;
     private Partition? _partition;
     private LogCompaction? _compaction;
@@ -81,6 +82,7 @@ internal sealed class CleanerLane
     {
         _restingSince = null;
         _due.Clear();
+        _maxDirtyRatio = 0;
         List<Partition> candidates = _cleaner.Candidates();
         _awaited = candidates.Count + 1;
         foreach (Partition partition in candidates)
@@ -96,11 +98,13 @@ internal sealed class CleanerLane
         _awaited--;
         if (partition is not null)
         {
+            _maxDirtyRatio = Math.Max(_maxDirtyRatio, dirtiness.Ratio);
             if (dirtiness.NeedsFlush) Services.RequestFlush(partition);
             if (dirtiness.IsDue(partition.Rules.Log.MinCleanableDirtyRatio)) _due.Add((partition, dirtiness));
         }
 
         if (_awaited > 0 || !_isWorking) return;
+        _cleaner.OnMeasured(Lane.Now, _maxDirtyRatio);
         _due.Sort(static (left, right) => right.Dirtiness.Urgency.CompareTo(left.Dirtiness.Urgency));
         foreach ((Partition due, _) in _due)
         {
@@ -203,9 +207,13 @@ internal sealed class CleanerLane
 
     private void End(bool isSetAside)
     {
-        Partition partition = _partition!;
+        if (isSetAside)
+        {
+            _cleaner.SetAside(_partition!);
+            _partition = null; // so that it is not returned
+        }
+
         Drop();
-        if (isSetAside) _cleaner.TryTake(partition);
         Rest();
     }
 

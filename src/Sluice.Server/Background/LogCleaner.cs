@@ -1,5 +1,7 @@
+using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Server.Partitions;
+using Sluice.Server.Telemetry;
 
 namespace Sluice.Server.Background;
 
@@ -11,7 +13,10 @@ internal sealed class LogCleaner
 {
     private readonly Lock _gate = new();
     private readonly HashSet<Partition> _taken = []; // being compacted, or set aside
+    private readonly HashSet<Partition> _setAside = [];
     private readonly CleanerLane[] _lanes = [];
+    private Instant? _measuredAt;
+    private double _maxDirtyRatio;
 
     public LogCleaner(IScheduler scheduler, CleanerServices services, Action<Lane, Exception> fault)
     {
@@ -77,10 +82,36 @@ internal sealed class LogCleaner
         lock (_gate) return _taken.Add(partition);
     }
 
-    /// <summary>Allows to take the partition again. Without this call it is set aside.</summary>
+    /// <summary>Allows to take the partition again.</summary>
     public void Return(Partition partition)
     {
-        lock (_gate) _taken.Remove(partition);
+        lock (_gate)
+        {
+            _taken.Remove(partition);
+            _setAside.Remove(partition);
+        }
+    }
+
+    /// <summary>Keeps all lanes from a partition that cannot be compacted. The caller has taken it, and does not return it.</summary>
+    public void SetAside(Partition partition)
+    {
+        lock (_gate) _setAside.Add(partition);
+    }
+
+    /// <summary>Notes for the metrics that a lane has measured all candidates.</summary>
+    public void OnMeasured(Instant now, double maxDirtyRatio)
+    {
+        lock (_gate) (_measuredAt, _maxDirtyRatio) = (now, maxDirtyRatio);
+    }
+
+    /// <summary>Returns what the metrics show. Can be called from any thread.</summary>
+    public CleanerReading Read(Instant now)
+    {
+        lock (_gate)
+        {
+            long? sinceMs = _measuredAt is { } measured ? Math.Max(0, now.MsSince(measured)) : null;
+            return new CleanerReading(sinceMs, _maxDirtyRatio, [.. _setAside.Select(static partition => partition.Directory)]);
+        }
     }
 
     private void OnAllLanes(Action<CleanerLane> action, Action onDone) =>

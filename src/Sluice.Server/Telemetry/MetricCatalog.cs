@@ -13,6 +13,7 @@ internal static class MetricCatalog
         .. RequestMetrics.All,
         .. NetworkMetrics.All,
         .. DiskMetrics.All,
+        .. CleanerMetrics.All,
         .. ControllerMetrics.All,
         .. QuorumMetrics.All,
         .. GroupMetrics.All,

@@ -29,6 +29,8 @@ internal sealed record NodeReading
 
     public required DiskReading Disk { get; init; }
 
+    public required CleanerReading Cleaner { get; init; }
+
     public required (int Sessions, long Partitions, long Evictions) FetchSessions { get; init; }
 
     /// <summary>The metrics that clients have pushed, with the labels of each client.</summary>

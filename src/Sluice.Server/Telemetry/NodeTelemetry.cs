@@ -103,6 +103,7 @@ public sealed class NodeTelemetry
             Requests = [.. _requests.Select(api => api.Read(loops, now)).OfType<RequestReading>()],
             Loops = [.. loops.Select((counters, i) => new LoopReading($"{i}", IdleRatio(i, counters, now), counters))],
             Disk = ReadDisk(now),
+            Cleaner = _parts.Cleaner.Read(now),
             FetchSessions = _parts.Network.FetchSessions.Count(),
             Clients = _parts.Network.ClientTelemetry?.Read() ?? [],
         };
