@@ -37,17 +37,11 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
     {
         string seconds = Stopwatch.GetElapsedTime(_started).TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         bool isBroker = settings.Roles.HasFlag(ProcessRoles.Broker);
-        string where = string.Join(
-            ", ", broker.Listeners.Where(l => !isBroker || !settings.Listeners.IsController(l.Name)).Select(AddressOf));
+        string where = string.Join(", ", broker.Listeners.Where(l => !isBroker || !settings.Listeners.IsController(l.Name))
+            .Select(l => (l.Host.Length == 0 ? "*" : "") + l.Address + settings.Listeners.RemarkOn(l)));
         string data = string.Join(", ", settings.Disk.AllDirs);
         string role = isBroker ? "broker" : "controller";
         lines.Print($"✔ {role} {broker.NodeId} ready in {seconds} s          {where}   (data: {data}{DataRemark})");
         foreach (string hint in Hints) lines.Print($"  {hint}");
-    }
-
-    private static string AddressOf(ListenerEndpoint listener)
-    {
-        string host = listener.Host.Length == 0 ? "*" : listener.IsIpv6 ? $"[{listener.Host}]" : listener.Host;
-        return string.Create(CultureInfo.InvariantCulture, $"{host}:{listener.Port}");
     }
 }

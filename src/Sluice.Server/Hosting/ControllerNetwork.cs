@@ -21,7 +21,6 @@ internal sealed class ControllerNetwork
     private readonly Dictionary<string, IPEndPoint> _endpoints = [];
     private Lane? _acceptorLane;
 
-    /// <summary>Opens the ports, but accepts no connections before <see cref="Start"/>.</summary>
     public ControllerNetwork(
         BrokerSettings settings, NodeSeams seams, PublishedView view, MetadataDriver metadata, QuotaMeters quotas,
         ConnectionQuota connections, Action<Lane, Exception> fault)
@@ -36,18 +35,23 @@ internal sealed class ControllerNetwork
         Loop = new ProcessorLoop("controller", limits, dispatcher, connections, memory, log) { ColdReader = new NoColdReads() };
         Loop.Start(seams.Scheduler, seams.Transport, new LaneSettings("", MailboxCapacity: 65_536), fault);
         _acceptor = new Acceptor([Loop], connections, log, () => view.Current.TopicSettings.Layers);
-        foreach (ListenerEndpoint endpoint in settings.Listeners.Listeners)
-        {
-            if (!settings.Listeners.IsController(endpoint.Name)) continue;
-            var binding = new ListenerBinding(endpoint.Name, ListenerKind.Controller, endpoint.Host, endpoint.Port);
-            _endpoints[endpoint.Name] = _acceptor.Open(seams.Transport, binding, settings.Network.ListenBacklog);
-        }
     }
 
     /// <summary>The address of each listener, with its actual port.</summary>
     public IReadOnlyDictionary<string, IPEndPoint> Endpoints => _endpoints;
 
     public ProcessorLoop Loop { get; }
+
+    /// <summary>Opens the ports, but accepts no connections before <see cref="Start"/>.</summary>
+    public void Listen(BrokerSettings settings)
+    {
+        foreach (ListenerEndpoint endpoint in settings.Listeners.Listeners)
+        {
+            if (!settings.Listeners.IsController(endpoint.Name)) continue;
+            var binding = new ListenerBinding(endpoint.Name, ListenerKind.Controller, endpoint.Host, endpoint.Port);
+            _endpoints[endpoint.Name] = _acceptor.Open(_seams.Transport, binding, settings.Network.ListenBacklog);
+        }
+    }
 
     public void Start() => _acceptorLane = _acceptor.Start(_seams.Scheduler, _seams.Transport, _fault, "controller-acceptor");
 

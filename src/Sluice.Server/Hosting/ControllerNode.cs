@@ -42,6 +42,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         _network = new ControllerNetwork(
             settings, seams, _view, Metadata, new QuotaMeters(settings.Quotas, seams.Scheduler.Time),
             new ConnectionQuota(seams.Descriptors.Connections), OnFault);
+        _network.Listen(settings);
     }
 
     /// <inheritdoc/>

@@ -113,10 +113,6 @@ public sealed class Node : INode
 
     private void Listen()
     {
-        if (_parts.Controllers is { } controllers)
-        {
-            foreach ((string name, IPEndPoint address) in controllers.Endpoints) _endpoints[name] = address;
-        }
         bool haveBrokersTheirOwn = _settings.Listeners.BrokerListeners.Count() > 1;
         foreach (ListenerEndpoint endpoint in _settings.Listeners.BrokerListeners)
         {
@@ -126,6 +122,11 @@ public sealed class Node : INode
                 new ListenerBinding(endpoint.Name, kind, endpoint.Host, endpoint.Port),
                 _settings.Network.ListenBacklog);
         }
+
+        // These come last: if another node has all the ports, the error names the one that people know.
+        if (_parts.Controllers is not { } controllers) return;
+        controllers.Listen(_settings);
+        foreach ((string name, IPEndPoint address) in controllers.Endpoints) _endpoints[name] = address;
     }
 
     private void OnImageApplied(MetadataImage image)
@@ -155,7 +156,9 @@ public sealed class Node : INode
 
         foreach (ListenerEndpoint endpoint in _settings.Listeners.Listeners)
         {
-            _seams.Log.Listening($"{endpoint.Name}://{endpoint.Host}:{_endpoints[endpoint.Name].Port}");
+            ListenerEndpoint bound = endpoint with { Port = _endpoints[endpoint.Name].Port };
+            string remark = _settings.Listeners.RemarkOn(bound);
+            _seams.Log.Listening(bound, remark);
         }
         _seams.Log.NodeRunning(_settings.NodeId, image.Cluster.Broker(_settings.NodeId)!.Epoch);
         _onRunning?.Invoke();

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Sluice.Server.Settings;
 
 namespace Sluice.Server.Hosting;
 
@@ -8,8 +9,8 @@ internal static partial class NodeLogMessages
     [LoggerMessage(10, LogLevel.Information, "Node {NodeId} of cluster {ClusterId} starts; log directories: {Directories}.")]
     public static partial void NodeStarting(this ILogger log, int nodeId, string clusterId, string directories);
 
-    [LoggerMessage(11, LogLevel.Information, "Listening on {Listener}.")]
-    public static partial void Listening(this ILogger log, string listener);
+    [LoggerMessage(11, LogLevel.Information, "Listening on {Listener}{Remark}.")]
+    public static partial void Listening(this ILogger log, ListenerEndpoint listener, string remark);
 
     [LoggerMessage(12, LogLevel.Information, "{Count} logs opened in {Directories} directories.")]
     public static partial void LogsOpened(this ILogger log, int count, int directories);

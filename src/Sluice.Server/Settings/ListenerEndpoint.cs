@@ -15,8 +15,11 @@ public sealed record ListenerEndpoint(string Name, string Host, int Port, Securi
     /// <summary>True for a literal IPv6 address.</summary>
     public bool IsIpv6 => Host.Contains(':');
 
+    /// <summary>The host and the port, as clients write them.</summary>
+    public string Address => string.Create(CultureInfo.InvariantCulture, $"{(IsIpv6 ? $"[{Host}]" : Host)}:{Port}");
+
     /// <inheritdoc/>
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Name}://{(IsIpv6 ? $"[{Host}]" : Host)}:{Port}");
+    public override string ToString() => $"{Name}://{Address}";
 
     /// <summary>Parses <c>NAME://host:port</c>. Returns false if the text has another form. The caller sets the protocol.</summary>
     public static bool TryParse(string text, out ListenerEndpoint endpoint)

@@ -17,4 +17,16 @@ public sealed record ListenerSettings(
 
     /// <summary>True for a name in <c>controller.listener.names</c>.</summary>
     public bool IsController(string name) => ControllerNames.Contains(name);
+
+    /// <summary>
+    /// Returns a remark to show behind a listener if clients are told another address, and else an empty text. A wrong
+    /// <c>advertised.listeners</c> shows nowhere else on the node.
+    /// </summary>
+    /// <param name="bound">The listener with the port that it really has.</param>
+    public string RemarkOn(ListenerEndpoint bound)
+    {
+        if (Advertised.FirstOrDefault(l => l.Name == bound.Name) is not { } told) return "";
+        if (told.Port == 0) told = told with { Port = bound.Port };
+        return told.Address == bound.Address ? "" : $" (clients are told {told.Address})";
+    }
 }
