@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.CommandLine.Invocation;
 using Sluice.Cli.Commands;
+using Sluice.Server.Settings;
 
 namespace Sluice.Cli;
 
@@ -37,6 +39,12 @@ internal static class CommandLine
         };
         foreach (Command tool in KafkaTools.Commands()) root.Add(tool);
         ParseResult parsed = root.Parse(args);
+        if (parsed.Action is ParseErrorAction error)
+        {
+            error.ShowTypoCorrections = false;
+            SuggestName(parsed, output);
+        }
+
         var configuration = new InvocationConfiguration
         {
             Output = output.Out,
@@ -54,5 +62,14 @@ internal static class CommandLine
             output.Fail(e.Message);
             return ExitCode.Usage;
         }
+    }
+
+    /// <summary>Only the first unknown word gets a suggestion, because the others are usually its values.</summary>
+    private static void SuggestName(ParseResult parsed, Output output)
+    {
+        if (parsed.UnmatchedTokens is not [string word, ..]) return;
+        Command command = parsed.CommandResult.Command;
+        IEnumerable<string> names = command.Options.Select(static o => o.Name).Concat(command.Subcommands.Select(static c => c.Name));
+        if (NearestName.Find(word, names) is { } meant) output.Fail($"'{word}' is unknown. Did you mean {meant}?");
     }
 }

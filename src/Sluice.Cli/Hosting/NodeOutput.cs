@@ -18,6 +18,7 @@ internal sealed class NodeOutput : IDisposable
 
     private readonly Thread _thread;
     private long _lostLines;
+    private volatile bool _isClosed;
 
     public NodeOutput(Output output)
     {
@@ -35,13 +36,15 @@ internal sealed class NodeOutput : IDisposable
     /// <summary>Waits until everything is written, but not for long: nobody may be reading any more.</summary>
     public void Dispose()
     {
+        _isClosed = true;
         _lines.Writer.TryComplete();
         _thread.Join(MaxWaitAtEnd);
     }
 
     private void Add(TextWriter writer, string line)
     {
-        if (!_lines.Writer.TryWrite((writer, line))) Interlocked.Increment(ref _lostLines);
+        // After a failure, lanes run until the process ends. What they still log leaves no gap.
+        if (!_lines.Writer.TryWrite((writer, line)) && !_isClosed) Interlocked.Increment(ref _lostLines);
     }
 
     private void WriteAll()

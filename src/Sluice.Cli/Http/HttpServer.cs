@@ -61,7 +61,7 @@ internal sealed partial class HttpServer : IDisposable
         }
         catch (Exception failure) when (failure is IOException or SocketException or ArgumentException)
         {
-            NotListening(log, string.Join(", ", listeners).ToLowerInvariant(), failure.Message, OwnSettings.HttpListeners);
+            NotListening(log, string.Join(", ", listeners).ToLowerInvariant(), failure.Message.TrimEnd('.'), OwnSettings.HttpListeners);
             server.Dispose();
             return null;
         }
@@ -90,6 +90,6 @@ internal sealed partial class HttpServer : IDisposable
         : Dns.GetHostAddresses(listener.Host)[0];
 
     [LoggerMessage(90, LogLevel.Warning,
-        "Metrics and health are not available, because {Address} cannot be opened: {Reason} Choose another address in {Setting}.")]
+        "Metrics and health are not available, because {Address} cannot be opened: {Reason}. Choose another address in {Setting}.")]
     private static partial void NotListening(ILogger log, string address, string reason, string setting);
 }

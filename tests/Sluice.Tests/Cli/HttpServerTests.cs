@@ -29,6 +29,18 @@ public sealed class HttpServerTests
     }
 
     [Fact]
+    public void The_reason_why_an_address_cannot_be_opened_ends_with_a_full_stop()
+    {
+        SteppedNode node = SteppedNode.Running();
+        string tooLong = new('x', 300); // it is refused before a name server is asked
+        var endpoint = new ListenerEndpoint("HTTP", tooLong, 0, Sluice.Server.Settings.SecurityProtocol.Plaintext);
+
+        Assert.Null(HttpServer.TryStart([endpoint], node.Node!.Telemetry, node.Log));
+
+        Assert.Matches(@"[^.]\. Choose another address", Assert.Single(node.Log.Lines));
+    }
+
+    [Fact]
     public async Task Idle_clients_keep_nobody_from_the_pages()
     {
         CancellationToken cancelled = TestContext.Current.CancellationToken;

@@ -40,6 +40,23 @@ public sealed class NodeOutputTests
     }
 
     [Fact]
+    public void Lines_that_come_after_the_end_are_not_reported_as_lost()
+    {
+        using var gate = new ManualResetEventSlim();
+        var error = new FaultyWriter { Gate = gate };
+        using (var lines = new NodeOutput(new Output(TextWriter.Null, error)))
+        {
+            lines.Log("last");
+            lines.Dispose();
+            lines.Log("too late");
+            gate.Set();
+            Assert.True(SpinWait.SpinUntil(() => error.Lines.Count > 0, TimeSpan.FromMinutes(10)));
+        }
+
+        Assert.Equal("last", Assert.Single(error.Lines));
+    }
+
+    [Fact]
     public void A_log_line_has_time_level_and_message_and_never_throws()
     {
         var error = new FaultyWriter();
