@@ -23,6 +23,11 @@ internal static class ProjectTable
         return table;
     }
 
+    /// <summary>Reads the paragraph of ARCHITECTURE.md that lists the pure projects.</summary>
+    public static IEnumerable<string> Pure(string markdown) => markdown.ReplaceLineEndings("\n").Split("\n\n")
+        .Single(static paragraph => paragraph.StartsWith("Pure (", StringComparison.Ordinal))
+        .Split('`').Where(static part => part.StartsWith("Sluice.", StringComparison.Ordinal));
+
     /// <summary>Reads the references from the project files in src. Analyzers do not count.</summary>
     public static SortedDictionary<string, string> Actual()
     {

@@ -13,11 +13,11 @@ public sealed class PurityTests
     // The catalogue of settings reads a table from the resources of its assembly.
     private static readonly string[] Exempt = ["Sluice.Metadata System.IO.StreamReader"];
 
+    /// <summary>The projects that ARCHITECTURE.md calls pure.</summary>
+    public static TheoryData<string> PureProjects => new(ProjectTable.Pure(File.ReadAllText(Repository.PathOf("ARCHITECTURE.md"))));
+
     [Theory]
-    [InlineData("Sluice.Protocol")]
-    [InlineData("Sluice.Protocol.Messages")]
-    [InlineData("Sluice.Replication")]
-    [InlineData("Sluice.Metadata")]
+    [MemberData(nameof(PureProjects))]
     public void Pure_projects_use_no_clock_thread_lock_file_socket_or_randomness(string assembly)
     {
         using var reader = new AssemblyReader(assembly);
@@ -29,10 +29,7 @@ public sealed class PurityTests
     }
 
     [Theory]
-    [InlineData("Sluice.Protocol")]
-    [InlineData("Sluice.Protocol.Messages")]
-    [InlineData("Sluice.Replication")]
-    [InlineData("Sluice.Metadata")]
+    [MemberData(nameof(PureProjects))]
     [InlineData("Sluice.Storage")]
     [InlineData("Sluice.Server")]
     public void No_static_field_changes(string assembly)
