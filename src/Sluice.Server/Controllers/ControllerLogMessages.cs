@@ -18,7 +18,7 @@ internal static partial class ControllerLogMessages
     public static partial void BrokerEnded(this ILogger log, int id);
 
     [LoggerMessage(43, LogLevel.Warning, "A change of the metadata was refused: topics, settings and quotas would need more than "
-        + "{MaxBytes} bytes, a quarter of the memory. Delete some of them, or give the node more memory.")]
+        + "{MaxBytes} bytes, an eighth of the memory. Delete some of them, or give the node more memory.")]
     public static partial void MetadataTooLarge(this ILogger log, long maxBytes);
 
     [LoggerMessage(49, LogLevel.Information, "{Change}")]

@@ -2,7 +2,8 @@ namespace Sluice.Server.Hosting;
 
 /// <summary>
 /// Divides the memory of the machine among what clients can make the node keep. Whoever has used up a share gets no more. The shares are
-/// together less than the whole, so that the node has enough even if clients use up all of them.
+/// together at most 13/16 of the whole. The budgets for requests and responses and some limits of a fixed size come on top, so only from
+/// 8 GiB on is there enough if clients use up everything at once.
 /// </summary>
 /// <param name="MachineBytes">The memory that the process can use.</param>
 internal readonly record struct MemoryShares(long MachineBytes)
@@ -40,6 +41,6 @@ internal readonly record struct MemoryShares(long MachineBytes)
     /// <summary>The tables of keys of the log cleaner.</summary>
     public long Cleaner => MachineBytes / 16;
 
-    /// <summary>A single response.</summary>
+    /// <summary>A single response. This is no share of its own, because responses count against the budget of the network.</summary>
     public long Response => MachineBytes / 16;
 }
