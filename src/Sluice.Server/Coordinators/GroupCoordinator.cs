@@ -31,7 +31,7 @@ internal sealed class GroupCoordinator
         _services = services;
         Requests = new WaitingRequests(services.MaxRequestBytes);
         _loaders = new Lane[loaders];
-        for (int i = 0; i < loaders; i++) _loaders[i] = Create($"coordinator-{i}");
+        for (int i = 0; i < loaders; i++) _loaders[i] = Create($"group-loader-{i}");
 
         // A loop with many groups must not wait until the expressions of others are looked up.
         _background = Create("coordinator-lookups");
