@@ -16,7 +16,7 @@ internal abstract class ClusterClient(ClusterWorld world, string name)
     private SteppedClient? _connection;
     private SteppedMember? _to;
     private Func<bool>? _tryComplete;
-    private long _sentMs;
+    private long _activeMs; // when bytes were sent or received last
 
     protected ClusterWorld World => world;
 
@@ -27,10 +27,10 @@ internal abstract class ClusterClient(ClusterWorld world, string name)
     {
         if (_tryComplete is { } tryComplete)
         {
-            _connection!.Pump();
+            if (_connection!.Pump()) _activeMs = world.Cluster.NowMs;
             if (!tryComplete())
             {
-                if (!_connection.IsClosed && world.Cluster.NowMs - _sentMs < _patienceMs) return;
+                if (!_connection.IsClosed && world.Cluster.NowMs - _activeMs < _patienceMs) return;
                 Disconnect();
                 OnNoResponse();
                 return;
@@ -55,7 +55,7 @@ internal abstract class ClusterClient(ClusterWorld world, string name)
         _to = to;
         _connection ??= to.Connect(name);
         _connection.Send(key, version, request);
-        _sentMs = world.Cluster.NowMs;
+        _activeMs = world.Cluster.NowMs;
         _tryComplete = () =>
         {
             if (_connection.TakeResponse<TResponse>(key, version) is not { } response) return false;

@@ -125,5 +125,6 @@ internal sealed class ClusterClients
         foreach (ClusterConsumer reader in _replicaReaders) reader.CheckNewest();
     }
 
-    public string Describe() => _groups.Describe();
+    public string Describe() =>
+        string.Join("\n", [_groups.Describe(), .. _consumers.Concat(_replicaReaders).Where(static one => !one.HasReadAll)]);
 }

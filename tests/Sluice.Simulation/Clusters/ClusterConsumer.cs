@@ -40,6 +40,8 @@ internal sealed class ClusterConsumer(ClusterWorld world, string name, ClusterPa
     /// <summary>Checks that compaction has left the newest record of each key. Call it only at the end.</summary>
     public void CheckNewest() => Partition.Model.CheckNewest(_newest, _start);
 
+    public override string ToString() => $"{Name} is at {_next} of {Partition.Model.Name}, and asks {Leader?.Id}";
+
     protected override void Act(SteppedMember leader)
     {
         if (_isBeforeStart)
