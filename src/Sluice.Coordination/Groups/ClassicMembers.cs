@@ -30,7 +30,10 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
             : ErrorCode.None;
         ConsumerProtocolSubscription? subscription = error == ErrorCode.None ? MemberMetadata.Subscribe(metadata) : null;
         if (error == ErrorCode.None && subscription is null) error = ErrorCode.InconsistentGroupProtocol;
-        if (error == ErrorCode.None && shard.LacksMemory(metadata, known?.Metadata)) error = ErrorCode.CoordinatorNotAvailable;
+
+        // While the assignment is postponed, the member would be told to join again and again, without a pause.
+        if (error == ErrorCode.None && (shard.LacksMemory(metadata, known?.Metadata) || decision.Now < group.PostponedUntil))
+            error = ErrorCode.CoordinatorNotAvailable;
         if (error != ErrorCode.None)
         {
             decision.Respond(to, JoinResponses.Refuse(to, error == ErrorCode.MemberIdRequired ? memberId : request.MemberId, error));
@@ -40,6 +43,7 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
         if (lookup.Replaced is { } replaced && groups.TryDowngrade(group, replaced, to, request, decision)) return;
         var update = new MemberUpdate
         {
+            Shard = shard,
             Group = group,
             MemberId = memberId,
             Member = lookup.Member,

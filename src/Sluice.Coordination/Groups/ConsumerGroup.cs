@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Sluice.Base;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -33,6 +34,15 @@ internal sealed class ConsumerGroup(string id) : Group(id)
 
     /// <summary>When the target assignment was computed, in milliseconds since 1970.</summary>
     public long AssignedAtMs { get; set; }
+
+    /// <summary>There was no memory for a target assignment, and none is computed before this time.</summary>
+    public Instant PostponedUntil { get; set; }
+
+    /// <summary>
+    /// What the partitions of removed members took. It counts until the next target assignment, so that the others can take them over even
+    /// if the memory is used up.
+    /// </summary>
+    public long ReservedBytes { get; private set; }
 
     public GroupSubscriptions Subscriptions { get; } = new();
 
@@ -107,6 +117,12 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         member.Current = assignment;
     }
 
+    public void SetReservedBytes(GroupShard shard, long bytes)
+    {
+        shard.HeldBytes += bytes - ReservedBytes;
+        ReservedBytes = bytes;
+    }
+
     public override bool IsSubscribedTo(string topic) => Subscriptions.MayContain(topic);
 
     public override IEnumerable<PendingResponse> TakeWaiting() => [];
@@ -114,6 +130,7 @@ internal sealed class ConsumerGroup(string id) : Group(id)
     /// <inheritdoc/>
     internal override void OnRemoved(GroupShard shard)
     {
+        SetReservedBytes(shard, 0);
         foreach (ConsumerMember member in Members) shard.HeldBytes -= GroupMemory.Of(member);
         foreach (ResolvedExpression found in Subscriptions.Resolved.Values) shard.HeldBytes -= GroupMemory.Of(found.Topics);
     }

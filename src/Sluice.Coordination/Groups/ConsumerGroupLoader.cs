@@ -50,6 +50,7 @@ internal sealed class ConsumerGroupLoader(GroupShard shard)
         if (value is null || Find(id, mayCreate: true) is not { } group) return;
         group.AssignmentEpoch = value.AssignmentEpoch;
         group.AssignedAtMs = value.AssignmentTimestamp;
+        group.SetReservedBytes(shard, 0);
     }
 
     private void ApplyExpression(string id, string expression, ConsumerGroupRegularExpressionValue? value)

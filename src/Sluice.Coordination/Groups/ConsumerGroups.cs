@@ -66,6 +66,8 @@ public sealed class ConsumerGroups
         }
         long hash = MetadataHash.Of(group.Subscriptions.TopicsAfter(gone, null), decision.Cluster);
         ConsumerGroupRecords.WriteEpoch(group.Id, group.Epoch + 1, hash, decision);
+        long reserved = isEmptyThen ? 0 : group.ReservedBytes + members.Sum(GroupMemory.OfPartitions);
+        decision.Then(() => group.SetReservedBytes(_shard, reserved));
     }
 
     /// <summary>
@@ -178,7 +180,10 @@ public sealed class ConsumerGroups
         }
         ConsumerGroupMemberMetadataValue? before = (lookup.Member ?? lookup.Replaced)?.Metadata;
         ConsumerGroupMemberMetadataValue metadata = MemberMetadata.Update(before, request, to.ClientId, to.ClientHost);
-        if (_shard.LacksMemory(metadata, before)) return new ApiError(ErrorCode.CoordinatorNotAvailable);
+
+        // Partitions take much more memory in a consumer group than in a classic one.
+        if (_shard.LacksMemory(metadata, before) || (upgrade.Count > 0 && _shard.IsMemoryUsedUp()))
+            return new ApiError(ErrorCode.CoordinatorNotAvailable);
         if (metadata.SubscribedTopicRegex is { Length: > 0 } expression && expression != before?.SubscribedTopicRegex
             && !TopicExpressions.IsValid(expression, out string? problem))
         {
@@ -189,6 +194,7 @@ public sealed class ConsumerGroups
         if (_shard.TryFind(group.Id, out Group? other) && other is not ConsumerGroup) Replace(other, upgrade, decision);
         var update = new MemberUpdate
         {
+            Shard = _shard,
             Group = group,
             MemberId = memberId,
             Member = lookup.Member,

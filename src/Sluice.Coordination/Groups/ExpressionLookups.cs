@@ -67,12 +67,19 @@ internal sealed class ExpressionLookups(GroupShard shard)
         if (shard.Consumer.Find(id) is not { } group) return;
         var resolved = new SortedDictionary<string, ResolvedExpression>(group.Subscriptions.Resolved, StringComparer.Ordinal);
         bool hasChanged = false;
+        bool isComplete = Array.TrueForAll(found, static one => one.Topics is not null);
         foreach ((string expression, List<string>? topics, _) in found)
         {
             if (topics is null || group.Subscriptions.SubscribersOf(expression) == 0) continue; // if it took too long, nothing changes
+            resolved.TryGetValue(expression, out ResolvedExpression? before);
+            if (GroupMemory.Of(topics) > GroupMemory.Of(before?.Topics ?? []) && shard.IsMemoryUsedUp())
+            {
+                isComplete = false; // so that the lookup is repeated
+                continue;
+            }
 
             // Even if a new expression has no topics: its subscribers may still have the partitions of their former subscription.
-            hasChanged |= !resolved.TryGetValue(expression, out ResolvedExpression? before) || !topics.SequenceEqual(before.Topics);
+            hasChanged |= before is null || !topics.SequenceEqual(before.Topics);
             resolved[expression] = new ResolvedExpression(topics, version, decision.NowMs);
             ConsumerGroupRecords.WriteExpression(id, expression, resolved[expression], decision);
         }
@@ -81,7 +88,7 @@ internal sealed class ExpressionLookups(GroupShard shard)
             long hash = MetadataHash.Of(group.Subscriptions.TopicsAfter([], null, resolved), decision.Cluster);
             ConsumerGroupRecords.WriteEpoch(id, group.Epoch + 1, hash, decision);
         }
-        if (Array.TrueForAll(found, static one => one.Topics is not null))
+        if (isComplete)
         {
             decision.Then(() => group.Refresh = new ExpressionRefresh(BusyUntil: default, change));
             return;

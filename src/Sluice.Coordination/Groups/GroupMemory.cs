@@ -35,8 +35,11 @@ internal static class GroupMemory
     public static long Of(ConsumerMember member) => Of(member.Id) + Of(member.Metadata) + OfPartitions(member);
 
     /// <summary>What the partitions of a member of a consumer group take.</summary>
-    public static long OfPartitions(ConsumerMember member) => (BytesOfTargetPartition * (long)(member.Target?.Count ?? 0))
-        + (BytesOfOwnedPartition * ((long)member.Current.Assigned.Count + member.Current.Revoked.Count));
+    public static long OfPartitions(ConsumerMember member) => OfPartitions(member.Target?.Count ?? 0, member.Current);
+
+    /// <summary>The partitions of a target count as if the member had them already, so that it needs no more memory to get them.</summary>
+    public static long OfPartitions(long target, MemberAssignment current) =>
+        (BytesOfTargetPartition * target) + (BytesOfOwnedPartition * Math.Max(target, current.Assigned.Count + current.Revoked.Count));
 
     /// <summary>What a member of a consumer group takes without its id and its partitions.</summary>
     public static long Of(ConsumerGroupMemberMetadataValue member) => BytesOfMember + Of(member.InstanceId) + Of(member.RackId)

@@ -15,6 +15,11 @@ internal sealed class MemberUpdate
     /// </summary>
     private const int SubscriptionsPerMs = 500;
 
+    /// <summary>How long a group waits before it computes an assignment again, if there was no memory for the last one.</summary>
+    private const int PostponementMs = 5_000;
+
+    public required GroupShard Shard { get; init; }
+
     public required ConsumerGroup Group { get; init; }
 
     public required string MemberId { get; init; }
@@ -116,7 +121,7 @@ internal sealed class MemberUpdate
     private (int Epoch, PartitionSet Target) UpdateTarget(int epoch, Decision decision)
     {
         PartitionSet target = Target ?? PartitionSet.Empty;
-        if (epoch <= Group.AssignmentEpoch) return (Group.AssignmentEpoch, target);
+        if (epoch <= Group.AssignmentEpoch || decision.Now < Group.PostponedUntil) return (Group.AssignmentEpoch, target);
 
         // If the wall clock was set back, the time of the last assignment may be in the future. It doesn't count then.
         long elapsed = decision.NowMs - Group.AssignedAtMs;
@@ -126,11 +131,15 @@ internal sealed class MemberUpdate
         var assignment = new TargetAssignment(Group, decision);
         foreach (ConsumerMember member in Group.Members)
         {
-            if (member != Member && member != Replaced) assignment.Add(member.Id, member.Metadata, member.Target);
+            if (member != Member && member != Replaced) assignment.Add(member.Id, member.Metadata, member.Target, member.Current);
         }
-        assignment.Add(MemberId, Metadata, Target);
-        return (epoch, assignment.Write(epoch)[MemberId]);
+        assignment.Add(MemberId, Metadata, Target, Current);
+        if (assignment.TryWrite(epoch, mayGrow: !Shard.IsMemoryUsedUp()) is { } targets) return (epoch, targets[MemberId]);
+        Postpone(decision);
+        return (Group.AssignmentEpoch, target);
     }
+
+    private void Postpone(Decision decision) => decision.Then(() => Group.PostponedUntil = decision.Now.PlusMs(PostponementMs));
 
     private void Reconcile(int epoch, PartitionSet target, Decision decision)
     {

@@ -7,19 +7,24 @@ namespace Sluice.Coordination.Groups;
 /// <summary>Computes what each member of a consumer group should have, and writes what has changed.</summary>
 internal sealed class TargetAssignment(ConsumerGroup group, Decision decision)
 {
-    private readonly List<(string Id, ConsumerGroupMemberMetadataValue Metadata, PartitionSet? Target)> _members = [];
+    private readonly List<(string Id, ConsumerGroupMemberMetadataValue Metadata, PartitionSet? Target, MemberAssignment Current)> _members =
+        [];
     private readonly Dictionary<string, TopicInfo?> _topics = new(StringComparer.Ordinal);
 
-    public void Add(string memberId, ConsumerGroupMemberMetadataValue metadata, PartitionSet? target) =>
-        _members.Add((memberId, metadata, target));
+    public void Add(string memberId, ConsumerGroupMemberMetadataValue metadata, PartitionSet? target, MemberAssignment current) =>
+        _members.Add((memberId, metadata, target, current));
 
-    /// <summary>Writes the records. Returns the new target assignment of each member.</summary>
-    public Dictionary<string, PartitionSet> Write(int epoch)
+    /// <summary>
+    /// Writes the records, and returns the new target assignment of each member. Returns null and writes nothing if the group would take
+    /// more memory than it may.
+    /// </summary>
+    public Dictionary<string, PartitionSet>? TryWrite(int epoch, bool mayGrow)
     {
         _members.Sort(static (left, right) => string.CompareOrdinal(left.Id, right.Id));
         string name = PartitionAssignors.Choose(
             _members.Select(static member => member.Metadata.ServerAssignor), decision.Cluster.SettingsOf(group.Id).ConsumerAssignors);
         PartitionSet[] targets = PartitionAssignors.Find(name)!.Assign(DescribeMembers());
+        if (!mayGrow && NeedsMemory(targets)) return null;
         var byMember = new Dictionary<string, PartitionSet>(StringComparer.Ordinal);
         for (int i = 0; i < targets.Length; i++)
         {
@@ -31,12 +36,16 @@ internal sealed class TargetAssignment(ConsumerGroup group, Decision decision)
         return byMember;
     }
 
+    private bool NeedsMemory(PartitionSet[] targets) =>
+        _members.Zip(targets, static (member, target) => GroupMemory.OfPartitions(target.Count, member.Current)).Sum()
+        > group.ReservedBytes + group.Members.Sum(GroupMemory.OfPartitions);
+
     private List<AssignmentMember> DescribeMembers()
     {
         var members = new List<AssignmentMember>(_members.Count);
         IReadOnlyList<string> firstNames = _members.Count == 0 ? [] : group.Subscriptions.TopicsOf(_members[0].Metadata);
         List<TopicInfo> firstTopics = Find(firstNames);
-        foreach ((string id, ConsumerGroupMemberMetadataValue metadata, PartitionSet? target) in _members)
+        foreach ((string id, ConsumerGroupMemberMetadataValue metadata, PartitionSet? target, _) in _members)
         {
             IReadOnlyList<string> names = group.Subscriptions.TopicsOf(metadata);
             List<TopicInfo> topics = ReferenceEquals(names, firstNames) || names.SequenceEqual(firstNames) ? firstTopics : Find(names);

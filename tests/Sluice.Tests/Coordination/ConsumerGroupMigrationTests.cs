@@ -376,6 +376,25 @@ public sealed class ConsumerGroupMigrationTests
         Assert.Equal(ErrorCode.UnknownMemberId, Heartbeat(dead, 1));
     }
 
+    [Fact]
+    public void A_group_is_not_upgraded_while_memory_is_used_up()
+    {
+        string member = FormClassicGroup();
+        _fixture.IsMemoryUsedUp = true;
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, JoinConsumer(member).Error);
+    }
+
+    [Fact]
+    public void A_member_with_JoinGroup_is_told_to_wait_while_its_group_waits_for_memory()
+    {
+        TestConsumer a = JoinConsumer("a");
+        Join("c", FooSubscription);
+        _fixture.IsMemoryUsedUp = true;
+        _fixture.SetTopic("foo", 100);
+        a.Heartbeat();
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (ErrorCode)Join("c", FooSubscription).ErrorCode);
+    }
+
     private static string SubscriptionTo(List<string> topics)
     {
         var writer = new WireWriter();

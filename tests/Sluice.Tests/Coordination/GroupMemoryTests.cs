@@ -127,6 +127,61 @@ public sealed class GroupMemoryTests
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, _fixture.Commit("offsets", "foo", 1, 2));
     }
 
+    [Fact]
+    public void Members_get_the_partitions_of_a_new_topic_only_when_there_is_memory_for_them()
+    {
+        TestConsumer a = new TestConsumer(_fixture, "group", "a").Join("foo", "large");
+        _fixture.IsMemoryUsedUp = true;
+        _fixture.SetTopic("large", 1_000);
+        long held = _fixture.Shard.HeldBytes;
+        Assert.Equal((ErrorCode.None, 3, held), (a.Heartbeat().Heartbeat().Error, a.Assigned.Count, _fixture.Shard.HeldBytes));
+
+        _fixture.IsMemoryUsedUp = false;
+        _fixture.Advance(5_000);
+        Assert.Equal(1_003, a.Heartbeat().Assigned.Count);
+    }
+
+    [Fact]
+    public void Partitions_count_in_full_before_their_member_asks_for_them()
+    {
+        TestConsumer a = new TestConsumer(_fixture, "group", "a").Join("foo");
+        TestConsumer b = new TestConsumer(_fixture, "group", "b").Join("large");
+        _fixture.SetTopic("large", 1_000);
+        a.Heartbeat();
+        long held = _fixture.Shard.HeldBytes;
+        Assert.Equal((1_000, held), (b.Heartbeat().Assigned.Count, _fixture.Shard.HeldBytes));
+    }
+
+    [Fact]
+    public void While_memory_is_used_up_members_take_over_the_partitions_of_one_that_has_left()
+    {
+        TestConsumer a = new TestConsumer(_fixture, "group", "a").Join("foo");
+        TestConsumer b = new TestConsumer(_fixture, "group", "b").Join("foo");
+        a.Heartbeat().Confirm();
+        b.Heartbeat();
+        _fixture.IsMemoryUsedUp = true;
+        b.Leave();
+        Assert.Equal(3, a.Heartbeat().Assigned.Count);
+        a.Leave();
+        DeleteGroup();
+    }
+
+    [Fact]
+    public void An_expression_gets_more_topics_only_when_there_is_memory_for_them()
+    {
+        TestConsumer a = new TestConsumer(_fixture, "group", "a").Join(new ConsumerGroupHeartbeatRequest { SubscribedTopicRegex = "b.*" });
+        _fixture.IsMemoryUsedUp = true;
+        _fixture.SetTopic("bar", 1);
+        _fixture.Advance(10_000);
+        long held = _fixture.Shard.HeldBytes;
+        a.Heartbeat().Heartbeat();
+        Assert.Equal(held, _fixture.Shard.HeldBytes);
+
+        _fixture.IsMemoryUsedUp = false;
+        _fixture.Advance(10_000);
+        Assert.Equal("bar-0", a.Heartbeat().Heartbeat().Partitions);
+    }
+
     /// <summary>Lets the members rebalance, and assigns this many bytes to each.</summary>
     private ErrorCode Assign(string[] members, int bytes)
     {

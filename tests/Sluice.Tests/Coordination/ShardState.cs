@@ -30,8 +30,9 @@ internal static class ShardState
             if (shard.Offsets.TryFind(group.Id, out GroupOffsets? offsets)) Add(text, offsets);
         }
 
-        // Members of classic groups say more than the log has.
-        if (!shard.Groups.OfType<ClassicGroup>().Any()) text.AppendLine($"{shard.HeldBytes} bytes");
+        // Members of classic groups say more than the log has, and the log doesn't say what is reserved.
+        long bytes = shard.HeldBytes - shard.Groups.OfType<ConsumerGroup>().Sum(static group => group.ReservedBytes);
+        if (!shard.Groups.OfType<ClassicGroup>().Any()) text.AppendLine($"{bytes} bytes");
         return text.ToString();
     }
 
