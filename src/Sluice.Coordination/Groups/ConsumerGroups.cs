@@ -127,7 +127,7 @@ public sealed class ConsumerGroups
         }
         return new ApiError(
             ErrorCode.GroupIdNotFound,
-            request.MemberEpoch == 0 && !settings.MigrationPolicy.HasFlag(GroupMigrationPolicy.Upgrade)
+            request.MemberEpoch == 0 && found is ClassicGroup && !settings.MigrationPolicy.HasFlag(GroupMigrationPolicy.Upgrade)
                 ? $"Cannot upgrade classic group {request.GroupId} to consumer group because online upgrade is disabled."
                 : $"Group {request.GroupId} is not a consumer group.");
     }

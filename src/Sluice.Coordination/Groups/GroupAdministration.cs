@@ -109,6 +109,8 @@ public sealed class GroupAdministration(GroupShard shard)
     {
         GroupType.Classic => "classic",
         GroupType.Consumer => "consumer",
+        GroupType.Share => "share",
+        GroupType.Streams => "streams",
         _ => throw new ArgumentOutOfRangeException(nameof(type)),
     };
 

@@ -75,6 +75,7 @@ public sealed class GroupShard : CoordinatorShard
             case ConsumerGroupRegularExpressionKey.RecordType:
                 Consumer.Apply(in record);
                 break;
+            default: ForeignGroup.Apply(this, in record); break;
         }
     }
 

@@ -8,4 +8,10 @@ public enum GroupType
 
     /// <summary>ConsumerGroupHeartbeat (KIP-848): the coordinator assigns the partitions.</summary>
     Consumer,
+
+    /// <summary>ShareGroupHeartbeat (KIP-932). Only Apache Kafka runs such groups.</summary>
+    Share,
+
+    /// <summary>StreamsGroupHeartbeat (KIP-1071). Only Apache Kafka runs such groups.</summary>
+    Streams,
 }
