@@ -125,11 +125,13 @@ public sealed class ConsumerGroups
             (group, upgrade) = upgraded;
             return null;
         }
+        if (request.MemberEpoch != 0 || found is not ClassicGroup)
+            return new ApiError(ErrorCode.GroupIdNotFound, $"Group {request.GroupId} is not a consumer group.");
+        string reason = settings.MigrationPolicy.HasFlag(GroupMigrationPolicy.Upgrade)
+            ? "it has too many members, or they use a protocol or an assignor of their own"
+            : "online upgrade is disabled";
         return new ApiError(
-            ErrorCode.GroupIdNotFound,
-            request.MemberEpoch == 0 && found is ClassicGroup && !settings.MigrationPolicy.HasFlag(GroupMigrationPolicy.Upgrade)
-                ? $"Cannot upgrade classic group {request.GroupId} to consumer group because online upgrade is disabled."
-                : $"Group {request.GroupId} is not a consumer group.");
+            ErrorCode.GroupIdNotFound, $"Cannot upgrade classic group {request.GroupId} to consumer group because {reason}.");
     }
 
     private ApiError? Leave(

@@ -33,6 +33,13 @@ internal static class ConsumerProtocol
             : null;
     }
 
+    /// <summary>Returns true if the leader's assignor tells the member something besides its partitions.</summary>
+    public static bool HasUserData(byte[] bytes)
+    {
+        var assignment = new ConsumerProtocolAssignment();
+        return TryRead(bytes, assignment) && assignment.UserData is { Length: > 0 };
+    }
+
     /// <summary>Writes an assignment in the version in which the member has written its subscription.</summary>
     public static byte[] WriteAssignment(PartitionSet partitions, byte[] subscription, IClusterView cluster)
     {

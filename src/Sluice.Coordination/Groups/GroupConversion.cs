@@ -13,7 +13,8 @@ internal static class GroupConversion
 
     /// <summary>
     /// Creates the records of a consumer group with the members of a classic group. Returns also the group as it will be then, so that the
-    /// same decision can go on with it. Returns null if the members use a protocol of their own.
+    /// same decision can go on with it. Returns null if the members use a protocol of their own, or an assignor that sends them user
+    /// data, which the coordinator's assignors can't replace.
     /// </summary>
     public static (ConsumerGroup Group, IReadOnlyList<CoordinatorRecord> Records)? Upgrade(
         string id, UpgradableGroup classic, Decision decision)
@@ -25,6 +26,7 @@ internal static class GroupConversion
         foreach (UpgradableMember member in classic.Members)
         {
             if (MemberMetadata.Subscribe(member.Metadata) is not { } subscription) return null;
+            if (ConsumerProtocol.HasUserData(member.Assignment)) return null;
             if (ConsumerProtocol.ReadAssignment(member.Assignment, decision.Cluster) is not { } assigned) return null;
 
             // Nothing keeps the leader of a classic group from giving a partition to two members.

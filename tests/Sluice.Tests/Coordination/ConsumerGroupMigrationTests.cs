@@ -395,6 +395,14 @@ public sealed class ConsumerGroupMigrationTests
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, (ErrorCode)Join("c", FooSubscription).ErrorCode);
     }
 
+    [Fact]
+    public void A_group_whose_assignor_sends_user_data_is_not_upgraded()
+    {
+        string member = FormClassicGroup(assignment: "AAMAAAAAAAAAAXg="); // no partitions, and the user data "x"
+        Assert.Equal(ErrorCode.GroupIdNotFound, JoinConsumer("a").Error);
+        Assert.Equal(ErrorCode.None, Heartbeat(member, 1));
+    }
+
     private static string SubscriptionTo(List<string> topics)
     {
         var writer = new WireWriter();
@@ -425,13 +433,13 @@ public sealed class ConsumerGroupMigrationTests
             version: 9);
 
     /// <summary>Creates a classic group of generation 1. Returns its only member, which has all partitions of foo.</summary>
-    private string FormClassicGroup()
+    private string FormClassicGroup(string assignment = AllOfFoo)
     {
         string id = Join("", FooSubscription).MemberId;
         GroupFixture.Call<JoinGroupResponse> join = SendJoin(id, FooSubscription);
         _fixture.Advance(3_000);
         Assert.Equal(1, join.Response.GenerationId);
-        Sync(id, 1, (id, AllOfFoo));
+        Sync(id, 1, (id, assignment));
         return id;
     }
 
