@@ -219,8 +219,10 @@ public sealed class ClassicGroups
         if (LacksMemory(group, assignments))
         {
             decision.Respond(to, SyncResponses.Refuse(ErrorCode.CoordinatorNotAvailable));
+            Rebalances.Fail(group, ErrorCode.CoordinatorNotAvailable, decision);
             return;
         }
+        decision.IfNotWritten = (error, next) => Rebalances.Fail(group, error, next);
         decision.Write(ClassicGroupRecords.CreateStable(
             group, group.Leader, group.Members, member => assignments.GetValueOrDefault(member.Id) ?? []));
         decision.Then(() =>

@@ -16,7 +16,7 @@ internal sealed class ClassicRebalances(GroupShard shard)
     /// <summary>Lets all members join again.</summary>
     public void Begin(ClassicGroup group, Decision decision)
     {
-        if (group.State == ClassicGroupState.CompletingRebalance) CancelAssignments(group, decision);
+        if (group.State == ClassicGroupState.CompletingRebalance) CancelAssignments(group, ErrorCode.RebalanceInProgress, decision);
         int timeoutMs = group.RebalanceTimeoutMs;
         bool isInitial = group.IsEmpty;
         group.InitialRebalanceEnd = isInitial ? decision.Now.PlusMs(timeoutMs) : null;
@@ -25,6 +25,13 @@ internal sealed class ClassicRebalances(GroupShard shard)
         if (isInitial) WaitForMoreMembers(group, decision);
         else SetPhaseTimer(group, decision.Now.PlusMs(timeoutMs));
         TryCompleteJoin(group, decision);
+    }
+
+    /// <summary>The leader's assignments can't be stored. The members that wait for them get the same error, and all join again.</summary>
+    public void Fail(ClassicGroup group, ErrorCode error, Decision decision)
+    {
+        CancelAssignments(group, error, decision);
+        Begin(group, decision);
     }
 
     /// <summary>Begins the next generation if everybody has joined. The first rebalance of a group always takes its time.</summary>
@@ -137,13 +144,13 @@ internal sealed class ClassicRebalances(GroupShard shard)
         SetPhaseTimer(group, decision.Now.PlusMs(group.RebalanceTimeoutMs));
     }
 
-    private static void CancelAssignments(ClassicGroup group, Decision decision)
+    private static void CancelAssignments(ClassicGroup group, ErrorCode error, Decision decision)
     {
         foreach (ClassicMember member in group.Members)
         {
             if (member.Sync is not { } sync) continue;
             member.Sync = null;
-            decision.Respond(sync, SyncResponses.Refuse(ErrorCode.RebalanceInProgress));
+            decision.Respond(sync, SyncResponses.Refuse(error));
             group.RestartSession(member, decision.Now);
         }
     }

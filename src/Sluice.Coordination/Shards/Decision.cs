@@ -33,6 +33,12 @@ public sealed class Decision
     /// <summary>The work that begins when the records were applied, and not at all if they could not be written.</summary>
     public IReadOnlyList<BackgroundWork> BackgroundWork => _backgroundWork ?? (IReadOnlyList<BackgroundWork>)[];
 
+    /// <summary>
+    /// Decides what follows if the records can't be written, before anything else is decided. It gets the error with which the request is
+    /// refused. Only a decision for which other requests wait needs it.
+    /// </summary>
+    public Action<ErrorCode, Decision>? IfNotWritten { get; set; }
+
     public void Write(CoordinatorRecord record) =>
         (_records ??= new List<CoordinatorRecord>(1)).Add(record with { WrittenMs = NowMs });
 

@@ -170,7 +170,9 @@ internal sealed class ShardHost<TShard> : LaneTimer
         }
         if (_writer.Error != ErrorCode.None)
         {
-            work.Refuse(WriteErrors.ToCoordinatorError(_writer.Error));
+            ErrorCode error = WriteErrors.ToCoordinatorError(_writer.Error);
+            if (decision.IfNotWritten is { } instead) Decide(shard, new ShardEvent<TShard>((_, next) => instead(error, next)));
+            work.Refuse(error);
             return;
         }
         if (!TryApply(shard, work, decision)) return;

@@ -52,7 +52,7 @@ public sealed class ClassicGroupTests
     }
 
     [Fact]
-    public void AnAssignmentThatCannotBeWrittenCanBeSentAgain()
+    public void AllMembersAreToldAndJoinAgainIfTheAssignmentsCannotBeWritten()
     {
         GroupFixture.Call<JoinGroupResponse> first = _fixture.JoinNew();
         GroupFixture.Call<JoinGroupResponse> second = _fixture.JoinNew();
@@ -62,11 +62,12 @@ public sealed class ClassicGroupTests
 
         _fixture.WriteError = ErrorCode.CoordinatorNotAvailable;
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, _fixture.Sync(ids[0], 1, ids).RefusedWith);
-        Assert.False(follower.IsDone);
+        Assert.Equal((short)ErrorCode.CoordinatorNotAvailable, follower.Response.ErrorCode);
+        Assert.Equal(ErrorCode.RebalanceInProgress, _fixture.Heartbeat(ids[1], 1));
 
         _fixture.WriteError = ErrorCode.None;
-        _fixture.Sync(ids[0], 1, ids);
-        Assert.Equal(ClassicCalls.Bytes(ids[1]), follower.Response.Assignment);
+        _fixture.Join(ids[0]);
+        Assert.Equal(2, _fixture.Join(ids[1]).Response.GenerationId);
     }
 
     [Fact]

@@ -159,8 +159,14 @@ internal sealed class GroupFixture
     {
         var decision = new Decision { Now = Now, NowMs = NowMs, Random = _random, Cluster = Cluster };
         decide(Shard, decision);
-        if (decision.Records.Count > 0 && WriteError != ErrorCode.None) return WriteError;
-        if (decision.Records.Sum(static record => BytesOf(in record)) > MaxBytes) return ErrorCode.UnknownServerError;
+        ErrorCode error = decision.Records.Count > 0 && WriteError != ErrorCode.None ? WriteError
+            : decision.Records.Sum(static record => BytesOf(in record)) > MaxBytes ? ErrorCode.UnknownServerError
+            : ErrorCode.None;
+        if (error != ErrorCode.None)
+        {
+            if (decision.IfNotWritten is { } instead) Run((_, next) => instead(error, next));
+            return error;
+        }
         if (decision.Records.Count > 0) _batches.Add(Log.Count);
         foreach (CoordinatorRecord record in decision.Records)
         {

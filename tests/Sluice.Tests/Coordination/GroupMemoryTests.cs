@@ -49,6 +49,7 @@ public sealed class GroupMemoryTests
 
         _fixture.IsMemoryUsedUp = true;
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, Assign(members, 110_000));
+        Assert.Equal("PreparingRebalance", _fixture.Describe().GroupState); // the others don't wait for the leader
         Assert.Equal(ErrorCode.None, Assign(members, 100_000));
         Assert.Equal(ErrorCode.None, Assign(members, 100));
         Assert.Equal(ErrorCode.None, Assign(members, 1_000)); // other groups must be able to rebalance

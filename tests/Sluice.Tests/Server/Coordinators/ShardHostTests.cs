@@ -112,6 +112,21 @@ public sealed class ShardHostTests : IDisposable
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
     }
 
+    [Fact]
+    public void The_shard_decides_what_follows_if_its_records_cannot_be_written()
+    {
+        Load(new FakeShard());
+        var told = ErrorCode.None;
+
+        Submit(decision =>
+        {
+            WriteTooMuch(decision);
+            decision.IfNotWritten = (error, next) => next.Then(() => told = error);
+        });
+
+        Assert.Equal(ErrorCode.UnknownServerError, told);
+    }
+
     public void Dispose()
     {
         _encoder.Dispose();
@@ -120,6 +135,12 @@ public sealed class ShardHostTests : IDisposable
     }
 
     private static void Fail() => throw new InvalidOperationException("a defect");
+
+    private static void WriteTooMuch(Decision decision) => decision.Write(new CoordinatorRecord(
+        GroupMetadataKey.RecordType,
+        new GroupMetadataKey { Group = "group" },
+        3,
+        new GroupMetadataValue { Members = [new GroupMetadataValueMember { Subscription = new byte[4 << 20] }] }));
 
     private void Load(FakeShard shard)
     {
