@@ -6,7 +6,7 @@ using Sluice.Coordination.Shards;
 namespace Sluice.Coordination.Groups;
 
 /// <summary>
-/// The regular expressions by which members subscribe to topics. Their syntax is that of RE2, of which .NET understands nearly everything.
+/// The regular expressions by which members subscribe to topics. Their syntax is that of RE2, which is translated for .NET.
 /// With some expressions, a single name would take .NET minutes, so matching has a time limit.
 /// </summary>
 internal static class TopicExpressions
@@ -22,39 +22,7 @@ internal static class TopicExpressions
     /// <summary>How often a name is tried, because other threads may have had the processor meanwhile.</summary>
     private const int MaxTries = 3;
 
-    /// <summary>Stands for all characters that no topic has in its name.</summary>
-    private const char Foreign = 'ª';
-
-    public static bool IsValid(string expression, [NotNullWhen(false)] out string? problem)
-    {
-        if (expression.Length > MaxLength)
-        {
-            problem = $"it is longer than {MaxLength} characters";
-            return false;
-        }
-        if (HasUnicodeEscape(expression))
-        {
-            problem = @"it has the unknown escape \u";
-            return false;
-        }
-        if (!PatternSyntax.IsRegular(Translate(expression)))
-        {
-            problem = "it has a group, set or reference that is not supported";
-            return false;
-        }
-        try
-        {
-            // It must be valid alone: "a)|(b" would only be so in the parentheses that are put around it for matching.
-            _ = Parse(expression);
-        }
-        catch (ArgumentException error)
-        {
-            problem = error.Message;
-            return false;
-        }
-        problem = null;
-        return true;
-    }
+    public static bool IsValid(string expression, [NotNullWhen(false)] out string? problem) => TryTranslate(expression, out _, out problem);
 
     /// <summary>
     /// Finds the topics whose whole name matches. An expression that is not valid matches none. Returns null if it takes too long, which is
@@ -64,8 +32,8 @@ internal static class TopicExpressions
     {
         isSlow = false;
         if (isOverdue()) return null;
-        if (!IsValid(expression, out _)) return [];
-        Regex regex = Parse($@"\A(?:{expression})\z");
+        if (!TryTranslate(expression, out string? pattern, out _)) return [];
+        Regex regex = Parse($@"\A(?:{pattern})\z");
         var found = new List<string>();
         try
         {
@@ -98,22 +66,38 @@ internal static class TopicExpressions
         }
     }
 
-    private static Regex Parse(string expression) => new(Translate(expression), PatternSyntax.Options, MaxTimePerName);
-
-    /// <summary>
-    /// RE2 writes named groups as <c>(?P&lt;name&gt;…)</c>. The names of topics are ASCII, so all other characters count as the same here:
-    /// if case does not matter, .NET looks at each character of a large set.
-    /// </summary>
-    private static string Translate(string expression) =>
-        string.Concat(expression.Select(static c => char.IsAscii(c) ? c : Foreign)).Replace("(?P<", "(?<", StringComparison.Ordinal);
-
-    /// <summary>RE2 does not know this escape, but .NET does, and it could stand for any character.</summary>
-    private static bool HasUnicodeEscape(string expression)
+    /// <summary>All limits hold for the translation, because that is what .NET gets.</summary>
+    private static bool TryTranslate(string expression, [NotNullWhen(true)] out string? pattern, [NotNullWhen(false)] out string? problem)
     {
-        for (int i = 0; i + 1 < expression.Length; i++)
+        pattern = expression.Length > MaxLength ? expression : Re2Translation.Of(expression);
+        if (pattern is null)
         {
-            if (expression[i] == '\\' && expression[++i] == 'u') return true;
+            problem = "it has an escape that is not supported";
+            return false;
         }
-        return false;
+        if (pattern.Length > MaxLength)
+        {
+            problem = $"it is longer than {MaxLength} characters, of which an escaped one can count as four";
+            return false;
+        }
+        if (!PatternSyntax.IsRegular(pattern))
+        {
+            problem = "it has a group, set or reference that is not supported";
+            return false;
+        }
+        try
+        {
+            // It must be valid alone: "a)|(b" would only be so in the parentheses that are put around it for matching.
+            _ = Parse(pattern);
+        }
+        catch (ArgumentException error)
+        {
+            problem = error.Message;
+            return false;
+        }
+        problem = null;
+        return true;
     }
+
+    private static Regex Parse(string pattern) => new(pattern, PatternSyntax.Options, MaxTimePerName);
 }

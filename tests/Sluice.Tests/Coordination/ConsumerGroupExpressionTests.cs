@@ -183,6 +183,16 @@ public sealed class ConsumerGroupExpressionTests
     [InlineData("((x|(a?b?){2,20}){9}c){0,7}")]
     [InlineData("\\c[|(a?b?){1001}]")]
     [InlineData("[\\c][](a?b?){1001}]")]
+    [InlineData(@"foo\Z")]
+    [InlineData(@"\e")]
+    [InlineData(@"foo\")]
+    [InlineData(@"[\Qa\E]")]
+    [InlineData(@"\x{110000}")]
+    [InlineData(@"\x{74")]
+    [InlineData(@"(?i)\p{IsCJKUnifiedIdeographs}")]
+    [InlineData(@"\Q[\E(a?b?){1001}]")]
+    [InlineData(@"(a{100})\Q\E{100}")]
+    [InlineData(@"((x|)+\Q\E?)?")]
     public void An_expression_that_is_not_valid_is_refused(string expression)
     {
         TestConsumer a = Join("a", expression);
@@ -197,8 +207,27 @@ public sealed class ConsumerGroupExpressionTests
     [InlineData("(?i)FOO", "foo-0 foo-1")]
     [InlineData("(?P<name>b)ar|foo", "bar-0 foo-0 foo-1")]
     [InlineData("(fo{2}){1,500}|(x{0,1000}|y{1000})", "foo-0 foo-1")]
-    public void The_whole_name_must_match(string expression, string partitions) =>
-        Assert.Equal(partitions, Join("a", expression).Heartbeat().Partitions);
+    [InlineData(@"\Qfoo-2\E|\Qb.r\E", "foo-2-0")]
+    [InlineData(@"\Q(?=\\E|\Qbar", "bar-0")]
+    [InlineData(@"\Qfo\E+\_?", "foo-0 foo-1")]
+    [InlineData(@"\pL+\PL\pN", "foo-2-0")]
+    [InlineData(@"b\p{Latin}[\p{Ll}]\p{^L}?", "bar-0")]
+    [InlineData(@"\x{62}\141\x72[\0-\x{10FFFF}]?", "bar-0")]
+    [InlineData(@"(?U)fo+(?iU:O)", "foo-0 foo-1")]
+    [InlineData(@"[](?P<fo]+[\--\.]2", "foo-2-0")]
+    [InlineData(@"\<1>f(o)o|(o)\<1>f", "")]
+    public void The_whole_name_must_match(string expression, string partitions)
+    {
+        TestConsumer a = Join("a", expression);
+        Assert.Equal((ErrorCode.None, partitions), (a.Error, a.Heartbeat().Partitions));
+    }
+
+    [Fact]
+    public void The_limit_of_the_length_also_holds_for_what_an_expression_stands_for()
+    {
+        Assert.Equal(ErrorCode.None, Join("a", @"\Q" + new string('a', 3_000)).Error);
+        Assert.Equal(ErrorCode.InvalidRegularExpression, Join("b", @"\Q" + new string('(', 3_000)).Error);
+    }
 
     private void AssertCostsNothing(string expression)
     {
