@@ -144,25 +144,16 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         bool isAnonymous = committer.MemberId.Length == 0 && committer.InstanceId is null && committer.Generation < 0;
         if (isAnonymous && committer.IsTransactional) return ErrorCode.None;
         if (!TryFind(committer.MemberId, out ConsumerMember? member)) return ErrorCode.UnknownMemberId;
-        int epoch = member.Current.Epoch;
-        if (member.IsClassic)
-        {
-            // Members that use JoinGroup know the epoch as the generation, and the errors of classic groups.
-            return committer.Generation == epoch ? ErrorCode.None : ErrorCode.IllegalGeneration;
-        }
-
-        if (committer.Version < FirstCommitVersion && !committer.IsTransactional) return ErrorCode.UnsupportedVersion;
+        if (!member.IsClassic && committer.Version < FirstCommitVersion && !committer.IsTransactional) return ErrorCode.UnsupportedVersion;
 
         // With an older epoch a member may still commit for the partitions that it has had since then.
-        return committer.Generation >= 0 && committer.Generation <= epoch ? ErrorCode.None : ErrorCode.StaleMemberEpoch;
+        return committer.Generation >= 0 && committer.Generation <= member.Current.Epoch ? ErrorCode.None : WrongEpoch(member);
     }
 
     public override ErrorCode CheckCommit(CommitSender committer, Uuid topicId, int partition)
     {
         if (!TryFind(committer.MemberId, out ConsumerMember? member) || committer.Generation >= member.Current.Epoch) return ErrorCode.None;
-        return WasAssigned(member.Current.Assigned) || WasAssigned(member.Current.Revoked)
-            ? ErrorCode.None
-            : ErrorCode.StaleMemberEpoch;
+        return WasAssigned(member.Current.Assigned) || WasAssigned(member.Current.Revoked) ? ErrorCode.None : WrongEpoch(member);
 
         bool WasAssigned(PartitionSet partitions) =>
             partitions.IndexOf(topicId, partition) is >= 0 and var index && partitions.Partitions[index].Epoch <= committer.Generation;
@@ -172,8 +163,10 @@ internal sealed class ConsumerGroup(string id) : Group(id)
     {
         if (memberId is null && memberEpoch < 0) return ErrorCode.None;
         if (memberId is null || !TryFind(memberId, out ConsumerMember? member)) return ErrorCode.UnknownMemberId;
-        return memberEpoch == member.Current.Epoch ? ErrorCode.None
-            : member.IsClassic ? ErrorCode.IllegalGeneration
-            : ErrorCode.StaleMemberEpoch;
+        return memberEpoch == member.Current.Epoch ? ErrorCode.None : WrongEpoch(member);
     }
+
+    /// <summary>Members that use JoinGroup know the epoch as the generation, and the errors of classic groups.</summary>
+    private static ErrorCode WrongEpoch(ConsumerMember member) =>
+        member.IsClassic ? ErrorCode.IllegalGeneration : ErrorCode.StaleMemberEpoch;
 }

@@ -403,6 +403,24 @@ public sealed class ConsumerGroupMigrationTests
         Assert.Equal(ErrorCode.None, Heartbeat(member, 1));
     }
 
+    [Fact]
+    public void A_member_with_JoinGroup_commits_with_an_earlier_generation_what_it_has_had_since_then()
+    {
+        string member = FormClassicGroup();
+        JoinConsumer("a");
+        Assert.Equal(2, Join(member, FooSubscription).GenerationId);
+        Assert.Equal(ErrorCode.None, Commit(generation: 1, partition: 0));
+        Assert.Equal(ErrorCode.IllegalGeneration, Commit(generation: 1, partition: 5));
+        Assert.Equal(ErrorCode.IllegalGeneration, Commit(generation: 3, partition: 0));
+
+        ErrorCode Commit(int generation, int partition)
+        {
+            OffsetCommitRequest request = OffsetClient.Request("group", ("foo", partition, 1));
+            (request.MemberId, request.GenerationIdOrMemberEpoch) = (member, generation);
+            return (ErrorCode)_fixture.Commit(request).Response.Topics[0].Partitions[0].ErrorCode;
+        }
+    }
+
     private static string SubscriptionTo(List<string> topics)
     {
         var writer = new WireWriter();
