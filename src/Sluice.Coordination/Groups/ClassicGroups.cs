@@ -273,7 +273,6 @@ public sealed class ClassicGroups
     private ErrorCode CheckSync(short version, SyncGroupRequest request, out ClassicGroup? group, out ClassicMember? member)
     {
         (group, member) = (null, null);
-        if (request.GroupId.Length == 0) return ErrorCode.InvalidGroupId;
         if (!HasProtocol(version, request)) return ErrorCode.InconsistentGroupProtocol;
         ErrorCode error = FindMember(
             request.GroupId, request.MemberId, request.GroupInstanceId, request.GenerationId, out group, out member);

@@ -62,7 +62,8 @@ internal sealed class ClassicRebalances(GroupShard shard)
     /// <summary>Responds to what a member waits for. The same decision must remove the member.</summary>
     public static void Refuse(ClassicMember member, ErrorCode error, Decision decision)
     {
-        if (member.Join is { } join) decision.Respond(join, JoinResponses.Refuse(join, member.Id, error));
+        string memberId = error == ErrorCode.UnknownMemberId ? "" : member.Id;
+        if (member.Join is { } join) decision.Respond(join, JoinResponses.Refuse(join, memberId, error));
         if (member.Sync is { } sync) decision.Respond(sync, SyncResponses.Refuse(error));
     }
 

@@ -20,7 +20,7 @@ public sealed class GroupAdministration(GroupShard shard)
     /// </summary>
     public IEnumerable<ListGroupsResponseGroup> List(ListGroupsRequest request)
     {
-        var states = new HashSet<string>(request.StatesFilter, StringComparer.OrdinalIgnoreCase);
+        var states = new HashSet<string>(request.StatesFilter.Select(static state => state.Trim()), StringComparer.OrdinalIgnoreCase);
         var types = new HashSet<string>(request.TypesFilter, StringComparer.OrdinalIgnoreCase);
         return _shard.Groups
             .Where(group => Passes(states, group.StateName) && Passes(types, NameOf(group.Type)))
@@ -49,9 +49,9 @@ public sealed class GroupAdministration(GroupShard shard)
 
     public ConsumerGroupDescribeResponseGroup DescribeConsumerGroup(string group, Decision decision)
     {
-        if (group.Length == 0) return new ConsumerGroupDescribeResponseGroup { ErrorCode = (short)ErrorCode.InvalidGroupId };
-        _shard.TryFind(group, out Group? found);
         bool isEnabled = decision.Cluster.SettingsOf(group).IsConsumerProtocolEnabled;
+        if (isEnabled && group.Length == 0) return new ConsumerGroupDescribeResponseGroup { ErrorCode = (short)ErrorCode.InvalidGroupId };
+        _shard.TryFind(group, out Group? found);
         if (isEnabled && found is ConsumerGroup consumerGroup) return ConsumerGroupDescription.Of(consumerGroup, decision.Cluster);
         ApiError error = isEnabled ? NotFound(group, found, "consumer") : new ApiError(ErrorCode.UnsupportedVersion, null);
         return new ConsumerGroupDescribeResponseGroup { GroupId = group, ErrorCode = (short)error.Code, ErrorMessage = error.Message };

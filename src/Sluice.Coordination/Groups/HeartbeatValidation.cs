@@ -22,7 +22,7 @@ internal static class HeartbeatValidation
 
     private static string? FindProblem(ConsumerGroupHeartbeatRequest request, short version)
     {
-        if (string.IsNullOrWhiteSpace(request.GroupId)) return "GroupId can't be empty.";
+        if (IsBlank(request.GroupId)) return "GroupId can't be empty.";
         if (IsBlank(request.InstanceId)) return "InstanceId can't be empty.";
         if (IsBlank(request.RackId)) return "RackId can't be empty.";
         if (IsBlank(request.MemberId) && (version >= FirstVersionWithClientMemberId || request.MemberEpoch != 0))
@@ -39,5 +39,6 @@ internal static class HeartbeatValidation
         };
     }
 
-    private static bool IsBlank(string? text) => text is not null && string.IsNullOrWhiteSpace(text);
+    /// <summary>As in Java, the space and all characters before it count as blank, and no others.</summary>
+    private static bool IsBlank(string? text) => text is not null && !text.AsSpan().ContainsAnyExceptInRange('\0', ' ');
 }
