@@ -137,7 +137,7 @@ public sealed class ClassicGroups
                 member.HasSynced = true;
                 group.StartSession(member, decision.Now, given.LatestSessionEnd);
             }
-            if (members.Count > 0) Rebalances.Begin(group, decision);
+            if (members.Count > 0) Rebalances.Begin(group, null, "it has become a classic group", decision);
         });
     }
 
@@ -168,8 +168,10 @@ public sealed class ClassicGroups
                 group.RestartSession(member, decision.Now);
                 member.IsUnconfirmed = true;
             }
-            bool isTooLarge = group.Members.Count > decision.Cluster.SettingsOf(group.Id).MaxSize;
-            if (isTooLarge || !IsCompletelyAssigned(group, decision.Cluster)) Rebalances.Begin(group, decision);
+            if (group.Members.Count > decision.Cluster.SettingsOf(group.Id).MaxSize)
+                Rebalances.Begin(group, null, "it has more members than group.max.size", decision);
+            else if (!IsCompletelyAssigned(group, decision.Cluster))
+                Rebalances.Begin(group, null, "its new coordinator has found partitions without a member", decision);
         }
     }
 
@@ -260,7 +262,7 @@ public sealed class ClassicGroups
             ErrorCode = (short)CheckLeave(group, identity, leaving, pending),
         });
         if (group is null) return responses;
-        Rebalances.Remove(group, leaving, decision);
+        Rebalances.Remove(group, leaving, RemovalReasons.Left, decision);
         if (pending.Count == 0) return responses;
         decision.Then(() =>
         {

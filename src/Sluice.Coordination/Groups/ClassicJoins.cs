@@ -139,7 +139,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         else if (!HasRoom(group, known ?? former, decision.Cluster.SettingsOf(group.Id).MaxSize))
         {
             Refuse(to, "", ErrorCode.GroupMaxSizeReached, decision);
-            if (known is not null) rebalances.Remove(group, [known], decision);
+            if (known is not null) rebalances.Remove(group, [known], RemovalReasons.NoRoom, decision);
         }
         else if (!group.Accepts(request.ProtocolType, protocols))
         {
@@ -192,16 +192,16 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         member.IsNew = true;
         group.Add(member, request.ProtocolType);
         group.HasNewMember = true;
-        Wait(group, member, to, decision);
+        Wait(group, member, to, "has joined", decision);
     }
 
     /// <summary>Lets a member wait for the next generation, and begins a rebalance if there is none.</summary>
-    private void Wait(ClassicGroup group, ClassicMember member, PendingResponse<JoinGroupResponse> to, Decision decision)
+    private void Wait(ClassicGroup group, ClassicMember member, PendingResponse<JoinGroupResponse> to, string reason, Decision decision)
     {
         group.WaitForJoin(member, to);
         if (member.IsNew) group.RestartSession(member, decision.Now);
         if (group.State == ClassicGroupState.PreparingRebalance) rebalances.TryCompleteJoin(group, decision);
-        else rebalances.Begin(group, decision);
+        else rebalances.Begin(group, member.Id, reason, decision);
     }
 
     private void JoinAgain(
@@ -210,7 +210,8 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         List<MemberProtocol> protocols = ProtocolsOf(request);
 
         // The response may have been lost. But the leader of a stable group joins again when it wants to assign the partitions anew.
-        bool isRepeated = member.Supports(protocols) && (group.State == ClassicGroupState.CompletingRebalance
+        bool isUnchanged = member.Supports(protocols);
+        bool isRepeated = isUnchanged && (group.State == ClassicGroupState.CompletingRebalance
             || (group.State == ClassicGroupState.Stable && member.Id != group.Leader));
         if (isRepeated)
         {
@@ -224,7 +225,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         group.SetProtocols(member, protocols);
         member.RebalanceTimeoutMs = RebalanceTimeoutOf(request);
         member.SessionTimeoutMs = request.SessionTimeoutMs;
-        Wait(group, member, to, decision);
+        Wait(group, member, to, isUnchanged ? "has asked for that as the leader" : "has joined again with other metadata", decision);
     }
 
     /// <summary>
@@ -237,6 +238,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         member.Assignment = old.Assignment;
         ClassicMember[] members = [.. group.Members.Where(other => other != old), member];
         ClassicRebalances.Refuse(old, ErrorCode.FencedInstanceId, decision);
+        decision.Note(new GroupNote(NoteKind.MemberRemoved, group.Id, old.Id, RemovalReasons.Replaced));
         if (group.State == ClassicGroupState.Stable && ProtocolElection.Elect(members) == group.Protocol)
         {
             string? leader = group.Leader == old.Id ? member.Id : group.Leader;
@@ -249,7 +251,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         group.Remove(old);
         group.Add(member, protocolType);
         if (wasLeader) group.Leader = member.Id;
-        Wait(group, member, to, decision);
+        Wait(group, member, to, "has taken the place of a static member", decision);
     }
 
     /// <summary>The log has the new id of a static member.</summary>

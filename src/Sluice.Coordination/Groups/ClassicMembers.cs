@@ -150,7 +150,7 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
                 ErrorCode = (short)error,
             });
         }
-        if (leaving.Count > 0) groups.Remove(group, leaving, decision);
+        if (leaving.Count > 0) groups.Remove(group, leaving, RemovalReasons.Left, decision);
         return responses;
     }
 

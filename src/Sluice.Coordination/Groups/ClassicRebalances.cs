@@ -13,9 +13,10 @@ internal sealed class ClassicRebalances(GroupShard shard)
     /// <summary>How long a rebalance in which nobody takes part goes on at least. The timeout of the missing members may be 0.</summary>
     private const int MinIdleRebalanceMs = 1_000;
 
-    /// <summary>Lets all members join again.</summary>
-    public void Begin(ClassicGroup group, Decision decision)
+    /// <summary>Lets all members join again. The member and the reason are those of a <see cref="GroupNote"/>.</summary>
+    public void Begin(ClassicGroup group, string? memberId, string reason, Decision decision)
     {
+        decision.Note(new GroupNote(NoteKind.Rebalance, group.Id, memberId, reason));
         if (group.State == ClassicGroupState.CompletingRebalance) CancelAssignments(group, ErrorCode.RebalanceInProgress, decision);
         int timeoutMs = group.RebalanceTimeoutMs;
         bool isInitial = group.IsEmpty;
@@ -31,7 +32,7 @@ internal sealed class ClassicRebalances(GroupShard shard)
     public void Fail(ClassicGroup group, ErrorCode error, Decision decision)
     {
         CancelAssignments(group, error, decision);
-        Begin(group, decision);
+        Begin(group, null, "the assignments of its leader could not be stored", decision);
     }
 
     /// <summary>Begins the next generation if everybody has joined. The first rebalance of a group always takes its time.</summary>
@@ -45,9 +46,10 @@ internal sealed class ClassicRebalances(GroupShard shard)
     }
 
     /// <summary>Removes members. The others join again, or go on if they waited only for these.</summary>
-    public void Remove(ClassicGroup group, IReadOnlyCollection<ClassicMember> members, Decision decision)
+    public void Remove(ClassicGroup group, IReadOnlyCollection<ClassicMember> members, string reason, Decision decision)
     {
         if (members.Count == 0) return;
+        NoteRemovals(group, members, reason, decision);
         if (members.Count == group.Members.Count && group.InitialRebalanceEnd is null)
         {
             RemoveAll(group, decision);
@@ -56,7 +58,7 @@ internal sealed class ClassicRebalances(GroupShard shard)
         foreach (ClassicMember member in members) Refuse(member, ErrorCode.UnknownMemberId, decision);
         group.Remove(members);
         if (group.State == ClassicGroupState.PreparingRebalance) TryCompleteJoin(group, decision);
-        else Begin(group, decision);
+        else Begin(group, members.First().Id, "was removed", decision);
     }
 
     /// <summary>Responds to what a member waits for. The same decision must remove the member.</summary>
@@ -72,7 +74,8 @@ internal sealed class ClassicRebalances(GroupShard shard)
     {
         // Whoever waits for a response can't send heartbeats. The session begins anew with the response.
         bool isWaiting = member.Join is not null || member.Sync is not null;
-        if (member.IsNew || !isWaiting) Remove(group, [member], decision);
+        string reason = isWaiting ? RemovalReasons.Waited : RemovalReasons.Silent;
+        if (member.IsNew || !isWaiting) Remove(group, [member], reason, decision);
     }
 
     /// <summary>Waits for somebody to join with a new member id, but not longer than this.</summary>
@@ -94,7 +97,7 @@ internal sealed class ClassicRebalances(GroupShard shard)
     {
         if (group.State != ClassicGroupState.PreparingRebalance)
         {
-            Remove(group, [.. group.Members.Where(static member => !member.HasSynced)], decision);
+            Remove(group, [.. group.Members.Where(static member => !member.HasSynced)], RemovalReasons.Late, decision);
         }
         else if (group.HasNewMember && decision.Now < group.InitialRebalanceEnd)
         {
@@ -118,6 +121,7 @@ internal sealed class ClassicRebalances(GroupShard shard)
     private void CompleteJoin(ClassicGroup group, Decision decision)
     {
         ClassicMember[] missing = [.. group.Members.Where(static member => member.Join is null && member.InstanceId is null)];
+        NoteRemovals(group, missing, RemovalReasons.Late, decision);
         if (missing.Length == group.Members.Count)
         {
             RemoveAll(group, decision);
@@ -143,6 +147,11 @@ internal sealed class ClassicRebalances(GroupShard shard)
             group.RestartSession(member, decision.Now);
         }
         SetPhaseTimer(group, decision.Now.PlusMs(group.RebalanceTimeoutMs));
+    }
+
+    private static void NoteRemovals(ClassicGroup group, IEnumerable<ClassicMember> members, string reason, Decision decision)
+    {
+        foreach (ClassicMember member in members) decision.Note(new GroupNote(NoteKind.MemberRemoved, group.Id, member.Id, reason));
     }
 
     private static void CancelAssignments(ClassicGroup group, ErrorCode error, Decision decision)

@@ -79,6 +79,7 @@ internal sealed class MemberUpdate
     /// <summary>A static member that comes back with a new id gets everything that it had.</summary>
     private void TakePlace(ConsumerMember replaced, Decision decision)
     {
+        decision.Note(new GroupNote(NoteKind.MemberRemoved, Group.Id, replaced.Id, RemovalReasons.Replaced));
         ConsumerGroupRecords.DeleteMember(Group.Id, replaced.Id, decision);
         ConsumerGroupRecords.WriteMember(Group.Id, MemberId, replaced.Metadata, decision);
         ConsumerGroupRecords.WriteTarget(Group.Id, MemberId, replaced.Target ?? PartitionSet.Empty, decision);
@@ -115,6 +116,12 @@ internal sealed class MemberUpdate
                 MetadataHash.Of(subscriptions.TopicsAfter(MetadataBefore is { } before ? [before] : [], Metadata), decision.Cluster);
             if (isNewEpoch || hash != Group.MetadataHash) ConsumerGroupRecords.WriteEpoch(Group.Id, ++epoch, hash, decision);
         }
+        if (epoch != Group.Epoch)
+        {
+            decision.Note(isNewEpoch
+                ? new GroupNote(NoteKind.Rebalance, Group.Id, MemberId, MetadataBefore is null ? "has joined" : "has another subscription")
+                : new GroupNote(NoteKind.Rebalance, Group.Id, Reason: "its topics have changed"));
+        }
         return (epoch, hasNewNames || hasNewExpression);
     }
 
@@ -139,7 +146,11 @@ internal sealed class MemberUpdate
         return (Group.AssignmentEpoch, target);
     }
 
-    private void Postpone(Decision decision) => decision.Then(() => Group.PostponedUntil = decision.Now.PlusMs(PostponementMs));
+    private void Postpone(Decision decision)
+    {
+        decision.Note(new GroupNote(NoteKind.AssignmentPostponed, Group.Id));
+        decision.Then(() => Group.PostponedUntil = decision.Now.PlusMs(PostponementMs));
+    }
 
     private void Reconcile(int epoch, PartitionSet target, Decision decision)
     {

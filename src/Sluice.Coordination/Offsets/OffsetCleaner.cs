@@ -68,7 +68,9 @@ internal sealed class OffsetCleaner
         int room = Math.Min(MaxBatchLength, decision.Cluster.SettingsOf("").MaxMessageBytes / MostBytesPerCharacter);
         foreach (Group group in _shard.Groups)
         {
-            if (DeleteOffsets(group, decision, onlyDeletedTopics, ref room) && !onlyDeletedTopics && group.IsEmpty)
+            bool isUnused = DeleteOffsets(group, decision, onlyDeletedTopics, ref room, out int expired);
+            if (expired > 0) decision.Note(new GroupNote(NoteKind.OffsetsExpired, group.Id, Count: expired));
+            if (isUnused && !onlyDeletedTopics && group.IsEmpty)
             {
                 room -= RecordsPerGroup * (group.Id.Length + RecordOverhead);
                 if (room >= 0 || decision.Records.Count == 0) group.AddDeletion(decision);
@@ -82,8 +84,9 @@ internal sealed class OffsetCleaner
     }
 
     /// <summary>Deletes the unused offsets of a group, as far as there is room. Returns true if none are left.</summary>
-    private bool DeleteOffsets(Group group, Decision decision, bool onlyDeletedTopics, ref int room)
+    private bool DeleteOffsets(Group group, Decision decision, bool onlyDeletedTopics, ref int room, out int expired)
     {
+        expired = 0;
         bool isUnused = !_store.Pending.Has(group.Id);
         if (!_store.TryFind(group.Id, out GroupOffsets? offsets)) return isUnused;
         long retentionMs = decision.Cluster.SettingsOf(group.Id).OffsetsRetentionMs;
@@ -106,6 +109,7 @@ internal sealed class OffsetCleaner
                 room -= group.Id.Length + topic.Topic.Length + RecordOverhead;
                 if (room < 0 && decision.Records.Count > 0) return false;
                 decision.Write(OffsetRecords.Delete(group.Id, topic.Topic, offset.Partition));
+                if (!isDeleted) expired++;
             }
         }
         return isUnused;

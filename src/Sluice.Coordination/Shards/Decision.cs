@@ -14,6 +14,7 @@ public sealed class Decision
     private List<CoordinatorRecord>? _records;
     private List<Action>? _changes;
     private List<BackgroundWork>? _backgroundWork;
+    private List<GroupNote>? _notes;
 
     public required Instant Now { get; init; }
 
@@ -29,6 +30,8 @@ public sealed class Decision
     public IReadOnlyList<CoordinatorRecord> Records => _records ?? (IReadOnlyList<CoordinatorRecord>)[];
 
     public IReadOnlyList<DecidedResponse> Responses => _responses;
+
+    public IReadOnlyList<GroupNote> Notes => _notes ?? (IReadOnlyList<GroupNote>)[];
 
     /// <summary>The work that begins when the records were applied, and not at all if they could not be written.</summary>
     public IReadOnlyList<BackgroundWork> BackgroundWork => _backgroundWork ?? (IReadOnlyList<BackgroundWork>)[];
@@ -47,6 +50,9 @@ public sealed class Decision
     /// not be written.
     /// </summary>
     public void Then(Action change) => (_changes ??= []).Add(change);
+
+    /// <summary>Lets the driver log something when the records were applied, and not at all if they could not be written.</summary>
+    public void Note(GroupNote note) => (_notes ??= []).Add(note);
 
     /// <summary>Responds to a request, which may be another one than the request that is being decided.</summary>
     public void Respond<TResponse>(PendingResponse<TResponse> to, TResponse response) =>

@@ -28,6 +28,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
     private readonly Action<ShardHost<TShard>> _onBroken;
     private readonly ShardWriter _writer;
     private readonly ResponseQueue _responses;
+    private readonly NoteLog _notes;
     private readonly Queue<IShardWork<TShard>> _waiting = new(); // a connection has at most one request here
     private TShard? _shard;
     private (IShardWork<TShard> Work, Decision Decision)? _appending;
@@ -46,6 +47,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
         Leadership = leadership;
         _writer = new ShardWriter(partition, leadership, services, encoder, lane, OnAppendedLater);
         _responses = new ResponseQueue(partition, leadership, services, lane);
+        _notes = new NoteLog(services.Log, partition.Name);
     }
 
     public Partition Partition { get; }
@@ -190,6 +192,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
         {
             foreach (CoordinatorRecord record in decision.Records) shard.Apply(in record, producerId: -1);
             decision.RunChanges();
+            for (int i = 0; i < decision.Notes.Count; i++) _notes.Write(decision.Notes[i], decision.Now);
             return _hasApplied = true;
         }
         catch (Exception fault)

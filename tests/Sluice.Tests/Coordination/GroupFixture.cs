@@ -38,6 +38,9 @@ internal sealed class GroupFixture
     /// <summary>Everything that was written, as (key, value) pairs; the value of a tombstone is null.</summary>
     public List<(byte[] Key, byte[]? Value)> Log { get; } = [];
 
+    /// <summary>Everything that a node would log.</summary>
+    public List<GroupNote> Notes { get; } = [];
+
     /// <summary>If set, the groups may not take more memory.</summary>
     public bool IsMemoryUsedUp { get; set; }
 
@@ -174,6 +177,7 @@ internal sealed class GroupFixture
             Shard.Apply(in record, producerId: -1);
         }
         decision.RunChanges();
+        Notes.AddRange(decision.Notes);
         foreach (DecidedResponse response in decision.Responses) response.Send();
         foreach (BackgroundWork work in decision.BackgroundWork) _backgroundWork.Enqueue(work);
         if (!DelaysBackgroundWork) RunBackgroundWork();

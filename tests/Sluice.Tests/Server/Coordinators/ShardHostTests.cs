@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Coordination.Shards;
@@ -15,7 +16,7 @@ public sealed class ShardHostTests : IDisposable
 {
     private readonly PartitionFixture _fixture = new();
     private readonly BufferPool _buffers = new();
-    private readonly ListLogger _log = new();
+    private readonly ListLogger _log = new() { Level = LogLevel.Information };
     private readonly ShardEncoder _encoder;
     private readonly ShardHost<FakeShard> _host;
     private int _reloads;
@@ -125,6 +126,50 @@ public sealed class ShardHostTests : IDisposable
         });
 
         Assert.Equal(ErrorCode.UnknownServerError, told);
+    }
+
+    [Fact]
+    public void A_note_is_logged_only_if_the_records_were_written()
+    {
+        Load(new FakeShard());
+
+        Submit(static decision =>
+        {
+            WriteTooMuch(decision);
+            decision.Note(new GroupNote(NoteKind.MemberRemoved, "group", "a", "has left"));
+        });
+        Submit(static decision => decision.Note(new GroupNote(NoteKind.Rebalance, "group", "b", "has joined")));
+
+        Assert.Equal("Group \"group\" rebalances, because member \"b\" has joined.", Assert.Single(_log.Lines).Trim());
+    }
+
+    [Fact]
+    public void Clients_cannot_forge_lines_of_the_log_or_make_them_long()
+    {
+        Load(new FakeShard());
+
+        Submit(static decision =>
+            decision.Note(new GroupNote(NoteKind.MemberRemoved, "ü\"\r\n\u001b\u2028\u202e", new string('m', 30_000), "has left")));
+
+        Assert.Equal(
+            $"Member \"{new string('m', 200)}...\" was removed from group \"ü??????\", because it has left.",
+            Assert.Single(_log.Lines).Trim());
+    }
+
+    [Fact]
+    public void Clients_cannot_flood_the_log()
+    {
+        var notes = new NoteLog(_log, _fixture.Partition.Name);
+        var note = new GroupNote(NoteKind.OffsetsExpired, "group", Count: 1);
+        Instant now = _fixture.Loop.Now;
+
+        for (int i = 0; i < 1_000; i++) notes.Write(note, now.PlusMs(i));
+        Assert.Equal(100, _log.Lines.Count());
+
+        _log.Clear();
+        for (int i = 0; i < 1_000; i++) notes.Write(note, now.PlusMs(10_000));
+        Assert.Equal(2, _log.Lines.Count());
+        Assert.StartsWith("900 lines about the groups", _log.Lines.First(), StringComparison.Ordinal);
     }
 
     public void Dispose()

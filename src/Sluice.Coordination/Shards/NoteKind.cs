@@ -1,0 +1,17 @@
+namespace Sluice.Coordination.Shards;
+
+/// <summary>What a <see cref="GroupNote"/> is about.</summary>
+public enum NoteKind
+{
+    /// <summary>The partitions of the group are assigned anew.</summary>
+    Rebalance,
+
+    /// <summary>A member is not in the group any more.</summary>
+    MemberRemoved,
+
+    /// <summary>Offsets of the group were deleted because of their age.</summary>
+    OffsetsExpired,
+
+    /// <summary>The group keeps its assignment, because there is no memory for a larger one.</summary>
+    AssignmentPostponed,
+}

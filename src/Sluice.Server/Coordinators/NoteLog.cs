@@ -1,0 +1,54 @@
+using System.Globalization;
+using Microsoft.Extensions.Logging;
+using Sluice.Base;
+using Sluice.Coordination.Shards;
+
+namespace Sluice.Server.Coordinators;
+
+/// <summary>
+/// Logs the notes of one shard. Clients decide how often groups change and what they are called, so the number of lines and what is in them
+/// have limits. A restless group hides only the lines of its own shard. Owned by the lane of the shard.
+/// </summary>
+internal sealed class NoteLog(ILogger log, TopicPartition partition)
+{
+    /// <summary>How many lines may come at once. After these, there is one for each <see cref="MsPerLine"/>.</summary>
+    private const int MaxBurst = 100;
+
+    private const int MsPerLine = 10_000;
+    private const int MaxIdLength = 200;
+
+    /// <summary>When a whole burst is allowed again.</summary>
+    private Instant _restedAt = new(long.MinValue);
+    private long _leftOut;
+
+    public void Write(in GroupNote note, Instant now)
+    {
+        if (!log.IsEnabled(note.Kind == NoteKind.AssignmentPostponed ? LogLevel.Warning : LogLevel.Information)) return;
+        if (_restedAt > now.PlusMs((MaxBurst - 1) * MsPerLine))
+        {
+            _leftOut++;
+            return;
+        }
+        _restedAt = (_restedAt > now ? _restedAt : now).PlusMs(MsPerLine);
+        if (_leftOut > 0) log.NotesLeftOut(_leftOut, partition);
+        _leftOut = 0;
+
+        string group = Printable(note.Group);
+        string member = Printable(note.Member ?? "");
+        switch (note.Kind)
+        {
+            case NoteKind.Rebalance when note.Member is null: log.GroupRebalances(group, note.Reason); break;
+            case NoteKind.Rebalance: log.GroupRebalancesForMember(group, member, note.Reason); break;
+            case NoteKind.MemberRemoved: log.MemberRemoved(member, group, note.Reason); break;
+            case NoteKind.OffsetsExpired: log.OffsetsExpired(note.Count, group); break;
+            case NoteKind.AssignmentPostponed: log.AssignmentPostponed(group); break;
+        }
+    }
+
+    /// <summary>Shortens an id, and replaces what could end its quotation marks or its line, or control a terminal.</summary>
+    private static string Printable(string id) =>
+        string.Concat(id.Take(MaxIdLength).Select(static c => IsPrintable(c) ? c : '?')) + (id.Length > MaxIdLength ? "..." : "");
+
+    private static bool IsPrintable(char c) => c != '"' && char.GetUnicodeCategory(c) is not (UnicodeCategory.Control
+        or UnicodeCategory.Format or UnicodeCategory.Surrogate or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator);
+}
