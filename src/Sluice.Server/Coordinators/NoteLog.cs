@@ -15,15 +15,31 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
     private const int MaxBurst = 100;
 
     private const int MsPerLine = 10_000;
+    private const int MsPerWarning = 60_000;
     private const int MaxIdLength = 200;
 
     /// <summary>When a whole burst is allowed again.</summary>
     private Instant _restedAt = new(long.MinValue);
+    private Instant _nextWarningAt = new(long.MinValue);
     private long _leftOut;
 
     public void Write(in GroupNote note, Instant now)
     {
-        if (!log.IsEnabled(note.Kind == NoteKind.AssignmentPostponed ? LogLevel.Warning : LogLevel.Information)) return;
+        if (note.Kind == NoteKind.AssignmentPostponed) Warn(note.Group, now);
+        else if (log.IsEnabled(LogLevel.Information)) Inform(in note, now);
+    }
+
+    /// <summary>The warning has a limit of its own, because it comes when very many groups change.</summary>
+    private void Warn(string group, Instant now)
+    {
+        if (now < _nextWarningAt) return;
+        _nextWarningAt = now.PlusMs(MsPerWarning);
+        string printable = Printable(group);
+        log.AssignmentPostponed(printable);
+    }
+
+    private void Inform(in GroupNote note, Instant now)
+    {
         if (_restedAt > now.PlusMs((MaxBurst - 1) * MsPerLine))
         {
             _leftOut++;
@@ -41,7 +57,6 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
             case NoteKind.Rebalance: log.GroupRebalancesForMember(group, member, note.Reason); break;
             case NoteKind.MemberRemoved: log.MemberRemoved(member, group, note.Reason); break;
             case NoteKind.OffsetsExpired: log.OffsetsExpired(note.Count, group); break;
-            case NoteKind.AssignmentPostponed: log.AssignmentPostponed(group); break;
         }
     }
 

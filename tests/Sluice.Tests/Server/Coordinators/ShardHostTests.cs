@@ -140,7 +140,8 @@ public sealed class ShardHostTests : IDisposable
         });
         Submit(static decision => decision.Note(new GroupNote(NoteKind.Rebalance, "group", "b", "has joined")));
 
-        Assert.Equal("Group \"group\" rebalances, because member \"b\" has joined.", Assert.Single(_log.Lines).Trim());
+        Assert.Equal(
+            "Group \"group\" rebalances, because member \"b\" has joined.", Assert.Single(_log.Lines.Except(_log.Errors)).Trim());
     }
 
     [Fact]
@@ -170,6 +171,18 @@ public sealed class ShardHostTests : IDisposable
         for (int i = 0; i < 1_000; i++) notes.Write(note, now.PlusMs(10_000));
         Assert.Equal(2, _log.Lines.Count());
         Assert.StartsWith("900 lines about the groups", _log.Lines.First(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Other_lines_do_not_hide_the_warning_about_memory_and_it_comes_rarely()
+    {
+        var notes = new NoteLog(_log, _fixture.Partition.Name);
+        for (int i = 0; i < 1_000; i++) notes.Write(new GroupNote(NoteKind.OffsetsExpired, "group", Count: 1), _fixture.Loop.Now);
+        _log.Clear();
+
+        for (int i = 0; i < 1_000; i++) notes.Write(new GroupNote(NoteKind.AssignmentPostponed, "group"), _fixture.Loop.Now);
+
+        Assert.Contains("share of the memory", Assert.Single(_log.Lines), StringComparison.Ordinal);
     }
 
     public void Dispose()
