@@ -146,8 +146,9 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
     }
 
     /// <inheritdoc/>
-    internal override UpgradableGroup? ToUpgradable() =>
-        IsEmpty || _protocolType != ConsumerProtocol.Type ? null : new UpgradableGroup(Generation, [.. Members.Select(ToUpgradable)]);
+    internal override UpgradableGroup? ToUpgradable() => IsEmpty || _protocolType != ConsumerProtocol.Type
+        ? null
+        : new UpgradableGroup(Generation, Protocol, [.. Members.Select(ToUpgradable)]);
 
     /// <inheritdoc/>
     internal override IReadOnlyDictionary<string, Instant> SessionEnds() => Members

@@ -11,6 +11,9 @@ internal static class GroupConversion
 {
     private const int RecordsPerMember = 3;
 
+    /// <summary>With this assignor, librdkafka sends each member its own user data back. Nobody needs it.</summary>
+    private const string CooperativeSticky = "cooperative-sticky";
+
     /// <summary>
     /// Creates the records of a consumer group with the members of a classic group. Returns also the group as it will be then, so that the
     /// same decision can go on with it. Returns null if the members use a protocol of their own, or an assignor that sends them user
@@ -26,7 +29,7 @@ internal static class GroupConversion
         foreach (UpgradableMember member in classic.Members)
         {
             if (MemberMetadata.Subscribe(member.Metadata) is not { } subscription) return null;
-            if (ConsumerProtocol.HasUserData(member.Assignment)) return null;
+            if (classic.Protocol != CooperativeSticky && ConsumerProtocol.HasUserData(member.Assignment)) return null;
             if (ConsumerProtocol.ReadAssignment(member.Assignment, decision.Cluster) is not { } assigned) return null;
 
             // Nothing keeps the leader of a classic group from giving a partition to two members.

@@ -24,6 +24,9 @@ public sealed class ConsumerGroupMigrationTests
     /// <summary>An assignment of version 3.</summary>
     private const string AllOfFoo = "AAMAAAABAANmb28AAAAGAAAAAAAAAAEAAAACAAAAAwAAAAQAAAAF/////w==";
 
+    /// <summary>An assignment of version 3, without partitions and with the user data "x".</summary>
+    private const string WithUserData = "AAMAAAAAAAAAAXg=";
+
     private readonly GroupFixture _fixture = new() { Cluster = { Settings = new GroupSettings { ConsumerAssignmentIntervalMs = 0 } } };
 
     public ConsumerGroupMigrationTests() => _fixture.SetTopic("foo", 6);
@@ -398,7 +401,7 @@ public sealed class ConsumerGroupMigrationTests
     [Fact]
     public void A_group_whose_assignor_sends_user_data_is_not_upgraded()
     {
-        string member = FormClassicGroup(assignment: "AAMAAAAAAAAAAXg="); // no partitions, and the user data "x"
+        string member = FormClassicGroup(assignment: WithUserData);
         Assert.Equal(ErrorCode.GroupIdNotFound, JoinConsumer("a").Error);
         Assert.Equal(ErrorCode.None, Heartbeat(member, 1));
     }
@@ -419,6 +422,23 @@ public sealed class ConsumerGroupMigrationTests
             (request.MemberId, request.GenerationIdOrMemberEpoch) = (member, generation);
             return (ErrorCode)_fixture.Commit(request).Response.Topics[0].Partitions[0].ErrorCode;
         }
+    }
+
+    [Fact]
+    public void A_group_with_cooperative_sticky_is_upgraded_although_librdkafka_sends_user_data()
+    {
+        string member = Join("", FooSubscription, protocol: "cooperative-sticky").MemberId;
+        SendJoin(member, FooSubscription, protocol: "cooperative-sticky");
+        _fixture.Advance(3_000);
+        _fixture.Sync(new SyncGroupRequest
+        {
+            GroupId = "group",
+            MemberId = member,
+            GenerationId = 1,
+            Assignments = [new SyncGroupRequestAssignment { MemberId = member, Assignment = Convert.FromBase64String(WithUserData) }],
+        });
+        Assert.Equal("Stable", _fixture.Describe().GroupState);
+        Assert.Equal(ErrorCode.None, JoinConsumer("a").Error);
     }
 
     private static string SubscriptionTo(List<string> topics)
