@@ -39,8 +39,9 @@ internal sealed class ShardLoader(
             log.Directory.TakeOffline(failure);
             return ErrorCode.KafkaStorageError;
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception fault)
         {
+            // Also if the groups don't fit into the memory. Otherwise they would end the node at each start.
             services.Log.LoadFailed(partition.Name, fault);
             return ErrorCode.CoordinatorNotAvailable;
         }

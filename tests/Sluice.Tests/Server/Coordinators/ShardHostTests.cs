@@ -17,6 +17,7 @@ public sealed class ShardHostTests : IDisposable
     private readonly PartitionFixture _fixture = new();
     private readonly BufferPool _buffers = new();
     private readonly ListLogger _log = new() { Level = LogLevel.Information };
+    private readonly CoordinatorServices _services;
     private readonly ShardEncoder _encoder;
     private readonly ShardHost<FakeShard> _host;
     private int _reloads;
@@ -24,7 +25,7 @@ public sealed class ShardHostTests : IDisposable
     public ShardHostTests()
     {
         _encoder = new ShardEncoder(_buffers);
-        var services = new CoordinatorServices
+        _services = new CoordinatorServices
         {
             Buffers = _buffers,
             Random = new Prng(1),
@@ -35,7 +36,7 @@ public sealed class ShardHostTests : IDisposable
             Log = _log,
         };
         _host = new ShardHost<FakeShard>(
-            _fixture.Partition, _fixture.Partition.Leader!, services, _encoder, _fixture.Loop, _fixture.OtherLoop, _ => _reloads++);
+            _fixture.Partition, _fixture.Partition.Leader!, _services, _encoder, _fixture.Loop, _fixture.OtherLoop, _ => _reloads++);
     }
 
     [Fact]
@@ -185,6 +186,20 @@ public sealed class ShardHostTests : IDisposable
         Assert.Contains("share of the memory", Assert.Single(_log.Lines), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Groups_that_do_not_fit_into_the_memory_fail_only_their_own_shard()
+    {
+        Load(new FakeShard());
+        Submit(static decision =>
+            decision.Write(new CoordinatorRecord(GroupMetadataKey.RecordType, new GroupMetadataKey { Group = "group" }, 0, null)));
+        Assert.True(_fixture.Scheduler.RunUntilIdle());
+        var loader = new ShardLoader(
+            _fixture.Partition, _fixture.Partition.Leader!, new FakeShard { LacksMemory = true }, CoordinatorRecordCodec.Groups, _services);
+
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, loader.Run());
+        Assert.Contains("could not be loaded", Assert.Single(_log.Errors), StringComparison.Ordinal);
+    }
+
     public void Dispose()
     {
         _encoder.Dispose();
@@ -237,8 +252,11 @@ public sealed class ShardHostTests : IDisposable
 
         public bool FailsWhenLoaded { get; init; }
 
+        public bool LacksMemory { get; init; }
+
         public override void Apply(in CoordinatorRecord record, long producerId)
         {
+            if (LacksMemory) throw new InsufficientMemoryException();
         }
 
         public override void OnTransactionEnded(long producerId, bool isCommitted)
