@@ -150,14 +150,10 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         return committer.Generation >= 0 && committer.Generation <= member.Current.Epoch ? ErrorCode.None : WrongEpoch(member);
     }
 
-    public override ErrorCode CheckCommit(CommitSender committer, Uuid topicId, int partition)
-    {
-        if (!TryFind(committer.MemberId, out ConsumerMember? member) || committer.Generation >= member.Current.Epoch) return ErrorCode.None;
-        return WasAssigned(member.Current.Assigned) || WasAssigned(member.Current.Revoked) ? ErrorCode.None : WrongEpoch(member);
-
-        bool WasAssigned(PartitionSet partitions) =>
-            partitions.IndexOf(topicId, partition) is >= 0 and var index && partitions.Partitions[index].Epoch <= committer.Generation;
-    }
+    public override Func<Uuid, int, ErrorCode>? PartitionCheckFor(CommitSender committer) =>
+        TryFind(committer.MemberId, out ConsumerMember? member) && committer.Generation < member.Current.Epoch
+            ? AllowOnlySince(member, committer.Generation)
+            : null;
 
     public override ErrorCode CheckFetch(string? memberId, int memberEpoch)
     {
@@ -165,6 +161,14 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         if (memberId is null || !TryFind(memberId, out ConsumerMember? member)) return ErrorCode.UnknownMemberId;
         return memberEpoch == member.Current.Epoch ? ErrorCode.None : WrongEpoch(member);
     }
+
+    private static Func<Uuid, int, ErrorCode> AllowOnlySince(ConsumerMember member, int epoch) => (topicId, partition) =>
+    {
+        return WasAssigned(member.Current.Assigned) || WasAssigned(member.Current.Revoked) ? ErrorCode.None : WrongEpoch(member);
+
+        bool WasAssigned(PartitionSet partitions) =>
+            partitions.IndexOf(topicId, partition) is >= 0 and var index && partitions.Partitions[index].Epoch <= epoch;
+    };
 
     /// <summary>Members that use JoinGroup know the epoch as the generation, and the errors of classic groups.</summary>
     private static ErrorCode WrongEpoch(ConsumerMember member) =>

@@ -28,9 +28,10 @@ public abstract class Group(string id)
     public abstract ErrorCode CheckCommit(CommitSender committer, Decision decision);
 
     /// <summary>
-    /// Returns whether a member that may commit may do so for this partition. If not, all partitions of its request are refused.
+    /// Returns a function that says whether a member that may commit may do so for a partition, or null if it may for all. If it may not
+    /// for one, all partitions of its request are refused.
     /// </summary>
-    public virtual ErrorCode CheckCommit(CommitSender committer, Uuid topicId, int partition) => ErrorCode.None;
+    public virtual Func<Uuid, int, ErrorCode>? PartitionCheckFor(CommitSender committer) => null;
 
     /// <summary>Returns whether a member may fetch offsets. Requests without a member id always may.</summary>
     public abstract ErrorCode CheckFetch(string? memberId, int memberEpoch);

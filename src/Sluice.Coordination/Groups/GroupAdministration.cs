@@ -1,3 +1,4 @@
+using Sluice.Coordination.Offsets;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -84,7 +85,7 @@ public sealed class GroupAdministration(GroupShard shard)
 
         // To find out whether anybody is subscribed may take long, and a request can name very many partitions.
         Dictionary<string, bool> subscribed = new(StringComparer.Ordinal);
-        HashSet<(Uuid Topic, int Partition)> deleted = [];
+        var deletion = new OffsetDeletion(_shard.Offsets, request.GroupId, decision);
         decision.Respond(to, new OffsetDeleteResponse
         {
             ErrorCode = (short)error,
@@ -94,7 +95,7 @@ public sealed class GroupAdministration(GroupShard shard)
                 Partitions = topic.Partitions.ConvertAll(partition => new OffsetDeleteResponsePartition
                 {
                     PartitionIndex = partition.PartitionIndex,
-                    ErrorCode = (short)DeleteOffset(group!, topic.Name, partition.PartitionIndex, subscribed, deleted, decision),
+                    ErrorCode = (short)DeleteOffset(group!, topic.Name, partition.PartitionIndex, subscribed, deletion, decision),
                 }),
             }),
         });
@@ -149,8 +150,8 @@ public sealed class GroupAdministration(GroupShard shard)
         return group.IsEmpty || group.ProtocolType == ConsumerProtocol.Type ? ErrorCode.None : ErrorCode.NonEmptyGroup;
     }
 
-    private ErrorCode DeleteOffset(
-        Group group, string topic, int partition, Dictionary<string, bool> subscribed, HashSet<(Uuid, int)> deleted, Decision decision)
+    private static ErrorCode DeleteOffset(
+        Group group, string topic, int partition, Dictionary<string, bool> subscribed, OffsetDeletion deletion, Decision decision)
     {
         if (decision.Cluster.FindTopic(topic) is not { } info || partition < 0 || partition >= info.PartitionCount)
         {
@@ -158,7 +159,7 @@ public sealed class GroupAdministration(GroupShard shard)
         }
         if (!subscribed.TryGetValue(topic, out bool isSubscribed)) subscribed[topic] = isSubscribed = group.IsSubscribedTo(topic);
         if (isSubscribed) return ErrorCode.GroupSubscribedToTopic;
-        if (deleted.Add((info.Id, partition))) _shard.Offsets.TryDelete(group.Id, topic, partition, decision);
+        deletion.TryDelete(topic, partition);
         return ErrorCode.None;
     }
 }

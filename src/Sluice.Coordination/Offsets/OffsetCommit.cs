@@ -19,7 +19,8 @@ internal sealed class OffsetCommit(
     private const short FirstVersionWithGroupIdNotFound = 9;
 
     private readonly int _maxMetadataLength = decision.Cluster.SettingsOf(groupId).OffsetMetadataMaxBytes;
-    private Group? _group;
+    private GroupOffsets? _offsets;
+    private Func<Uuid, int, ErrorCode>? _checkPartition;
     private ErrorCode? _groupError;
     private bool? _isMemoryUsedUp;
 
@@ -28,7 +29,7 @@ internal sealed class OffsetCommit(
     {
         if (!Exists(topic, partition)) return;
         _groupError ??= CheckGroup();
-        if (_groupError == ErrorCode.None && _group is not null) _groupError = _group.CheckCommit(committer, topic.Id, partition);
+        if (_groupError == ErrorCode.None && _checkPartition is not null) _groupError = _checkPartition(topic.Id, partition);
     }
 
     /// <summary>Writes the offset of a partition, or returns why it is refused.</summary>
@@ -37,7 +38,7 @@ internal sealed class OffsetCommit(
         if (!Exists(topic, partition)) return ErrorCode.UnknownTopicOrPartition;
         if (_groupError is { } error and not ErrorCode.None) return error;
         if (metadata?.Length > _maxMetadataLength) return ErrorCode.OffsetMetadataTooLarge; // Kafka counts characters, too
-        if ((_isMemoryUsedUp ??= shard.IsMemoryUsedUp()) && NeedsMemory(topic.Name, partition, metadata))
+        if ((_isMemoryUsedUp ??= IsMemoryUsedUp()) && NeedsMemory(topic.Name, partition, metadata))
             return ErrorCode.CoordinatorNotAvailable; // clients try again
         decision.Write(OffsetRecords.Create(groupId, topic.Name, new CommittedOffset(
             partition, offset, leaderEpoch, metadata ?? "", decision.NowMs, expireTimestampMs, topic.Id)));
@@ -47,13 +48,23 @@ internal sealed class OffsetCommit(
     private static bool Exists([NotNullWhen(true)] TopicInfo? topic, int partition) =>
         topic is not null && partition >= 0 && partition < topic.PartitionCount;
 
+    private bool IsMemoryUsedUp()
+    {
+        if (!shard.IsMemoryUsedUp()) return false;
+        shard.Offsets.TryFind(groupId, out _offsets); // only once, because the id may be long
+        return true;
+    }
+
     private bool NeedsMemory(string topic, int partition, string? metadata) =>
-        !shard.Offsets.TryFind(groupId, out GroupOffsets? offsets) || !offsets.TryFind(topic, partition, out CommittedOffset old)
-        || metadata?.Length > old.Metadata.Length;
+        _offsets is null || !_offsets.TryFind(topic, partition, out CommittedOffset old) || metadata?.Length > old.Metadata.Length;
 
     private ErrorCode CheckGroup()
     {
-        if (shard.TryFind(groupId, out _group)) return _group.CheckCommit(committer, decision);
+        if (shard.TryFind(groupId, out Group? group))
+        {
+            _checkPartition = group.PartitionCheckFor(committer);
+            return group.CheckCommit(committer, decision);
+        }
         if (committer.Generation < 0) return ErrorCode.None; // applying the offset creates the group
         return committer is { IsTransactional: false, Version: >= FirstVersionWithGroupIdNotFound }
             ? ErrorCode.GroupIdNotFound

@@ -14,6 +14,8 @@ internal sealed class OffsetLookup(OffsetStore store, string group, bool hasTopi
 {
     private readonly HashSet<(string Topic, int Partition)> _found = [];
     private readonly GroupOffsets? _offsets = store.TryFind(group, out GroupOffsets? offsets) ? offsets : null;
+    private readonly HashSet<(string Topic, int Partition)>? _unstable =
+        requireStable && store.Pending.Has(group) ? [.. store.Pending.PartitionsOf(group)] : null;
 
     /// <summary>Returns all offsets of the group.</summary>
     public List<OffsetFetchResponseGroupTopic> FetchAll()
@@ -48,7 +50,7 @@ internal sealed class OffsetLookup(OffsetStore store, string group, bool hasTopi
 
     private OffsetFetchResponseGroupTopicPartition Fetch(TopicInfo topic, int partition)
     {
-        if (requireStable && store.Pending.Has(group, topic.Name, partition)) return None(partition, ErrorCode.UnstableOffsetCommit);
+        if (_unstable?.Contains((topic.Name, partition)) == true) return None(partition, ErrorCode.UnstableOffsetCommit);
         if (_offsets is null || !_offsets.TryFind(topic.Name, partition, out CommittedOffset offset) || !offset.BelongsTo(topic.Id))
             return None(partition, ErrorCode.None);
         return new()

@@ -112,15 +112,6 @@ public sealed class OffsetStore
         }
     }
 
-    /// <summary>Deletes the offset of a partition. Returns false if there is none.</summary>
-    public bool TryDelete(string group, string topic, int partition, Decision decision)
-    {
-        bool exists = (_groups.TryGetValue(group, out GroupOffsets? offsets) && offsets.TryFind(topic, partition, out _))
-            || Pending.Has(group, topic, partition);
-        if (exists) decision.Write(OffsetRecords.Delete(group, topic, partition));
-        return exists;
-    }
-
     internal void Apply(in CoordinatorRecord record, long producerId)
     {
         OffsetKey key = OffsetRecords.ReadKey(record.Key);

@@ -61,6 +61,6 @@ public sealed class ConsumerGroupCommitTests
         ErrorCode error = ErrorCode.None;
         ConsumerGroup group = _fixture.Shard.Consumer.Find("group")!;
         _fixture.Run((_, decision) => error = group.CheckCommit(committer, decision));
-        return error != ErrorCode.None ? error : group.CheckCommit(committer, _fixture.IdOf("foo"), partition);
+        return error == ErrorCode.None && group.PartitionCheckFor(committer) is { } check ? check(_fixture.IdOf("foo"), partition) : error;
     }
 }

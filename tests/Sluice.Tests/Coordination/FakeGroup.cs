@@ -42,8 +42,8 @@ internal sealed class FakeGroup(string id) : Group(id)
         return CommitError;
     }
 
-    public override ErrorCode CheckCommit(CommitSender committer, Uuid topicId, int partition) =>
-        ForeignPartitions.Contains(partition) ? ErrorCode.StaleMemberEpoch : ErrorCode.None;
+    public override Func<Uuid, int, ErrorCode> PartitionCheckFor(CommitSender committer) =>
+        (_, partition) => ForeignPartitions.Contains(partition) ? ErrorCode.StaleMemberEpoch : ErrorCode.None;
 
     public override ErrorCode CheckFetch(string? memberId, int memberEpoch) => FetchError;
 

@@ -1,4 +1,5 @@
 using Sluice.Coordination.Groups;
+using Sluice.Coordination.Offsets;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -338,8 +339,8 @@ public sealed class OffsetExpiryTests
 
         _shard.Run((shard, decision) =>
         {
-            deleted[0] = shard.Offsets.TryDelete("g", "orders", 0, decision);
-            deleted[1] = shard.Offsets.TryDelete("g", "orders", 1, decision);
+            deleted[0] = new OffsetDeletion(shard.Offsets, "g", decision).TryDelete("orders", 0);
+            deleted[1] = new OffsetDeletion(shard.Offsets, "g", decision).TryDelete("orders", 1);
         });
 
         Assert.Equal([true, false], deleted);

@@ -63,7 +63,8 @@ public sealed class OffsetModelTests
     {
         (string group, string topic, int partition) = (Groups[Pick(Groups.Length)], Topics[Pick(Topics.Length)], Pick(Partitions));
         bool exists = false;
-        ErrorCode error = _shard.Run((shard, decision) => exists = shard.Offsets.TryDelete(group, topic, partition, decision));
+        ErrorCode error =
+            _shard.Run((shard, decision) => exists = new OffsetDeletion(shard.Offsets, group, decision).TryDelete(topic, partition));
         if (error != ErrorCode.None) return;
         Assert.True(exists || !_model.ContainsKey((group, topic, partition)));
         _model.Remove((group, topic, partition));
