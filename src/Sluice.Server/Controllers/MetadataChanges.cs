@@ -1,9 +1,9 @@
 using System.Globalization;
-using System.Text;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
+using static Sluice.Server.Hosting.LogText;
 
 namespace Sluice.Server.Controllers;
 
@@ -14,7 +14,6 @@ namespace Sluice.Server.Controllers;
 internal static class MetadataChanges
 {
     private const int MaxLines = 100;
-    private const int MaxQuotedChars = 255;
 
     /// <summary>Returns a sentence for each change that the records make from one image to the other.</summary>
     public static List<string> Describe(IReadOnlyList<MetadataRecord> records, MetadataImage before, MetadataImage after)
@@ -74,17 +73,5 @@ internal static class MetadataChanges
         string owner = string.Join(',', quota.Entity.Select(static part => $"{part.EntityType}={part.EntityName ?? "<default>"}"));
         string change = quota.Remove ? "removed" : string.Create(CultureInfo.InvariantCulture, $"set to {quota.Value}");
         return $"The quota {Quote(quota.Key)} of {Quote(owner)} was {change}.";
-    }
-
-    private static string Quote(string text)
-    {
-        var quoted = new StringBuilder("\"");
-        foreach (char c in text.AsSpan(0, Math.Min(text.Length, MaxQuotedChars)))
-        {
-            if (char.IsLetterOrDigit(c) || c is >= ' ' and <= '~' and not ('"' or '\\')) quoted.Append(c);
-            else quoted.Append(CultureInfo.InvariantCulture, $"\\u{(int)c:x4}");
-        }
-
-        return quoted.Append(text.Length > MaxQuotedChars ? "\"..." : "\"").ToString();
     }
 }

@@ -19,21 +19,21 @@ internal static partial class CoordinatorLogMessages
     [LoggerMessage(88, LogLevel.Error, "The groups of {Partition} are loaded again, because a change could not be applied.")]
     public static partial void ApplyFailed(this ILogger log, TopicPartition partition, Exception fault);
 
-    [LoggerMessage(130, LogLevel.Information, "Group \"{Group}\" rebalances, because {Reason}.")]
+    [LoggerMessage(130, LogLevel.Information, "Group {Group} rebalances, because {Reason}.")]
     public static partial void GroupRebalances(this ILogger log, string group, string reason);
 
-    [LoggerMessage(131, LogLevel.Information, "Group \"{Group}\" rebalances, because member \"{Member}\" {Reason}.")]
+    [LoggerMessage(131, LogLevel.Information, "Group {Group} rebalances, because member {Member} {Reason}.")]
     public static partial void GroupRebalancesForMember(this ILogger log, string group, string member, string reason);
 
-    [LoggerMessage(132, LogLevel.Information, "Member \"{Member}\" was removed from group \"{Group}\", because it {Reason}.")]
+    [LoggerMessage(132, LogLevel.Information, "Member {Member} was removed from group {Group}, because it {Reason}.")]
     public static partial void MemberRemoved(this ILogger log, string member, string group, string reason);
 
     [LoggerMessage(133, LogLevel.Information,
-        "{Count} offsets of group \"{Group}\" have expired, because they were not used for too long (offsets.retention.minutes).")]
+        "{Count} offsets of group {Group} have expired, because they were not used for too long (offsets.retention.minutes).")]
     public static partial void OffsetsExpired(this ILogger log, int count, string group);
 
     [LoggerMessage(134, LogLevel.Warning,
-        "Group \"{Group}\" gets no new assignment, because groups have used up their share of the memory. Delete groups, or add memory.")]
+        "Group {Group} gets no new assignment, because groups have used up their share of the memory. Delete groups, or add memory.")]
     public static partial void AssignmentPostponed(this ILogger log, string group);
 
     [LoggerMessage(135, LogLevel.Information, "{Count} lines about the groups of {Partition} were left out, because there were too many.")]

@@ -1,7 +1,7 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Coordination.Shards;
+using Sluice.Server.Hosting;
 
 namespace Sluice.Server.Coordinators;
 
@@ -16,7 +16,6 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
 
     private const int MsPerLine = 10_000;
     private const int MsPerWarning = 60_000;
-    private const int MaxIdLength = 200;
 
     /// <summary>When a whole burst is allowed again.</summary>
     private Instant _restedAt = new(long.MinValue);
@@ -34,8 +33,8 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
     {
         if (now < _nextWarningAt) return;
         _nextWarningAt = now.PlusMs(MsPerWarning);
-        string printable = Printable(group);
-        log.AssignmentPostponed(printable);
+        string quoted = LogText.Quote(group);
+        log.AssignmentPostponed(quoted);
     }
 
     private void Inform(in GroupNote note, Instant now)
@@ -49,8 +48,8 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
         if (_leftOut > 0) log.NotesLeftOut(_leftOut, partition);
         _leftOut = 0;
 
-        string group = Printable(note.Group);
-        string member = Printable(note.Member ?? "");
+        string group = LogText.Quote(note.Group);
+        string member = LogText.Quote(note.Member ?? "");
         switch (note.Kind)
         {
             case NoteKind.Rebalance when note.Member is null: log.GroupRebalances(group, note.Reason); break;
@@ -59,11 +58,4 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
             case NoteKind.OffsetsExpired: log.OffsetsExpired(note.Count, group); break;
         }
     }
-
-    /// <summary>Shortens an id, and replaces what could end its quotation marks or its line, or control a terminal.</summary>
-    private static string Printable(string id) =>
-        string.Concat(id.Take(MaxIdLength).Select(static c => IsPrintable(c) ? c : '?')) + (id.Length > MaxIdLength ? "..." : "");
-
-    private static bool IsPrintable(char c) => c != '"' && char.GetUnicodeCategory(c) is not (UnicodeCategory.Control
-        or UnicodeCategory.Format or UnicodeCategory.Surrogate or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator);
 }

@@ -154,7 +154,8 @@ public sealed class ShardHostTests : IDisposable
             decision.Note(new GroupNote(NoteKind.MemberRemoved, "ü\"\r\n\u001b\u2028\u202e", new string('m', 30_000), "has left")));
 
         Assert.Equal(
-            $"Member \"{new string('m', 200)}...\" was removed from group \"ü??????\", because it has left.",
+            $"Member \"{new string('m', 255)}\"... was removed from group \"ü\\u0022\\u000d\\u000a\\u001b\\u2028\\u202e\", "
+                + "because it has left.",
             Assert.Single(_log.Lines).Trim());
     }
 
