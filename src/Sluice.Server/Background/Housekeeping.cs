@@ -42,7 +42,7 @@ internal sealed class Housekeeping
         _checkpoints = new CheckpointWriter(directories);
         _deletions = new DelayedDeletions(directories, log);
         _deletionTimer = new ActionTimer(DeleteNext);
-        _retention = new RetentionTask(ExpiryClock, Delete);
+        _retention = new RetentionTask(ExpiryClock, Delete, log);
         _producers = directories[0].ProducerBudget; // the same in all directories
         _requestFlush = requestFlush;
         var lane = new LaneSettings("housekeeping", MailboxCapacity: 65_536);

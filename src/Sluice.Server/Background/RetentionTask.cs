@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Server.Partitions;
@@ -11,7 +12,7 @@ namespace Sluice.Server.Background;
 /// Removes from all logs what is too old: segments (<c>retention.ms</c>, <c>retention.bytes</c>) and the state of idle producers. Owned by
 /// the housekeeping lane.
 /// </summary>
-internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> delete)
+internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> delete, ILogger logger)
 {
     private const long LongestIdleMs = 24 * 3600 * 1000;
     private const long ShortestIdleMs = 5 * 60 * 1000; // producers repeat a batch for two minutes by default
@@ -25,7 +26,10 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
         clock.EndRound(lane.Now, lane.NowMs);
         VisitLogs(partitions, lane, (log, _) =>
         {
-            log.DeleteOldSegments(nowMs);
+            RetentionCounts deleted = log.DeleteOldSegments(nowMs);
+            if (deleted.Total > 0)
+                logger.SegmentsDeleted(log.Partition, deleted.Expired, deleted.Oversized, deleted.BelowLogStart, log.LogStartOffset);
+            foreach (long baseOffset in log.TakeWrongTimeIndexes()) logger.TimeIndexDamaged(baseOffset, log.Partition);
             List<PendingDeletion> renamed = []; // includes files that recovery and truncation have replaced
             log.TakePendingDeletions(renamed);
             foreach (PendingDeletion deletion in renamed) delete(deletion);

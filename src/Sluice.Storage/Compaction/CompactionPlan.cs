@@ -63,7 +63,7 @@ internal sealed class CompactionPlan
     /// <summary>Returns null if nothing can be compacted. Called by the log's writer.</summary>
     public static CompactionPlan? Create(LogState state, long nowMs, long expiryMs)
     {
-        SegmentToCompact[] measures = CompactionSurvey.Segments(state);
+        SegmentToCompact[] measures = CompactionSurvey.Segments(state, nowMs);
         LogDirtiness dirtiness = CompactionSurvey.Measure(state, measures, nowMs);
         if (dirtiness.DirtyBytes == 0) return null;
         int count = 0;

@@ -23,8 +23,10 @@ internal static class CompactionSurvey
     }
 
     /// <summary>Timestamps are read, perhaps from the disk, only if a setting of the topic needs them.</summary>
-    public static SegmentToCompact[] Segments(LogState state)
+    public static SegmentToCompact[] Segments(LogState state, long nowMs)
     {
+        long cleanerOffset;
+        using (state.Lock.EnterScope()) cleanerOffset = state.CleanerOffset;
         bool hasMinLag = state.Settings.MinCompactionLagMs > 0;
         bool hasMaxLag = state.Settings.MaxCompactionLagMs < long.MaxValue;
         var segments = new SegmentToCompact[state.Segments.Count];
@@ -32,13 +34,15 @@ internal static class CompactionSurvey
         {
             LogSegment segment = state.Segments[i];
             bool isActive = i == segments.Length - 1;
+            long endOffset = state.Segments.EndOffset(i, state.LogEndOffset);
+            long lagMs = endOffset > cleanerOffset ? state.Settings.MinCompactionLagMs : -1; // only dirty segments wait
             segments[i] = new SegmentToCompact(
                 segment.BaseOffset,
-                state.Segments.EndOffset(i, state.LogEndOffset),
+                endOffset,
                 segment.SizeBytes,
                 segment.IndexBytes,
                 hasMaxLag && !isActive ? segment.FirstTimestampMs() : -1,
-                hasMinLag && !isActive ? segment.LargestTimestampMs() : -1);
+                hasMinLag && !isActive ? SegmentAge.LargestTimestampMs(state, segment, nowMs, lagMs) : -1);
         }
 
         return segments;

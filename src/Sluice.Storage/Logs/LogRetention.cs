@@ -9,22 +9,24 @@ namespace Sluice.Storage.Logs;
 /// </summary>
 internal static class LogRetention
 {
-    public static int DeleteOldSegments(LogState state, long nowMs)
+    public static RetentionCounts DeleteOldSegments(LogState state, long nowMs)
     {
-        if (state.Directory.IsOffline) return 0;
+        if (state.Directory.IsOffline) return default;
         try
         {
-            int count = RetentionPolicy.CountDeletable(Summaries(state), state.Settings, state.LogStartOffset, state.HighWatermark, nowMs);
-            if (count == 0) return 0;
+            RetentionCounts counts = RetentionPolicy.CountDeletable(
+                Summaries(state, nowMs), state.Settings, state.LogStartOffset, state.HighWatermark, nowMs);
+            int count = counts.Total;
+            if (count == 0) return default;
             if (count == state.Segments.Count) LogRoll.Roll(state, state.LogEndOffset, nowMs);
             FlushFirst(state, count);
             foreach (LogSegment segment in TakeFirst(state, count)) state.DeleteFiles(segment);
-            return count;
+            return counts;
         }
         catch (DiskException e)
         {
             state.Directory.TakeOffline(e);
-            return 0;
+            return default;
         }
     }
 
@@ -49,14 +51,16 @@ internal static class LogRetention
         return taken;
     }
 
-    private static SegmentSummary[] Summaries(LogState state)
+    private static SegmentSummary[] Summaries(LogState state, long nowMs)
     {
+        long limitMs = state.Settings.IsDelete ? state.Settings.RetentionMs : -1;
         var summaries = new SegmentSummary[state.Segments.Count];
         for (int i = 0; i < summaries.Length; i++)
         {
             LogSegment segment = state.Segments[i];
             summaries[i] = new SegmentSummary(
-                segment.BaseOffset, state.Segments.EndOffset(i, state.LogEndOffset), segment.SizeBytes, segment.LargestTimestampMs());
+                segment.BaseOffset, state.Segments.EndOffset(i, state.LogEndOffset), segment.SizeBytes,
+                SegmentAge.LargestTimestampMs(state, segment, nowMs, limitMs));
         }
 
         return summaries;

@@ -52,6 +52,9 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     /// <summary>What was found damaged or missing when the log was opened.</summary>
     public List<RecoveryLoss> RecoveryLosses { get; } = [];
 
+    /// <summary>The base offsets of segments whose time index made them seem older than they are, until that is reported.</summary>
+    public List<long> WrongTimeIndexes { get; } = [];
+
     public long LogStartOffset { get; set; }
 
     public long LogEndOffset { get; set; }

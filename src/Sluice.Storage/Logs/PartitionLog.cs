@@ -229,7 +229,15 @@ public sealed class PartitionLog : IDisposable
     }
 
     /// <summary>Writer: removes the segments that retention no longer keeps, and returns how many they were.</summary>
-    public int DeleteOldSegments(long nowMs) => _state.IsClosed ? 0 : LogRetention.DeleteOldSegments(_state, nowMs);
+    public RetentionCounts DeleteOldSegments(long nowMs) => _state.IsClosed ? default : LogRetention.DeleteOldSegments(_state, nowMs);
+
+    /// <summary>Writer: returns the base offsets of the segments whose time index was found damaged since the last call.</summary>
+    public long[] TakeWrongTimeIndexes()
+    {
+        long[] taken = [.. _state.WrongTimeIndexes];
+        _state.WrongTimeIndexes.Clear();
+        return taken;
+    }
 
     /// <summary>Writer: measures how much of the log can be compacted; nothing while it is being moved.</summary>
     public LogDirtiness MeasureDirtiness(long nowMs)
@@ -237,7 +245,7 @@ public sealed class PartitionLog : IDisposable
         if (!CanBeCompacted) return default;
         try
         {
-            return CompactionSurvey.Measure(_state, CompactionSurvey.Segments(_state), nowMs);
+            return CompactionSurvey.Measure(_state, CompactionSurvey.Segments(_state, nowMs), nowMs);
         }
         catch (DiskException e)
         {

@@ -9,13 +9,13 @@ namespace Sluice.Storage.Logs;
 internal static class RetentionPolicy
 {
     /// <summary>Returns how many of the first segments can be removed now.</summary>
-    public static int CountDeletable(
+    public static RetentionCounts CountDeletable(
         ReadOnlySpan<SegmentSummary> segments, LogSettings settings, long logStartOffset, long highWatermark, long nowMs)
     {
-        int count = BelowLogStart(segments, logStartOffset, highWatermark);
-        if (!settings.IsDelete) return count;
-        count += Oversized(segments[count..], settings.RetentionBytes, highWatermark);
-        return count + Expired(segments[count..], settings.RetentionMs, highWatermark, nowMs);
+        int below = BelowLogStart(segments, logStartOffset, highWatermark);
+        if (!settings.IsDelete) return new RetentionCounts(below, 0, 0);
+        int oversized = Oversized(segments[below..], settings.RetentionBytes, highWatermark);
+        return new RetentionCounts(below, oversized, Expired(segments[(below + oversized)..], settings.RetentionMs, highWatermark, nowMs));
     }
 
     private static int BelowLogStart(ReadOnlySpan<SegmentSummary> segments, long logStartOffset, long highWatermark)

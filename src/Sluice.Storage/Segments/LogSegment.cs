@@ -23,6 +23,8 @@ internal sealed class LogSegment
     private long _maxTimestampMs = -1;
     private long _offsetOfMaxTimestamp;
     private bool _timestampsLoaded;
+    private bool _isTimestampConfirmed;
+    private long _missedTimestampMs = -1; // the largest timestamp of all batches, if the time index did not agree with them
     private bool _truncated;
     private bool _isReplaced;
     private long _firstTimestampMs = -1;
@@ -46,7 +48,7 @@ internal sealed class LogSegment
         Times = new TimeIndex(Entries(log, SegmentFiles.TimeIndex, TimeIndex.EntrySize, found.TimeIndexBytes), baseOffset);
         Aborted = new TransactionIndex(
             Entries(log, SegmentFiles.TransactionIndex, TransactionIndex.EntrySize, found.TransactionIndexBytes));
-        _timestampsLoaded = SizeBytes == 0;
+        _timestampsLoaded = _isTimestampConfirmed = SizeBytes == 0;
         _recent = new RecentBytes(SizeBytes);
     }
 
@@ -199,7 +201,32 @@ internal sealed class LogSegment
     public long LargestTimestampMs()
     {
         LoadTimestamps();
-        return _maxTimestampMs >= 0 ? _maxTimestampMs : ModifiedMs;
+        long largestMs = Math.Max(_maxTimestampMs, _missedTimestampMs);
+        return largestMs >= 0 ? largestMs : ModifiedMs;
+    }
+
+    /// <summary>
+    /// Compares the largest timestamp with the batches, once, if it was taken from the time index, which has no checksum. Usually that
+    /// reads only the last batches. Returns false if it had to correct <see cref="LargestTimestampMs"/>. Called by the log's writer.
+    /// </summary>
+    public bool ConfirmLargestTimestamp()
+    {
+        if (_isTimestampConfirmed) return true;
+        LoadTimestamps();
+        using var lease = Log.Acquire();
+        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
+        var scan = new BatchScan(lease, Math.Clamp(Offsets.PositionFor(_offsetOfMaxTimestamp), 0, SizeBytes), SizeBytes, buffer);
+        long foundMs = -1;
+        while (scan.MoveNext()) foundMs = Math.Max(foundMs, scan.Current.MaxTimestampMs);
+        if (foundMs != _maxTimestampMs || scan.Position != SizeBytes)
+        {
+            // The damage may also be in a batch, whose timestamp must not keep the segment for ever.
+            using var batches = new SegmentBatches(lease, BaseOffset, 0, SizeBytes, checkSums: true);
+            while (batches.MoveNext()) _missedTimestampMs = Math.Max(_missedTimestampMs, batches.Current.MaxTimestampMs);
+        }
+
+        _isTimestampConfirmed = true;
+        return _missedTimestampMs <= _maxTimestampMs;
     }
 
     /// <summary>Returns the timestamp of the first batch, or −1.</summary>
@@ -286,7 +313,8 @@ internal sealed class LogSegment
         Damage.Clear();
         _bytesSinceEntry = 0;
         if (SizeBytes == 0) _firstTimestampMs = -1;
-        _timestampsLoaded = SizeBytes == 0;
+        _timestampsLoaded = _isTimestampConfirmed = SizeBytes == 0;
+        _missedTimestampMs = -1;
         _truncated = true;
         _maxTimestampMs = -1;
         _offsetOfMaxTimestamp = BaseOffset;
@@ -383,7 +411,7 @@ internal sealed class LogSegment
         _firstTimestampMs = -1;
         _maxTimestampMs = -1;
         _offsetOfMaxTimestamp = BaseOffset;
-        _timestampsLoaded = true;
+        _timestampsLoaded = _isTimestampConfirmed = true;
     }
 
     /// <summary>Closes the files and frees memory.</summary>

@@ -278,7 +278,7 @@ public sealed class LogCompactionTests
         CompactionStep end = log.Compact(beforeReplace: () =>
         {
             log.Log.AdvanceLogStart(2);
-            Assert.Equal(1, log.Log.DeleteOldSegments(KeyedLog.Now));
+            Assert.Equal(1, log.Log.DeleteOldSegments(KeyedLog.Now).Total);
         });
         Assert.Equal(CompactionStep.Abandoned, end);
         Assert.Equal((2, ""), (log.Log.LogStartOffset, log.Records()));
@@ -300,7 +300,7 @@ public sealed class LogCompactionTests
             if (isDisturbed) return;
             isDisturbed = true;
             log.Log.AdvanceLogStart(1);
-            Assert.Equal(1, log.Log.DeleteOldSegments(KeyedLog.Now));
+            Assert.Equal(1, log.Log.DeleteOldSegments(KeyedLog.Now).Total);
         });
         for (int day = 0; day < 3; day++)
         {

@@ -144,7 +144,7 @@ public sealed class DamageAndCrashTests
         disk.Crash(CrashPolicies.ZeroContents); // before the flush of the full segment
 
         PartitionLog log = new CrashDirectory(disk, settings with { RetentionMs = 7L * 86_400_000 }).Log;
-        Assert.Equal(0, log.DeleteOldSegments(CrashDirectory.NowMs + 60_000));
+        Assert.Equal(0, log.DeleteOldSegments(CrashDirectory.NowMs + 60_000).Total);
     }
 
     /// <summary>Stops the log in order, opens it again, and kills the process.</summary>

@@ -88,7 +88,7 @@ public sealed class PartitionLogTests
             flush = fixture.Log.BeginFlush(3)!;
             fixture.Log.CompleteFlush(Run(flush));
         };
-        Assert.Equal(1, fixture.Log.DeleteOldSegments(LogFixture.Now + 15));
+        Assert.Equal(1, fixture.Log.DeleteOldSegments(LogFixture.Now + 15).Total);
         fixture.Memory.Interleave = null;
         Assert.Equal(3, fixture.Log.RecoveryPoint);
         fixture.Memory.Crash(CrashPolicies.LoseUnsynced);
@@ -111,7 +111,7 @@ public sealed class PartitionLogTests
         byte[] expected = fixture.ReadAll();
         var region = fixture.Log.Read(0, 1000, true, 1).Region!.Value;
         fixture.Log.UpdateHighWatermark(1);
-        Assert.Equal(1, fixture.Log.DeleteOldSegments(LogFixture.Now + 11));
+        Assert.Equal(1, fixture.Log.DeleteOldSegments(LogFixture.Now + 11).Total);
         var pending = new List<PendingDeletion>();
         fixture.Log.TakePendingDeletions(pending);
         foreach (var deletion in pending) fixture.Disk.DeleteFile(deletion.Path);

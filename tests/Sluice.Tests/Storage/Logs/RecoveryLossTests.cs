@@ -94,7 +94,7 @@ public sealed class RecoveryLossTests
 
         PartitionLog log = fixture.Open(clean: true, recoveryPoint: fixture.Log.LogEndOffset, highWatermark: fixture.Log.LogEndOffset);
 
-        Assert.Equal(0, log.DeleteOldSegments(LogFixture.Now));
+        Assert.Equal(0, log.DeleteOldSegments(LogFixture.Now).Total);
         Assert.Equal(0, log.LogStartOffset);
     }
 

@@ -1,0 +1,59 @@
+using Sluice.Storage.Indexes;
+using Sluice.Storage.Logs;
+using Sluice.Storage.Segments;
+using Sluice.Tests.Storage.Logs;
+using Xunit;
+
+namespace Sluice.Tests.Storage.Damage;
+
+/// <summary>A time index has no checksum, so no record is removed only because the index says that it is old.</summary>
+public sealed class TimeIndexDamageTests
+{
+    private const long Now = LogFixture.Now;
+    private const long LimitMs = 100_000;
+    private static readonly LogSettings Settings = new() { RetentionMs = LimitMs, IndexIntervalBytes = 10, VerifyTransactions = false };
+
+    [Theory]
+    [InlineData("bit", true)]
+    [InlineData("zeros", true)]
+    [InlineData("cut", true)]
+    [InlineData("bit", false)]
+    [InlineData("zeros", false)]
+    [InlineData("cut", false)]
+    public void Retention_keeps_records_for_their_time_although_the_time_index_is_damaged(string damage, bool isSealed)
+    {
+        using LogFixture fixture = Damaged(Settings, damage, isSealed);
+
+        fixture.Log.DeleteOldSegments(Now);
+        Assert.Equal(0, fixture.Log.LogStartOffset);
+        Assert.Equal([0], fixture.Log.TakeWrongTimeIndexes());
+
+        fixture.Log.DeleteOldSegments(Now + LimitMs + 1);
+        Assert.Equal(10, fixture.Log.LogStartOffset);
+    }
+
+    [Fact]
+    public void Compaction_waits_for_young_records_although_the_time_index_is_damaged()
+    {
+        LogSettings settings = Settings with { IsCompact = true, IsDelete = false, MinCompactionLagMs = LimitMs };
+        using LogFixture fixture = Damaged(settings, "zeros", isSealed: true);
+
+        Assert.Equal(0, fixture.Log.MeasureDirtiness(Now).DirtyBytes);
+        Assert.NotEqual(0, fixture.Log.MeasureDirtiness(Now + LimitMs).DirtyBytes);
+    }
+
+    private static LogFixture Damaged(LogSettings settings, string damage, bool isSealed)
+    {
+        var fixture = new LogFixture(settings);
+        for (int i = 0; i < 10; i++) fixture.AppendOk(new Batch { TimestampMs = i < 3 ? Now - (2 * LimitMs) : Now });
+        if (isSealed) fixture.Log.Roll(Now);
+        fixture.Log.Close(clean: true);
+        byte[] index = fixture.File(0, SegmentFiles.TimeIndex);
+        if (damage == "bit") index[^7] ^= 0x08;
+        else if (damage == "zeros") Array.Clear(index);
+        else index = index[..TimeIndex.EntrySize];
+        fixture.WriteFile(SegmentFiles.Path(fixture.Path, 0, SegmentFiles.TimeIndex), index);
+        fixture.Open(clean: true, recoveryPoint: 10, highWatermark: 10);
+        return fixture;
+    }
+}
