@@ -18,6 +18,9 @@ internal sealed class CheckpointReader(LogDirectory directory, ILogger log)
     /// <summary>The last known high watermark of each replica.</summary>
     public IReadOnlyDictionary<TopicPartition, long> HighWatermarks => _highWatermarks.Offsets;
 
+    /// <summary>Returns true if a recovery point of the replica was noted in this directory, even one of 0.</summary>
+    public bool HasRecoveryPoint(TopicPartition partition) => _recoveryPoints.Offsets.ContainsKey(partition);
+
     /// <summary>Returns what the checkpoints know about a replica.</summary>
     public LogOpenState GetState(TopicPartition partition, Uuid topicId, bool isClean) => new(
         topicId, isClean, _recoveryPoints.Of(partition), _logStarts.Of(partition), _highWatermarks.Of(partition),

@@ -64,10 +64,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
             }
             else
             {
-                queue.Add(partition, _checkpoints.GetState(partition, id, _isClean) with
-                {
-                    IsOnlyReplica = image.Topics.Partition(partition.Topic, partition.Partition) is { Replicas.Length: 1 },
-                });
+                queue.Add(partition, GetState(partition, id));
             }
         }
         else if (topicId is null && IsEmpty(entry))
@@ -86,6 +83,17 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
             if (topicId is not null) _replaced.Add(partition);
             _strays.Add(entry);
         }
+    }
+
+    /// <summary>
+    /// A folder that neither the metadata nor the checkpoints expect here was put here by somebody, and the marker of a clean stop says
+    /// nothing about it. A move notes a recovery point first. A replica among several must not keep gaps, because it can copy the records.
+    /// </summary>
+    private LogOpenState GetState(TopicPartition partition, Uuid topicId)
+    {
+        bool isOnly = image.Topics.Partition(partition.Topic, partition.Partition) is { Replicas.Length: 1 };
+        bool isRestored = isOnly && OtherDirectoryOf(partition) is not null && !_checkpoints.HasRecoveryPoint(partition);
+        return _checkpoints.GetState(partition, topicId, _isClean && !isRestored) with { IsOnlyReplica = isOnly, IsRestored = isRestored };
     }
 
     /// <summary>Finds a move that the last run had begun. A power loss may have taken the topic id of its copy.</summary>
@@ -170,11 +178,16 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     /// <summary>
     /// Returns true if the metadata assigns the replica to another directory, which may be offline. Then the records there may be newer.
     /// </summary>
-    private bool MayBeOutdated(TopicPartition partition)
+    private bool MayBeOutdated(TopicPartition partition) =>
+        OtherDirectoryOf(partition) is { } assigned
+        && (services.Directories.FirstOrDefault(other => other.Id == assigned)?.IsOffline ?? !services.AreDirectoriesComplete);
+
+    /// <summary>Returns the directory to which the metadata assigns the replica, or null if that is this one or none.</summary>
+    private Uuid? OtherDirectoryOf(TopicPartition partition)
     {
         Uuid? assigned = image.Topics.Partition(partition.Topic, partition.Partition)?.DirectoryOf(services.NodeId);
-        if (assigned == directory.Id || assigned == ReplicaDirectories.Unassigned || assigned == ReplicaDirectories.Migrating) return false;
-        return services.Directories.FirstOrDefault(other => other.Id == assigned)?.IsOffline ?? !services.AreDirectoriesComplete;
+        if (assigned == directory.Id || assigned == ReplicaDirectories.Unassigned || assigned == ReplicaDirectories.Migrating) return null;
+        return assigned;
     }
 
     /// <summary>

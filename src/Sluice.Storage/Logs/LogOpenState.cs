@@ -18,6 +18,12 @@ public readonly record struct LogOpenState(
     /// </summary>
     public bool IsOnlyReplica { get; init; }
 
+    /// <summary>
+    /// True if the folder of an only replica was put here from elsewhere, for example from a backup. The checkpoints know nothing about it,
+    /// so a gap between its segments is no sign of a power cut.
+    /// </summary>
+    public bool IsRestored { get; init; }
+
     /// <summary>True if acknowledgements wait for the disk, so that recovery must flush what it finds.</summary>
     public bool FlushesRecovered { get; init; }
 }

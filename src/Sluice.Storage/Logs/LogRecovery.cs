@@ -18,6 +18,11 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         ? opening.RecoveryPoint
         : Math.Max(opening.RecoveryPoint, opening.HighWatermark);
 
+    /// <summary>Damage below this offset is not from a crash. A backup may have been made while its last segment was written.</summary>
+    private long SoundEnd => opening.CleanShutdown ? long.MaxValue
+        : opening.IsRestored ? state.Segments.Active.BaseOffset
+        : opening.RecoveryPoint;
+
     /// <summary>The base offset of the first segment that was read to the end of the log, or −1 if that was not necessary.</summary>
     public long RecoveredFrom { get; private set; } = -1;
 
@@ -68,14 +73,14 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
     }
 
     /// <summary>Removes some segments, the last one first. What they hold is lost.</summary>
-    public void Remove(int index, int count)
+    public void Remove(int index, int count, RecoveryLossKind kind = RecoveryLossKind.Removed)
     {
         for (int i = index; i < index + count; i++)
         {
             LogSegment segment = state.Segments[i];
             if (segment.SizeBytes == 0) continue;
             long end = segment.TryReadNextOffset(out long next) ? next : segment.BaseOffset;
-            state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.Removed, FirstMissing(segment.BaseOffset), end, segment.SizeBytes));
+            state.RecoveryLosses.Add(new RecoveryLoss(kind, FirstMissing(segment.BaseOffset), end, segment.SizeBytes));
         }
 
         for (int i = index + count - 1; i >= index; i--) state.DeleteSegment(i);
@@ -140,7 +145,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
 
             var recovery = new SegmentRecovery(state, segment, state.Producers)
             {
-                FlushedEnd = opening.CleanShutdown ? long.MaxValue : opening.RecoveryPoint,
+                FlushedEnd = SoundEnd,
                 FlushesRest = opening.FlushesRecovered,
                 KnownEnd = state.Segments.EndOffset(i, KnownEnd),
                 MayHaveGaps = MayHaveGaps(segment.BaseOffset),
@@ -148,6 +153,8 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
             recovery.Run();
             state.LogEndOffset = recovery.NextOffset;
             Split(i, recovery);
+            if (recovery.Overflow is null) RemoveCovered(i + 1);
+            if (recovery.Overflow is null && opening.IsRestored) hasGap |= KeepGapBehind(i);
             segment.End();
             segment.SaveIndexes();
             if (recovery.Overflow is not null) continue;
@@ -165,6 +172,31 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         FlushedEnd = state.LogEndOffset;
     }
 
+    /// <summary>
+    /// Removes the segments from <paramref name="index"/> on that begin within the recovered one. A backup may have kept segments that
+    /// compaction has merged since. Those behind them may well continue the log.
+    /// </summary>
+    private void RemoveCovered(int index)
+    {
+        int count = 0;
+        while (index + count < state.Segments.Count && state.Segments[index + count].BaseOffset < state.LogEndOffset) count++;
+        Remove(index, count, RecoveryLossKind.Covered);
+    }
+
+    /// <summary>
+    /// Reports and fills a gap behind a segment of a restored folder, and returns true if there is one. The next start doesn't know that
+    /// the folder was restored, and would take an open gap for the trace of a power cut.
+    /// </summary>
+    private bool KeepGapBehind(int index)
+    {
+        long next = state.Segments.EndOffset(index, state.LogEndOffset);
+        if (next <= state.LogEndOffset) return false;
+        if (state.RecoveryLosses is [.., { Kind: RecoveryLossKind.DamagedAndKept } last] && last.EndOffset == next) return true;
+        state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.Missing, state.LogEndOffset, next, 0));
+        FillGap(state.Segments[index], next, state.Epochs.EpochAt(state.LogEndOffset - 1));
+        return true;
+    }
+
     private bool Split(int index, SegmentRecovery recovery)
     {
         if (recovery.Overflow is not { } first) return false;
@@ -180,12 +212,12 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
     /// </summary>
     private bool IsTorn(long nextBase, SegmentRecovery recovery)
     {
-        if (nextBase <= state.LogEndOffset) return nextBase < state.LogEndOffset;
+        if (nextBase == state.LogEndOffset || opening.IsRestored) return false;
         return recovery.WasCut || (state.LogEndOffset >= opening.RecoveryPoint && !recovery.HasGaps && !MayHaveGaps(nextBase));
     }
 
     private bool MayHaveGaps(long offset) =>
-        state.Settings.IsCompact || (opening.CleanerOffset > 0 && offset <= opening.CleanerOffset);
+        state.Settings.IsCompact || opening.IsRestored || (opening.CleanerOffset > 0 && offset <= opening.CleanerOffset);
 
     /// <summary>True if a segment spans more offsets than its indexes can express, or if its end cannot be read.</summary>
     private bool Overflows(int index, out long end)
@@ -213,7 +245,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         if (!isDamaged) state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.Missing, state.LogEndOffset, end, 0));
         if (state.Segments.Count > 0)
         {
-            if (!isDamaged) FillGap(end);
+            if (!isDamaged) FillGap(state.Segments.Active, end, state.Epochs.LatestEpoch);
             Finish();
         }
         LoadProducers(state.Producers, end);
@@ -229,16 +261,15 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
     /// Gives the missing offsets to a batch without records, as compaction leaves them. Otherwise, a consumer that reads to the end of the
     /// log would wait at the first missing offset until somebody writes a record.
     /// </summary>
-    private void FillGap(long end)
+    private void FillGap(LogSegment last, long end, int epoch)
     {
-        LogSegment last = state.Segments.Active;
         if (end - last.BaseOffset > int.MaxValue) return;
         Span<byte> batch = stackalloc byte[RecordBatchHeader.Size];
         var header = new RecordBatchHeader
         {
             BaseOffset = state.LogEndOffset,
             LastOffsetDelta = (int)(end - 1 - state.LogEndOffset),
-            PartitionLeaderEpoch = state.Epochs.LatestEpoch,
+            PartitionLeaderEpoch = epoch,
         };
         header.WithoutRecords(keepsProducer: false).Write(batch);
         RecordBatchEdit.SetChecksum(batch);

@@ -21,6 +21,7 @@ public readonly record struct RecoveryLoss(RecoveryLossKind Kind, long FirstOffs
             RecoveryLossKind.Removed => "were removed, because the log was not stopped cleanly and does not continue in order there",
             RecoveryLossKind.DamagedAndKept =>
                 "are damaged although they were flushed; they stay in the file, and consumers get an error there",
+            RecoveryLossKind.Covered => "were in a segment that was removed, because it begins within the segment before it",
             _ => "are missing; their offsets are not used again",
         };
         return string.Create(CultureInfo.InvariantCulture, $"offsets {FirstOffset} to {EndOffset} (exclusive, {Bytes} bytes) {what}");

@@ -14,4 +14,7 @@ public enum RecoveryLossKind
 
     /// <summary>Records are not in the files any more. Their offsets are not used again.</summary>
     Missing,
+
+    /// <summary>A segment was removed, because it begins within the one before it.</summary>
+    Covered,
 }

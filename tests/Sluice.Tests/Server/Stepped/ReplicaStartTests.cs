@@ -278,6 +278,35 @@ public sealed class ReplicaStartTests : IDiskFaults
         Assert.Equal([topic], Offline());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_folder_that_is_restored_into_another_directory_keeps_the_records_behind_a_gap(bool isClean)
+    {
+        _node.Connect().CreateTopic("t");
+        Partition partition = _node.Node!.View.Topics.Find("t")![0]!;
+        foreach (string value in (string[])["old", "deleted", "new"])
+        {
+            partition.Log!.Roll(_node.NowMs);
+            Assert.Equal(0, _node.Connect().Produce("t", 0, Batches.Of(value)).ErrorCode);
+        }
+        string path = partition.Log!.Path;
+        string other = partition.Directory!.Path == "/data/a" ? "/data/b" : "/data/a";
+        _node.RunFor(CheckpointsWrittenMs);
+        if (isClean) _node.Stop();
+        else _node.Kill();
+        _node.Disk.DeleteFile(SegmentFiles.Path(path, 1, SegmentFiles.Log));
+        _node.Disk.Rename(path, $"{other}/t-0");
+
+        _node.Start();
+        Assert.Contains(_node.Log.Lines, static line => line.Contains("offsets 1 to 2", StringComparison.Ordinal));
+        _node.RunFor(1_000);
+        _node.Kill();
+        _node.Start();
+
+        Assert.Equal([(0, "old"), (2, "new")], _node.Connect().ReadAll("t"));
+    }
+
     [Fact]
     public void A_node_whose_metadata_log_is_gone_does_not_start_without_its_topics()
     {

@@ -68,6 +68,22 @@ public sealed class RecoveryLossTests
     }
 
     [Fact]
+    public void Segments_that_compaction_has_merged_and_a_backup_has_kept_take_no_later_ones_with_them()
+    {
+        using LogFixture fixture = FiveSegments(out _);
+        long end = fixture.Log.LogEndOffset;
+        fixture.Log.Close(clean: true);
+        byte[] merged = [.. fixture.Files().Where(n => SegmentFiles.TryParse(n, SegmentFiles.Log, out _)).Order().Take(3)
+            .SelectMany(n => fixture.ReadFile($"{fixture.Path}/{n}"))];
+        fixture.WriteFile(SegmentFiles.Path(fixture.Path, 0, SegmentFiles.Log), merged);
+
+        PartitionLog log = fixture.Recover();
+
+        Assert.Equal((end, 3), (log.LogEndOffset, log.SegmentCount));
+        Assert.Equal(Enumerable.Range(0, (int)end), fixture.Headers().Select(h => (int)h.BaseOffset));
+    }
+
+    [Fact]
     public void A_torn_end_does_not_stay_if_a_clean_stop_did_not_find_the_folder()
     {
         using LogFixture fixture = FiveSegments(out byte[] batch);
