@@ -84,13 +84,6 @@ internal sealed class CompactionPlan
         }
     }
 
-    /// <summary>Throws <see cref="CompactionException"/> if the batches of a segment end before its file.</summary>
-    public void ThrowIfDamaged(int index, int position)
-    {
-        if (position == Measures[index].SizeBytes) return;
-        throw new CompactionException($"the segment at offset {Measures[index].BaseOffset} is damaged at position {position}");
-    }
-
     private static AbortedTxn[] AbortedTransactions(LogState state)
     {
         var aborted = new List<AbortedTxn>();

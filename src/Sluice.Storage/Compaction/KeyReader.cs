@@ -1,7 +1,6 @@
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Records;
 using Sluice.Storage.Logs;
-using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Compaction;
 
@@ -21,16 +20,13 @@ internal sealed class KeyReader(CompactionPlan plan, NewestOffsets newest, IoMet
             if (plan.Measures[i].EndOffset <= plan.FirstDirtyOffset) continue;
             using FileLease? file = plan.OpenUnlessDeleted(i);
             if (file is null) continue;
-            using var batches = new BatchStream(file, 0, plan.Measures[i].SizeBytes, checkSums: true);
-            int position = 0;
+            using var batches = new CheckedBatches(file, plan.Measures[i]);
             while (batches.MoveNext())
             {
-                position = batches.Current.End;
                 if (batches.Current.LastOffset >= plan.FirstDirtyOffset && !TryAdd(batches.Bytes)) yield break;
                 if (meter.Add(batches.Current.Size)) yield return CompactionStep.Continue;
             }
 
-            plan.ThrowIfDamaged(i, position);
             newest.LastOffset = plan.Measures[i].EndOffset - 1; // the segment may have had more offsets than its last batch
         }
     }

@@ -76,14 +76,11 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
 
     private IEnumerable<CompactionStep> Rewrite(FileLease file, int index, bool isLast)
     {
-        int size = (int)plan.Measures[index].SizeBytes;
-        using var batches = new BatchStream(file, 0, size, checkSums: true);
-        int position = 0;
+        using var batches = new CheckedBatches(file, plan.Measures[index]);
         while (batches.MoveNext())
         {
             BatchEntry batch = batches.Current;
-            position = batch.End;
-            BatchOutcome outcome = _filter.Filter(batches.Bytes, mustStay: isLast && position == size);
+            BatchOutcome outcome = _filter.Filter(batches.Bytes, mustStay: isLast && batch.End == plan.Measures[index].SizeBytes);
             if (outcome != BatchOutcome.Kept && _cleaned is null)
             {
                 _cleaned = Create();
@@ -94,8 +91,6 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
             else if (outcome == BatchOutcome.Rewritten) Append(_filter.Rewritten);
             if (meter.Add(batch.Size)) yield return CompactionStep.Continue;
         }
-
-        plan.ThrowIfDamaged(index, position);
     }
 
     /// <summary>Copies the batches before the first one that does not stay as it is.</summary>

@@ -326,6 +326,24 @@ public sealed class LogCompactionTests
         Assert.Equal(bytes, log.Fixture.File(0, ".log"));
     }
 
+    /// <summary>Checksums do not cover offsets.</summary>
+    [Theory]
+    [InlineData(6, 2)]
+    [InlineData(1, 5)]
+    [InlineData(7, 15)]
+    public void A_segment_with_a_damaged_offset_is_left_alone(int batch, byte wrongOffset)
+    {
+        using var log = new KeyedLog();
+        foreach (char key in "abcdefgg") log.Write($"{key}=1");
+        log.Roll();
+        byte[] bytes = log.Fixture.File(0, ".log");
+        bytes[(bytes.Length / 8 * batch) + 7] = wrongOffset;
+        log.Fixture.WriteFile($"{log.Fixture.Path}/00000000000000000000.log", bytes);
+        Assert.Equal(CompactionStep.Impossible, log.CompactOnly());
+        Assert.Contains("damaged", log.Problem, StringComparison.Ordinal);
+        Assert.Equal(bytes, log.Fixture.File(0, ".log"));
+    }
+
     /// <summary>The picture of a log with very many producers is large.</summary>
     [Fact]
     public void A_round_that_finds_no_memory_to_begin_is_tried_again_later()
