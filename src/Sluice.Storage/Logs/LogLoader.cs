@@ -49,6 +49,7 @@ internal sealed class LogLoader
         }
 
         SetOffsets();
+        ReportEarlyEnd();
         LoadProducers();
         _state.SetHighWatermark(_opening.HighWatermark);
         _state.MayHaveRemovedFiles |= !_opening.CleanShutdown;
@@ -165,6 +166,16 @@ internal sealed class LogLoader
         _state.RecoveryPoint = _opening.CleanShutdown && !WasRecovered
             ? _state.LogEndOffset
             : Math.Clamp(Math.Max(_opening.RecoveryPoint, _recovery.FlushedEnd), 0, _state.LogEndOffset);
+    }
+
+    /// <summary>
+    /// The high watermark may be ahead of what was flushed, so the log goes on where it ends, as after any power cut. But no other replica
+    /// will bring the records back, and the operator must learn of that.
+    /// </summary>
+    private void ReportEarlyEnd()
+    {
+        if (_opening.IsOnlyReplica && _state.LogEndOffset < _opening.HighWatermark)
+            _state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.EndsEarly, _state.LogEndOffset, _opening.HighWatermark, 0));
     }
 
     /// <summary>

@@ -22,6 +22,9 @@ public readonly record struct RecoveryLoss(RecoveryLossKind Kind, long FirstOffs
             RecoveryLossKind.DamagedAndKept =>
                 "are damaged although they were flushed; they stay in the file, and consumers get an error there",
             RecoveryLossKind.Covered => "were in a segment that was removed, because it begins within the segment before it",
+            RecoveryLossKind.EndsEarly =>
+                "were committed, but the log ends before them, as after a power cut or with an older copy of its folder; new records get "
+                + "these offsets again, and groups that had read further miss them",
             _ => "are missing; their offsets are not used again",
         };
         return string.Create(CultureInfo.InvariantCulture, $"offsets {FirstOffset} to {EndOffset} (exclusive, {Bytes} bytes) {what}");

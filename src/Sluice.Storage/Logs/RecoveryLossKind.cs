@@ -17,4 +17,7 @@ public enum RecoveryLossKind
 
     /// <summary>A segment was removed, because it begins within the one before it.</summary>
     Covered,
+
+    /// <summary>The log of an only replica ends before its last known high watermark. The offsets in between are used again.</summary>
+    EndsEarly,
 }

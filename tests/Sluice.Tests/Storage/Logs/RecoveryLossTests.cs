@@ -67,6 +67,22 @@ public sealed class RecoveryLossTests
         }
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_only_replica_reports_that_it_ends_before_its_high_watermark(bool clean)
+    {
+        using LogFixture fixture = FiveSegments(out _);
+        long end = fixture.Log.LogEndOffset;
+        fixture.Log.Close(clean: true);
+
+        PartitionLog log = fixture.Open(clean, recoveryPoint: end, highWatermark: end + 90, isOnlyReplica: true);
+
+        RecoveryLoss loss = Assert.Single(log.RecoveryLosses);
+        Assert.Equal((end, end, end + 90), (log.LogEndOffset, loss.FirstOffset, loss.EndOffset));
+        Assert.Contains("new records get", loss.ToString(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Segments_that_compaction_has_merged_and_a_backup_has_kept_take_no_later_ones_with_them()
     {
@@ -96,7 +112,7 @@ public sealed class RecoveryLossTests
         PartitionLog log = fixture.Open(clean: true, recoveryPoint: 1, highWatermark: end, isOnlyReplica: true);
 
         Assert.Equal(end - 1, log.LogEndOffset);
-        Assert.Equal(RecoveryLossKind.Removed, Assert.Single(log.RecoveryLosses).Kind);
+        Assert.Equal([RecoveryLossKind.Removed, RecoveryLossKind.EndsEarly], log.RecoveryLosses.Select(l => l.Kind));
     }
 
     [Fact]
