@@ -40,7 +40,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
             if (entry.Name.Kind == PartitionDirectoryKind.Current) Add(entry, queue);
             else if (entry.Name.Kind == PartitionDirectoryKind.Deleted) Delete(entry);
             else if (entry.Name.Kind == PartitionDirectoryKind.Future) AddCopy(entry);
-            else if (HasOnlyReplica(entry)) _setAside.Add(entry.Name.Partition);
+            else if (HasOnlyReplica(entry)) _setAside.Add(PartitionOf(entry));
         }
         FindMissing();
 
@@ -108,7 +108,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     /// <summary>Continues a deletion that the last run had begun. A folder of the current topic was left behind by a move.</summary>
     private void Delete(PartitionDirectoryEntry entry)
     {
-        TopicPartition partition = entry.Name.Partition;
+        TopicPartition partition = PartitionOf(entry);
         if (HasOnlyReplica(entry)) _moved.Add(partition);
         else if (ReadTopicId(entry) is { } id && !IsCurrent(partition, id)) _replaced.Add(partition);
         services.Delete(new PendingDeletion(entry.Path, IsDirectory: true, DelayMs: 0));
@@ -146,6 +146,12 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     private bool HasOnlyReplica(PartitionDirectoryEntry entry) =>
         ReadTopicId(entry) is { } id && image.Topics.Partition(id, entry.Name.Partition.Partition) is { Replicas: [var only] }
         && only == services.NodeId;
+
+    /// <summary>The name of a renamed folder may have only the beginning of a long topic name, so the topic id counts.</summary>
+    private TopicPartition PartitionOf(PartitionDirectoryEntry entry) =>
+        ReadTopicId(entry) is { } id && image.Topics.Find(id) is { } topic
+            ? new TopicPartition(topic.Name, entry.Name.Partition.Partition)
+            : entry.Name.Partition;
 
     private void AddMissing(TopicPartition partition, bool needsRecovery)
     {

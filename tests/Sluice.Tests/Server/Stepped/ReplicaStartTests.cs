@@ -278,6 +278,27 @@ public sealed class ReplicaStartTests : IDiskFaults
         Assert.Equal([topic], Offline());
     }
 
+    [Fact]
+    public void A_replica_whose_long_name_was_shortened_in_a_stray_folder_is_offline_and_not_empty()
+    {
+        string topic = new('l', 230);
+        _node.Stop();
+        Dictionary<string, byte[]> older = ReadMetadata();
+        _node.Start();
+        _node.Connect().CreateTopic(topic);
+        Assert.Equal(0, _node.Connect().Produce(topic, 0, Batches.Of("first")).ErrorCode);
+        _node.Stop();
+        Dictionary<string, byte[]> newer = ReadMetadata();
+        RestoreMetadata(older);
+        _node.Start();
+        _node.Stop();
+        RestoreMetadata(newer);
+
+        _node.Start();
+
+        Assert.Equal([topic], Offline());
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
