@@ -85,9 +85,10 @@ internal sealed class CleanerLane
         _maxDirtyRatio = 0;
         List<Partition> candidates = _cleaner.Candidates();
         _awaited = candidates.Count + 1;
+        long expiryMs = Services.ExpiryClock.TimeMs(Lane.Now, Lane.NowMs);
         foreach (Partition partition in candidates)
         {
-            partition.Ask(Lane, static (log, nowMs) => log.MeasureDirtiness(nowMs), dirtiness => OnMeasured(partition, dirtiness));
+            partition.Ask(Lane, (log, nowMs) => log.MeasureDirtiness(nowMs, expiryMs), dirtiness => OnMeasured(partition, dirtiness));
         }
 
         OnMeasured(null, default);

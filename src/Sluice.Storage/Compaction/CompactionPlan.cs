@@ -63,8 +63,8 @@ internal sealed class CompactionPlan
     /// <summary>Returns null if nothing can be compacted. Called by the log's writer.</summary>
     public static CompactionPlan? Create(LogState state, long nowMs, long expiryMs)
     {
-        SegmentToCompact[] measures = CompactionSurvey.Segments(state, nowMs);
-        LogDirtiness dirtiness = CompactionSurvey.Measure(state, measures, nowMs);
+        SegmentToCompact[] measures = CompactionSurvey.Segments(state, expiryMs);
+        LogDirtiness dirtiness = CompactionSurvey.Measure(state, measures, nowMs, expiryMs);
         if (dirtiness.DirtyBytes == 0) return null;
         int count = 0;
         while (measures[count].EndOffset <= dirtiness.EndOffset && count < measures.Length - 1) count++;

@@ -19,7 +19,7 @@ internal static class CompactionPolicy
     /// <param name="nowMs">The current time.</param>
     public static LogDirtiness Measure(
         ReadOnlySpan<SegmentToCompact> segments, LogSettings settings, long cleanerOffset, long logStartOffset, long lastStableOffset,
-        long flushedEnd, long nowMs)
+        long flushedEnd, long nowMs, long expiryMs)
     {
         long firstDirty = Math.Max(cleanerOffset, logStartOffset);
         long end = segments[0].BaseOffset;
@@ -30,7 +30,7 @@ internal static class CompactionPolicy
         foreach (ref readonly SegmentToCompact segment in segments[..^1])
         {
             bool isDirty = segment.EndOffset > firstDirty;
-            if (segment.EndOffset > lastStableOffset || (isDirty && IsTooYoung(in segment, settings, nowMs))) break;
+            if (segment.EndOffset > lastStableOffset || (isDirty && IsTooYoung(in segment, settings, expiryMs))) break;
             if (segment.EndOffset > flushedEnd)
             {
                 needsFlush = true;
@@ -67,6 +67,7 @@ internal static class CompactionPolicy
         return count;
     }
 
-    private static bool IsTooYoung(in SegmentToCompact segment, LogSettings settings, long nowMs) =>
-        settings.MinCompactionLagMs > 0 && segment.LargestTimestampMs > nowMs - settings.MinCompactionLagMs;
+    /// <summary>This goes by the time for deletions, because the wall clock may be ahead for a moment.</summary>
+    private static bool IsTooYoung(in SegmentToCompact segment, LogSettings settings, long expiryMs) =>
+        settings.MinCompactionLagMs > 0 && segment.LargestTimestampMs > expiryMs - settings.MinCompactionLagMs;
 }

@@ -6,7 +6,7 @@ namespace Sluice.Storage.Compaction;
 /// <summary>Collects what <see cref="CompactionPolicy"/> needs to know about a log. Called by the log's writer.</summary>
 internal static class CompactionSurvey
 {
-    public static LogDirtiness Measure(LogState state, SegmentToCompact[] segments, long nowMs)
+    public static LogDirtiness Measure(LogState state, SegmentToCompact[] segments, long nowMs, long expiryMs)
     {
         long cleanerOffset;
         long lastStableOffset;
@@ -19,11 +19,11 @@ internal static class CompactionSurvey
         }
 
         return CompactionPolicy.Measure(
-            segments, state.Settings, cleanerOffset, state.LogStartOffset, lastStableOffset, flushedEnd, nowMs);
+            segments, state.Settings, cleanerOffset, state.LogStartOffset, lastStableOffset, flushedEnd, nowMs, expiryMs);
     }
 
     /// <summary>Timestamps are read, perhaps from the disk, only if a setting of the topic needs them.</summary>
-    public static SegmentToCompact[] Segments(LogState state, long nowMs)
+    public static SegmentToCompact[] Segments(LogState state, long expiryMs)
     {
         long cleanerOffset;
         using (state.Lock.EnterScope()) cleanerOffset = state.CleanerOffset;
@@ -42,7 +42,7 @@ internal static class CompactionSurvey
                 segment.SizeBytes,
                 segment.IndexBytes,
                 hasMaxLag && !isActive ? segment.FirstTimestampMs() : -1,
-                hasMinLag && !isActive ? SegmentAge.LargestTimestampMs(state, segment, nowMs, lagMs) : -1);
+                hasMinLag && !isActive ? SegmentAge.LargestTimestampMs(state, segment, expiryMs, lagMs) : -1);
         }
 
         return segments;

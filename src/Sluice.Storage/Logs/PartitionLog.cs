@@ -239,13 +239,16 @@ public sealed class PartitionLog : IDisposable
         return taken;
     }
 
-    /// <summary>Writer: measures how much of the log can be compacted; nothing while it is being moved.</summary>
-    public LogDirtiness MeasureDirtiness(long nowMs)
+    /// <summary>
+    /// Writer: measures how much of the log can be compacted; nothing while it is being moved. The times are those of
+    /// <see cref="BeginCompaction"/>.
+    /// </summary>
+    public LogDirtiness MeasureDirtiness(long nowMs, long expiryMs)
     {
         if (!CanBeCompacted) return default;
         try
         {
-            return CompactionSurvey.Measure(_state, CompactionSurvey.Segments(_state, nowMs), nowMs);
+            return CompactionSurvey.Measure(_state, CompactionSurvey.Segments(_state, expiryMs), nowMs, expiryMs);
         }
         catch (DiskException e)
         {
@@ -263,7 +266,7 @@ public sealed class PartitionLog : IDisposable
     /// </summary>
     /// <param name="limits">How much memory the round may use.</param>
     /// <param name="nowMs">The current time.</param>
-    /// <param name="expiryMs">Tombstones whose delete horizon is before this time are removed. See <see cref="ExpiryClock"/>.</param>
+    /// <param name="expiryMs">The time by which tombstones expire and records are old enough. See <see cref="ExpiryClock"/>.</param>
     public LogCompaction? BeginCompaction(CompactionLimits limits, long nowMs, long expiryMs)
     {
         if (!CanBeCompacted) return null;

@@ -188,7 +188,7 @@ public sealed class LogCompactionTests
 
         Assert.Equal(CompactionStep.Done, log.CompactOnly());
 
-        Assert.Equal(0, log.Log.MeasureDirtiness(KeyedLog.Now).DirtyBytes);
+        Assert.Equal(0, log.Log.MeasureDirtiness(KeyedLog.Now, KeyedLog.Now).DirtyBytes);
     }
 
     [Fact]

@@ -38,8 +38,8 @@ public sealed class TimeIndexDamageTests
         LogSettings settings = Settings with { IsCompact = true, IsDelete = false, MinCompactionLagMs = LimitMs };
         using LogFixture fixture = Damaged(settings, "zeros", isSealed: true);
 
-        Assert.Equal(0, fixture.Log.MeasureDirtiness(Now).DirtyBytes);
-        Assert.NotEqual(0, fixture.Log.MeasureDirtiness(Now + LimitMs).DirtyBytes);
+        Assert.Equal(0, fixture.Log.MeasureDirtiness(Now, Now).DirtyBytes);
+        Assert.NotEqual(0, fixture.Log.MeasureDirtiness(Now + LimitMs, Now + LimitMs).DirtyBytes);
     }
 
     private static LogFixture Damaged(LogSettings settings, string damage, bool isSealed)

@@ -142,6 +142,21 @@ public sealed class LogCleanerTests
     }
 
     [Fact]
+    public void Young_records_are_not_compacted_if_the_clock_is_ahead_for_a_moment()
+    {
+        const int DayMs = 24 * 3600 * 1000;
+        _client.CreateTopic("c", 1, ("cleanup.policy", "compact"), ("min.compaction.lag.ms", "43200000"));
+        for (int i = 0; i < 10; i++) Write("c", "k");
+        _node.RunFor(400_000); // until the clock was compared
+
+        _node.Time.JumpWall(DayMs);
+        _node.RunFor(2000);
+        _node.Time.JumpWall(-DayMs);
+
+        Assert.Equal(10, _client.ReadAll("c").Count);
+    }
+
+    [Fact]
     public void A_deleted_key_does_not_come_back_with_a_backup_from_before_the_compaction()
     {
         _client.CreateTopic(
