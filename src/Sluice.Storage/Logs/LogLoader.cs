@@ -107,11 +107,27 @@ internal sealed class LogLoader
         }
 
         _snapshots.Sort();
+        long? firstMissing = null;
         foreach (var (offset, files) in found)
         {
-            if (files.LogBytes < 0) DeleteIndexes(offset);
-            else _state.Segments.Add(new LogSegment(_state.Directory, _state.Path, offset, in files));
+            if (files.LogBytes < 0)
+            {
+                if (_state.Segments.Count > 0) firstMissing ??= offset;
+                DeleteIndexes(offset);
+                continue;
+            }
+
+            if (firstMissing is { } first) ReportMissing(first, offset);
+            firstMissing = null;
+            _state.Segments.Add(new LogSegment(_state.Directory, _state.Path, offset, in files));
         }
+    }
+
+    /// <summary>Reports log files that are gone between others, unless their records were deleted or recovery will meet the gap.</summary>
+    private void ReportMissing(long first, long end)
+    {
+        if (end > _opening.LogStartOffset && end <= _opening.RecoveryPoint)
+            _state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.Missing, first, end, 0));
     }
 
     /// <summary>Indexes without a log are left over from a segment that was being deleted.</summary>

@@ -204,6 +204,20 @@ public sealed class RecoveryLossTests
     }
 
     [Fact]
+    public void A_log_file_that_is_missing_between_others_is_reported()
+    {
+        using LogFixture fixture = FiveSegments(out byte[] batch);
+        long end = fixture.Log.LogEndOffset;
+        fixture.Log.Close(clean: true);
+        long second = fixture.File(0, SegmentFiles.Log).Length / batch.Length;
+        fixture.Disk.DeleteFile(SegmentFiles.Path(fixture.Path, second, SegmentFiles.Log));
+
+        PartitionLog log = fixture.Open(clean: true, recoveryPoint: end, highWatermark: end);
+
+        Assert.Equal(new RecoveryLoss(RecoveryLossKind.Missing, second, 2 * second, 0), Assert.Single(log.RecoveryLosses));
+    }
+
+    [Fact]
     public void A_foreign_file_whose_name_is_a_number_hides_no_records()
     {
         using LogFixture fixture = FiveSegments(out byte[] batch);
