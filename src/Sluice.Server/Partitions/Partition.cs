@@ -60,6 +60,12 @@ internal sealed partial class Partition
     /// <summary>The log, or null if the replica has none or is not served any more.</summary>
     public PartitionLog? Log => _isRetired ? null : _log;
 
+    /// <summary>True if the replica has no log yet, because that of an earlier topic with its name is still being deleted.</summary>
+    public bool IsPostponed { get; init; }
+
+    /// <summary>The error for requests that the log can't serve. No disk has failed if the replica is only postponed.</summary>
+    public ErrorCode OfflineError => IsPostponed ? ErrorCode.NotLeaderOrFollower : ErrorCode.KafkaStorageError;
+
     /// <summary>True if the replica is not served any more.</summary>
     public bool IsRetired => _isRetired;
 
@@ -293,7 +299,7 @@ internal sealed partial class Partition
     /// </summary>
     public ErrorCode CheckLeader(int currentLeaderEpoch = -1)
     {
-        if (_log is null || _log.Directory.IsOffline) return ErrorCode.KafkaStorageError;
+        if (_log is null || _log.Directory.IsOffline) return OfflineError;
         if (_leader is not { LeaderEpoch: var leaderEpoch }) return ErrorCode.NotLeaderOrFollower;
         return CompareEpochs(currentLeaderEpoch, leaderEpoch);
     }

@@ -1,6 +1,5 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
-using Sluice.Protocol.Errors;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Partitions;
@@ -106,6 +105,6 @@ internal sealed class StagedBatches(AppendStage stage) : PartitionWork, ILaneWor
     /// </summary>
     private void Fail(int from)
     {
-        for (int i = from; i < _count; i++) _batches[i].Error = ErrorCode.KafkaStorageError;
+        for (int i = from; i < _count; i++) _batches[i].Error = _partition!.OfflineError;
     }
 }

@@ -183,7 +183,7 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
             {
                 PartitionLog? log = found.Logs.GetValueOrDefault(name) ?? CreateLog(name, topic.Id, state, isStart || isLate, lane);
                 if (log is not null) placement.OnCreated(log.Directory);
-                partition = new Partition(name, topic.Id, log, services.Partitions);
+                partition = new Partition(name, topic.Id, log, services.Partitions) { IsPostponed = _postponed.Contains(name) };
             }
             partitions[i] = partition;
             if (partition.Directory is { IsOffline: false } directory)

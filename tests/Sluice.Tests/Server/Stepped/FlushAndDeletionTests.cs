@@ -50,6 +50,24 @@ public sealed class FlushAndDeletionTests : IDiskFaults
     }
 
     [Fact]
+    public void A_topic_that_waits_for_the_deletion_of_its_namesake_reports_no_failed_disk()
+    {
+        SteppedNode node = SteppedNode.Running();
+        SteppedClient client = node.Connect();
+        client.CreateTopic(Topic);
+        node.Scheduler.Held = static name => name == "housekeeping";
+        client.DeleteTopic(Topic);
+        client.CreateTopic(Topic);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (ErrorCode)client.Produce(Topic, 0, Batches.Of("new")).ErrorCode);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (ErrorCode)client.Fetch(Topic, 0, 0).ErrorCode);
+
+        node.Scheduler.Held = null;
+        node.RunUntil(() => node.Node!.View.Topics.Find(Topic)![0]!.Role == PartitionRole.Leader);
+        Assert.Equal(ErrorCode.None, (ErrorCode)client.Produce(Topic, 0, Batches.Of("new")).ErrorCode);
+    }
+
+    [Fact]
     public void A_flush_that_fails_while_the_node_stops_prevents_the_marker_of_a_clean_stop()
     {
         _node.Connect().CreateTopic(Topic, 1, ("flush.messages", "1"));
