@@ -15,6 +15,7 @@ namespace Sluice.Simulation.Clusters;
 internal sealed class ClusterSimulation : IDisposable
 {
     private const long HealingLimitMs = 120_000; // of simulated time
+    private const int LateChangesMs = 4000; // for so long, brokers may still pass the last requests on to the controller
     private const int StepsPerTurn = 10;
     private const int LongestStepMs = 40;
     private const int FewestOperations = 500;
@@ -78,8 +79,10 @@ internal sealed class ClusterSimulation : IDisposable
         }
         _clients.EndAdministration();
         _faults.Heal(StepUntil);
+        long settledMs = _world.Cluster.NowMs + LateChangesMs;
         if (_world.Random.NextInt(3) == 0) WorkWithoutOneNode();
         _clients.BeginLast();
+        StepUntil(() => _world.Cluster.NowMs >= settledMs);
         StepUntil(() => AreServing() && _clients.AreDone && _checker.AreInSync() && _world.AreAllInSync && _metadata.AreEqual());
         _clients.Check();
         _partitions.AddRange(_clients.FindTemporary());
