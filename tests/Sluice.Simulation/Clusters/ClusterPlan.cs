@@ -86,6 +86,7 @@ internal sealed class ClusterPlan
         ("default.replication.factor", "3"),
         ("offsets.topic.replication.factor", "3"),
         ("offsets.topic.num.partitions", "2"),
+        ("initial.broker.registration.timeout.ms", "3600000"), // the faults may last longer than its default
         ("broker.session.timeout.ms", Text(1000 + random.NextInt(8000))),
         ("broker.heartbeat.interval.ms", Text(100 + random.NextInt(400))),
         ("replica.lag.time.max.ms", Text(600 + random.NextInt(10_000))),
