@@ -33,6 +33,7 @@ internal sealed class SimulatedLinks(Prng random, long maxLatencyNs) : IMemoryLi
         Link link = Find(from, to);
         link.IsCut = false;
         link.MaxLatencyNs = maxLatencyNs;
+        if (link.Stall is { } stall) _lane!.Arm(stall, Clock.Now(_scheduler!.Time));
         link.Schedule(this);
     }
 
@@ -46,15 +47,21 @@ internal sealed class SimulatedLinks(Prng random, long maxLatencyNs) : IMemoryLi
 
     public bool IsCut(string from, string to) => Find(from, to).IsCut;
 
-    void IMemoryLinks.Carry(string from, string to, Action arrive)
+    /// <summary>Delays what some connections of a link send, as lost packets do. The other connections overtake them.</summary>
+    public void Stall(string from, string to, Func<int, bool> isStalled, int milliseconds)
+    {
+        Link link = Find(from, to);
+        if (link.Stall is not null) return;
+        link.Stall = new Stalling(this, link, isStalled);
+        _lane!.Arm(link.Stall, Clock.Now(_scheduler!.Time).PlusMs(milliseconds));
+    }
+
+    void IMemoryLinks.Carry(string from, string to, int connection, Action arrive)
     {
         if (_isLosing) return;
         Link link = Find(from, to);
-        Instant due = new(Clock.Now(_scheduler!.Time).Nanoseconds + random.NextInt((int)link.MaxLatencyNs));
-        if (due < link.Last) due = link.Last; // nothing overtakes
-        link.Last = due;
-        link.Waiting.Enqueue((due, arrive));
-        link.Schedule(this);
+        if (link.Stall is { } stall && stall.IsStalled(connection)) stall.Waiting.Add(arrive);
+        else Send(link, arrive);
     }
 
     void ILaneOwner.OnReady(Lane lane, in ReadyEvent ready)
@@ -63,10 +70,32 @@ internal sealed class SimulatedLinks(Prng random, long maxLatencyNs) : IMemoryLi
 
     bool ILaneOwner.EndOfStep(Lane lane) => false;
 
+    private void Send(Link link, Action arrive)
+    {
+        Instant due = new(Clock.Now(_scheduler!.Time).Nanoseconds + random.NextInt((int)link.MaxLatencyNs));
+        if (due < link.Last) due = link.Last; // nothing overtakes
+        link.Last = due;
+        link.Waiting.Enqueue((due, arrive));
+        link.Schedule(this);
+    }
+
     private Link Find(string from, string to)
     {
         if (!_links.TryGetValue((from, to), out Link? link)) _links.Add((from, to), link = new Link { MaxLatencyNs = maxLatencyNs });
         return link;
+    }
+
+    private sealed class Stalling(SimulatedLinks links, Link link, Func<int, bool> isStalled) : LaneTimer
+    {
+        public Func<int, bool> IsStalled => isStalled;
+
+        public List<Action> Waiting { get; } = [];
+
+        public override void Fire(Lane lane)
+        {
+            link.Stall = null;
+            foreach (Action arrive in Waiting) links.Send(link, arrive);
+        }
     }
 
     private sealed class Link : LaneTimer
@@ -78,6 +107,8 @@ internal sealed class SimulatedLinks(Prng random, long maxLatencyNs) : IMemoryLi
         public Instant Last { get; set; }
 
         public bool IsCut { get; set; }
+
+        public Stalling? Stall { get; set; }
 
         public long MaxLatencyNs { get; set; }
 

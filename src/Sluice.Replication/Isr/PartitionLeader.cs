@@ -35,6 +35,9 @@ public sealed class PartitionLeader
     /// <summary>The current leader epoch.</summary>
     public int LeaderEpoch => _assignment.LeaderEpoch;
 
+    /// <summary>The version of the partition's state that the leader knows.</summary>
+    public int PartitionEpoch => _assignment.PartitionEpoch;
+
     /// <summary>The assigned replicas.</summary>
     public int[] Replicas => _assignment.Replicas;
 

@@ -163,6 +163,7 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
             CountMove(name, state);
             world.Trace.Add($"{name} has {Describe(state)}");
         }
+        if (_newest.TryGetValue(name, out PartitionImage? newest)) CheckLeaderWaits(partition, newest);
         long committed = _committed.GetValueOrDefault(name);
         foreach (int id in _newest.GetValueOrDefault(name)?.Isr ?? [])
         {
@@ -170,6 +171,15 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
             throw new ViolationException(
                 "incomplete-in-sync-replica", $"{name} on {id} ends at {log.LogEndOffset}, but is in sync, and {committed} is committed");
         }
+    }
+
+    /// <summary>A leader waits for each replica that the controller takes for in sync, also before it hears of that (KIP-497).</summary>
+    private void CheckLeaderWaits(ClusterPartition partition, PartitionImage state)
+    {
+        if (!state.HasLeader || Find(world.Cluster.Members[state.Leader - 1], partition)?.Leader is not { } leader) return;
+        if (leader.LeaderEpoch != state.LeaderEpoch || leader.PartitionEpoch > state.PartitionEpoch) return;
+        foreach (int id in state.Isr.Where(id => !leader.InSync.MayContain(id)))
+            throw new ViolationException("unknown-in-sync-replica", $"{partition.Model.Name} has {Describe(state)}, but ignores {id}");
     }
 
     /// <summary>A move to other brokers ends when they have all records, unless it is cancelled.</summary>

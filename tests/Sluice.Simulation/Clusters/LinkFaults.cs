@@ -8,13 +8,15 @@ namespace Sluice.Simulation.Clusters;
 internal sealed class LinkFaults(ClusterWorld world, Prng random)
 {
     private const int LongestLatencyMs = 1000;
+    private const int LongestStallMs = 8000;
 
     private readonly SimulatedLinks _links = world.Cluster.Links;
     private readonly string[] _nodes = [.. world.Cluster.Members.Select(static one => one.Host)];
     private readonly string[] _hosts = // the nodes, and the host of clients if there are any
         [.. world.Cluster.Members.Select(static one => one.Host), .. world.Brokers.Take(1).Select(static _ => SteppedMember.ClientHost)];
 
-    public IEnumerable<Action<SteppedMember>> Kinds => [CutLink, CutLink, Isolate, CutOneWay, Divide, SlowLink, SlowLink, BreakConnections];
+    public IEnumerable<Action<SteppedMember>> Kinds =>
+        [CutLink, CutLink, Isolate, CutOneWay, Divide, SlowLink, SlowLink, StallConnections, StallConnections, BreakConnections];
 
     /// <summary>Cuts a node off from the other nodes. Clients can still reach it.</summary>
     public void Isolate(SteppedMember one)
@@ -80,6 +82,16 @@ internal sealed class LinkFaults(ClusterWorld world, Prng random)
         world.Trace.Add($"{from} needs up to {latencyMs} ms to reach {to}");
         world.Tally.Count(FaultKind.SlowLink);
         _links.Slow(from, to, latencyMs);
+    }
+
+    /// <summary>A late request may then meet a state that its sender has long left behind.</summary>
+    private void StallConnections(SteppedMember one)
+    {
+        int milliseconds = random.NextInt(LongestStallMs);
+        long salt = (long)random.Next();
+        world.Trace.Add($"what {one.Id} sends on some connections takes {milliseconds} ms");
+        world.Tally.Count(FaultKind.StalledConnections);
+        foreach (string to in _hosts) _links.Stall(one.Host, to, port => (Fnv.Add((ulong)salt, port) >> 20) % 3 == 0, milliseconds);
     }
 
     private void BreakConnections(SteppedMember one)

@@ -19,6 +19,7 @@ internal enum FaultKind
     ClockJump,
     ConnectionDrop,
     HalfOpenConnections,
+    StalledConnections,
     ConnectionStorm,
     CutLink,
     SlowLink,

@@ -7,8 +7,8 @@ namespace Sluice.Base.Transports.Memory;
 public interface IMemoryLinks
 {
     /// <summary>
-    /// Calls <paramref name="arrive"/> when this has crossed the network. What is sent from one host to another must arrive in order. If it
-    /// is never called, the two hosts can't reach each other in this direction.
+    /// Calls <paramref name="arrive"/> when this has crossed the network. What is sent from one host to another over the same connection
+    /// must arrive in order. If it is never called, the two hosts can't reach each other in this direction.
     /// </summary>
-    void Carry(string from, string to, Action arrive);
+    void Carry(string from, string to, int connection, Action arrive);
 }

@@ -46,6 +46,9 @@ public sealed class MemoryConnection : IConnection
     /// <inheritdoc/>
     public bool CanSendFile => _network.Settings.CanSendFile;
 
+    /// <summary>The same for both ends: the port of the one that has connected.</summary>
+    internal int Number { get; private init; }
+
     /// <inheritdoc/>
     public void Register(IPoller poller, object token)
     {
@@ -142,8 +145,12 @@ public sealed class MemoryConnection : IConnection
     {
         var upward = new MemoryPipe(network.Settings.PipeBytes);
         var downward = new MemoryPipe(network.Settings.PipeBytes);
-        var client = new MemoryConnection(network, from.Host, from.Address, to.Address, downward, upward);
-        var server = new MemoryConnection(network, to.Host, to.Address, from.Address, upward, downward) { _peer = client };
+        var client = new MemoryConnection(network, from.Host, from.Address, to.Address, downward, upward) { Number = from.Address.Port };
+        var server = new MemoryConnection(network, to.Host, to.Address, from.Address, upward, downward)
+        {
+            _peer = client,
+            Number = client.Number,
+        };
         client._peer = server;
         return (client, server);
     }
@@ -186,7 +193,7 @@ public sealed class MemoryConnection : IConnection
     }
 
     private void CarryOver(IMemoryLinks links, MemoryConnection peer, Arrival what, int bytes) =>
-        links.Carry(_host.Name, peer._host.Name, () =>
+        links.Carry(_host.Name, peer._host.Name, Number, () =>
         {
             lock (_network.Gate) Arrive(peer, what, bytes);
         });

@@ -80,11 +80,11 @@ public sealed class MemoryTransport : ITransport
     private void Connect(IMemoryLinks links, MemoryConnection client, MemoryConnection server, MemoryTransport target, int port)
     {
         client.BeginConnect();
-        links.Carry(Name, target.Name, () =>
+        links.Carry(Name, target.Name, client.Number, () =>
         {
             bool isAccepted;
             lock (_network.Gate) isAccepted = target.TryAccept(server, port);
-            links.Carry(target.Name, Name, () =>
+            links.Carry(target.Name, Name, client.Number, () =>
             {
                 lock (_network.Gate) client.OnConnected(isAccepted);
             });
