@@ -41,11 +41,7 @@ internal sealed class ExpressionLookups(GroupShard shard)
             if (shard.Consumer.Find(id) is { } current) current.Refresh = current.Refresh with { BusyUntil = busyUntil };
         });
         decision.InBackground(
-            isOverdue => Array.ConvertAll(expressions, expression =>
-            {
-                List<string>? topics = TopicExpressions.FindTopics(expression, cluster, isOverdue, out bool isSlow);
-                return (expression, topics, isSlow);
-            }),
+            isOverdue => Array.ConvertAll(expressions, one => (one, TopicExpressions.FindTopics(one, cluster, isOverdue))),
             (found, later) => OnFound(id, found, cluster.Version, change, later));
     }
 
@@ -61,14 +57,13 @@ internal sealed class ExpressionLookups(GroupShard shard)
             || group.Subscriptions.Expressions.Any(expression => !resolved.ContainsKey(expression));
     }
 
-    private void OnFound(
-        string id, (string Expression, List<string>? Topics, bool IsSlow)[] found, long version, long change, Decision decision)
+    private void OnFound(string id, (string Expression, List<string>? Topics)[] found, long version, long change, Decision decision)
     {
         if (shard.Consumer.Find(id) is not { } group) return;
         var resolved = new SortedDictionary<string, ResolvedExpression>(group.Subscriptions.Resolved, StringComparer.Ordinal);
         bool hasChanged = false;
         bool isComplete = Array.TrueForAll(found, static one => one.Topics is not null);
-        foreach ((string expression, List<string>? topics, _) in found)
+        foreach ((string expression, List<string>? topics) in found)
         {
             if (topics is null || group.Subscriptions.SubscribersOf(expression) == 0) continue; // if it took too long, nothing changes
             resolved.TryGetValue(expression, out ResolvedExpression? before);
@@ -90,15 +85,6 @@ internal sealed class ExpressionLookups(GroupShard shard)
             ConsumerGroupRecords.WriteEpoch(id, group.Epoch + 1, hash, decision);
             decision.Note(new GroupNote(NoteKind.Rebalance, id, Reason: "the topics of a regular expression have changed"));
         }
-        if (isComplete)
-        {
-            decision.Then(() => group.Refresh = new ExpressionRefresh(BusyUntil: default, change));
-            return;
-        }
-
-        // Without a pause, the next heartbeat would begin the same long lookup again. Other groups need the time, too.
-        if (!Array.Exists(found, static one => one.IsSlow)) return;
-        Instant pause = decision.Now.PlusMs(decision.Cluster.SettingsOf(id).ConsumerRegexRefreshIntervalMs);
-        decision.Then(() => group.Refresh = group.Refresh with { BusyUntil = pause });
+        if (isComplete) decision.Then(() => group.Refresh = new ExpressionRefresh(BusyUntil: default, change));
     }
 }

@@ -1,29 +1,16 @@
-using System.Text.RegularExpressions;
-using Sluice.Base;
+using Sluice.Base.Patterns;
 
 namespace Sluice.Metadata.Configs;
 
-/// <summary>
-/// Checks the patterns of client metrics subscriptions. The controller does this between its other decisions, so it only checks the syntax,
-/// and only of short patterns. An automaton for a pattern could take minutes and gigabytes.
-/// </summary>
-internal static class ClientPattern
+/// <summary>Reads the patterns of client metrics subscriptions. Each client is compared with all of them, so they must be small.</summary>
+public static class ClientPattern
 {
     /// <summary>The longest pattern that is accepted. Client ids and software names are much shorter.</summary>
     public const int MaxLength = 500;
 
-    /// <summary>Returns true if the pattern is valid, and regular.</summary>
-    public static bool IsValid(string pattern)
-    {
-        if (pattern.Length > MaxLength || !PatternSyntax.IsRegular(pattern)) return false;
-        try
-        {
-            _ = new Regex(pattern, PatternSyntax.Options);
-            return true;
-        }
-        catch (ArgumentException)
-        {
-            return false;
-        }
-    }
+    private const int MaxSteps = 1_000;
+
+    /// <summary>Returns null if the pattern is not valid, or too large.</summary>
+    public static Pattern? Parse(string text) =>
+        text.Length <= MaxLength && Pattern.TryParse(text, MaxSteps, out Pattern? pattern, out _) ? pattern : null;
 }

@@ -48,6 +48,6 @@ internal sealed record SettingFormat(string Notation, Predicate<string> Accepts,
     private static bool IsClientPattern(string item)
     {
         string[] parts = item.Split('=');
-        return parts.Length == 2 && ClientSelectors.Contains(parts[0].Trim()) && ClientPattern.IsValid(parts[1].Trim());
+        return parts.Length == 2 && ClientSelectors.Contains(parts[0].Trim()) && ClientPattern.Parse(parts[1].Trim()) is not null;
     }
 }

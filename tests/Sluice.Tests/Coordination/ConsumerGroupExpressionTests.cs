@@ -180,7 +180,7 @@ public sealed class ConsumerGroupExpressionTests
     [InlineData("[a-z-[b]]oo")]
     [InlineData("\\u006fo")]
     [InlineData("(a?b?){1001}")]
-    [InlineData("((x|(a?b?){2,20}){9}c){0,7}")]
+    [InlineData("((x|(a?b?){2,20}){9}c){0,70}")]
     [InlineData("\\c[|(a?b?){1001}]")]
     [InlineData("[\\c][](a?b?){1001}]")]
     [InlineData(@"foo\Z")]
@@ -223,10 +223,10 @@ public sealed class ConsumerGroupExpressionTests
     }
 
     [Fact]
-    public void The_limit_of_the_length_also_holds_for_what_an_expression_stands_for()
+    public void The_length_of_an_expression_has_a_limit()
     {
-        Assert.Equal(ErrorCode.None, Join("a", @"\Q" + new string('a', 3_000)).Error);
-        Assert.Equal(ErrorCode.InvalidRegularExpression, Join("b", @"\Q" + new string('(', 3_000)).Error);
+        Assert.Equal(ErrorCode.None, Join("a", new string('a', 4_000)).Error);
+        Assert.Equal(ErrorCode.InvalidRegularExpression, Join("b", new string('a', 4_001)).Error);
     }
 
     private void AssertCostsNothing(string expression)

@@ -1,5 +1,4 @@
-using System.Text.RegularExpressions;
-using Sluice.Base;
+using Sluice.Base.Patterns;
 using Sluice.Metadata.Configs;
 
 namespace Sluice.Server.Telemetry.Clients;
@@ -7,13 +6,10 @@ namespace Sluice.Server.Telemetry.Clients;
 /// <summary>A subscription to metrics of clients, as <c>kafka-client-metrics</c> creates it. Immutable.</summary>
 internal sealed class ClientSubscription(ResourceConfig settings)
 {
-    /// <summary>Some patterns take for ever with some texts, and clients choose their names.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(10);
-
-    private readonly (string Selector, Regex Pattern)[] _patterns =
+    private readonly (string Selector, Pattern? Pattern)[] _patterns =
     [
         .. settings.List("match").Select(static item => item.Split('=', 2, StringSplitOptions.TrimEntries)).Select(
-            static parts => (parts[0], new Regex($@"\A(?:{parts[1]})\z", PatternSyntax.Options, Patience))),
+            static parts => (parts[0], ClientPattern.Parse(parts[1]))),
     ];
 
     /// <summary>The beginnings of the names of the metrics.</summary>
@@ -22,7 +18,7 @@ internal sealed class ClientSubscription(ResourceConfig settings)
     /// <summary>How often clients should push.</summary>
     public int IntervalMs { get; } = settings.Int("interval.ms");
 
-    /// <summary>True if all patterns match. Throws <see cref="RegexMatchTimeoutException"/> if that takes too long.</summary>
+    /// <summary>True if all patterns match.</summary>
     public bool Matches(Dictionary<string, string> client) =>
-        Array.TrueForAll(_patterns, pattern => pattern.Pattern.IsMatch(client[pattern.Selector]));
+        Array.TrueForAll(_patterns, one => one.Pattern?.IsMatch(client[one.Selector]) == true);
 }

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 
@@ -18,21 +17,10 @@ internal sealed class ClientSubscriptions(ConfigLayers layers)
     /// <summary>The settings from which the subscriptions were made.</summary>
     public ConfigLayers Source => layers;
 
-    /// <summary>
-    /// Merges the subscriptions that match a client: it pushes the metrics of all of them, at the shortest interval. A client whose names
-    /// take too long to match has no subscription.
-    /// </summary>
+    /// <summary>Merges the subscriptions that match a client: it pushes the metrics of all of them, at the shortest interval.</summary>
     public (string[] Metrics, int IntervalMs) Of(Dictionary<string, string> client)
     {
-        ClientSubscription[] matching;
-        try
-        {
-            matching = Array.FindAll(_all, subscription => subscription.Matches(client));
-        }
-        catch (RegexMatchTimeoutException)
-        {
-            matching = [];
-        }
+        ClientSubscription[] matching = Array.FindAll(_all, subscription => subscription.Matches(client));
         string[] metrics = [.. matching.SelectMany(static subscription => subscription.Metrics).Distinct().Order(StringComparer.Ordinal)];
         int intervalMs = matching.Select(static subscription => subscription.IntervalMs).DefaultIfEmpty(DefaultIntervalMs).Min();
         return (metrics.Contains(AllMetrics) ? [AllMetrics] : metrics, intervalMs);

@@ -66,10 +66,10 @@ public sealed class TelemetryRequestTests
     }
 
     [Fact]
-    public void A_name_that_takes_too_long_to_match_has_no_subscription()
+    public void A_pattern_with_repeated_repetitions_is_compared_at_once()
     {
-        Subscribe("slow", ("metrics", "x"), ("match", "client_id=b(a+)+"));
-        Assert.Empty(Ask(_node.Connect(new string('a', 100))).RequestedMetrics);
+        Subscribe("slow", ("metrics", "x"), ("match", "client_id=(a+)+b"));
+        Assert.Equal(["sent"], Ask(_node.Connect(new string('a', 100))).RequestedMetrics);
     }
 
     [Fact]
