@@ -18,10 +18,8 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         ? opening.RecoveryPoint
         : Math.Max(opening.RecoveryPoint, opening.HighWatermark);
 
-    /// <summary>Damage below this offset is not from a crash. A backup may have been made while its last segment was written.</summary>
-    private long SoundEnd => opening.CleanShutdown ? long.MaxValue
-        : opening.IsRestored ? state.Segments.Active.BaseOffset
-        : opening.RecoveryPoint;
+    /// <summary>Damage below this offset is not from a crash. Of a restored folder, only a torn end is cut off.</summary>
+    private long SoundEnd => opening.CleanShutdown || opening.IsRestored ? long.MaxValue : opening.RecoveryPoint;
 
     /// <summary>The base offset of the first segment that was read to the end of the log, or −1 if that was not necessary.</summary>
     public long RecoveredFrom { get; private set; } = -1;
@@ -72,7 +70,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         ProducerReplay.Run(state, producers, from, offset);
     }
 
-    /// <summary>Removes some segments, the last one first. What they hold is lost.</summary>
+    /// <summary>Removes some segments, the last one first. What they hold is lost, unless they are only covered by another.</summary>
     public void Remove(int index, int count, RecoveryLossKind kind = RecoveryLossKind.Removed)
     {
         for (int i = index; i < index + count; i++)
@@ -81,6 +79,8 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
             if (segment.SizeBytes == 0) continue;
             long end = segment.TryReadNextOffset(out long next) ? next : segment.BaseOffset;
             state.RecoveryLosses.Add(new RecoveryLoss(kind, FirstMissing(segment.BaseOffset), end, segment.SizeBytes));
+            string path = SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.Log);
+            if (kind == RecoveryLossKind.Covered) state.Directory.Disk.Rename(path, path + SegmentFiles.Covered);
         }
 
         for (int i = index + count - 1; i >= index; i--) state.DeleteSegment(i);
@@ -132,7 +132,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         RecoveredFrom = state.Segments[first].BaseOffset;
         state.IndexedEnd = RecoveredFrom;
         LoadProducers(state.Producers, RecoveredFrom);
-        bool hasGap = false;
+        bool mustFlush = opening.IsRestored; // the next start does not know that it was restored
         for (int i = first; i < state.Segments.Count; i++)
         {
             var segment = state.Segments[i];
@@ -154,7 +154,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
             state.LogEndOffset = recovery.NextOffset;
             Split(i, recovery);
             if (recovery.Overflow is null) RemoveCovered(i + 1);
-            if (recovery.Overflow is null && opening.IsRestored) hasGap |= KeepGapBehind(i);
+            if (recovery.Overflow is null && opening.IsRestored) KeepGapBehind(i);
             segment.End();
             segment.SaveIndexes();
             if (recovery.Overflow is not null) continue;
@@ -163,10 +163,10 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
             bool isDeleted = next > state.LogEndOffset && next <= opening.LogStartOffset;
             if (isDeleted) ProducerSnapshots.Load(state, state.Producers, snapshots, next - 1, next); // only deleted records are missing
             else if (IsTorn(next, recovery)) Remove(i + 1, state.Segments.Count - i - 1);
-            else hasGap |= next > state.LogEndOffset;
+            else mustFlush |= next > state.LogEndOffset;
         }
 
-        if (!hasGap) return;
+        if (!mustFlush) return;
         Finish();
         state.IndexedEnd = state.Segments.Active.BaseOffset;
         FlushedEnd = state.LogEndOffset;
@@ -184,17 +184,15 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
     }
 
     /// <summary>
-    /// Reports and fills a gap behind a segment of a restored folder, and returns true if there is one. The next start doesn't know that
-    /// the folder was restored, and would take an open gap for the trace of a power cut.
+    /// Reports and fills a gap behind a segment of a restored folder. A later start could take an open gap for the trace of a power cut.
     /// </summary>
-    private bool KeepGapBehind(int index)
+    private void KeepGapBehind(int index)
     {
         long next = state.Segments.EndOffset(index, state.LogEndOffset);
-        if (next <= state.LogEndOffset) return false;
-        if (state.RecoveryLosses is [.., { Kind: RecoveryLossKind.DamagedAndKept } last] && last.EndOffset == next) return true;
+        if (next <= state.LogEndOffset) return;
+        if (state.RecoveryLosses is [.., { Kind: RecoveryLossKind.DamagedAndKept } last] && last.EndOffset == next) return;
         state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.Missing, state.LogEndOffset, next, 0));
         FillGap(state.Segments[index], next, state.Epochs.EpochAt(state.LogEndOffset - 1));
-        return true;
     }
 
     private bool Split(int index, SegmentRecovery recovery)

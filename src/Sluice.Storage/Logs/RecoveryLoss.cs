@@ -1,4 +1,5 @@
 using System.Globalization;
+using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Logs;
 
@@ -21,7 +22,8 @@ public readonly record struct RecoveryLoss(RecoveryLossKind Kind, long FirstOffs
             RecoveryLossKind.Removed => "were removed, because the log was not stopped cleanly and does not continue in order there",
             RecoveryLossKind.DamagedAndKept =>
                 "are damaged although they were flushed; they stay in the file, and consumers get an error there",
-            RecoveryLossKind.Covered => "were in a segment that was removed, because it begins within the segment before it",
+            RecoveryLossKind.Covered =>
+                $"were in a segment that begins within the one before it; its file now ends with {SegmentFiles.Covered}, and is not read",
             RecoveryLossKind.EndsEarly =>
                 "were committed, but the log ends before them, as after a power cut or with an older copy of its folder; new records get "
                 + "these offsets again, and groups that had read further miss them",

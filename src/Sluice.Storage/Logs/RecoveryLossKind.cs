@@ -15,7 +15,7 @@ public enum RecoveryLossKind
     /// <summary>Records are not in the files any more. Their offsets are not used again.</summary>
     Missing,
 
-    /// <summary>A segment was removed, because it begins within the one before it.</summary>
+    /// <summary>A segment was set aside, because it begins within the one before it.</summary>
     Covered,
 
     /// <summary>The log of an only replica ends before its last known high watermark. The offsets in between are used again.</summary>

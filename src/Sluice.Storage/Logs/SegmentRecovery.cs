@@ -12,6 +12,9 @@ namespace Sluice.Storage.Logs;
 /// </summary>
 internal sealed class SegmentRecovery(LogState state, LogSegment segment, ProducerStates producers)
 {
+    /// <summary>No gap leads so far. Offsets behind it could soon overflow.</summary>
+    private const long MaxOffsetBehindGap = 1L << 62;
+
     private int _flushedBytes;
     private long _previousStart; // where the epoch of the batch before would begin
     private bool _isBehindDamage;
@@ -93,6 +96,7 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
     /// </summary>
     private bool IsMisplaced(FileLease lease, BatchEntry batch, long end)
     {
+        if (batch.BaseOffset > MaxOffsetBehindGap) return true;
         bool isBeyondLog = FlushedEnd == long.MaxValue ? KnownEnd <= batch.LastOffset : !MayHaveGaps && KnownEnd < batch.BaseOffset;
         var search = new SoundBatchSearch(lease, end) { NextOffset = NextOffset };
         return search.IsMisplaced(batch, isLastBeyondLog: isBeyondLog && NextOffset < KnownEnd);

@@ -32,6 +32,9 @@ public static class SegmentFiles
     /// <summary>Suffix of complete segments of the log cleaner that are about to replace others.</summary>
     public const string Swap = ".swap";
 
+    /// <summary>Ends the name of a log file that recovery has set aside. Only a person deletes it.</summary>
+    public const string Covered = ".covered";
+
     private const int OffsetDigits = 20;
 
     /// <summary>Returns a file name such as <c>00000000000000000042.log</c>.</summary>

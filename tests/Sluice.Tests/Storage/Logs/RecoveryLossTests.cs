@@ -84,6 +84,21 @@ public sealed class RecoveryLossTests
     }
 
     [Fact]
+    public void A_compacted_log_does_not_go_on_at_an_offset_that_leaves_no_room()
+    {
+        using var fixture = new LogFixture(Small with { IsCompact = true });
+        fixture.AppendOk(new Batch());
+        int second = fixture.File(0, SegmentFiles.Log).Length;
+        fixture.AppendOk(new Batch());
+        fixture.Log.Close(clean: false);
+        byte[] bytes = fixture.File(0, SegmentFiles.Log);
+        BinaryPrimitives.WriteInt64BigEndian(bytes.AsSpan(second), long.MaxValue - 2);
+        fixture.WriteFile(SegmentFiles.Path(fixture.Path, 0, SegmentFiles.Log), bytes);
+
+        Assert.Equal(1, fixture.Recover().LogEndOffset);
+    }
+
+    [Fact]
     public void Segments_that_compaction_has_merged_and_a_backup_has_kept_take_no_later_ones_with_them()
     {
         using LogFixture fixture = FiveSegments(out _);
@@ -96,6 +111,7 @@ public sealed class RecoveryLossTests
         PartitionLog log = fixture.Recover();
 
         Assert.Equal((end, 3), (log.LogEndOffset, log.SegmentCount));
+        Assert.Equal(2, fixture.Files().Count(static name => name.EndsWith(".log.covered", StringComparison.Ordinal)));
         Assert.Equal(Enumerable.Range(0, (int)end), fixture.Headers().Select(h => (int)h.BaseOffset));
     }
 
