@@ -131,7 +131,7 @@ public sealed class ConsumerGroups
         if (request.MemberEpoch != 0 || found is not ClassicGroup)
             return new ApiError(ErrorCode.GroupIdNotFound, $"Group {request.GroupId} is not a consumer group.");
         string reason = settings.MigrationPolicy.HasFlag(GroupMigrationPolicy.Upgrade)
-            ? "it has too many members, or they use a protocol or an assignor of their own"
+            ? "it is too large, or its members use a protocol or an assignor of their own"
             : "online upgrade is disabled";
         return new ApiError(
             ErrorCode.GroupIdNotFound, $"Cannot upgrade classic group {request.GroupId} to consumer group because {reason}.");

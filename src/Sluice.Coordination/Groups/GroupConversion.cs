@@ -22,6 +22,9 @@ internal static class GroupConversion
     public static (ConsumerGroup Group, IReadOnlyList<CoordinatorRecord> Records)? Upgrade(
         string id, UpgradableGroup classic, Decision decision)
     {
+        // Reading all partitions of the members would take long, and could not lead to a batch that is small enough.
+        if (classic.Members.Sum(BytesOf) > decision.Cluster.SettingsOf(id).MaxMessageBytes) return null;
+
         // The first generation may not have begun yet, and members of epoch 0 would have to join again.
         int epoch = Math.Max(classic.Generation, ConsumerGroup.FirstEpoch);
         var taken = new HashSet<(Uuid TopicId, int Partition)>();
@@ -62,6 +65,10 @@ internal static class GroupConversion
 
         bool Take(AssignedPartition partition) => taken.Add((partition.TopicId, partition.Partition));
     }
+
+    /// <summary>About what the records of the consumer group have for a member.</summary>
+    private static long BytesOf(UpgradableMember member) => member.Assignment.Length
+        + member.Metadata.ClassicMemberMetadata!.SupportedProtocols.Sum(static protocol => (long)protocol.Metadata.Length);
 
     /// <summary>Returns whether a group must become a classic one without these members, because all others use JoinGroup.</summary>
     public static bool IsDowngradeDue(ConsumerGroup group, IReadOnlyCollection<ConsumerMember> leaving, GroupSettings settings) =>

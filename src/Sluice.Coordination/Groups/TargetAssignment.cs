@@ -7,6 +7,9 @@ namespace Sluice.Coordination.Groups;
 /// <summary>Computes what each member of a consumer group should have, and writes what has changed.</summary>
 internal sealed class TargetAssignment(ConsumerGroup group, Decision decision)
 {
+    /// <summary>If members subscribe differently, assignors need time and memory for each topic of each member.</summary>
+    private const int MaxMixedSubscriptions = 2_000_000;
+
     private readonly List<(string Id, ConsumerGroupMemberMetadataValue Metadata, PartitionSet? Target, MemberAssignment Current)> _members =
         [];
     private readonly Dictionary<string, TopicInfo?> _topics = new(StringComparer.Ordinal);
@@ -20,6 +23,7 @@ internal sealed class TargetAssignment(ConsumerGroup group, Decision decision)
     /// </summary>
     public Dictionary<string, PartitionSet>? TryWrite(int epoch, bool mayGrow)
     {
+        if (group.Subscriptions.Size > MaxMixedSubscriptions && !_members.TrueForAll(one => SubscribesAsFirst(one.Metadata))) return null;
         _members.Sort(static (left, right) => string.CompareOrdinal(left.Id, right.Id));
         string name = PartitionAssignors.Choose(
             _members.Select(static member => member.Metadata.ServerAssignor), decision.Cluster.SettingsOf(group.Id).ConsumerAssignors);
@@ -40,6 +44,10 @@ internal sealed class TargetAssignment(ConsumerGroup group, Decision decision)
         _members.Zip(targets, static (member, target) => GroupMemory.OfPartitions(target.Count, member.Current)).Sum()
         > group.ReservedBytes + group.Members.Sum(GroupMemory.OfPartitions);
 
+    private bool SubscribesAsFirst(ConsumerGroupMemberMetadataValue member) =>
+        member.SubscribedTopicRegex == _members[0].Metadata.SubscribedTopicRegex
+        && member.SubscribedTopicNames.SequenceEqual(_members[0].Metadata.SubscribedTopicNames);
+
     private List<AssignmentMember> DescribeMembers()
     {
         var members = new List<AssignmentMember>(_members.Count);
@@ -47,7 +55,7 @@ internal sealed class TargetAssignment(ConsumerGroup group, Decision decision)
         List<TopicInfo> firstTopics = Find(firstNames);
         foreach ((string id, ConsumerGroupMemberMetadataValue metadata, PartitionSet? target, _) in _members)
         {
-            IReadOnlyList<string> names = group.Subscriptions.TopicsOf(metadata);
+            IReadOnlyList<string> names = SubscribesAsFirst(metadata) ? firstNames : group.Subscriptions.TopicsOf(metadata);
             List<TopicInfo> topics = ReferenceEquals(names, firstNames) || names.SequenceEqual(firstNames) ? firstTopics : Find(names);
             members.Add(new AssignmentMember(id, metadata.InstanceId, topics, target ?? PartitionSet.Empty));
         }

@@ -33,7 +33,8 @@ internal static partial class CoordinatorLogMessages
     public static partial void OffsetsExpired(this ILogger log, int count, string group);
 
     [LoggerMessage(134, LogLevel.Warning,
-        "Group {Group} gets no new assignment, because groups have used up their share of the memory. Delete groups, or add memory.")]
+        "Group {Group} gets no new assignment. Either groups have used up their share of the memory: delete groups, or add memory. Or its "
+        + "members subscribe to more than two million topics together, and not all to the same: divide the group.")]
     public static partial void AssignmentPostponed(this ILogger log, string group);
 
     [LoggerMessage(135, LogLevel.Information, "{Count} lines about the groups of {Partition} were left out, because there were too many.")]

@@ -19,6 +19,9 @@ internal sealed class GroupWalk(IReadOnlyCollection<ShardHost<GroupShard>> hosts
     /// <summary>No monitoring system can use more series than this. The groups behind them are shown without their offsets.</summary>
     private const int MaxOffsets = 250_000;
 
+    /// <summary>The page repeats the id of a group for each of its offsets.</summary>
+    private const int MaxIdLength = 500;
+
     private readonly CoordinatorReading _reading = new();
     private List<(GroupShard Shard, Group Group)>? _groups;
     private int _next;
@@ -32,7 +35,7 @@ internal sealed class GroupWalk(IReadOnlyCollection<ShardHost<GroupShard>> hosts
         {
             (GroupShard shard, Group group) = _groups[_next++];
             _offsets++;
-            GroupOffset[]? offsets = _offsets < MaxOffsets ? Copy(shard, group.Id) : null;
+            GroupOffset[]? offsets = _offsets < MaxOffsets && group.Id.Length <= MaxIdLength ? Copy(shard, group.Id) : null;
             _offsets += offsets?.Length ?? 0;
             _reading.Groups.Add(new GroupReading(group.Id, group.Type, group.StateName, group.MemberCount, offsets));
         }

@@ -407,6 +407,14 @@ public sealed class ConsumerGroupMigrationTests
     }
 
     [Fact]
+    public void A_group_whose_members_would_not_fit_into_one_batch_is_not_upgraded()
+    {
+        FormClassicGroup();
+        _fixture.Cluster.Settings = _fixture.Cluster.Settings with { MaxMessageBytes = 10 };
+        Assert.Equal(ErrorCode.GroupIdNotFound, JoinConsumer("a").Error);
+    }
+
+    [Fact]
     public void A_member_with_JoinGroup_commits_with_an_earlier_generation_what_it_has_had_since_then()
     {
         string member = FormClassicGroup();

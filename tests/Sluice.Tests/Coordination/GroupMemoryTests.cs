@@ -39,6 +39,23 @@ public sealed class GroupMemoryTests
         DeleteGroup();
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Very_many_members_with_very_many_topics_get_an_assignment_only_if_they_subscribe_alike(bool isMixed)
+    {
+        for (int i = 0; i < 2_000; i++) _fixture.SetTopic($"t{i}", 1);
+        _fixture.SetTopic("own", 1);
+        _fixture.Cluster.Settings = _fixture.Cluster.Settings with { ConsumerAssignmentIntervalMs = 1_000 };
+        TestConsumer[] members = [.. Enumerable.Range(0, 1_001).Select(i => new TestConsumer(_fixture, "group", $"m{i}").Join(
+            new ConsumerGroupHeartbeatRequest { SubscribedTopicRegex = "t.*", SubscribedTopicNames = isMixed && i == 0 ? [] : ["own"] }))];
+        _fixture.Advance(10_000);
+
+        foreach (TestConsumer member in members) member.Heartbeat().Confirm();
+
+        Assert.Equal(isMixed, members[^1].Heartbeat().Assigned.Count == 0);
+    }
+
     [Fact]
     public void What_the_leader_assigns_takes_memory_and_does_not_grow_while_it_is_used_up()
     {

@@ -102,6 +102,15 @@ public sealed class MetricsTests
     }
 
     [Fact]
+    public void A_very_long_group_id_is_not_repeated_for_each_offset()
+    {
+        _client.CreateTopic("t");
+        Commit(new string('g', 1_000), "t", partition: 0, offset: 0);
+
+        Assert.DoesNotContain(_node.Metrics().Keys, static name => name.StartsWith("kafka_consumergroup_lag", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_group_has_no_sum_of_lags_while_one_of_its_partitions_is_offline()
     {
         _client.CreateTopic("t", 2);
