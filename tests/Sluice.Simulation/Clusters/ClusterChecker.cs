@@ -74,8 +74,12 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
         }
     }
 
-    public string Describe() => string.Join("\n", partitions.Select(partition => $"{partition.Model.Name}: " + string.Join(", ",
-        world.Cluster.Members.Select(member => Describe(member, partition)))));
+    /// <summary>Describes all partitions, also those that it does not check.</summary>
+    public string Describe() => string.Join("\n",
+        from topic in world.NewestImage?.Topics.ByName.Values ?? []
+        from index in Enumerable.Range(0, topic.Partitions.Length)
+        let partition = new ClusterPartition(topic.Name, index, Model: null!)
+        select $"{topic.Name}-{index}: " + string.Join(", ", world.Brokers.Select(broker => Describe(broker, partition))));
 
     private bool IsInSync(ClusterPartition partition)
     {
