@@ -18,7 +18,7 @@ internal sealed class ClusterClients
     private readonly UncleanTopicClient _unclean;
     private readonly RudeClient _rude;
     private readonly VoterChanger? _voterChanger; // null if the settings name the voters
-    private readonly QuotaAdmin? _quotaAdmin; // null if there are no quotas
+    private readonly List<ClusterClient> _repairers = []; // begin when the faults have ended
     private readonly ClusterGroups _groups;
     private ClusterConsumer[] _replicaReaders = [];
     private bool _areAdminsGone;
@@ -34,7 +34,8 @@ internal sealed class ClusterClients
         _groups = new ClusterGroups(world, plan.Members, ClusterPlan.Topic, topicId);
         _topicAdmins = [.. Enumerable.Range(1, 2).Select(i => new ClusterTopicAdmin(world, $"temporary-{i}", firstWriter: i * 1000))];
         _unclean = new UncleanTopicClient(world, "unclean", writer: 100);
-        if (plan.BytesPerSecond > 0) _quotaAdmin = new QuotaAdmin(world, "quota-admin");
+        if (plan.BytesPerSecond > 0) _repairers.Add(new QuotaAdmin(world, "quota-admin"));
+        if (plan.Losses == LossRule.AnythingOnOne) _repairers.Add(new ElectionAdmin(world, "election-admin"));
         _rude = new RudeClient(world);
         _settingAdmins =
         [
@@ -70,12 +71,8 @@ internal sealed class ClusterClients
         foreach (ClusterConsumer reader in _replicaReaders) reader.Turn();
         foreach (ClusterCommitter committer in _committers) committer.Turn();
         _groups.Turn();
-        if (_areAdminsGone)
-        {
-            _quotaAdmin?.Turn();
-            return;
-        }
-        foreach (ClusterClient admin in _admins) admin.Turn();
+        foreach (ClusterClient admin in _areAdminsGone ? _repairers : _admins) admin.Turn();
+        if (_areAdminsGone) return;
         _rude.Turn();
         _voterChanger?.Turn();
     }
