@@ -7,7 +7,11 @@ internal sealed class PatternParser(string expression, int maxSteps)
     private const int MaxRepetitions = 1_000; // as in RE2
     private const int Unlimited = -1;
 
+    /// <summary>Steps are copied again for each group around them, and {0} throws them away, so the work has its own limit.</summary>
+    private const int CopiesPerStep = 10;
+
     private readonly PatternReader _text = new(expression);
+    private int _copied;
     private int _depth;
     private bool _isQuoting;
 
@@ -105,6 +109,7 @@ internal sealed class PatternParser(string expression, int maxSteps)
         _text.TryTake("?"); // whether as few as possible are preferred does not change what matches
         if (least > MaxRepetitions || most > MaxRepetitions || (most != Unlimited && most < least))
             throw new FormatException($"it has a wrong number of repetitions, or more than {MaxRepetitions}");
+        if (item.Count == 0) return item;
         List<PatternStep> steps = [];
         for (int i = 0; i < least; i++) Append(steps, item);
         for (int i = least; i < most || (most == Unlimited && i == 0); i++)
@@ -133,7 +138,9 @@ internal sealed class PatternParser(string expression, int maxSteps)
 
     private void Append(List<PatternStep> steps, List<PatternStep> more)
     {
-        if (steps.Count + more.Count > maxSteps) throw new FormatException($"with its repetitions, it has more than {maxSteps} parts");
+        _copied += Math.Max(1, more.Count);
+        if (steps.Count + more.Count > maxSteps || _copied > CopiesPerStep * maxSteps)
+            throw new FormatException("it is too large when its groups and repetitions are written out");
         steps.AddRange(more);
     }
 

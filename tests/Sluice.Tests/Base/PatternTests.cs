@@ -77,6 +77,7 @@ public sealed class PatternTests
     [InlineData("(a{100}){100}", true)]
     [InlineData("(a{100}){100}b", false)]
     [InlineData("((a{1000}){1000}){1000}", false)]
+    [InlineData("((((((((((a{999}){10}))))))))){0}", false)] // what is thrown away was work, too
     public void Repetitions_count_towards_the_limit_of_steps(string expression, bool isValid) =>
         Assert.Equal(isValid, Pattern.TryParse(expression, maxSteps: 10_000, out _, out _));
 
