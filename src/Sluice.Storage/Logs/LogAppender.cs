@@ -67,7 +67,7 @@ internal sealed class LogAppender(LogState state)
 
     private ErrorCode Refusal(int leaderEpoch, AppendOrigin origin)
     {
-        if (state.Directory.IsOffline) return ErrorCode.KafkaStorageError;
+        if (state.Directory.IsOffline || state.LogEndOffset > LogState.MaxOffset) return ErrorCode.KafkaStorageError;
         if (leaderEpoch >= state.Epochs.LatestEpoch || (leaderEpoch < 0 && origin == AppendOrigin.Replica)) return ErrorCode.None;
         return origin == AppendOrigin.Replica ? ErrorCode.FencedLeaderEpoch : ErrorCode.NotLeaderOrFollower;
     }
@@ -95,7 +95,8 @@ internal sealed class LogAppender(LogState state)
 
     private bool PlaceReplicated(ref BatchAppend batch, int leaderEpoch)
     {
-        if (batch.Header.BaseOffset < _nextOffset || batch.Header.LastOffsetDelta < 0) batch.Error = ErrorCode.OffsetOutOfRange;
+        bool isInRange = batch.Header.BaseOffset >= _nextOffset && batch.Header.BaseOffset <= LogState.MaxOffset;
+        if (!isInRange || batch.Header.LastOffsetDelta < 0) batch.Error = ErrorCode.OffsetOutOfRange;
         else if (leaderEpoch >= 0 && batch.Header.PartitionLeaderEpoch > leaderEpoch) batch.Error = ErrorCode.UnknownLeaderEpoch;
         batch.BaseOffset = batch.Header.BaseOffset;
         batch.LastOffset = batch.Header.LastOffset;

@@ -11,15 +11,18 @@ namespace Sluice.Storage.Logs;
 internal sealed class LogRecovery(LogState state, LogOpenState opening, List<long> snapshots, long nowMs)
 {
     /// <summary>
+    /// The log was flushed up to here. No checkpoint knows a restored folder, but each roll and each clean stop has left a snapshot in it.
+    /// </summary>
+    private long _recoveryPoint = opening.RecoveryPoint;
+
+    /// <summary>
     /// Offsets below this one were given to records that were flushed, or that consumers saw. A clean stop flushes everything. If the high
     /// watermark is above its recovery point, the stop did not find the folder, which may end with a torn batch, as after a crash.
     /// </summary>
-    private long KnownEnd => opening.CleanShutdown && opening.RecoveryPoint > 0
-        ? opening.RecoveryPoint
-        : Math.Max(opening.RecoveryPoint, opening.HighWatermark);
+    private long KnownEnd => opening.CleanShutdown && _recoveryPoint > 0 ? _recoveryPoint : Math.Max(_recoveryPoint, opening.HighWatermark);
 
-    /// <summary>Damage below this offset is not from a crash. Of a restored folder, only a torn end is cut off.</summary>
-    private long SoundEnd => opening.CleanShutdown || opening.IsRestored ? long.MaxValue : opening.RecoveryPoint;
+    /// <summary>Damage below this offset is not from a crash, or from a backup that was made while the log was written.</summary>
+    private long SoundEnd => opening.CleanShutdown ? long.MaxValue : _recoveryPoint;
 
     /// <summary>The base offset of the first segment that was read to the end of the log, or −1 if that was not necessary.</summary>
     public long RecoveredFrom { get; private set; } = -1;
@@ -32,6 +35,8 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
     /// </summary>
     public void Run()
     {
+        if (opening.IsRestored && state.Segments.Count > 0)
+            _recoveryPoint = Math.Max(state.Segments.Active.BaseOffset, snapshots.LastOrDefault());
         if (state.Segments.Count > 0) Recover();
         SkipOffsetsOfMissingRecords();
     }
@@ -146,6 +151,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
             var recovery = new SegmentRecovery(state, segment, state.Producers)
             {
                 FlushedEnd = SoundEnd,
+                IsRestored = opening.IsRestored,
                 FlushesRest = opening.FlushesRecovered,
                 KnownEnd = state.Segments.EndOffset(i, KnownEnd),
                 MayHaveGaps = MayHaveGaps(segment.BaseOffset),
@@ -235,8 +241,8 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
     private void SkipOffsetsOfMissingRecords()
     {
         bool isDamaged = state.RecoveryLosses.Exists(l => l.Kind == RecoveryLossKind.DamagedAndKept && l.EndOffset == KnownEnd);
-        bool isOlderCopy = opening.IsOnlyReplica && state.LogEndOffset < opening.RecoveryPoint;
-        long end = isDamaged || isOlderCopy || state.Segments.Count == 0 ? KnownEnd : opening.RecoveryPoint;
+        bool isOlderCopy = opening.IsOnlyReplica && state.LogEndOffset < _recoveryPoint;
+        long end = isDamaged || isOlderCopy || state.Segments.Count == 0 ? KnownEnd : _recoveryPoint;
         if (state.LogEndOffset >= end) return;
         bool isMissing = state.Segments.Count == 0 || opening.IsOnlyReplica || (opening.CleanShutdown && snapshots.Contains(end));
         if (!isDamaged && !isMissing) return;

@@ -16,6 +16,9 @@ namespace Sluice.Storage.Logs;
 /// </summary>
 internal sealed class LogState(LogDirectory directory, TopicPartition partition, LogSettings settings)
 {
+    /// <summary>Only damage leads to higher offsets, and these could soon overflow.</summary>
+    public const long MaxOffset = 1L << 62;
+
     /// <summary>The directory it is in. Only a move changes it.</summary>
     public LogDirectory Directory { get; private set; } = directory;
 

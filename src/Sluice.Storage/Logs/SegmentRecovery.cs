@@ -12,9 +12,6 @@ namespace Sluice.Storage.Logs;
 /// </summary>
 internal sealed class SegmentRecovery(LogState state, LogSegment segment, ProducerStates producers)
 {
-    /// <summary>No gap leads so far. Offsets behind it could soon overflow.</summary>
-    private const long MaxOffsetBehindGap = 1L << 62;
-
     private int _flushedBytes;
     private long _previousStart; // where the epoch of the batch before would begin
     private bool _isBehindDamage;
@@ -30,6 +27,12 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
 
     /// <summary>True if the topic is or was compacted, so that any offset may be missing.</summary>
     public bool MayHaveGaps { get; init; }
+
+    /// <summary>
+    /// True if the folder comes from a backup. Then a batch may lie behind <see cref="KnownEnd"/>, if compaction has merged this segment
+    /// with others that the backup has kept. It ends where a later segment begins.
+    /// </summary>
+    public bool IsRestored { get; init; }
 
     /// <summary>True if everything that is found behind <see cref="FlushedEnd"/> must be flushed.</summary>
     public bool FlushesRest { get; init; }
@@ -96,11 +99,15 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
     /// </summary>
     private bool IsMisplaced(FileLease lease, BatchEntry batch, long end)
     {
-        if (batch.BaseOffset > MaxOffsetBehindGap) return true;
-        bool isBeyondLog = FlushedEnd == long.MaxValue ? KnownEnd <= batch.LastOffset : !MayHaveGaps && KnownEnd < batch.BaseOffset;
+        if (batch.BaseOffset > LogState.MaxOffset) return true;
+        bool isBeyondLog = FlushedEnd == long.MaxValue || IsRestored
+            ? KnownEnd <= batch.LastOffset && !(IsRestored && BeginsSegment(batch.LastOffset + 1))
+            : !MayHaveGaps && KnownEnd < batch.BaseOffset;
         var search = new SoundBatchSearch(lease, end) { NextOffset = NextOffset };
         return search.IsMisplaced(batch, isLastBeyondLog: isBeyondLog && NextOffset < KnownEnd);
     }
+
+    private bool BeginsSegment(long offset) => state.Segments[Math.Max(0, state.Segments.FloorIndex(offset))].BaseOffset == offset;
 
     /// <summary>
     /// Tells a segment that is too long from a batch whose offset is damaged; checksums do not cover offsets. After a damaged offset the

@@ -32,7 +32,7 @@ public static class SegmentFiles
     /// <summary>Suffix of complete segments of the log cleaner that are about to replace others.</summary>
     public const string Swap = ".swap";
 
-    /// <summary>Ends the name of a log file that recovery has set aside. Only a person deletes it.</summary>
+    /// <summary>Ends the name of a log file that recovery has set aside. Nothing reads it.</summary>
     public const string Covered = ".covered";
 
     private const int OffsetDigits = 20;

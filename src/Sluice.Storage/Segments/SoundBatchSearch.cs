@@ -14,6 +14,10 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
 {
     private const int WindowBytes = 256 << 10;
     private const int MostBatchesRead = 1_000_000;
+
+    /// <summary>So many batches in order take 12 MB, which is more than the value of any usual record.</summary>
+    private const int EnoughBatches = 200_000;
+
     private const int BytesPerBatchRead = 1024;
     private int _batchesRead;
 
@@ -130,14 +134,15 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
         var scan = new BatchScan(file, position, end, buffer);
         long next = NextOffset;
         bool isInOrder = true;
-        while (next < EnoughOffset && isInOrder && scan.MoveNext())
+        int count = 0;
+        for (; count < EnoughBatches && next < EnoughOffset && isInOrder && scan.MoveNext(); count++)
         {
             isInOrder = scan.Current.BaseOffset >= next && scan.Current.LastOffset < OffsetLimit;
             next = scan.Current.LastOffset + 1;
             if (++_batchesRead > MostBatchesRead) return false;
         }
 
-        bool isEnough = isInOrder && (next >= EnoughOffset || scan.Position == end);
+        bool isEnough = isInOrder && (count == EnoughBatches || next >= EnoughOffset || scan.Position == end);
         return scan.Position > position && (isEnough || HasItsEpoch(position)) && HasItsChecksum(position);
     }
 

@@ -334,6 +334,8 @@ public sealed class ReplicaStartTests : IDiskFaults
     [InlineData(0, 1, RecordBatchHeader.Size)]
     [InlineData(3, 1, RecordBatchHeader.Size)]
     [InlineData(0, 2, 6)] // of the base offset
+    [InlineData(3, 2, RecordBatchHeader.Size)]
+    [InlineData(3, 2, 6)]
     public void A_damaged_batch_in_a_restored_folder_takes_no_others_with_it(long segment, int batch, int position)
     {
         _node.Connect().CreateTopic("t");
@@ -354,7 +356,8 @@ public sealed class ReplicaStartTests : IDiskFaults
         _node.Kill();
         _node.Start();
 
-        Assert.Equal([(5, "v"), (6, "new")], _node.Connect().ReadAll("t", from: 5));
+        Assert.Equal([(6, "new")], _node.Connect().ReadAll("t", from: 6));
+        if (segment + batch < 5) Assert.Equal((5, "v"), _node.Connect().ReadAll("t", from: 5)[0]);
     }
 
     [Fact]

@@ -65,6 +65,10 @@ internal sealed class LogFixture : IDisposable
         return _log;
     }
 
+    /// <summary>Opens the closed log as a folder of which no checkpoint knows.</summary>
+    public PartitionLog Restore() => _log = PartitionLog.Open(
+        Directory, Name, Settings, new LogOpenState(TopicId, false, 0, 0, 0, 0) { IsOnlyReplica = true, IsRestored = true }, Now);
+
     /// <summary>Closes the log in order and opens it again.</summary>
     public PartitionLog Reopen()
     {

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Records;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
 using Xunit;
@@ -81,6 +82,67 @@ public sealed class RecoveryLossTests
         RecoveryLoss loss = Assert.Single(log.RecoveryLosses);
         Assert.Equal((end, end, end + 90), (log.LogEndOffset, loss.FirstOffset, loss.EndOffset));
         Assert.Contains("new records get", loss.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void More_than_a_million_batches_are_found_behind_a_damaged_one()
+    {
+        const int count = 1_100_000;
+        using var fixture = new LogFixture(Small);
+        fixture.AppendOk(new Batch());
+        byte[] batch = fixture.File(0, SegmentFiles.Log);
+        byte[] bytes = new byte[count * batch.Length];
+        for (int i = 0; i < count; i++)
+        {
+            batch.CopyTo(bytes, i * batch.Length);
+            BinaryPrimitives.WriteInt64BigEndian(bytes.AsSpan(i * batch.Length), i);
+        }
+        bytes[LengthAt] = 0xff;
+        fixture.WriteFile($"{fixture.Root}/many", bytes);
+        using IDiskFile file = fixture.Disk.Open($"{fixture.Root}/many", DiskOpenMode.Read);
+
+        Assert.Equal(batch.Length, new SoundBatchSearch(file, bytes.Length) { NextOffset = 0 }.Find(damagedAt: 0));
+    }
+
+    [Fact]
+    public void A_merged_segment_with_a_single_batch_covers_an_old_one_in_a_restored_folder()
+    {
+        using LogFixture fixture = FiveSegments(out byte[] batch);
+        string second = fixture.Files().Where(n => SegmentFiles.TryParse(n, SegmentFiles.Log, out _)).Order().ElementAt(1);
+        fixture.Log.Close(clean: true);
+        byte[] merged = fixture.ReadFile($"{fixture.Path}/{second}")[^batch.Length..];
+        fixture.WriteFile(SegmentFiles.Path(fixture.Path, 0, SegmentFiles.Log), merged);
+
+        PartitionLog log = fixture.Restore();
+
+        Assert.Equal(RecoveryLossKind.Covered, Assert.Single(log.RecoveryLosses).Kind);
+    }
+
+    [Fact]
+    public void Batches_in_the_value_of_a_torn_record_of_a_restored_folder_are_no_records()
+    {
+        using var fixture = new LogFixture(Small);
+        fixture.AppendOk(new Batch());
+        fixture.Log.Close(clean: false);
+        byte[] first = fixture.File(0, SegmentFiles.Log);
+        byte[] torn = first[..RecordBatchHeader.Size];
+        byte[] inner = [.. first];
+        BinaryPrimitives.WriteInt64BigEndian(torn, 1);
+        BinaryPrimitives.WriteInt32BigEndian(torn.AsSpan(LengthAt), 10_000);
+        BinaryPrimitives.WriteInt64BigEndian(inner, 5_000);
+        fixture.WriteFile(SegmentFiles.Path(fixture.Path, 0, SegmentFiles.Log), [.. first, .. torn, .. inner]);
+
+        Assert.Equal(1, fixture.Restore().LogEndOffset);
+    }
+
+    [Fact]
+    public void A_log_whose_offsets_would_overflow_refuses_records()
+    {
+        using var fixture = new LogFixture(Small);
+        fixture.Log.Close(clean: false);
+        fixture.Open(clean: false, recoveryPoint: long.MaxValue - 1, isOnlyReplica: true);
+
+        Assert.Equal(ErrorCode.KafkaStorageError, fixture.Append(new Batch()).Error);
     }
 
     [Fact]
