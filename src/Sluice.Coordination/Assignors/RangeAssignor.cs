@@ -18,9 +18,17 @@ internal sealed class RangeAssignor : IPartitionAssignor
             .ThenBy(member => members[member].InstanceId ?? members[member].Id, StringComparer.Ordinal)];
         var table = new PartitionTable(members);
         var subscribers = new List<int>[table.Topics.Length];
+        IReadOnlyList<TopicInfo>? full = null; // topics that have no partition left for further subscribers
         foreach (int member in order)
         {
-            foreach (TopicInfo topic in members[member].Topics) (subscribers[table.IndexOf(topic.Id)] ??= []).Add(member);
+            if (ReferenceEquals(members[member].Topics, full)) continue;
+            full = members[member].Topics;
+            foreach (TopicInfo topic in members[member].Topics)
+            {
+                List<int> list = subscribers[table.IndexOf(topic.Id)] ??= [];
+                if (list.Count == 0 || list.Count < topic.PartitionCount) list.Add(member);
+                if (list.Count < topic.PartitionCount) full = null;
+            }
         }
         for (int topic = 0; topic < table.Topics.Length; topic++)
         {

@@ -30,6 +30,20 @@ public sealed class PartitionAssignorTests
         }
     }
 
+    [Theory]
+    [MemberData(nameof(Assignors))]
+    public void Members_that_subscribe_alike_need_no_memory_for_each_of_their_topics(string name)
+    {
+        TopicInfo[] topics = [.. Enumerable.Range(1, 2_000).Select(static i => new TopicInfo(new Uuid(1, (ulong)i), $"t{i}", 1, _ => []))];
+        AssignmentMember[] members =
+            [.. Enumerable.Range(0, 2_000).Select(i => new AssignmentMember($"{i}", null, topics, PartitionSet.Empty))];
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        PartitionAssignors.Find(name)!.Assign(members);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 4_000_000);
+    }
+
     [Fact]
     public void Uniform_gives_members_with_the_same_subscription_equal_numbers_and_moves_as_little_as_possible()
     {
