@@ -11,6 +11,9 @@ internal sealed class CharSet(bool ignoresCase)
 
     public bool IsNegated { get; init; }
 
+    /// <summary>How many comparisons a character may need.</summary>
+    public int Cost => Math.Max(1, _others?.Count ?? 0);
+
     public static bool IsWord(char c) => char.IsAsciiLetterOrDigit(c) || c == '_';
 
     public bool Contains(char c) => IsNegated != (c < AsciiCount ? (_ascii >> c & 1) == 1 : ContainsOther(c));

@@ -14,6 +14,9 @@ public sealed class Pattern
 
     private Pattern(PatternStep[] steps) => _steps = steps;
 
+    /// <summary>The most comparisons that one character of a text needs. For ASCII, each step needs only one.</summary>
+    public int Cost => _steps.Sum(static step => step.Accepted?.Cost ?? 1);
+
     /// <summary>
     /// Reads an expression. Returns false if it is malformed, or if it has more than <paramref name="maxSteps"/> steps. Each character or
     /// set is one step, each repetition or alternative adds one or two, and <c>{n}</c> multiplies the steps before it.

@@ -18,6 +18,9 @@ internal sealed class ClientSubscription(ResourceConfig settings)
     /// <summary>How often clients should push.</summary>
     public int IntervalMs { get; } = settings.Int("interval.ms");
 
+    /// <summary>The most comparisons that one character of a client's names needs.</summary>
+    public int Cost => _patterns.Sum(static one => 1 + (one.Pattern?.Cost ?? 0));
+
     /// <summary>True if all patterns match.</summary>
     public bool Matches(Dictionary<string, string> client) =>
         Array.TrueForAll(_patterns, one => one.Pattern?.IsMatch(client[one.Selector]) == true);

@@ -9,8 +9,8 @@ internal sealed class ClientSubscriptions(ConfigLayers layers)
     private const string AllMetrics = "*";
     private const int DefaultIntervalMs = 300_000;
 
-    /// <summary>Each pattern needs some kilobytes, and each client is compared with all of them.</summary>
-    private const int MaxPatterns = 1000;
+    /// <summary>Each client is compared with all patterns. This is enough for a thousand usual ones, and takes at most 50 ms.</summary>
+    private const int MaxCost = 20_000;
 
     private readonly ClientSubscription[] _all = [.. Read(layers)];
 
@@ -26,18 +26,12 @@ internal sealed class ClientSubscriptions(ConfigLayers layers)
         return (metrics.Contains(AllMetrics) ? [AllMetrics] : metrics, intervalMs);
     }
 
-    /// <summary>Leaves out the subscriptions whose patterns would exceed the limit, in the order of their names.</summary>
+    /// <summary>Takes the subscriptions in the order of their names, until their patterns exceed the limit.</summary>
     private static IEnumerable<ClientSubscription> Read(ConfigLayers layers)
     {
-        int left = MaxPatterns;
-        foreach (var entry in layers.Configs.Resources.Where(static entry => entry.Key.Type == ConfigResourceType.ClientMetrics))
-        {
-            var settings = new ResourceConfig(SettingScope.ClientMetrics, entry.Value, layers);
-            int patterns = Math.Max(1, settings.List("match").Count);
-            if (patterns > left) continue;
-            left -= patterns;
-            yield return new ClientSubscription(settings);
-            if (left == 0) break;
-        }
+        int cost = 0;
+        return layers.Configs.Resources.Where(static entry => entry.Key.Type == ConfigResourceType.ClientMetrics)
+            .Select(entry => new ClientSubscription(new ResourceConfig(SettingScope.ClientMetrics, entry.Value, layers)))
+            .TakeWhile(subscription => (cost += Math.Max(1, subscription.Cost)) <= MaxCost);
     }
 }

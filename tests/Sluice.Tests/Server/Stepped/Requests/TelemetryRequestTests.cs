@@ -123,10 +123,10 @@ public sealed class TelemetryRequestTests
     }
 
     [Fact]
-    public void Subscriptions_beyond_a_thousand_patterns_have_no_effect()
+    public void Subscriptions_that_would_take_too_long_to_match_have_no_effect()
     {
-        string patterns = string.Join(',', Enumerable.Range(0, 10).Select(static i => $"client_id=app|{i}"));
-        for (int i = 0; i < 99; i++) Subscribe($"early-{i}", ("metrics", "early"), ("match", patterns));
+        string patterns = string.Join(',', Enumerable.Range(0, 10).Select(static i => $@"client_id=([\pZ\pS\pL]?){{300}}|{i}"));
+        Subscribe("early", ("metrics", "early"), ("match", patterns));
         Subscribe("late", ("metrics", "late"), ("match", patterns));
 
         Assert.Equal(["early", "sent"], Ask().RequestedMetrics);
