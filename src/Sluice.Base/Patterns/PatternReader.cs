@@ -127,7 +127,7 @@ internal sealed class PatternReader(string text)
         return true;
     }
 
-    /// <summary>.NET knows no scripts. The names of topics are ASCII, so that letters are enough for the only script that matters.</summary>
+    /// <summary>.NET knows no scripts. The names of topics are ASCII, so only the Latin one matters.</summary>
     private static Func<char, bool> FindCategory(string name) => name switch
     {
         "Any" => static _ => true,

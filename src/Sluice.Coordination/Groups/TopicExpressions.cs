@@ -20,7 +20,7 @@ internal static class TopicExpressions
         return false;
     }
 
-    /// <summary>Finds the topics whose whole name matches. An expression that is not valid matches none. Null if it takes too long.</summary>
+    /// <summary>Finds the topics whose whole name matches; none if the expression is not valid. Null if it takes too long.</summary>
     public static List<string>? FindTopics(string expression, IClusterView cluster, Func<bool> isOverdue)
     {
         if (isOverdue()) return null;

@@ -1,0 +1,75 @@
+using Sluice.Protocol.Records;
+using Sluice.Server.Partitions;
+using Sluice.Storage.Segments;
+using Xunit;
+
+namespace Sluice.Tests.Server.Stepped;
+
+/// <summary>What a node does with the folder of a partition that somebody has put into another log directory.</summary>
+public sealed class RestoredFolderTests
+{
+    private const long CheckpointsWrittenMs = 100_000;
+
+    private readonly SteppedNode _node =
+        SteppedNode.Running(options: SteppedOptions.With(("log.dirs", "/data/a,/data/b"), ("metadata.log.dir", "/meta")));
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_folder_that_is_restored_into_another_directory_keeps_the_records_behind_a_gap(bool isClean)
+    {
+        _node.Connect().CreateTopic("t");
+        Partition partition = _node.Node!.View.Topics.Find("t")![0]!;
+        foreach (string value in (string[])["old", "deleted", "new"])
+        {
+            partition.Log!.Roll(_node.NowMs);
+            Assert.Equal(0, _node.Connect().Produce("t", 0, Batches.Of(value)).ErrorCode);
+        }
+        string path = partition.Log!.Path;
+        string other = partition.Directory!.Path == "/data/a" ? "/data/b" : "/data/a";
+        _node.RunFor(CheckpointsWrittenMs);
+        if (isClean) _node.Stop();
+        else _node.Kill();
+        _node.Disk.DeleteFile(SegmentFiles.Path(path, 1, SegmentFiles.Log));
+        _node.Disk.Rename(path, $"{other}/t-0");
+
+        _node.Start();
+        Assert.Contains(_node.Log.Lines, static line => line.Contains("offsets 1 to 2", StringComparison.Ordinal));
+        _node.RunFor(1_000);
+        _node.Kill();
+        _node.Start();
+
+        Assert.Equal([(0, "old"), (2, "new")], _node.Connect().ReadAll("t"));
+    }
+
+    /// <summary>The segments begin at the offsets 0 and 3. The first byte after the header of a batch is covered by its checksum.</summary>
+    [Theory]
+    [InlineData(0, 1, RecordBatchHeader.Size)]
+    [InlineData(3, 1, RecordBatchHeader.Size)]
+    [InlineData(0, 2, 6)] // of the base offset
+    [InlineData(3, 2, RecordBatchHeader.Size)]
+    [InlineData(3, 2, 6)]
+    public void A_damaged_batch_in_a_restored_folder_takes_no_others_with_it(long segment, int batch, int position)
+    {
+        _node.Connect().CreateTopic("t");
+        Partition partition = _node.Node!.View.Topics.Find("t")![0]!;
+        for (int i = 0; i < 6; i++)
+        {
+            if (i == 3) partition.Log!.Roll(_node.NowMs);
+            Assert.Equal(0, _node.Connect().Produce("t", 0, Batches.Of("v")).ErrorCode);
+        }
+        string path = partition.Log!.Path;
+        string other = partition.Directory!.Path == "/data/a" ? "/data/b" : "/data/a";
+        _node.Stop();
+        _node.Disk.FlipBit(SegmentFiles.Path(path, segment, SegmentFiles.Log), (batch * Batches.Of("v").Length) + position, bit: 0);
+        _node.Disk.Rename(path, $"{other}/t-0");
+
+        _node.Start();
+        Assert.Equal(6, _node.Connect().Produce("t", 0, Batches.Of("new")).BaseOffset);
+        _node.Kill();
+        _node.Start();
+
+        Assert.Equal([(6, "new")], _node.Connect().ReadAll("t", from: 6));
+        if (segment + batch < 5) Assert.Equal((5, "v"), _node.Connect().ReadAll("t", from: 5)[0]);
+    }
+}
