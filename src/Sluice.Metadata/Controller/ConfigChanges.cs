@@ -27,12 +27,13 @@ internal static class ConfigChanges
     {
         var response = new IncrementalAlterConfigsResponse { Responses = [] };
         List<MetadataRecord> records = [];
+        var room = new SubscriptionRoom(view.Image.Configs);
         Dictionary<(sbyte, string), int> times =
             Duplicates.Count(request.Resources.Select(resource => (resource.ResourceType, resource.ResourceName)));
         foreach (IncrementalAlterConfigsRequestResource resource in request.Resources)
         {
             ApiError error = CheckNumber(request.Resources.Count, times[(resource.ResourceType, resource.ResourceName)]);
-            if (!error.IsFailure) error = Change(view, resource, records);
+            if (!error.IsFailure) error = Change(view, resource, room, records);
             response.Responses.Add(new()
             {
                 ErrorCode = (short)error.Code,
@@ -48,12 +49,13 @@ internal static class ConfigChanges
     {
         var response = new AlterConfigsResponse { Responses = [] };
         List<MetadataRecord> records = [];
+        var room = new SubscriptionRoom(view.Image.Configs);
         Dictionary<(sbyte, string), int> times =
             Duplicates.Count(request.Resources.Select(resource => (resource.ResourceType, resource.ResourceName)));
         foreach (AlterConfigsRequestResource resource in request.Resources)
         {
             ApiError error = CheckNumber(request.Resources.Count, times[(resource.ResourceType, resource.ResourceName)]);
-            if (!error.IsFailure) error = Replace(view, resource, records);
+            if (!error.IsFailure) error = Replace(view, resource, room, records);
             response.Responses.Add(new()
             {
                 ErrorCode = (short)error.Code,
@@ -70,7 +72,8 @@ internal static class ConfigChanges
         : times > 1 ? new(ErrorCode.InvalidRequest, "Each resource must appear at most once.")
         : ApiError.None;
 
-    private static ApiError Change(ControllerView view, IncrementalAlterConfigsRequestResource request, List<MetadataRecord> into)
+    private static ApiError Change(
+        ControllerView view, IncrementalAlterConfigsRequestResource request, SubscriptionRoom room, List<MetadataRecord> into)
     {
         var resource = new ConfigResource((ConfigResourceType)request.ResourceType, request.ResourceName);
         if (Duplicates.Count(request.Configs.Select(config => config.Name)).Any(name => name.Value > 1))
@@ -86,10 +89,10 @@ internal static class ConfigChanges
             if (error.IsFailure) return error;
             changes.Add(config.Name, value);
         }
-        return Accept(view, resource, before, changes, into);
+        return Accept(view, resource, before, changes, room, into);
     }
 
-    private static ApiError Replace(ControllerView view, AlterConfigsRequestResource request, List<MetadataRecord> into)
+    private static ApiError Replace(ControllerView view, AlterConfigsRequestResource request, SubscriptionRoom room, List<MetadataRecord> into)
     {
         var resource = new ConfigResource((ConfigResourceType)request.ResourceType, request.ResourceName);
         if (Duplicates.Count(request.Configs.Select(config => config.Name)).Any(name => name.Value > 1))
@@ -101,7 +104,7 @@ internal static class ConfigChanges
         SortedDictionary<string, string?> changes = new(StringComparer.Ordinal);
         foreach (AlterConfigsRequestConfig config in request.Configs) changes[config.Name] = config.Value;
         foreach (string name in before.Keys) changes.TryAdd(name, null);
-        return Accept(view, resource, before, changes, into);
+        return Accept(view, resource, before, changes, room, into);
     }
 
     private static ApiError CheckResource(ControllerView view, ConfigResource resource)
@@ -194,7 +197,7 @@ internal static class ConfigChanges
 
     private static ApiError Accept(
         ControllerView view, ConfigResource resource, ImmutableSortedDictionary<string, string> before,
-        SortedDictionary<string, string?> changes, List<MetadataRecord> into)
+        SortedDictionary<string, string?> changes, SubscriptionRoom room, List<MetadataRecord> into)
     {
         if (changes.Count == 0) return ApiError.None;
         ImmutableSortedDictionary<string, string>.Builder after = before.ToBuilder();
@@ -206,6 +209,7 @@ internal static class ConfigChanges
         }
         if (after.Count > Math.Max(MostSettings, before.Count))
             return new(ErrorCode.InvalidConfig, $"A resource can have at most {MostSettings} settings.");
+        if (resource.Type == ConfigResourceType.ClientMetrics && room.Take(before, after) is { IsFailure: true } full) return full;
         ApiError error = resource.Type == ConfigResourceType.Broker
             ? CheckBroker(view, resource, after.ToImmutable(), changes)
             : CheckOther(view, resource, after.ToImmutable(), changes);

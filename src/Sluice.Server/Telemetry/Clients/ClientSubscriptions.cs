@@ -9,7 +9,7 @@ internal sealed class ClientSubscriptions(ConfigLayers layers)
     private const string AllMetrics = "*";
     private const int DefaultIntervalMs = 300_000;
 
-    /// <summary>Each client is compared with all patterns. This is enough for a thousand usual ones, and takes at most 50 ms.</summary>
+    /// <summary>Each client is compared with all patterns. This is enough for a thousand usual ones.</summary>
     private const int MaxCost = 20_000;
 
     private readonly ClientSubscription[] _all = [.. Read(layers)];
@@ -26,12 +26,16 @@ internal sealed class ClientSubscriptions(ConfigLayers layers)
         return (metrics.Contains(AllMetrics) ? [AllMetrics] : metrics, intervalMs);
     }
 
-    /// <summary>Takes the subscriptions in the order of their names, until their patterns exceed the limit.</summary>
+    /// <summary>Takes the subscriptions in the order of their names, and leaves out those that would exceed the limit.</summary>
     private static IEnumerable<ClientSubscription> Read(ConfigLayers layers)
     {
-        int cost = 0;
-        return layers.Configs.Resources.Where(static entry => entry.Key.Type == ConfigResourceType.ClientMetrics)
-            .Select(entry => new ClientSubscription(new ResourceConfig(SettingScope.ClientMetrics, entry.Value, layers)))
-            .TakeWhile(subscription => (cost += Math.Max(1, subscription.Cost)) <= MaxCost);
+        int left = MaxCost;
+        foreach (var entry in layers.Configs.Resources.Where(static entry => entry.Key.Type == ConfigResourceType.ClientMetrics))
+        {
+            var subscription = new ClientSubscription(new ResourceConfig(SettingScope.ClientMetrics, entry.Value, layers));
+            if (subscription.Cost > left) continue;
+            left -= subscription.Cost;
+            yield return subscription;
+        }
     }
 }

@@ -128,8 +128,20 @@ public sealed class TelemetryRequestTests
         string patterns = string.Join(',', Enumerable.Range(0, 10).Select(static i => $@"client_id=([\pZ\pS\pL]?){{300}}|{i}"));
         Subscribe("early", ("metrics", "early"), ("match", patterns));
         Subscribe("late", ("metrics", "late"), ("match", patterns));
+        Subscribe("small", ("metrics", "small"));
 
-        Assert.Equal(["early", "sent"], Ask().RequestedMetrics);
+        Assert.Equal(["early", "sent", "small"], Ask().RequestedMetrics);
+    }
+
+    [Fact]
+    public void The_text_of_all_subscriptions_has_a_limit()
+    {
+        string metrics = new('m', 30_000);
+        for (int i = 0; i < 3; i++) Subscribe($"long-{i}", ("metrics", metrics));
+
+        Assert.Equal(ErrorCode.PolicyViolation, TrySubscribe("more", ("metrics", metrics)));
+        Subscribe("long-0", ("metrics", "m"));
+        Subscribe("more", ("metrics", metrics));
     }
 
     private GetTelemetrySubscriptionsResponse Ask(Uuid id = default) => Ask(_client, id);
@@ -160,7 +172,10 @@ public sealed class TelemetryRequestTests
         return (ErrorCode)client.Call<PushTelemetryResponse>(ApiKey.PushTelemetry, 0, request).ErrorCode;
     }
 
-    private void Subscribe(string name, params (string Name, string Value)[] settings)
+    private void Subscribe(string name, params (string Name, string Value)[] settings) =>
+        Assert.Equal(ErrorCode.None, TrySubscribe(name, settings));
+
+    private ErrorCode TrySubscribe(string name, params (string Name, string Value)[] settings)
     {
         const sbyte clientMetricsType = 16;
         var resource = new IncrementalAlterConfigsRequestResource { ResourceType = clientMetricsType, ResourceName = name };
@@ -168,7 +183,7 @@ public sealed class TelemetryRequestTests
             resource.Configs.Add(new IncrementalAlterConfigsRequestConfig { Name = key, Value = value });
         IncrementalAlterConfigsResponse response = _client.Call<IncrementalAlterConfigsResponse>(
             ApiKey.IncrementalAlterConfigs, 1, new IncrementalAlterConfigsRequest { Resources = [resource] });
-        Assert.Equal(ErrorCode.None, (ErrorCode)Assert.Single(response.Responses).ErrorCode);
         _client.Settle();
+        return (ErrorCode)Assert.Single(response.Responses).ErrorCode;
     }
 }
