@@ -136,6 +136,9 @@ internal sealed class ReplicaLoader(
         // be as old.
         bool isOnlyReplica = image.Topics.Partition(log.Partition.Topic, log.Partition.Partition) is { Replicas.Length: 1 };
         if (isOnlyReplica && log.LogEndOffset != other.LogEndOffset) return log.LogEndOffset > other.LogEndOffset;
+
+        // A copy that was interrupted may end at the same offset, and lack records before it.
+        if (isOnlyReplica && log.SizeBytes != other.SizeBytes) return log.SizeBytes > other.SizeBytes;
         Uuid? assigned = AssignedDirectory(log.Partition);
         if (other.Directory.Id == assigned) return false;
         return log.Directory.Id == assigned || log.LogEndOffset > other.LogEndOffset;

@@ -35,8 +35,8 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
     /// </summary>
     public void Run()
     {
-        if (opening.IsRestored && state.Segments.Count > 0)
-            _recoveryPoint = Math.Max(state.Segments.Active.BaseOffset, snapshots.LastOrDefault());
+        long lastBase = state.Segments.Count > 0 ? state.Segments.Active.BaseOffset : 0;
+        if (opening.IsRestored) _recoveryPoint = Math.Max(lastBase, ProducerSnapshots.FindNewest(state, snapshots));
         if (state.Segments.Count > 0) Recover();
         SkipOffsetsOfMissingRecords();
     }

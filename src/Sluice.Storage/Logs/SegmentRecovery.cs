@@ -1,3 +1,4 @@
+using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Producers;
@@ -29,8 +30,8 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
     public bool MayHaveGaps { get; init; }
 
     /// <summary>
-    /// True if the folder comes from a backup. Then a batch may lie behind <see cref="KnownEnd"/>, if compaction has merged this segment
-    /// with others that the backup has kept. It ends where a later segment begins.
+    /// True if the folder comes from a backup, in which only the end of a file can be torn. A batch may then lie behind
+    /// <see cref="KnownEnd"/>, if compaction has merged this segment with others that the backup has kept.
     /// </summary>
     public bool IsRestored { get; init; }
 
@@ -58,7 +59,7 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
         long end = Math.Min(lease.File.Length, int.MaxValue);
         segment.ResetIndexes();
         ReadWholeBatches(lease, end);
-        while (segment.SizeBytes < end && Overflow is null && NextOffset < FlushedEnd && PassOverDamage(lease, end))
+        while (segment.SizeBytes < end && Overflow is null && (NextOffset < FlushedEnd || IsRestored) && PassOverDamage(lease, end))
         {
             ReadWholeBatches(lease, end);
         }
@@ -128,16 +129,31 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
         int damagedAt = segment.SizeBytes;
         var search = new SoundBatchSearch(lease, end)
         {
-            NextOffset = NextOffset, OffsetLimit = OffsetLimit, EnoughOffset = FlushedEnd, Epochs = state.Epochs,
+            NextOffset = NextOffset,
+            OffsetLimit = OffsetLimit,
+            EnoughOffset = NextOffset < FlushedEnd ? FlushedEnd : long.MaxValue,
+            Epochs = state.Epochs,
         };
         int next = search.Find(damagedAt);
-        if (next < 0 && KnownEnd <= NextOffset) return false;
+        if ((next < 0 && KnownEnd <= NextOffset) || (IsRestored && IsCopyTorn(lease, next, end))) return false;
         int position = next < 0 ? (int)end : next;
         long endOffset = next < 0 ? KnownEnd : FirstOffsetAt(lease, next, end);
         state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.DamagedAndKept, NextOffset, endOffset, position - damagedAt));
         segment.PassOver(position - damagedAt, next < 0 ? null : endOffset);
         _isBehindDamage = true;
         return true;
+    }
+
+    /// <summary>
+    /// True if the file ends within the damaged batch, as a copy does that was interrupted. What was found at <paramref name="next"/> is
+    /// then a part of its records, unless it has the next offset: in that case only the length of the batch is wrong.
+    /// </summary>
+    private bool IsCopyTorn(FileLease lease, int next, long end)
+    {
+        Span<byte> header = stackalloc byte[RecordBatchHeader.Size];
+        if (lease.ReadAt(segment.SizeBytes, header) < header.Length) return true;
+        return BatchScan.TryDecode(header, segment.SizeBytes, out BatchEntry damaged) && damaged.Size > end - segment.SizeBytes
+            && (next < 0 || FirstOffsetAt(lease, next, end) != damaged.LastOffset + 1);
     }
 
     private static long FirstOffsetAt(FileLease lease, int position, long end)

@@ -78,6 +78,10 @@ internal static class ProducerSnapshots
         return logStartOffset;
     }
 
+    /// <summary>Returns the offset of the newest snapshot that can be read, or 0.</summary>
+    public static long FindNewest(LogState state, List<long> offsets) =>
+        offsets.FindLast(offset => offset <= LogState.MaxOffset && TryRead(state, offset, []));
+
     private static string PathOf(LogState state, long offset) =>
         SegmentFiles.Path(state.Path, offset, SegmentFiles.ProducerSnapshot);
 

@@ -130,6 +130,7 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
 
     private bool IsSoundFrom(int position)
     {
+        if (!HasItsChecksum(position)) return false;
         Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
         var scan = new BatchScan(file, position, end, buffer);
         long next = NextOffset;
@@ -143,7 +144,7 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
         }
 
         bool isEnough = isInOrder && (count == EnoughBatches || next >= EnoughOffset || scan.Position == end);
-        return scan.Position > position && (isEnough || HasItsEpoch(position)) && HasItsChecksum(position);
+        return scan.Position > position && (isEnough || HasItsEpoch(position));
     }
 
     private bool HasItsEpoch(int position)
@@ -156,9 +157,11 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
 
     private bool HasItsChecksum(int position)
     {
+        Span<byte> buffer = stackalloc byte[RecordBatchHeader.Size];
+        var scan = new BatchScan(file, position, end, buffer);
+        if (!scan.MoveNext()) return false;
+        _batchesRead += 1 + (scan.Current.Size / BytesPerBatchRead);
         using var first = new BatchStream(file, position, end, checkSums: true);
-        bool isSound = first.MoveNext();
-        _batchesRead += first.Current.Size / BytesPerBatchRead;
-        return isSound;
+        return first.MoveNext();
     }
 }

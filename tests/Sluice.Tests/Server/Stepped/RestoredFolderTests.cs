@@ -1,5 +1,7 @@
 using Sluice.Protocol.Records;
 using Sluice.Server.Partitions;
+using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Segments;
 using Xunit;
 
@@ -71,5 +73,28 @@ public sealed class RestoredFolderTests
 
         Assert.Equal([(6, "new")], _node.Connect().ReadAll("t", from: 6));
         if (segment + batch < 5) Assert.Equal((5, "v"), _node.Connect().ReadAll("t", from: 5)[0]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Of_two_copies_that_end_alike_the_one_with_more_records_is_used(bool isOriginalComplete)
+    {
+        _node.Connect().CreateTopic("t");
+        Partition partition = _node.Node!.View.Topics.Find("t")![0]!;
+        Assert.Equal(0, _node.Connect().Produce("t", 0, Batches.Of("first")).ErrorCode);
+        partition.Log!.Roll(_node.NowMs);
+        Assert.Equal(0, _node.Connect().Produce("t", 0, Batches.Of("second")).ErrorCode);
+        string path = partition.Log.Path;
+        string copy = partition.Directory!.Path == "/data/a" ? "/data/b/t-0" : "/data/a/t-0";
+        _node.Stop();
+        _node.Disk.CreateDirectory(copy);
+        foreach (DiskEntry file in _node.Disk.List(path))
+            AtomicFile.Write(_node.Disk, $"{copy}/{file.Name}", AtomicFile.Read(_node.Disk, $"{path}/{file.Name}"));
+        _node.Disk.DeleteFile(SegmentFiles.Path(isOriginalComplete ? copy : path, 0, SegmentFiles.Log));
+
+        _node.Start();
+
+        Assert.Equal([(0, "first"), (1, "second")], _node.Connect().ReadAll("t"));
     }
 }

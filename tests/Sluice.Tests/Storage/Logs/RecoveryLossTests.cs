@@ -84,8 +84,10 @@ public sealed class RecoveryLossTests
         Assert.Contains("new records get", loss.ToString(), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void More_than_a_million_batches_are_found_behind_a_damaged_one()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(10)]
+    public void More_than_a_million_batches_are_found_behind_damaged_ones(int damaged)
     {
         const int count = 1_100_000;
         using var fixture = new LogFixture(Small);
@@ -98,10 +100,11 @@ public sealed class RecoveryLossTests
             BinaryPrimitives.WriteInt64BigEndian(bytes.AsSpan(i * batch.Length), i);
         }
         bytes[LengthAt] = 0xff;
+        for (int i = 1; i < damaged; i++) bytes[(i * batch.Length) + RecordBatchHeader.Size] ^= 1;
         fixture.WriteFile($"{fixture.Root}/many", bytes);
         using IDiskFile file = fixture.Disk.Open($"{fixture.Root}/many", DiskOpenMode.Read);
 
-        Assert.Equal(batch.Length, new SoundBatchSearch(file, bytes.Length) { NextOffset = 0 }.Find(damagedAt: 0));
+        Assert.Equal(damaged * batch.Length, new SoundBatchSearch(file, bytes.Length) { NextOffset = 0 }.Find(damagedAt: 0));
     }
 
     [Fact]
@@ -131,6 +134,48 @@ public sealed class RecoveryLossTests
         BinaryPrimitives.WriteInt32BigEndian(torn.AsSpan(LengthAt), 10_000);
         BinaryPrimitives.WriteInt64BigEndian(inner, 5_000);
         fixture.WriteFile(SegmentFiles.Path(fixture.Path, 0, SegmentFiles.Log), [.. first, .. torn, .. inner]);
+
+        Assert.Equal(1, fixture.Restore().LogEndOffset);
+    }
+
+    [Theory]
+    [InlineData(RecordBatchHeader.Size)]
+    [InlineData(LengthAt + 1)]
+    public void A_damaged_batch_in_the_backup_of_a_running_node_takes_no_others_with_it(int damagedByte)
+    {
+        using var fixture = new LogFixture(Small);
+        for (int i = 0; i < 3; i++) fixture.AppendOk(new Batch());
+        fixture.Log.Close(clean: false);
+        Damage(fixture, 0, damagedByte);
+
+        Assert.Equal(3, fixture.Restore().LogEndOffset);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_restored_folder_that_is_incomplete_goes_on_at_its_snapshot_and_keeps_no_torn_batch(bool hasFile)
+    {
+        using var fixture = new LogFixture(Small);
+        for (int i = 0; i < 3; i++) fixture.AppendOk(new Batch());
+        fixture.Log.Close(clean: true);
+        string path = SegmentFiles.Path(fixture.Path, 0, SegmentFiles.Log);
+        if (hasFile) fixture.WriteFile(path, fixture.ReadFile(path)[..^1]);
+        else fixture.Disk.DeleteFile(path);
+
+        PartitionLog log = fixture.Restore();
+
+        Assert.Equal(3, log.LogEndOffset);
+        Assert.Equal(RecoveryLossKind.Missing, log.RecoveryLosses[^1].Kind);
+    }
+
+    [Fact]
+    public void A_restored_folder_does_not_go_on_at_a_snapshot_that_is_none()
+    {
+        using var fixture = new LogFixture(Small);
+        fixture.AppendOk(new Batch());
+        fixture.Log.Close(clean: true);
+        fixture.WriteFile(SegmentFiles.Path(fixture.Path, 1_000, SegmentFiles.ProducerSnapshot), []);
 
         Assert.Equal(1, fixture.Restore().LogEndOffset);
     }
