@@ -92,7 +92,8 @@ internal static class ConfigChanges
         return Accept(view, resource, before, changes, room, into);
     }
 
-    private static ApiError Replace(ControllerView view, AlterConfigsRequestResource request, SubscriptionRoom room, List<MetadataRecord> into)
+    private static ApiError Replace(
+        ControllerView view, AlterConfigsRequestResource request, SubscriptionRoom room, List<MetadataRecord> into)
     {
         var resource = new ConfigResource((ConfigResourceType)request.ResourceType, request.ResourceName);
         if (Duplicates.Count(request.Configs.Select(config => config.Name)).Any(name => name.Value > 1))
