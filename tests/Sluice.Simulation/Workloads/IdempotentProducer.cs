@@ -154,7 +154,7 @@ internal sealed class IdempotentProducer : ClientProcess
             bool isGone = error is ErrorCode.UnknownTopicId or ErrorCode.UnknownTopicOrPartition;
             // The topic may have been deleted by a request whose response got lost. There is nothing to wait for.
             if (isGone && !World.IsOpen) StartAnew();
-            bool isNotReady = error == ErrorCode.KafkaStorageError && lane.Target.Topic.IsCreatedAgain && batch.BaseSequence == 0;
+            bool isNotReady = error == ErrorCode.NotLeaderOrFollower && lane.Target.Topic.IsCreatedAgain && batch.BaseSequence == 0;
             batch.MayBeOvertaken |= error == ErrorCode.RequestTimedOut || isNotReady;
             lane.MustRepeat = lane.Unacked.Count > 0;
         }

@@ -30,10 +30,11 @@ internal static class ProduceErrors
         bool isExcused = error switch
         {
             ErrorCode.None => true,
-            ErrorCode.KafkaStorageError => world.IsDamaged || target.Topic.IsCreatedAgain,
+            ErrorCode.KafkaStorageError => world.IsDamaged,
             ErrorCode.RequestTimedOut => true,
             ErrorCode.UnknownTopicId or ErrorCode.UnknownTopicOrPartition => !target.IsCurrent || target.Topic.IsUnsettled,
-            ErrorCode.NotLeaderOrFollower => !target.IsCurrent || target.Topic.IsUnsettled || world.IsDamaged || world.MayLackLeader,
+            ErrorCode.NotLeaderOrFollower =>
+                !target.IsCurrent || target.Topic.IsUnsettled || target.Topic.IsCreatedAgain || world.IsDamaged || world.MayLackLeader,
             _ => false,
         };
         if (!isExcused) throw new ViolationException("unexpected-answer", $"{client.Name}: {target.Model.Name} answers {error}");
