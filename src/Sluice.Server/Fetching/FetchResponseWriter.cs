@@ -50,7 +50,9 @@ internal static class FetchResponseWriter
             if (flexible) writer.WriteUnsignedVarint(0);
             start = end;
         }
-        if (flexible) hints.WriteEndpoints(writer);
+        if (!flexible) return;
+        if (fetch.Parameters.IsConsumer) hints.WriteEndpoints(writer);
+        else writer.WriteUnsignedVarint(0); // as in Kafka, a follower finds the addresses in its own metadata
     }
 
     private static int CountTopics(ReadOnlySpan<FetchPartition> targets)
