@@ -20,6 +20,9 @@ internal sealed class QuorumStateStore(IDisk disk, string directory)
     {
         byte[]? bytes = AtomicFile.Read(disk, _path);
         if (bytes is null) return QuorumState.Initial;
+
+        // The last run may have ended before it flushed the new name. This run repeats a vote without writing it again.
+        disk.SyncDirectory(directory);
         return QuorumStateFile.TryDecode(bytes, out QuorumState state, out string? error)
             ? state
             : throw new MetadataFaultException(
