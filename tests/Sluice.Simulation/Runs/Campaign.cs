@@ -43,7 +43,8 @@ internal sealed class Campaign(Arguments arguments, TextWriter output)
         lock (_lock)
         {
             from = arguments.From + (ulong)_begun;
-            seeds = Math.Min(SeedsPerProcess, arguments.Seeds - _begun);
+            long share = ((arguments.Seeds - 1) / Environment.ProcessorCount) + 1;
+            seeds = Math.Min(Math.Min(SeedsPerProcess, share), arguments.Seeds - _begun);
             if (seeds <= 0 || _watch.Elapsed.TotalSeconds >= arguments.Seconds || Failures >= arguments.MostFailures) return false;
             _begun += seeds;
             return true;
