@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using System.Net.Sockets;
-using System.Text.RegularExpressions;
 
 namespace Sluice.Cli.Hosting;
 
@@ -16,7 +15,6 @@ internal static class ProgramFiles
     public static void Load(IReadOnlyList<string> addresses)
     {
         using (var gzip = new GZipStream(Stream.Null, CompressionLevel.Fastest)) gzip.WriteByte(0);
-        _ = Regex.IsMatch("topic", "t.*", RegexOptions.NonBacktracking);
         foreach (string address in addresses.Take(1))
         {
             foreach (string page in Pages) Request(new Uri(address), page);
