@@ -5,7 +5,7 @@ namespace Sluice.Server.Requests;
 
 /// <summary>
 /// Writes the tagged fields by which a Produce or Fetch response names the current leaders and their addresses, so that a client that asked
-/// the wrong broker need not ask for the metadata first (KIP-951). Each response has its own.
+/// the wrong broker need not ask for the metadata first (KIP-951). Use a new instance for each response.
 /// </summary>
 internal struct LeaderHints(MetadataImage image, string listener)
 {

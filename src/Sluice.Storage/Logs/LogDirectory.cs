@@ -92,7 +92,7 @@ public sealed class LogDirectory : IDisposable
 
     /// <summary>
     /// True after a write that took so long that a processor loop must not wait for the next one. Writes then go to the directory's own
-    /// lane, until they were quick for a while. Only a later write ends this, so it must never keep work from being done.
+    /// lane, until they were quick for a while. It stays true while nothing is written, so callers must not skip work because of it.
     /// </summary>
     public bool IsStalling => _isStalling;
 

@@ -228,7 +228,7 @@ public sealed class PartitionLog : IDisposable
         }
     }
 
-    /// <summary>Writer: removes the segments that retention no longer keeps, and returns how many they were.</summary>
+    /// <summary>Writer: removes the segments that retention no longer keeps, and returns their number for each reason.</summary>
     public RetentionCounts DeleteOldSegments(long nowMs) => _state.IsClosed ? default : LogRetention.DeleteOldSegments(_state, nowMs);
 
     /// <summary>Writer: returns the base offsets of the segments whose time index was found damaged since the last call.</summary>
