@@ -29,7 +29,7 @@ internal static class LogFlush
     /// </summary>
     public static FlushWork? BeginFolder(LogState state)
     {
-        if (state.IsFolderDurable || state.HighWatermark == 0 || state.Directory.IsOffline) return null;
+        if (state.IsFolderDurable || state.Directory.IsOffline) return null;
         var work = new FlushWork(state, state.RecoveryPoint) { IndexedEnd = state.IndexedEnd };
         work.Add(state.TopicIdPath);
         work.AddDirectory(state.Path);

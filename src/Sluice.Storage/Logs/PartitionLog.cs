@@ -342,7 +342,7 @@ public sealed class PartitionLog : IDisposable
     /// Returns the work that makes the folder of a new replica durable, with its topic id but without its records. Null if the folder is
     /// durable already, or if no records are committed yet. Run it outside of the lock, then <see cref="CompleteFlush"/>.
     /// </summary>
-    public FlushWork? BeginFolderFlush() => LogFlush.BeginFolder(_state);
+    public FlushWork? BeginFolderFlush() => _state.HighWatermark == 0 ? null : LogFlush.BeginFolder(_state);
 
     /// <summary>The flush has run: the recovery point moves, or the directory goes offline.</summary>
     public void CompleteFlush(FlushWork done) => LogFlush.Complete(_state, done);

@@ -204,7 +204,8 @@ public sealed class FutureLog
 
     /// <summary>
     /// Makes the topic id in the old folder durable. Until the controller knows the new directory, the old folder may be the only sign that
-    /// the replica has records. Without it, an empty log would take their place if the new disk failed.
+    /// the replica has records. Without it, an empty log would take their place if the new disk failed. An empty log needs this too,
+    /// because it may get its first records right after the move.
     /// </summary>
     private void FlushOldFolder()
     {

@@ -271,6 +271,31 @@ public sealed class ReplicaMoveTests : IDiskFaults
         Assert.Equal(["a"], _client.ReadAll("new").Select(static record => record.Value));
     }
 
+    /// <summary>The replica gets its first records in the new directory, before the metadata says that it is there.</summary>
+    [Fact]
+    public void No_empty_replica_takes_the_place_of_one_that_was_empty_when_it_was_moved()
+    {
+        _client.CreateTopic("new");
+        Partition replica = _node.Node!.View.Topics.Find("new")![0]!;
+        LogDirectory origin = replica.Directory!;
+        string target = origin.Path == "/b" ? "/c" : "/b";
+        _node.RunUntil(() => _node.Node!.View.Image.Topics.Partition("new", 0)!.DirectoryOf(1) == origin.Id);
+        _node.Scheduler.Held = static lane => lane == "metadata";
+        Move(target, "new");
+        _node.RunUntil(() => replica.Directory != origin);
+        Assert.Equal(ErrorCode.None, (ErrorCode)_client.Produce("new", 0, Batches.Of("a")).ErrorCode);
+        _node.Crash(CrashPolicies.LoseContents);
+
+        _failing = target;
+        Restart();
+        Assert.NotEqual(ErrorCode.None, (ErrorCode)_client.Produce("new", 0, Batches.Of("b")).ErrorCode);
+
+        _node.Kill();
+        _failing = null;
+        Restart();
+        Assert.Equal(["a"], _client.ReadAll("new").Select(static record => record.Value));
+    }
+
     /// <summary>Without flushes, a power cut may take a new replica and keep what the move has left.</summary>
     [Fact]
     public void The_copy_of_a_cancelled_move_is_not_taken_for_a_lost_replica()
