@@ -1,3 +1,4 @@
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.*;
 import java.util.stream.Collectors;
@@ -11,6 +12,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * it owns and reads, before anything is committed.
  */
 public final class Member implements ConsumerRebalanceListener {
+    private static final PrintStream OUT = System.out;
     private static volatile boolean closing;
     private final String group;
     private final KafkaConsumer<byte[], byte[]> consumer;
@@ -30,6 +32,8 @@ public final class Member implements ConsumerRebalanceListener {
     }
 
     public static void main(String[] arguments) {
+        // Log4j 2.25.1 prints errors without a line break, which would hide the next line from the test.
+        System.setOut(System.err);
         var threads = new ArrayList<Thread>();
         var members = new ArrayList<Member>();
         for (int i = 2; i < arguments.length; i++) {
@@ -79,9 +83,9 @@ public final class Member implements ConsumerRebalanceListener {
     }
 
     private void say(String text) {
-        synchronized (System.out) {
-            System.out.println(System.currentTimeMillis() + " " + group + " " + text);
-            System.out.flush();
+        synchronized (OUT) {
+            OUT.println(System.currentTimeMillis() + " " + group + " " + text);
+            OUT.flush();
         }
     }
 }
