@@ -41,7 +41,7 @@ internal sealed class ClusterSimulation : IDisposable
                 IsCompact = _plan.IsCompact, MayRepeat = _plan.HasWildClocks,
             }))];
         _checker = new ClusterChecker(_world, _partitions);
-        _metadata = new MetadataChecker(cluster, _world.Tally);
+        _metadata = new MetadataChecker(_world);
         _faults = new ClusterFaults(_world, new Prng(seed, "faults"), _plan.Losses, _plan.HasWildClocks);
     }
 

@@ -32,6 +32,9 @@ internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace T
     /// <summary>The brokers that had a damaged batch at some time. Their responses may still be on the way.</summary>
     public HashSet<SteppedMember> EverDamaged { get; } = [];
 
+    /// <summary>The registrations of brokers that were killed while they served clients.</summary>
+    public HashSet<(int Broker, long Epoch)> KilledEpochs { get; } = [];
+
     /// <summary>The newest metadata that a running node has, or null if none runs.</summary>
     public MetadataImage? NewestImage =>
         Cluster.Members.Select(static one => one.Metadata?.Image).MaxBy(static image => image?.Provenance.Offset ?? -1);

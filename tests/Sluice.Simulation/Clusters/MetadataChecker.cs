@@ -13,25 +13,26 @@ namespace Sluice.Simulation.Clusters;
 /// Compares the metadata of all nodes. At each offset of the metadata log they have the same, whichever controller leads, and none goes
 /// back while it runs.
 /// </summary>
-internal sealed class MetadataChecker(SteppedCluster cluster, Tally tally)
+internal sealed class MetadataChecker(ClusterWorld world)
 {
     private readonly Dictionary<long, (int Node, MetadataImage Image, byte[] Content)> _known = []; // by offset
     private readonly Dictionary<int, (int Life, long Offset)> _newest = []; // by node
     private readonly HashSet<(int Partition, int LeaderEpoch)> _uncleanEpochs = [];
     private readonly WireWriter _writer = new();
+    private MetadataImage _last = MetadataImage.Empty; // the one with the highest offset so far
     private int _epoch; // of the last controller that has committed anything
 
     /// <summary>True if all nodes have the same metadata, and brokers show it to their clients.</summary>
     public bool AreEqual()
     {
-        byte[] first = Encode(cluster.Members[0].Metadata!.Image);
-        return cluster.Members.All(one => Encode(one.Metadata!.Image).AsSpan().SequenceEqual(first)
+        byte[] first = Encode(world.Cluster.Members[0].Metadata!.Image);
+        return world.Cluster.Members.All(one => Encode(one.Metadata!.Image).AsSpan().SequenceEqual(first)
             && (one.Broker is not { } broker || Encode(broker.View.Image).AsSpan().SequenceEqual(first)));
     }
 
     public void Check()
     {
-        foreach (SteppedMember member in cluster.Members)
+        foreach (SteppedMember member in world.Cluster.Members)
         {
             if (member.Metadata?.Image is not { } image) continue;
             long offset = image.Provenance.Offset;
@@ -40,12 +41,13 @@ internal sealed class MetadataChecker(SteppedCluster cluster, Tally tally)
             if (life == member.Life && before > offset)
                 throw new ViolationException("metadata-register", $"the metadata of {member.Id} ends at {offset} after {before}");
             _newest[member.Id] = (member.Life, offset);
-            if (_epoch > 0 && image.Provenance.Epoch > _epoch) tally.Count(Counter.ControllerChanges);
+            if (_epoch > 0 && image.Provenance.Epoch > _epoch) world.Tally.Count(Counter.ControllerChanges);
             _epoch = Math.Max(_epoch, image.Provenance.Epoch);
             byte[] content = Encode(image);
             if (_known.TryAdd(offset, (member.Id, image, content)))
             {
                 CountUncleanElections(image);
+                if (offset > _last.Provenance.Offset) CheckEligibleReplicas(image);
                 continue;
             }
             var known = _known[offset];
@@ -55,12 +57,34 @@ internal sealed class MetadataChecker(SteppedCluster cluster, Tally tally)
         }
     }
 
+    /// <summary>
+    /// A broker that was killed may have lost records, so it is not an eligible leader when it registers again. To become one anew, it must
+    /// join the in-sync replicas and leave them, which takes two changes of the partition.
+    /// </summary>
+    private void CheckEligibleReplicas(MetadataImage image)
+    {
+        foreach ((int broker, long epoch) in world.KilledEpochs)
+        {
+            if (_last.Cluster.Broker(broker)?.Epoch != epoch || !(image.Cluster.Broker(broker)?.Epoch > epoch)) continue;
+            foreach (TopicImage topic in image.Topics.ByName.Values)
+            {
+                foreach ((int index, PartitionImage now) in topic.Partitions.Index())
+                {
+                    int? changes = now.PartitionEpoch - _last.Topics.Partition(topic.Id, index)?.PartitionEpoch;
+                    if (changes < 2 && now.EligibleLeaderReplicas.Contains(broker))
+                        throw new ViolationException("eligible-replicas", $"{broker} was killed, and is eligible for {topic.Name}-{index}");
+                }
+            }
+        }
+        _last = image;
+    }
+
     private void CountUncleanElections(MetadataImage image)
     {
         foreach ((int index, PartitionImage partition) in image.Topics.Find(UncleanTopicClient.Topic)?.Partitions.Index() ?? [])
         {
             bool isUnclean = partition.LeaderRecoveryState == LeaderRecoveryState.Recovering;
-            if (isUnclean && _uncleanEpochs.Add((index, partition.LeaderEpoch))) tally.Count(Counter.UncleanElections);
+            if (isUnclean && _uncleanEpochs.Add((index, partition.LeaderEpoch))) world.Tally.Count(Counter.UncleanElections);
         }
     }
 

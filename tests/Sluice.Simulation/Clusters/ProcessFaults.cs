@@ -66,6 +66,8 @@ internal sealed class ProcessFaults(ClusterWorld world, Prng random, LossGuard g
     private void End(SteppedMember one)
     {
         if (one.Process is null || !guard.MayEnd(one)) return;
+        if (one is { IsServing: true, IsStopping: false } && one.Broker?.View.Image.Cluster.Broker(one.Id) is { } registration)
+            world.KilledEpochs.Add((one.Id, registration.Epoch));
         if (random.NextInt(2) == 0 && guard.TryLosePower(one)) CutPower(one);
         else Kill(one);
     }
