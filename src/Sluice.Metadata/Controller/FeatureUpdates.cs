@@ -36,7 +36,7 @@ internal static class FeatureUpdates
             if (version < 2) response.Results.Add(new() { Feature = update.Feature, ErrorMessage = "NONE" });
         }
         AddMinInSyncReplicas(view, records);
-        AddInSyncReplicas(view, records);
+        ClearEligibleReplicas(view, records);
         return request.ValidateOnly ? new([], response) : new(records, response) { KRaftVersion = raised };
     }
 
@@ -119,9 +119,10 @@ internal static class FeatureUpdates
     }
 
     /// <summary>
-    /// Without eligible leader replicas, a partition always has an in-sync one. Otherwise nobody could lead it any more.
+    /// Nobody updates the eligible leader replicas while the feature is off, so they could lack records when it is turned on again. If a
+    /// partition has no in-sync replica, they become the in-sync ones. Otherwise nobody could lead it any more.
     /// </summary>
-    private static void AddInSyncReplicas(ControllerView view, List<MetadataRecord> records)
+    private static void ClearEligibleReplicas(ControllerView view, List<MetadataRecord> records)
     {
         bool turnedOff = view.EligibleLeaderReplicas && records.Exists(static record =>
             record.Message is FeatureLevelRecord { Name: FeaturesImage.EligibleLeaderReplicasName, FeatureLevel: 0 });
@@ -131,15 +132,13 @@ internal static class FeatureUpdates
             for (int i = 0; i < topic.Partitions.Length; i++)
             {
                 PartitionImage partition = topic.Partitions[i];
-                if (partition.Isr.Length > 0) continue;
                 ImmutableArray<int> last = partition.EligibleLeaderReplicas.Length > 0 ? partition.EligibleLeaderReplicas
                     : partition.LastKnownElr;
-                records.Add(new MetadataRecord(
-                    new PartitionChangeRecord
-                    {
-                        TopicId = topic.Id, PartitionId = i, Isr = [.. last], EligibleLeaderReplicas = [], LastKnownElr = [],
-                    },
-                    view.PartitionVersion));
+                if (last.IsEmpty) continue;
+                PartitionChangeRecord change =
+                    new() { TopicId = topic.Id, PartitionId = i, EligibleLeaderReplicas = [], LastKnownElr = [] };
+                if (partition.Isr.IsEmpty) change.Isr = [.. last];
+                records.Add(new MetadataRecord(change, view.PartitionVersion));
             }
         }
     }

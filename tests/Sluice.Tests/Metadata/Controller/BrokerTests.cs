@@ -237,6 +237,21 @@ public sealed class BrokerTests
     }
 
     [Fact]
+    public void No_replica_stays_eligible_when_eligible_leader_replicas_are_turned_off()
+    {
+        ControllerHarness harness = new ControllerHarness().WithBrokers(2);
+        harness.Assign("t", [1, 2]);
+        Uuid topic = harness.Image.Topics.Find("t")!.Id;
+        harness.Append([new(new PartitionChangeRecord { TopicId = topic, PartitionId = 0, Isr = [1], EligibleLeaderReplicas = [2] }, 2)]);
+        var update = new UpdateFeaturesRequestFeatureUpdate { Feature = "eligible.leader.replicas.version", UpgradeType = 2 };
+
+        harness.Do(harness.Controller.Configs.UpdateFeatures(new UpdateFeaturesRequest { FeatureUpdates = [update] }, 2, 1));
+
+        Assert.Equal([1], harness.Image.Topics.Partition("t", 0)!.Isr);
+        Assert.Empty(harness.Image.Topics.Partition("t", 0)!.EligibleLeaderReplicas);
+    }
+
+    [Fact]
     public void Without_eligible_leader_replicas_the_last_replica_stays_in_the_ISR()
     {
         ControllerHarness harness = new ControllerHarness(elr: false).WithBrokers(1);
