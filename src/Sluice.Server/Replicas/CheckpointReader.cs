@@ -18,6 +18,9 @@ internal sealed class CheckpointReader(LogDirectory directory, ILogger log)
     /// <summary>The last known high watermark of each replica.</summary>
     public IReadOnlyDictionary<TopicPartition, long> HighWatermarks => _highWatermarks.Offsets;
 
+    /// <summary>False if the file with the recovery points is missing or damaged.</summary>
+    public bool HasRecoveryPoints => _recoveryPoints.IsSound;
+
     /// <summary>Returns true if a recovery point of the replica was noted in this directory, even one of 0.</summary>
     public bool HasRecoveryPoint(TopicPartition partition) => _recoveryPoints.Offsets.ContainsKey(partition);
 
@@ -38,23 +41,28 @@ internal sealed class CheckpointReader(LogDirectory directory, ILogger log)
         }
     }
 
-    private sealed class Checkpoint(OffsetCheckpointFile file, ILogger log)
+    private sealed class Checkpoint
     {
-        public Dictionary<TopicPartition, long> Offsets { get; } = Read(file, log);
+        private readonly OffsetCheckpointFile _file;
+
+        public Checkpoint(OffsetCheckpointFile file, ILogger log)
+        {
+            _file = file;
+            Offsets = file.ReadOrEmpty(out CheckpointFormatException? problem);
+            IsSound = problem is null && file.Exists;
+            if (problem is not null) log.CheckpointDamaged(file.Path, problem.Message);
+        }
+
+        public Dictionary<TopicPartition, long> Offsets { get; }
+
+        public bool IsSound { get; }
 
         public long Of(TopicPartition partition) => Offsets.GetValueOrDefault(partition);
 
         public void KeepOnly(IReadOnlySet<TopicPartition> partitions)
         {
             if (Offsets.Keys.All(partitions.Contains)) return;
-            file.Write(Offsets.Where(entry => partitions.Contains(entry.Key)));
-        }
-
-        private static Dictionary<TopicPartition, long> Read(OffsetCheckpointFile file, ILogger log)
-        {
-            Dictionary<TopicPartition, long> offsets = file.ReadOrEmpty(out CheckpointFormatException? problem);
-            if (problem is not null) log.CheckpointDamaged(file.Path, problem.Message);
-            return offsets;
+            _file.Write(Offsets.Where(entry => partitions.Contains(entry.Key)));
         }
     }
 }

@@ -93,7 +93,10 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     {
         bool isOnly = image.Topics.Partition(partition.Topic, partition.Partition) is { Replicas.Length: 1 };
         bool isRestored = isOnly && OtherDirectoryOf(partition) is not null && !_checkpoints.HasRecoveryPoint(partition);
-        return _checkpoints.GetState(partition, topicId, _isClean && !isRestored) with { IsOnlyReplica = isOnly, IsRestored = isRestored };
+        return _checkpoints.GetState(partition, topicId, _isClean && !isRestored) with
+        {
+            IsOnlyReplica = isOnly, IsRestored = isRestored, DistrustsGaps = !isOnly && _checkpoints.HasRecoveryPoints,
+        };
     }
 
     /// <summary>Finds a move that the last run had begun. A power loss may have taken the topic id of its copy.</summary>

@@ -25,6 +25,8 @@ public sealed class OffsetCheckpointFile(IDisk disk, string path)
 
     public string Path { get; } = path;
 
+    public bool Exists => disk.FileExists(Path);
+
     /// <summary>Returns the entries; none if the file does not exist. Throws <see cref="CheckpointFormatException"/>.</summary>
     public Dictionary<TopicPartition, long> Read()
     {

@@ -24,6 +24,12 @@ public readonly record struct LogOpenState(
     /// </summary>
     public bool IsRestored { get; init; }
 
+    /// <summary>
+    /// True if a gap between unflushed segments counts as the trace of a power cut, even in a compacted log. Sluice leaves no such gaps,
+    /// but Apache Kafka does. So this is set only if the recovery points are known, and if other replicas have what is removed.
+    /// </summary>
+    public bool DistrustsGaps { get; init; }
+
     /// <summary>True if acknowledgements wait for the disk, so that recovery must flush what it finds.</summary>
     public bool FlushesRecovered { get; init; }
 }

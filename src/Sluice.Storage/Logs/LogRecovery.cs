@@ -217,7 +217,8 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
     private bool IsTorn(long nextBase, SegmentRecovery recovery)
     {
         if (nextBase == state.LogEndOffset || opening.IsRestored) return false;
-        return recovery.WasCut || (state.LogEndOffset >= opening.RecoveryPoint && !recovery.HasGaps && !MayHaveGaps(nextBase));
+        bool mayBeCompacted = opening.DistrustsGaps ? nextBase <= opening.CleanerOffset : recovery.HasGaps || MayHaveGaps(nextBase);
+        return recovery.WasCut || (state.LogEndOffset >= opening.RecoveryPoint && !mayBeCompacted);
     }
 
     private bool MayHaveGaps(long offset) =>

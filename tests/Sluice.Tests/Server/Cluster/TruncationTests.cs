@@ -2,12 +2,15 @@ using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
 using Sluice.Stepped;
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Logs;
+using Sluice.Storage.Segments;
 using Xunit;
 
 namespace Sluice.Tests.Server.Cluster;
 
-/// <summary>A follower removes records that its leader does not have, and soon after that its machine loses power.</summary>
+/// <summary>A follower loses records in a power cut, and must notice that so that it copies them again.</summary>
 public sealed class TruncationTests
 {
     private const string Topic = "t";
@@ -39,6 +42,36 @@ public sealed class TruncationTests
 
         Assert.True(_cluster.RunUntil(() => State().Isr.Length == 3 && former.IsServing && HighWatermark(former) == 6));
         Assert.Equal([(0, "a"), (1, "b"), (2, "c"), (3, "d"), (4, "e"), (5, "f")], former.Connect().ReadAll(Topic));
+    }
+
+    /// <summary>The end of the follower's log is right, so its leader would never notice that a record is missing before it.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_compacted_log_copies_the_end_of_a_segment_again_that_a_power_cut_took(bool hasRecoveryPoints)
+    {
+        _cluster.Members[0].Connect().CreateTopic(Topic, partitions: 1, replicas: 3);
+        Assert.True(_cluster.RunUntil(() => _cluster.Members.All(static one => one.Broker!.View.Topics.Find(Topic) is not null)));
+        SteppedMember follower = _cluster.Members.First(one => one != Leader());
+        PartitionLog log = follower.Broker!.View.Topics.Find(Topic)![0]!.Log!;
+        Produce("a");
+        long firstBytes = log.SizeBytes;
+        Produce("b");
+        log.Roll(nowMs: 0);
+        Produce("c");
+        Assert.Equal(ErrorCode.None, Leader().Connect().AlterTopic(Topic, ("cleanup.policy", "compact")));
+        Assert.True(_cluster.RunUntil(() => log.Settings.IsCompact));
+
+        follower.Crash(CrashPolicies.KeepAll);
+        using (IDiskFile first = follower.Disk.Open(SegmentFiles.Path(log.Path, 0, SegmentFiles.Log), DiskOpenMode.ReadWrite))
+            first.Truncate(firstBytes);
+        if (!hasRecoveryPoints) follower.Disk.DeleteFile($"{follower.LogDirs[0]}/{OffsetCheckpointFile.RecoveryPointName}");
+        follower.Start();
+        Assert.True(_cluster.RunUntil(() => follower.IsServing && State().Isr.Length == 3 && HighWatermark(follower) == 3));
+
+        // Without the recovery points, the gap may be an old one that the cleaner of Apache Kafka has left.
+        string[] expected = hasRecoveryPoints ? ["a", "b", "c"] : ["a", "c"];
+        Assert.Equal(expected, follower.Connect().ReadAll(Topic).Select(static record => record.Value));
     }
 
     private static long NotedRecoveryPoint(SteppedMember member) =>
