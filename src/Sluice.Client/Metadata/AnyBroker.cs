@@ -20,8 +20,7 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
         {
             try
             {
-                BrokerConnection connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
-                return await request(connection, cancellationToken).ConfigureAwait(false);
+                return await RequestAsync(address, request, cancellationToken).ConfigureAwait(false);
             }
             catch (KafkaException failure) when (failure.IsRetriable)
             {
@@ -33,6 +32,23 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
             }
         }
         throw unsupported ?? ClientErrors.Unreachable(failures);
+    }
+
+    /// <summary>Brokers close idle connections at any moment, so the loss of an old one says nothing about its broker.</summary>
+    private async Task<TResponse> RequestAsync<TResponse>(
+        BrokerAddress address, Func<BrokerConnection, CancellationToken, Task<TResponse>> request, CancellationToken cancellationToken)
+    {
+        BrokerConnection connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
+        bool isOld = connection.HasServed;
+        try
+        {
+            return await request(connection, cancellationToken).ConfigureAwait(false);
+        }
+        catch (KafkaException failure) when (isOld && failure.Error.Code == ErrorCode.NetworkException)
+        {
+            connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
+            return await request(connection, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private BrokerAddress[] Choose(ClusterView view)

@@ -1,3 +1,4 @@
+using Sluice.Protocol;
 using Sluice.Testing;
 using Xunit;
 
@@ -27,5 +28,16 @@ public sealed class MetadataAgeTests
             await cluster.AdvanceAsync(TimeSpan.FromMinutes(minutesBetweenRecords), Token);
         }
         Assert.Equal(2, partitions.Count);
+    }
+
+    [Fact]
+    public async Task A_request_is_repeated_if_the_only_broker_closes_an_old_connection_just_then()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(cancellationToken: Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        await kafka.PingAsync(Token);
+        cluster.Faults.On(ApiKey.Metadata).Times(1).DropConnection();
+
+        await kafka.PingAsync(Token);
     }
 }
