@@ -58,6 +58,9 @@ internal sealed class ClusterClients
     public bool AreDone => _producers.All(static one => one.IsDone) && _committers.All(static one => one.IsDone) && _groups.AreStable
         && _consumers.All(static one => one.HasReadAll);
 
+    /// <summary>A follower that gets one batch with each fetch may never catch up with producers that don't pause.</summary>
+    public bool AreProducersPaused { get; set; }
+
     /// <summary>True if every replica was read.</summary>
     public bool HaveReadReplicas => _replicaReaders.All(static one => one.HasReadAll);
 
@@ -66,7 +69,7 @@ internal sealed class ClusterClients
 
     public void Turn()
     {
-        foreach (ClusterProducer producer in _producers) producer.Turn();
+        foreach (ClusterProducer producer in AreProducersPaused ? [] : _producers) producer.Turn();
         foreach (ClusterConsumer consumer in _consumers) consumer.Turn();
         foreach (ClusterConsumer reader in _replicaReaders) reader.Turn();
         foreach (ClusterCommitter committer in _committers) committer.Turn();

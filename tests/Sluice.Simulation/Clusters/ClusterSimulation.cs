@@ -110,7 +110,9 @@ internal sealed class ClusterSimulation : IDisposable
     /// <summary>A healthy cluster must go on without any one of its nodes, wherever the others are enough to acknowledge records.</summary>
     private void WorkWithoutOneNode()
     {
+        _clients!.AreProducersPaused = true;
         StepUntil(() => AreServing() && _world.AreAllInSync && _metadata.AreEqual() && _world.Cluster.Leader is not null);
+        _clients.AreProducersPaused = false;
         SteppedMember away = _world.Cluster.Members[_world.Random.NextInt(_world.Cluster.Size)];
         VoterSet voters = _world.Cluster.Leader!.Metadata!.Node.Membership.Voters;
         if (voters.Count < 3 && voters.Find(away.Id) is not null) return;
