@@ -24,6 +24,7 @@ public sealed class EpochHistory
     public void Assign(int epoch, long startOffset)
     {
         if (_starts.Count > 0 && _starts[^1].Epoch == epoch) return;
+        if (_starts is [var only] && only.StartOffset == startOffset) _starts.Clear(); // a snapshot has replaced all of its records
         Check.That(_starts.Count == 0 || (_starts[^1].Epoch < epoch && _starts[^1].StartOffset < startOffset));
         _starts.Add(new EpochStart(epoch, startOffset));
     }
