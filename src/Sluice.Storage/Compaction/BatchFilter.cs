@@ -31,6 +31,9 @@ internal sealed class BatchFilter(
     /// </summary>
     public ReadOnlySpan<byte> Rewritten => _output.Written;
 
+    /// <summary>The lowest offset of a tombstone that no compaction had met before.</summary>
+    public long FirstNewTombstone { get; private set; } = long.MaxValue;
+
     /// <summary>Decides what stays of a batch.</summary>
     /// <param name="bytes">The batch, whose checksum is right.</param>
     /// <param name="mustStay">Leaves at least a header, because the batch holds the last offsets of its segment.</param>
@@ -114,6 +117,7 @@ internal sealed class BatchFilter(
             if (!stays) continue;
             left++;
             hasTombstone |= records.ValueIsNull;
+            if (records.ValueIsNull && !header.HasDeleteHorizon) FirstNewTombstone = Math.Min(FirstNewTombstone, records.Offset);
         }
 
         ThrowIfMalformed(in records, header.BaseOffset);

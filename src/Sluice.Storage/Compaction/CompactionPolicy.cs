@@ -13,15 +13,15 @@ internal static class CompactionPolicy
     /// <param name="segments">All segments; the last one is active.</param>
     /// <param name="settings">The settings of the topic.</param>
     /// <param name="cleanerOffset">The offset up to which the log was compacted, as its checkpoint says.</param>
-    /// <param name="logStartOffset">The first offset of the log.</param>
     /// <param name="lastStableOffset">Everything below is committed and belongs to no open transaction.</param>
     /// <param name="flushedEnd">Everything below is flushed, with its indexes.</param>
     /// <param name="nowMs">The current time.</param>
     public static LogDirtiness Measure(
-        ReadOnlySpan<SegmentToCompact> segments, LogSettings settings, long cleanerOffset, long logStartOffset, long lastStableOffset,
-        long flushedEnd, long nowMs, long expiryMs)
+        ReadOnlySpan<SegmentToCompact> segments, LogSettings settings, long cleanerOffset, long lastStableOffset, long flushedEnd,
+        long nowMs, long expiryMs)
     {
-        long firstDirty = Math.Max(cleanerOffset, logStartOffset);
+        // Records below the log start count, too: a crash can bring them back, and then their keys must have been compared.
+        long firstDirty = Math.Max(cleanerOffset, segments[0].BaseOffset);
         long end = segments[0].BaseOffset;
         long cleanBytes = 0;
         long dirtyBytes = 0;

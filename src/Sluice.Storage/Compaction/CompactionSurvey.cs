@@ -18,8 +18,7 @@ internal static class CompactionSurvey
             flushedEnd = Math.Min(state.RecoveryPoint, state.IndexedEnd);
         }
 
-        return CompactionPolicy.Measure(
-            segments, state.Settings, cleanerOffset, state.LogStartOffset, lastStableOffset, flushedEnd, nowMs, expiryMs);
+        return CompactionPolicy.Measure(segments, state.Settings, cleanerOffset, lastStableOffset, flushedEnd, nowMs, expiryMs);
     }
 
     /// <summary>Timestamps are read, perhaps from the disk, only if a setting of the topic needs them.</summary>

@@ -110,6 +110,7 @@ public sealed class LogCompaction : IDisposable
     private IEnumerable<CompactionStep> Run()
     {
         foreach (CompactionStep step in _keys.Run()) yield return step;
+        if (EndOffset <= _plan.FirstDirtyOffset) yield return CompactionStep.Abandoned; // all dirty segments are gone
         foreach (CompactionStep step in _rewriter.Run()) yield return step;
         using var held = _plan.State.Lock.EnterScope();
         _plan.State.CleanerOffset = EndOffset;

@@ -54,6 +54,14 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
                 foreach (CompactionStep step in Rewrite(file, member, isLast: member == i + count - 1)) yield return step;
             }
 
+            if (_filter.FirstNewTombstone < plan.FirstDirtyOffset)
+            {
+                // The cleaner offset is wrong, perhaps because the folder was restored. An older value would outlive the tombstone.
+                using (plan.State.Lock.EnterScope()) plan.State.CleanerOffset = 0;
+                yield return CompactionStep.Abandoned;
+                yield break;
+            }
+
             if (_cleaned is null) continue;
             _cleaned.Finish();
             yield return CompactionStep.Replace;

@@ -69,5 +69,5 @@ public sealed class CompactionPolicyTests
 
     private static LogDirtiness Measure(
         long cleanerOffset = 0, long lastStableOffset = 35, long flushedEnd = 30, LogSettings? settings = null) =>
-        CompactionPolicy.Measure(Segments, settings ?? new LogSettings(), cleanerOffset, 0, lastStableOffset, flushedEnd, Now, Now);
+        CompactionPolicy.Measure(Segments, settings ?? new LogSettings(), cleanerOffset, lastStableOffset, flushedEnd, Now, Now);
 }

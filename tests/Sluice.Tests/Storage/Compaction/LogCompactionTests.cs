@@ -3,6 +3,7 @@ using Sluice.Protocol.Records;
 using Sluice.Storage.Compaction;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Logs;
+using Sluice.Storage.Segments;
 using Sluice.Tests.Storage.Logs;
 using Xunit;
 
@@ -174,6 +175,57 @@ public sealed class LogCompactionTests
         log.Fixture.Recover(); // without the policy and the checkpoint, a gap between segments would count as a loss
         Assert.Empty(log.Log.RecoveryLosses);
         Assert.Equal(12, log.Log.LogEndOffset);
+    }
+
+    /// <summary>The checkpoint of the log start is written later than that of the cleaner.</summary>
+    [Fact]
+    public void A_deleted_key_stays_deleted_if_a_crash_undoes_DeleteRecords()
+    {
+        using var log = new KeyedLog(static settings => settings with { DeleteRetentionMs = 0 });
+        log.Write("gone=old");
+        log.Write("gone");
+        log.Write("a=1");
+        log.Log.AdvanceLogStart(2);
+        log.Compact();
+        long cleanerOffset = log.Log.CleanerOffset;
+        log.Log.Dispose();
+        log.Fixture.Open(clean: false, recoveryPoint: 3, highWatermark: 3, cleanerOffset: cleanerOffset);
+
+        log.Write("b=1");
+        log.Compact(KeyedLog.Now + 1);
+
+        Assert.Equal("2:a=1 3:b=1", log.Records());
+    }
+
+    [Fact]
+    public void A_deleted_key_stays_deleted_if_the_checkpoint_is_of_a_newer_copy_of_the_log()
+    {
+        using var log = new KeyedLog(static settings => settings with { DeleteRetentionMs = 0 });
+        log.Write("gone=old");
+        log.Write("gone");
+        log.Roll();
+        log.Log.Close(clean: true);
+        log.Fixture.Open(clean: true, recoveryPoint: 2, highWatermark: 2, cleanerOffset: 2);
+
+        for (int round = 1; round <= 3; round++)
+        {
+            log.Write($"a={round}");
+            log.Compact(KeyedLog.Now + round);
+        }
+
+        Assert.Equal("4:a=3", log.Records());
+    }
+
+    [Fact]
+    public void A_round_that_finds_no_segment_does_not_count_as_done()
+    {
+        using var log = new KeyedLog();
+        log.Write("a=1");
+        log.Roll();
+        log.Fixture.Reopen();
+        log.Fixture.Disk.DeleteFile(SegmentFiles.Path(log.Fixture.Path, 0, SegmentFiles.Log));
+
+        Assert.Equal(CompactionStep.Abandoned, log.CompactOnly());
     }
 
     [Fact]
