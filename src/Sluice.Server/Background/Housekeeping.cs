@@ -18,7 +18,10 @@ internal sealed class Housekeeping
     private const long DeletionIntervalMs = 1_000;
     private const long ProducerLimitIntervalMs = 5_000;
 
-    /// <summary>The first round of retention deletes nothing by time, so another one follows soon.</summary>
+    /// <summary>
+    /// The first round of retention deletes nothing by time, so another one follows soon. It must not be close to a regular one, because
+    /// two rounds that see the same wrong time believe it.
+    /// </summary>
     private const long SecondRetentionMs = 120_000;
 
     private readonly DiskSettings _settings;
@@ -126,12 +129,14 @@ internal sealed class Housekeeping
     {
         Repeat(_settings.InitialTaskDelayMs, _settings.RetentionCheckIntervalMs,
             lane => _retention.DeleteOldSegments(Partitions(), lane));
-        Lane.Arm(
-            new ActionTimer(lane =>
+        if (_settings.RetentionCheckIntervalMs >= 2 * SecondRetentionMs)
+        {
+            var second = new ActionTimer(lane =>
             {
                 if (_areLogsOpen) _retention.DeleteOldSegments(Partitions(), lane);
-            }),
-            Lane.Now.PlusMs(_settings.InitialTaskDelayMs + SecondRetentionMs));
+            });
+            Lane.Arm(second, Lane.Now.PlusMs(_settings.InitialTaskDelayMs + SecondRetentionMs));
+        }
         Repeat(_settings.InitialTaskDelayMs, _settings.RecoveryPointCheckpointIntervalMs,
             _ => _checkpoints.WriteRecoveryPoints(OpenLogs()));
         Repeat(_settings.HighWatermarkCheckpointIntervalMs, _settings.HighWatermarkCheckpointIntervalMs, _ => WriteHighWatermarks());

@@ -62,6 +62,24 @@ public sealed class ClockJumpTests
         Assert.Equal(1, node.Node!.View.Topics.Find("t")![0]!.Log!.LogStartOffset);
     }
 
+    [Fact]
+    public void A_clock_that_is_wrong_for_seconds_deletes_no_records_whenever_that_happens()
+    {
+        for (int atMs = 28_000; atMs < 300_000; atMs += 30_000)
+        {
+            SteppedNode node = SteppedNode.Running(options: SteppedOptions.With(("log.retention.check.interval.ms", "30000")));
+            node.Connect().CreateTopic("t");
+            node.Connect().Produce("t", 0, Batches.Of("a"));
+            node.RunFor(atMs);
+
+            node.Time.JumpWall(TenYearsMs);
+            node.RunFor(6_000);
+            node.Time.JumpWall(-TenYearsMs);
+
+            Assert.Equal(0, node.Node!.View.Topics.Find("t")![0]!.Log!.LogStartOffset);
+        }
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

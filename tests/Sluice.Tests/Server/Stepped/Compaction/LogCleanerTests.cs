@@ -115,7 +115,7 @@ public sealed class LogCleanerTests
         for (int i = 0; i < 20; i++) Write(_node, client, "c", "k", "new");
 
         client = Restart();
-        _node.RunFor(40_000); // until the clock was compared
+        _node.RunFor(160_000); // until the clock was compared
         client.AlterTopic("c", ("min.compaction.lag.ms", "0"));
         for (int i = 0; i < 8; i++) Write(_node, client, "c", "k", "new");
 
@@ -150,10 +150,10 @@ public sealed class LogCleanerTests
         _node.RunFor(400_000); // until the clock was compared
 
         _node.Time.JumpWall(DayMs);
-        _node.RunFor(2000);
+        _node.RunFor(250_000); // includes one check of the retention
         _node.Time.JumpWall(-DayMs);
 
-        Assert.Equal(10, _client.ReadAll("c").Count);
+        Assert.Equal(10, _node.Connect().ReadAll("c").Count);
     }
 
     [Fact]
@@ -177,7 +177,7 @@ public sealed class LogCleanerTests
         _node.Disk.CreateDirectory("/data/c-0");
         foreach ((string name, byte[] content) in backup) AtomicFile.Write(_node.Disk, $"/data/c-0/{name}", content);
         _node.Start();
-        _node.RunFor(40_000); // until the clock was compared
+        _node.RunFor(160_000); // until the clock was compared
         SteppedClient client = _node.Connect();
         for (int i = 0; i < 8; i++) Write(_node, client, "c", "k", "new");
 
