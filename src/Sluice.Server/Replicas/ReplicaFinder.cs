@@ -30,6 +30,9 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     /// <summary>The folders of replicas that were being moved to this directory.</summary>
     public List<PartitionDirectoryEntry> Copies { get; } = [];
 
+    /// <summary>The old folders of only replicas that were moved away. They are needed if the new ones are lost.</summary>
+    public List<(TopicPartition Partition, string Path)> LeftBehind { get; } = [];
+
     /// <summary>Adds the logs of the replicas to the queue.</summary>
     public void Find(LogQueue queue)
     {
@@ -112,8 +115,13 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     private void Delete(PartitionDirectoryEntry entry)
     {
         TopicPartition partition = PartitionOf(entry);
-        if (HasOnlyReplica(entry)) _moved.Add(partition);
-        else if (ReadTopicId(entry) is { } id && !IsCurrent(partition, id)) _replaced.Add(partition);
+        if (HasOnlyReplica(entry))
+        {
+            _moved.Add(partition);
+            LeftBehind.Add((partition, entry.Path));
+            return;
+        }
+        if (ReadTopicId(entry) is { } id && !IsCurrent(partition, id)) _replaced.Add(partition);
         services.Delete(new PendingDeletion(entry.Path, IsDirectory: true, DelayMs: 0));
     }
 

@@ -25,6 +25,7 @@ internal sealed class ReplicaLoader(
     private readonly Dictionary<TopicPartition, PartitionLog> _logs = [];
     private readonly Dictionary<TopicPartition, MissingReplica> _missing = [];
     private readonly List<(PartitionDirectoryEntry Copy, LogDirectory Target)> _unfinishedMoves = [];
+    private readonly List<(TopicPartition Partition, string Path)> _leftBehind = [];
     private readonly List<Lane> _lanes = [];
     private int _unfinishedWork = 1;
     private volatile bool _isCancelled;
@@ -55,6 +56,11 @@ internal sealed class ReplicaLoader(
         if (Interlocked.Decrement(ref _unfinishedWork) > 0) return;
         foreach (Lane lane in _lanes) services.Scheduler.Stop(lane);
         foreach (TopicPartition moved in _logs.Keys) _missing.Remove(moved); // the checkpoints of its old directory may still contain it
+        foreach ((TopicPartition partition, string path) in _leftBehind)
+        {
+            if (_logs.GetValueOrDefault(partition) is { Directory.IsOffline: false })
+                services.Delete(new PendingDeletion(path, IsDirectory: true, DelayMs: 0));
+        }
         caller.Post(_ => onLoaded(new LoadedReplicas(image.Topics, _logs, _missing, _unfinishedMoves)));
     }
 
@@ -69,6 +75,7 @@ internal sealed class ReplicaLoader(
             {
                 foreach (MissingReplica missing in finder.Missing) _missing[missing.Partition] = missing;
                 foreach (PartitionDirectoryEntry copy in finder.Copies) _unfinishedMoves.Add((copy, directory));
+                _leftBehind.AddRange(finder.LeftBehind);
             }
         }
         catch (Exception failure)

@@ -271,6 +271,25 @@ public sealed class ReplicaMoveTests : IDiskFaults
         Assert.Equal(["a"], _client.ReadAll("new").Select(static record => record.Value));
     }
 
+    [Fact]
+    public void The_folder_that_a_move_left_behind_stays_while_the_new_directory_is_offline()
+    {
+        Move("/b");
+        _node.RunUntil(() => Place == "/b");
+        _node.Kill();
+
+        _failing = "/b";
+        Restart();
+        _node.RunFor(10_000);
+        string left = Assert.Single(Folders("/a"));
+        Assert.Contains(_node.Disk.List($"/a/{left}"), static file => file.Length > 900_000);
+
+        _node.Kill();
+        _failing = null;
+        Restart();
+        _node.RunUntil(() => !Folders("/a").Any());
+    }
+
     /// <summary>The replica gets its first records in the new directory, before the metadata says that it is there.</summary>
     [Fact]
     public void No_empty_replica_takes_the_place_of_one_that_was_empty_when_it_was_moved()
