@@ -3,7 +3,7 @@ using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas;
 
-/// <summary>What is logged about the replicas on this node: events 50 to 59, 74 and 75.</summary>
+/// <summary>What is logged about the replicas on this node: events 50 to 59, 74, 75 and 79.</summary>
 internal static partial class ReplicaLogMessages
 {
     [LoggerMessage(50, LogLevel.Warning, "{Path} is ignored, because it is not the folder of a partition.")]
@@ -22,9 +22,9 @@ internal static partial class ReplicaLogMessages
 
     [LoggerMessage(54, LogLevel.Warning,
         "The replica of {Partition} is offline, because the log directory that holds its records is missing, offline or incomplete. Repair "
-        + "or restore the directory and restart the node. A folder whose name begins in the same way and ends with -stray may have the "
-        + "records: stop the node, and give the folder its old name. If the records are lost for good, delete the topic, or let only this "
-        + "partition begin again: create its folder with the file partition.metadata, as the operations guide says.")]
+        + "or restore the directory and restart the node. A folder whose name begins in the same way and ends with -stray or -delete may "
+        + "have the records: stop the node, and give the folder its old name. If the records are lost for good, delete the topic, or let "
+        + "only this partition begin again: create its folder with the file partition.metadata, as the operations guide says.")]
     public static partial void ReplicaOffline(this ILogger log, TopicPartition partition);
 
     [LoggerMessage(74, LogLevel.Warning,
@@ -39,6 +39,11 @@ internal static partial class ReplicaLogMessages
     [LoggerMessage(55, LogLevel.Warning,
         "The replica of {Partition} is offline: {Reason}. Use a topic with a shorter name or fewer partitions.")]
     public static partial void NameTooLong(this ILogger log, TopicPartition partition, string reason);
+
+    [LoggerMessage(79, LogLevel.Warning,
+        "The replica of {Partition} is offline, because the file system of {Directory} ignores case, and another topic has nearly the same "
+        + "name. Delete the new topic, and choose another name.")]
+    public static partial void NameTaken(this ILogger log, TopicPartition partition, string directory);
 
     [LoggerMessage(56, LogLevel.Warning,
         "{Path} is not used, because the replica belongs to another log directory, which is offline and may have newer records.")]

@@ -21,6 +21,11 @@ internal sealed class ReplicaLogs(ReplicaServices services, ReplicaPlacement pla
         {
             try
             {
+                if (directory.HasOtherSpellingOf(name))
+                {
+                    services.Log.NameTaken(name, directory.Path);
+                    return null;
+                }
                 if (directory.ClearPlaceOf(name) is { } stray) services.Log.StrayRenamed($"{directory.Path}/{name}", stray);
                 return PartitionLog.Open(directory, name, settings.Of(name.Topic),
                     new LogOpenState(topicId, CleanShutdown: true, RecoveryPoint: 0, LogStartOffset: 0, HighWatermark: 0), nowMs);

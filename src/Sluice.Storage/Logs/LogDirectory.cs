@@ -173,6 +173,13 @@ public sealed class LogDirectory : IDisposable
         return Disk.Find(path) is null ? null : RenameToStray(path, partition);
     }
 
+    /// <summary>Returns true if the file system ignores case, and the folder of another partition has the name of this one.</summary>
+    public bool HasOtherSpellingOf(TopicPartition partition)
+    {
+        string name = $"{PartitionDirectoryName.For(partition)}";
+        return Disk.Find($"{Path}/{name}") is not null && Disk.List(Path).All(entry => entry.Name != name);
+    }
+
     /// <summary>
     /// Renames the folder of a replica that may be deleted, and returns its new path. The next start deletes it if nobody has
     /// done so by then.

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Sluice.Base;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Directories;
@@ -203,5 +204,26 @@ public sealed class LogDirectoryTests
             () => LogDirectory.Open("/d", _services, expected ?? new ExpectedIdentity(1, "cluster"), 0));
         Assert.Equal(problem, thrown.Problem);
         return thrown;
+    }
+
+    [Fact]
+    public void A_folder_with_another_spelling_is_noticed_if_the_file_system_ignores_case()
+    {
+        using var fixture = new LogFixture(disk: DispatchProxy.Create<IDisk, CaseBlindDisk>());
+        fixture.Open();
+        Assert.True(fixture.Directory.HasOtherSpellingOf(new TopicPartition("T", 0)));
+        Assert.False(fixture.Directory.HasOtherSpellingOf(new TopicPartition("t", 0)));
+        Assert.False(fixture.Directory.HasOtherSpellingOf(new TopicPartition("u", 0)));
+    }
+
+#pragma warning disable CA1812, CA1852 // DispatchProxy derives a class from it.
+    internal class CaseBlindDisk : DispatchProxy
+#pragma warning restore CA1812, CA1852
+    {
+        private readonly MemoryDisk _disk = new();
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => targetMethod!.Name == nameof(IDisk.Find)
+            ? _disk.Find(((string)args![0]!).Replace('T', 't'))
+            : targetMethod.Invoke(_disk, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
     }
 }
