@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Sluice.Server.Background;
 
-/// <summary>What is logged about retention: events 76 and 77.</summary>
+/// <summary>What is logged about retention: events 76 to 78.</summary>
 internal static partial class RetentionLogMessages
 {
     [LoggerMessage(76, LogLevel.Information,
@@ -16,4 +16,9 @@ internal static partial class RetentionLogMessages
         + "timestamps say, but searches by time may miss them. If you delete its .timeindex file while the node is stopped, the next "
         + "start builds it again.")]
     public static partial void TimeIndexDamaged(this ILogger log, long baseOffset, TopicPartition partition);
+
+    [LoggerMessage(78, LogLevel.Warning,
+        "The file of the segment at offset {BaseOffset} of {Partition} is missing in {Path}, so consumers cannot go on there. Put it back. "
+        + "If it is lost, restart the node: then consumers pass over its records.")]
+    public static partial void SegmentMissing(this ILogger log, long baseOffset, TopicPartition partition, string path);
 }

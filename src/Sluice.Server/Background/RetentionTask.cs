@@ -18,18 +18,22 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
     private const long ShortestIdleMs = 5 * 60 * 1000; // producers repeat a batch for two minutes by default
 
     private readonly Dictionary<LogDirectory, StrongBox<int>> _unfinished = []; // the number of logs that are still to be visited
+    private (Instant Now, long NowMs)? _lastRound;
     private long _maxIdleMs = LongestIdleMs;
 
     public void DeleteOldSegments(IEnumerable<Partition> partitions, Lane lane)
     {
+        // The cleaner reads the clock between the rounds, so the last one ends only now.
+        if (_lastRound is { } last) clock.EndRound(last.Now, last.NowMs);
+        _lastRound = (lane.Now, lane.NowMs);
         long nowMs = clock.TimeMs(lane.Now, lane.NowMs);
-        clock.EndRound(lane.Now, lane.NowMs);
         VisitLogs(partitions, lane, (log, _) =>
         {
             RetentionCounts deleted = log.DeleteOldSegments(nowMs);
             if (deleted.Total > 0)
                 logger.SegmentsDeleted(log.Partition, deleted.Expired, deleted.Oversized, deleted.BelowLogStart, log.LogStartOffset);
             foreach (long baseOffset in log.TakeWrongTimeIndexes()) logger.TimeIndexDamaged(baseOffset, log.Partition);
+            foreach (long baseOffset in log.FindMissingSegments()) logger.SegmentMissing(baseOffset, log.Partition, log.Path);
             List<PendingDeletion> renamed = []; // includes files that recovery and truncation have replaced
             log.TakePendingDeletions(renamed);
             foreach (PendingDeletion deletion in renamed) delete(deletion);

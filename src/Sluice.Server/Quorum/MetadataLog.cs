@@ -63,7 +63,7 @@ internal sealed class MetadataLog : IDisposable
             // controllers may have records of an older epoch there.
             log.TruncateTo(log.LogEndOffset, nowMs);
             bool endsEarly = latest.Offset > log.LogEndOffset || (log.LatestEpoch >= 0 && latest.Epoch > log.LatestEpoch);
-            if (endsEarly) log.TruncateFullyAndStartAt(latest.Offset, nowMs);
+            if (endsEarly || IsHalfReplaced(log, latest.Offset)) log.TruncateFullyAndStartAt(latest.Offset, nowMs);
             snapshots.DeleteBelow(log.LogStartOffset);
             if (log.LogStartOffset > 0 && snapshots.Count == 0)
             {
@@ -226,6 +226,15 @@ internal sealed class MetadataLog : IDisposable
 
     /// <summary>Closes the files without writing anything.</summary>
     public void Dispose() => _log.Dispose();
+
+    /// <summary>True if a crash interrupted <see cref="Install"/>, so that the log has old segments before an empty new one.</summary>
+    private static bool IsHalfReplaced(PartitionLog log, long snapshotEnd)
+    {
+        if (log.LogEndOffset != snapshotEnd || log.LogStartOffset == snapshotEnd) return false;
+        LogRead last = log.Read(snapshotEnd - 1, maxBytes: 1, wholeFirstBatch: true, snapshotEnd);
+        last.Region?.File.Dispose();
+        return last is { Error: ErrorCode.None, Region: null };
+    }
 
     private static string PathIn(LogDirectory directory) => $"{directory.Path}/{Partition}";
 

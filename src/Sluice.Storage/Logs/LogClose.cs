@@ -26,6 +26,7 @@ internal static class LogClose
         state.TopicIdIsUnsynced = false;
         state.Directory.Disk.SyncDirectory(state.Path);
         state.DirectoryIsDirty = false;
+        state.RemovedBelow = 0;
         state.IsFolderDurable = true;
         state.RecoveryPoint = state.LogEndOffset;
         state.IndexedEnd = active.BaseOffset;

@@ -53,6 +53,7 @@ internal sealed class LogLoader
         LoadProducers();
         _state.SetHighWatermark(_opening.HighWatermark);
         _state.MayHaveRemovedFiles |= !_opening.CleanShutdown;
+        if (_state.MayHaveRemovedFiles) _state.RemovedBelow = _opening.LogStartOffset;
         if (_state.LogEndOffset > 0) return;
 
         // The last run may have ended without a flush of this log.

@@ -250,6 +250,12 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         if (!isDamaged) state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.Missing, state.LogEndOffset, end, 0));
         if (state.Segments.Count > 0)
         {
+            // The gap gets a segment of its own, which the missing file replaces if somebody puts it back.
+            if (!isDamaged && state.Segments.Active.SizeBytes > 0)
+            {
+                Finish();
+                state.AddSegment(state.LogEndOffset, nowMs);
+            }
             if (!isDamaged) FillGap(state.Segments.Active, end, state.Epochs.LatestEpoch);
             Finish();
         }

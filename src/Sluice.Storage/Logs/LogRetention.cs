@@ -21,6 +21,8 @@ internal static class LogRetention
             if (count == state.Segments.Count) LogRoll.Roll(state, state.LogEndOffset, nowMs);
             FlushFirst(state, count);
             foreach (LogSegment segment in TakeFirst(state, count)) state.DeleteFiles(segment);
+            state.Directory.Disk.SyncDirectory(state.Path);
+            using (state.Lock.EnterScope()) state.RemovedBelow = 0;
             return counts;
         }
         catch (DiskException e)
@@ -28,6 +30,27 @@ internal static class LogRetention
             state.Directory.TakeOffline(e);
             return default;
         }
+    }
+
+    public static List<long> FindMissingSegments(LogState state)
+    {
+        List<long> missing = [];
+        try
+        {
+            for (int i = 0; i < state.Segments.Count && !state.IsClosed && !state.Directory.IsOffline; i++)
+            {
+                LogSegment segment = state.Segments[i];
+                if (!segment.Log.HasFailedToOpen) continue;
+                string path = SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.Log);
+                if (!state.Directory.Disk.FileExists(path)) missing.Add(segment.BaseOffset);
+            }
+        }
+        catch (DiskException e)
+        {
+            state.Directory.TakeOffline(e);
+        }
+
+        return missing;
     }
 
     /// <summary>
@@ -48,6 +71,7 @@ internal static class LogRetention
         using var held = state.Lock.EnterScope();
         LogSegment[] taken = state.Segments.TakeFirst(count);
         state.AdvanceStart(state.Segments[0].BaseOffset);
+        state.RemovedBelow = state.LogStartOffset;
         return taken;
     }
 

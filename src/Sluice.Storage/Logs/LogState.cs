@@ -110,6 +110,9 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     /// <summary>True if files may have been removed that could come back with a power cut, until the folder is flushed.</summary>
     public bool MayHaveRemovedFiles { get; set; }
 
+    /// <summary>Segments below this offset were removed, but a power cut could bring them back. 0 if there are none.</summary>
+    public long RemovedBelow { get; set; }
+
     /// <summary>True if files were created, removed or renamed since the directory was last synced.</summary>
     public bool DirectoryIsDirty { get; set; }
 

@@ -27,6 +27,8 @@ internal static class LogTruncation
                 SetEnd(state, Math.Max(cut.EndOffset, Math.Min(offset, state.LogStartOffset)));
             }
 
+            DeleteSnapshotsBehind(state, state.LogEndOffset);
+
             // The last segment goes first, and the removals reach the disk before the cut: a crash must never leave a gap, nor a segment
             // behind the end of the one before it.
             for (int i = dropped.Length - 1; i >= 0; i--) state.DeleteFiles(dropped[i]);
@@ -55,12 +57,15 @@ internal static class LogTruncation
             state.Epochs.Clear();
             state.ReplaceProducers(new ProducerStates(state.Directory.ProducerBudget));
             state.LogStartOffset = offset;
+            state.RemovedBelow = offset;
             SetEnd(state, offset);
         }
 
+        DeleteSnapshotsBehind(state, -1);
         for (int i = dropped.Length - 1; i >= 0; i--) state.DeleteFiles(dropped[i]);
-        foreach (long snapshot in ProducerSnapshots.List(state)) ProducerSnapshots.Delete(state, snapshot);
         using (state.Lock.EnterScope()) state.AddSegment(first);
+        state.Directory.Disk.SyncDirectory(state.Path);
+        using (state.Lock.EnterScope()) state.RemovedBelow = 0;
         state.SaveEpochs();
     }
 
@@ -79,15 +84,20 @@ internal static class LogTruncation
         state.SetHighWatermark(state.HighWatermark);
     }
 
+    /// <summary>
+    /// Deletes producer snapshots durably, before the records go. A start takes one that lies behind the end of the log for the proof that
+    /// flushed records are missing.
+    /// </summary>
+    private static void DeleteSnapshotsBehind(LogState state, long end)
+    {
+        List<long> behind = ProducerSnapshots.List(state).FindAll(offset => offset > end);
+        foreach (long offset in behind) ProducerSnapshots.Delete(state, offset);
+        if (behind.Count > 0) state.Directory.Disk.SyncDirectory(state.Path);
+    }
+
     private static void ReloadProducers(LogState state)
     {
         List<long> offsets = ProducerSnapshots.List(state);
-        for (int i = offsets.Count - 1; i >= 0 && offsets[i] > state.LogEndOffset; i--)
-        {
-            ProducerSnapshots.Delete(state, offsets[i]);
-            offsets.RemoveAt(i);
-        }
-
         var producers = new ProducerStates(state.Directory.ProducerBudget);
         long from = ProducerSnapshots.Load(state, producers, offsets, state.LogStartOffset, state.LogEndOffset);
         ProducerReplay.Run(state, producers, from, state.LogEndOffset);

@@ -90,10 +90,10 @@ public sealed class PartitionLog : IDisposable
     public int SegmentCount => _state.Segments.Count;
 
     /// <summary>
-    /// The log start for its checkpoint. It is noted even if it is the base of the first segment, because a power loss can bring back
-    /// segments that were removed before.
+    /// The log start for its checkpoint, or null if the files show it. Then older segments that somebody restores are not deleted again.
     /// </summary>
-    public long? LogStartToNote => LogStartOffset > 0 ? LogStartOffset : null;
+    public long? LogStartToNote => _state.Segments.Count == 0 || LogStartOffset > _state.Segments[0].BaseOffset ? LogStartOffset
+        : _state.RemovedBelow > 0 ? Math.Min(_state.RemovedBelow, LogStartOffset) : null;
 
     /// <summary>What was found damaged or missing when the log was opened. The server writes it to its log.</summary>
     public IReadOnlyList<RecoveryLoss> RecoveryLosses => _state.RecoveryLosses;
@@ -238,6 +238,9 @@ public sealed class PartitionLog : IDisposable
         _state.WrongTimeIndexes.Clear();
         return taken;
     }
+
+    /// <summary>Writer: returns the base offsets of segments that a reader has missed, because somebody has deleted them.</summary>
+    public List<long> FindMissingSegments() => LogRetention.FindMissingSegments(_state);
 
     /// <summary>
     /// Writer: measures how much of the log can be compacted; nothing while it is being moved. The times are those of

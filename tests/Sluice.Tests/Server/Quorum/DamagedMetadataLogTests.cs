@@ -1,12 +1,16 @@
 using System.Globalization;
 using Sluice.Base;
+using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
+using Sluice.Metadata.Snapshots;
 using Sluice.Protocol.Records;
+using Sluice.Replication.Raft;
 using Sluice.Server.Controllers;
 using Sluice.Server.Quorum;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Segments;
 using Xunit;
 
 namespace Sluice.Tests.Server.Quorum;
@@ -154,6 +158,22 @@ public sealed class DamagedMetadataLogTests
 
         Assert.Null(later.Failure);
         Assert.True(later.Driver.Node.Log.EndOffset > end);
+    }
+
+    [Fact]
+    public void A_start_finishes_to_replace_the_log_by_a_snapshot_of_the_leader()
+    {
+        MetadataFixture node = new MetadataFixture().RunWithBroker();
+        var id = new OffsetAndEpoch(node.Driver.Node.Log.EndOffset + 5, node.Driver.Node.Epoch);
+        var content = new SnapshotContent(0, null, [.. ImageWriter.Write(node.Image)]);
+        node.Close();
+        string folder = Path.GetDirectoryName(Log)!;
+        SnapshotFile.Write(node.Disk, folder, new StoredSnapshot(id, content), 0);
+        node.Disk.Open(SegmentFiles.Path(folder, id.Offset, SegmentFiles.Log), DiskOpenMode.OpenOrCreate).Dispose();
+
+        using var later = new MetadataFixture(node.Disk, dynamicQuorum: false);
+
+        Assert.Equal(id.Offset, later.Driver.Node.Log.StartOffset);
     }
 
     private static (MemoryDisk Disk, List<(long Position, long Offset)> Batches) Make(bool isClean)

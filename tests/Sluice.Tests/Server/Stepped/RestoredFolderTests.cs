@@ -2,12 +2,13 @@ using Sluice.Protocol.Records;
 using Sluice.Server.Partitions;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
 using Xunit;
 
 namespace Sluice.Tests.Server.Stepped;
 
-/// <summary>What a node does with the folder of a partition that somebody has put into another log directory.</summary>
+/// <summary>What a node does with files of a partition that somebody has restored, or has put into another log directory.</summary>
 public sealed class RestoredFolderTests
 {
     private const long CheckpointsWrittenMs = 100_000;
@@ -97,4 +98,75 @@ public sealed class RestoredFolderTests
 
         Assert.Equal([(0, "first"), (1, "second")], _node.Connect().ReadAll("t"));
     }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Segments_that_retention_has_deleted_can_be_restored(bool isClean)
+    {
+        string path = WriteSegments("a", "b", "c");
+        (string Name, byte[] Content)[] backup = [.. _node.Disk.List(path).Select(file => (file.Name, Read($"{path}/{file.Name}")))];
+        _node.Start();
+        _node.Connect().AlterTopic("t", ("retention.ms", "1"));
+        _node.RunUntil(() => _node.Node!.View.Topics.Find("t")![0]!.Log!.LogStartOffset == 3);
+        _node.Connect().AlterTopic("t", ("retention.ms", "-1"));
+        _node.RunFor(CheckpointsWrittenMs);
+        if (isClean) _node.Stop();
+        else _node.Kill();
+
+        foreach ((string name, byte[] content) in backup) AtomicFile.Write(_node.Disk, $"{path}/{name}", content);
+        _node.Start();
+        _node.RunFor(CheckpointsWrittenMs);
+
+        Assert.Equal([(0, "a"), (1, "b"), (2, "c")], _node.Connect().ReadAll("t"));
+    }
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 2)]
+    public void Segments_that_were_away_for_one_start_can_be_put_back(long first, long second)
+    {
+        string path = WriteSegments("a", "b", "c");
+        string[] names = [.. _node.Disk.List(path).Select(static file => file.Name)
+            .Where(name => SegmentFiles.TryParseOffset(name, out long offset) && (offset == first || offset == second))];
+        _node.Disk.CreateDirectory("/away");
+        foreach (string name in names) _node.Disk.Rename($"{path}/{name}", $"/away/{name}");
+        _node.Start();
+        _node.RunFor(CheckpointsWrittenMs);
+        _node.Stop();
+
+        foreach (string name in names) _node.Disk.Rename($"/away/{name}", $"{path}/{name}");
+        _node.Start();
+        _node.RunFor(CheckpointsWrittenMs);
+
+        Assert.Equal([(0, "a"), (1, "b"), (2, "c")], _node.Connect().ReadAll("t"));
+    }
+
+    [Fact]
+    public void A_segment_that_disappears_while_the_node_runs_is_reported()
+    {
+        string path = WriteSegments("a", "b", "c");
+        _node.Start();
+        _node.Disk.DeleteFile(SegmentFiles.Path(path, 1, SegmentFiles.Log));
+
+        _node.Connect().Fetch("t", 0, 1);
+
+        _node.RunUntil(() => _node.Log.Lines.Any(static line => line.Contains("offset 1 of t-0 is missing", StringComparison.Ordinal)));
+    }
+
+    /// <summary>Writes each value into a segment of its own, stops the node, and returns the folder of the partition.</summary>
+    private string WriteSegments(params string[] values)
+    {
+        _node.Connect().CreateTopic("t");
+        PartitionLog log = _node.Node!.View.Topics.Find("t")![0]!.Log!;
+        foreach (string value in values)
+        {
+            log.Roll(_node.NowMs);
+            Assert.Equal(0, _node.Connect().Produce("t", 0, Batches.Of(value)).ErrorCode);
+        }
+        _node.Stop();
+        return log.Path;
+    }
+
+    private byte[] Read(string path) => AtomicFile.Read(_node.Disk, path)!;
 }

@@ -1,4 +1,7 @@
+using Sluice.Base;
 using Sluice.Storage.Logs;
+using Sluice.Storage.Segments;
+using Sluice.Tests.Storage.Logs;
 using Xunit;
 
 namespace Sluice.Tests.Storage.Crashes;
@@ -82,6 +85,26 @@ public sealed class LogCrashTests(ITestOutputHelper output)
             run.Restart();
         }
     });
+
+    /// <summary>The metadata log takes a producer snapshot for the proof that everything before it was flushed.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_crash_during_a_truncation_leaves_no_producer_snapshot_behind_the_end_of_the_log(bool isFull)
+    {
+        using var fixture = new LogFixture();
+        for (int i = 0; i < 3; i++) fixture.AppendOk(new Batch());
+        long bytes = fixture.Reopen().SizeBytes;
+        fixture.Memory.SyncAll();
+        string log = SegmentFiles.Path(fixture.Path, 0, SegmentFiles.Log);
+        string snapshot = SegmentFiles.Path(fixture.Path, 3, SegmentFiles.ProducerSnapshot);
+        using var recorder = new CrashRecorder(fixture.Memory, new CrashImages(new Prng(1), cutEvery: 61, samples: 4), image =>
+            Assert.True(image.Find(log)?.Length == bytes || !image.FileExists(snapshot)));
+
+        if (isFull) fixture.Log.TruncateFullyAndStartAt(1, LogFixture.Now);
+        else fixture.Log.TruncateTo(1, LogFixture.Now);
+        recorder.Now();
+    }
 
     private void Play(ulong scenario, int cutEvery, Action<LogCrashRun> script)
     {
