@@ -184,6 +184,8 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
     {
         if (!_members.Remove(member.Id)) return;
         if (member.InstanceId is not null && FindInstance(member.InstanceId) == member) _instances.Remove(member.InstanceId);
+        _members.TrimIfSparse();
+        _instances.TrimIfSparse();
         Count(member, -1);
         TakeJoin(member);
         member.Sync = null;
@@ -233,6 +235,7 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
     internal bool RemovePending(string memberId)
     {
         if (!_pending.Remove(memberId)) return false;
+        _pending.TrimIfSparse();
         shard.HeldBytes -= GroupMemory.Of(memberId);
         return true;
     }
@@ -351,6 +354,7 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
     {
         foreach (string memberId in _pending.Keys) shard.HeldBytes -= GroupMemory.Of(memberId);
         _pending.Clear();
+        _pending.TrimIfSparse();
     }
 
     /// <summary>Counts the protocols of a member and the memory that they take.</summary>
@@ -361,7 +365,7 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
         {
             int count = _supporters.GetValueOrDefault(protocol.Name) + change;
             if (count > 0) _supporters[protocol.Name] = count;
-            else _supporters.Remove(protocol.Name);
+            else if (_supporters.Remove(protocol.Name)) _supporters.TrimIfSparse();
         }
     }
 }

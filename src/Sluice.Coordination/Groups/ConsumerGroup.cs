@@ -98,6 +98,8 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         Subscriptions.Remove(member.Metadata);
         if (member.Metadata.InstanceId is { } instance && FindStatic(instance) == member) _staticMembers.Remove(instance);
         _members.Remove(member.Id);
+        _members.TrimIfSparse();
+        _staticMembers.TrimIfSparse();
         ShardTimers.Cancel(member.SessionTimer);
         ShardTimers.Cancel(member.RebalanceTimer);
     }

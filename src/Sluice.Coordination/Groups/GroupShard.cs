@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Sluice.Base;
 using Sluice.Coordination.Offsets;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Messages;
@@ -60,6 +61,7 @@ public sealed class GroupShard : CoordinatorShard
     internal void Remove(string id)
     {
         if (!_groups.Remove(id, out Group? group)) return;
+        _groups.TrimIfSparse();
         group.OnRemoved(this);
         HeldBytes -= GroupMemory.OfGroup(id);
     }

@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Protocol.Messages;
 
 namespace Sluice.Coordination.Groups;
@@ -86,6 +87,6 @@ internal sealed class GroupSubscriptions
     {
         int count = counts.GetValueOrDefault(key) + change;
         if (count > 0) counts[key] = count;
-        else counts.Remove(key);
+        else if (counts.Remove(key)) counts.TrimIfSparse();
     }
 }

@@ -65,7 +65,7 @@ internal readonly record struct MemberLookup(ConsumerMember? Member, ConsumerMem
             return Refuse(new ApiError(ErrorCode.UnknownMemberId, $"Instance id {instanceId} is unknown."));
         }
         return member.Id == memberId ? new MemberLookup(member, null, null) : Refuse(new ApiError(
-            ErrorCode.FencedInstanceId, $"Static member {memberId} with instance id {instanceId} was fenced by member {member.Id}."));
+            ErrorCode.FencedInstanceId, $"Static member {memberId} with instance id {instanceId} was fenced by member {Cut(member.Id)}."));
     }
 
     /// <summary>
@@ -84,7 +84,10 @@ internal readonly record struct MemberLookup(ConsumerMember? Member, ConsumerMem
     }
 
     private static MemberLookup Unknown(ConsumerGroup group, string memberId) =>
-        Refuse(new ApiError(ErrorCode.UnknownMemberId, $"Member {memberId} is not a member of group {group.Id}."));
+        Refuse(new ApiError(ErrorCode.UnknownMemberId, $"Member {memberId} is not a member of group {Cut(group.Id)}."));
+
+    /// <summary>One LeaveGroup can lead to very many errors, and each would copy an id of 32 KB.</summary>
+    private static ReadOnlySpan<char> Cut(string id) => id.AsSpan(0, Math.Min(id.Length, ApiError.MaxMessageLength));
 
     private static MemberLookup Refuse(ApiError error) => new(null, null, error);
 }

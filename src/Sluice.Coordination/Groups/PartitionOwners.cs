@@ -1,3 +1,5 @@
+using Sluice.Base;
+
 namespace Sluice.Coordination.Groups;
 
 /// <summary>Says which member of a group has a partition, including partitions that it must give up but may still have.</summary>
@@ -14,6 +16,7 @@ internal sealed class PartitionOwners
         Release(member, before.Revoked);
         Acquire(member, after.Assigned);
         Acquire(member, after.Revoked);
+        _owners.TrimIfSparse();
     }
 
     private void Acquire(ConsumerMember member, PartitionSet partitions)

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Sluice.Base;
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Messages;
@@ -165,7 +166,7 @@ public sealed class OffsetStore
         if (!_groups.TryGetValue(key.Group, out GroupOffsets? group)) return;
         if (group.TryFind(key.Topic, key.Partition, out CommittedOffset old)) _shard.HeldBytes -= GroupMemory.Of(in old);
         group.Remove(key.Topic, key.Partition);
-        if (group.Topics.Count == 0) _groups.Remove(key.Group);
+        if (group.Topics.Count == 0 && _groups.Remove(key.Group)) _groups.TrimIfSparse();
     }
 
     private static long ExpireTimestampMs(OffsetCommitRequest request, Decision decision) => request.RetentionTimeMs == DefaultRetentionTime

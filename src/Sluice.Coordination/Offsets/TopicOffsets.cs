@@ -1,3 +1,5 @@
+using Sluice.Base;
+
 namespace Sluice.Coordination.Offsets;
 
 /// <summary>The offsets that a group has committed for one topic, in the order of the partitions.</summary>
@@ -47,6 +49,7 @@ public sealed class TopicOffsets(string topic)
         _count--;
         Array.Copy(_offsets, index + 1, _offsets, index, _count - index);
         _offsets[_count] = default;
+        if (SparseTables.IsSparse(_count, _offsets.Length)) Array.Resize(ref _offsets, _offsets.Length / 2);
     }
 
     /// <summary>Returns the index of a partition, or the complement of the index where it belongs.</summary>

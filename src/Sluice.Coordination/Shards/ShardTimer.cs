@@ -9,8 +9,8 @@ public sealed class ShardTimer(Action<Decision> onDue)
     /// <summary>When the timer fires, or <see cref="Instant.Never"/> if it is not set.</summary>
     public Instant Due { get; internal set; } = Instant.Never;
 
-    /// <summary>The time under which it is in the queue.</summary>
-    internal Instant QueuedAt { get; set; } = Instant.Never;
+    /// <summary>Its place in the queue, or null if it has none.</summary>
+    internal ShardTimers.Place? Place { get; set; }
 
     /// <summary>Only the driver calls it.</summary>
     public void Fire(Decision decision) => onDue(decision);

@@ -9,7 +9,7 @@ namespace Sluice.Coordination.Shards;
 public sealed class ShardTimers
 {
     private const int FirstCleanup = 1024;
-    private readonly PriorityQueue<ShardTimer, (Instant Due, long Order)> _queue = new();
+    private readonly PriorityQueue<Place, (Instant Due, long Order)> _queue = new();
     private long _order;
     private int _cleanupAt = FirstCleanup;
 
@@ -19,19 +19,23 @@ public sealed class ShardTimers
     public void Set(ShardTimer timer, Instant due)
     {
         timer.Due = due;
-        if (due < timer.QueuedAt) Enqueue(timer);
+        if (due < (timer.Place?.Due ?? Instant.Never)) Enqueue(timer);
     }
 
-    public static void Cancel(ShardTimer timer) => timer.Due = Instant.Never;
+    public static void Cancel(ShardTimer timer)
+    {
+        timer.Due = Instant.Never;
+        LeavePlace(timer);
+    }
 
     /// <summary>Returns the next timer whose time has come, or null. It is not set any more then.</summary>
     public ShardTimer? TakeDue(Instant now)
     {
-        while (_queue.TryPeek(out ShardTimer? timer, out (Instant Due, long Order) place) && place.Due <= now)
+        while (_queue.TryPeek(out Place? place, out _) && place.Due <= now)
         {
             _queue.Dequeue();
-            if (timer.QueuedAt != place.Due) continue; // it has an earlier place
-            timer.QueuedAt = Instant.Never;
+            if (place.Timer is not { } timer) continue;
+            timer.Place = null;
             if (timer.Due > now)
             {
                 if (timer.Due != Instant.Never) Enqueue(timer);
@@ -43,25 +47,35 @@ public sealed class ShardTimers
         return null;
     }
 
+    /// <summary>The place may stay in the queue for long. It must not keep the timer alive, and with it a member or a group.</summary>
+    private static void LeavePlace(ShardTimer timer)
+    {
+        timer.Place?.Timer = null;
+        timer.Place = null;
+    }
+
     private void Enqueue(ShardTimer timer)
     {
-        if (_queue.Count >= _cleanupAt) RemoveCancelled();
-        timer.QueuedAt = timer.Due;
-        _queue.Enqueue(timer, (timer.Due, _order++));
+        LeavePlace(timer);
+        if (_queue.Count >= _cleanupAt) RemoveEmptyPlaces();
+        timer.Place = new Place(timer.Due) { Timer = timer };
+        _queue.Enqueue(timer.Place, (timer.Due, _order++));
     }
 
     /// <summary>Members can come and go quickly, and their sessions could end much later.</summary>
-    private void RemoveCancelled()
+    private void RemoveEmptyPlaces()
     {
-        var kept = new List<(ShardTimer Timer, (Instant Due, long Order) Place)>();
-        foreach ((ShardTimer timer, (Instant Due, long Order) place) in _queue.UnorderedItems)
-        {
-            if (timer.QueuedAt != place.Due) continue;
-            if (timer.Due != Instant.Never) kept.Add((timer, place));
-            else timer.QueuedAt = Instant.Never;
-        }
+        (Place, (Instant, long))[] kept = [.. _queue.UnorderedItems.Where(static item => item.Element.Timer is not null)];
         _queue.Clear();
         _queue.EnqueueRange(kept);
-        _cleanupAt = Math.Max(FirstCleanup, kept.Count * 2);
+        _cleanupAt = Math.Max(FirstCleanup, kept.Length * 2);
+    }
+
+    /// <summary>A place in the queue. It is empty if its timer was cancelled or has an earlier place.</summary>
+    internal sealed class Place(Instant due)
+    {
+        public Instant Due => due;
+
+        public ShardTimer? Timer { get; set; }
     }
 }

@@ -3,7 +3,8 @@ namespace Sluice.Protocol.Errors;
 /// <summary>An error code with a message. Without one, the message is the code's own text.</summary>
 public readonly record struct ApiError(ErrorCode Code, string? Message = null)
 {
-    private const int MaxMessageLength = 500;
+    /// <summary>Longer messages are cut.</summary>
+    public const int MaxMessageLength = 500;
 
     public static ApiError None => default;
 

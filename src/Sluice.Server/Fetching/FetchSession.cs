@@ -79,6 +79,7 @@ internal sealed class FetchSession(int id, bool isPrivileged, bool usesTopicIds,
         if (!_partitions.Remove(Key(topic, topicId, partition), out SessionPartition? entry)) return;
         Bytes -= entry.Bytes;
         Unlink(entry);
+        _partitions.TrimIfSparse();
     }
 
     /// <summary>Moves a partition behind all others, because it just returned records.</summary>

@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Storage.Indexes;
@@ -148,12 +149,14 @@ internal sealed class ProducerStates(ProducerBudget budget)
     {
         budget.Add(_entries.Count - _counted);
         _counted = _entries.Count;
+        _entries.TrimIfSparse();
     }
 
     private void AddNew()
     {
         foreach (var (producerId, entry) in _added) _entries.Add(producerId, entry);
         _added.Clear();
+        _added.TrimIfSparse();
         Count();
         if (_entries.Count > ProducerBudget.MinPerLog && budget.IsExceeded) ForgetOldest();
     }

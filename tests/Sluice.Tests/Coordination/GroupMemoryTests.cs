@@ -93,6 +93,18 @@ public sealed class GroupMemoryTests
     }
 
     [Fact]
+    public void An_empty_group_keeps_nothing_of_the_large_members_that_it_had()
+    {
+        _fixture.SetTopic("large", 1_000);
+        TestConsumer a = new TestConsumer(_fixture, "group", "a").Join(["large", .. Enumerable.Range(0, 1_000).Select(static i => $"{i}")]);
+        Assert.InRange(HeapSize.LongestArray(_fixture.Shard, _fixture), 1_000, int.MaxValue);
+
+        a.Leave();
+
+        Assert.InRange(HeapSize.LongestArray(_fixture.Shard, _fixture), 0, 100);
+    }
+
+    [Fact]
     public void A_long_protocol_type_takes_memory()
     {
         JoinGroupRequest request = ClassicCalls.JoinRequest("");

@@ -13,7 +13,6 @@ public sealed class ShardTimersTests
     public void Cancelled_timers_are_forgotten_before_their_time()
     {
         WeakReference first = SetAndCancel();
-        for (int i = 0; i < 10_000; i++) SetAndCancel();
         GC.Collect();
         Assert.False(first.IsAlive);
     }
