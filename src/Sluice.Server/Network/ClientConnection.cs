@@ -31,7 +31,8 @@ internal sealed class ClientConnection
     private bool _sendBlocked;
     private ColdSend? _coldSend;   // Reads the next bytes of a response from the disk.
     private ThrottleTimer? _throttle;
-    private bool _closed;
+    private volatile bool _closed;
+    private bool _keepsPlace;      // It is closed, but requests of it still hold memory.
     private CloseReason? _closeWhenSent; // Start no further request, and close once all responses are sent.
     private bool _dropsInProgress;       // Don't wait for the responses to requests that are still in progress.
 
@@ -67,6 +68,9 @@ internal sealed class ClientConnection
     /// Called when the connection is closed, unless this node stops. The controller notices in this way that a broker may have ended.
     /// </summary>
     public Action? OnClosed { get; set; }
+
+    /// <summary>True if no response can be sent any more. Can be read on any lane.</summary>
+    public bool IsClosed => _closed;
 
     /// <summary>Reads the client id of each request.</summary>
     internal ClientIdReader ClientIds { get; } = new();
@@ -229,6 +233,7 @@ internal sealed class ClientConnection
     internal void OnFrameReleased(int bytes)
     {
         _inProgressBytes -= bytes;
+        if (_keepsPlace && _inProgressBytes == 0) Loop.ReleasePlace(this);
         if (!_waitsForMemory) return;
         _waitsForMemory = false;
         Loop.FlushInThisStep(this);
@@ -257,6 +262,10 @@ internal sealed class ClientConnection
 
         _contexts.Clear();
         Loop.OnClosed(this, reason);
+
+        // Each connection may exceed the memory budget by a request. So it counts against the limits of connections until that is gone.
+        _keepsPlace = _inProgressBytes > 0;
+        if (!_keepsPlace) Loop.ReleasePlace(this);
         if (reason != CloseReason.Stopping) OnClosed?.Invoke();
     }
 

@@ -209,9 +209,11 @@ internal sealed class ProcessorLoop : ILaneOwner
         if (!_connections.Remove(connection)) return;
         Counters.OnClosed(connection.Listener.Name);
         Interlocked.Decrement(ref _connectionCount);
-        _quota.Remove(connection.ClientAddress);
         Log.OnClosed(connection.Listener, connection.Remote, reason);
     }
+
+    /// <summary>Lets another connection take the place of a closed one.</summary>
+    internal void ReleasePlace(ClientConnection closed) => _quota.Remove(closed.ClientAddress);
 
     private void Open(IConnection socket, ListenerBinding listener)
     {

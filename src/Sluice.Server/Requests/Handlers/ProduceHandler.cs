@@ -69,7 +69,9 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool)
             bool isDone = true;
             try
             {
-                isDone = BatchPreparer.TryCheckAll(operation, nowMs, worker.Scratch, _workLimit);
+                // A producer that waited for a response and has gone will send the records again, or report them as lost.
+                if (operation.Acks != 0 && context.Connection.IsClosed) operation.RefuseAll(ErrorCode.RequestTimedOut);
+                else isDone = BatchPreparer.TryCheckAll(operation, nowMs, worker.Scratch, _workLimit);
             }
             catch (Exception fault)
             {

@@ -3,6 +3,7 @@ using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
+using Sluice.Server.Fetching;
 using Sluice.Storage.Disks.Memory;
 using Xunit;
 
@@ -147,6 +148,51 @@ public sealed class RequestMemoryTests
         node.RunFor(1_000);
         DescribeConfigsResponse response = node.Connect().Call<DescribeConfigsResponse>(ApiKey.DescribeConfigs, 4, request);
         Assert.Single(response.Results);
+    }
+
+    [Fact]
+    public void A_closed_connection_counts_until_its_records_are_released_and_they_are_not_checked_any_more()
+    {
+        SteppedNode node = SteppedNode.Running(options: SteppedOptions.With(("max.connections.per.ip", "2")));
+        SteppedClient admin = node.Connect();
+        admin.CreateTopic("topic", 1, ("compression.type", "gzip"));
+        node.Scheduler.Held = static lane => lane.StartsWith("pool-", StringComparison.Ordinal);
+        SteppedClient producer = node.Connect("producer");
+        producer.Send(ApiKey.Produce, 12, SteppedRequests.ProduceOf("topic", 0, Batches.Of(new string('x', 400_000))));
+        producer.Settle();
+        producer.Reset();
+        node.RunFor(100);
+        Assert.True(IsRefused());
+
+        node.Scheduler.Held = null;
+        node.RunFor(100);
+        Assert.False(IsRefused());
+        Assert.Empty(admin.ReadAll("topic"));
+
+        bool IsRefused()
+        {
+            SteppedClient next = node.Connect("next");
+            node.RunFor(100);
+            next.Pump();
+            return next.IsClosed;
+        }
+    }
+
+    [Fact]
+    public void A_fetch_session_gives_back_the_memory_of_partitions_that_it_forgets()
+    {
+        var session = new FetchSession(1, isPrivileged: false, usesTopicIds: false, default);
+        for (int i = 0; i < 10_000; i++) session.GetOrAdd("topic", Uuid.Zero, i);
+        for (int i = 1; i < 10_000; i++) session.Remove("topic", Uuid.Zero, i);
+        Assert.InRange(HeapSize.LongestArray(session), 1, 100);
+    }
+
+    [Fact]
+    public void ListGroups_with_very_many_filters_is_refused()
+    {
+        var request = new ListGroupsRequest { StatesFilter = [.. Enumerable.Repeat("Stable", 1_001)] };
+        ListGroupsResponse response = SteppedNode.Running().Connect().Call<ListGroupsResponse>(ApiKey.ListGroups, 5, request);
+        Assert.Equal(ErrorCode.InvalidRequest, (ErrorCode)response.ErrorCode);
     }
 
     [Fact]
