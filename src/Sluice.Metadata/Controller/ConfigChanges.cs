@@ -120,7 +120,7 @@ internal static class ConfigChanges
                     : ApiError.None;
             case ConfigResourceType.Broker:
                 if (resource.Name.Length == 0) return ApiError.None;
-                if (!resource.TryGetNodeId(out int nodeId))
+                if (!resource.TryGetNodeId(out int nodeId) || resource != ConfigResource.Broker(nodeId))
                     return new(ErrorCode.InvalidRequest, $"Node id must be an integer, but it is: {resource.Name}");
                 return view.Image.Cluster.Broker(nodeId) is null
                     ? new(ErrorCode.InvalidRequest, $"No broker with id {nodeId} found.")
@@ -218,7 +218,8 @@ internal static class ConfigChanges
         // A broker reads its key stores again whenever its settings are written, so they are written even if they are unchanged.
         bool always = resource.Type == ConfigResourceType.Broker;
         ConfigRecords.Add(
-            view, resource, changes.Where(change => always || before.GetValueOrDefault(change.Key) != change.Value), into);
+            view, resource,
+            changes.Where(change => (always && change.Value is not null) || before.GetValueOrDefault(change.Key) != change.Value), into);
         return ApiError.None;
     }
 

@@ -26,10 +26,13 @@ internal static class ConfigRecords
         if (!clearsEligible) return;
         string topicName = resource.Type == ConfigResourceType.Topic ? resource.Name : "";
         into.Add(MetadataRecord.V0(new ClearElrRecord { TopicName = topicName }));
-        foreach (TopicImage topic in view.Image.Topics.ByName.Values)
+        if (topicName.Length > 0)
         {
-            if (topicName.Length == 0 || topic.Name == topicName) KeepLastLeaders(view, topic, into);
+            // A topic that is being created is not in the image yet.
+            if (view.Image.Topics.Find(topicName) is { } topic) KeepLastLeaders(view, topic, into);
+            return;
         }
+        foreach (TopicImage topic in view.Image.Topics.ByName.Values) KeepLastLeaders(view, topic, into);
     }
 
     /// <summary>

@@ -25,19 +25,19 @@ internal static class LeaderElections
                 AddAll(view, topic, kind, response, records);
             return new(records, response, IsAtomic: false);
         }
+        var texts = new ErrorTexts();
         foreach (ElectLeadersRequestTopicPartitions topic in request.TopicPartitions)
         {
             var result = new ElectLeadersResponseReplicaElectionResult { Topic = topic.Topic, PartitionResult = [] };
             TopicImage? image = view.Image.Topics.Find(topic.Topic);
-
-            // One text for all partitions, because a small request can name very many.
             ApiError refused = !known
                 ? new(ErrorCode.InvalidRequest, string.Create(CultureInfo.InvariantCulture, $"Unknown election type {kind}"))
                 : new(ErrorCode.UnknownTopicOrPartition, $"No such topic as {topic.Topic}");
             foreach (int partition in topic.Partitions)
             {
                 ApiError error = known && image is not null ? Elect(view, image, partition, kind, records) : refused;
-                result.PartitionResult.Add(new() { PartitionId = partition, ErrorCode = (short)error.Code, ErrorMessage = error.Text });
+                result.PartitionResult.Add(
+                    new() { PartitionId = partition, ErrorCode = (short)error.Code, ErrorMessage = texts.Of(error) });
             }
             response.ReplicaElectionResults.Add(result);
         }

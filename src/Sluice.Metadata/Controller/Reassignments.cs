@@ -22,12 +22,11 @@ internal static class Reassignments
             AllowReplicationFactorChange = request.AllowReplicationFactorChange, Responses = [],
         };
         List<MetadataRecord> records = [];
+        var texts = new ErrorTexts();
         foreach (AlterPartitionReassignmentsRequestTopic topic in request.Topics)
         {
             var result = new AlterPartitionReassignmentsResponseTopic { Name = topic.Name, Partitions = [] };
             TopicImage? image = view.Image.Topics.Find(topic.Name);
-
-            // One text for all partitions, because a small request can name very many.
             ApiError unknown = new(ErrorCode.UnknownTopicOrPartition, $"Unable to find a topic named {topic.Name}.");
             foreach (AlterPartitionReassignmentsRequestPartition partition in topic.Partitions)
             {
@@ -35,7 +34,7 @@ internal static class Reassignments
                 result.Partitions.Add(new()
                 {
                     PartitionIndex = partition.PartitionIndex, ErrorCode = (short)error.Code,
-                    ErrorMessage = error.Code == ErrorCode.NoReassignmentInProgress ? null : error.Text,
+                    ErrorMessage = error.Code == ErrorCode.NoReassignmentInProgress ? null : texts.Of(error),
                 });
             }
             response.Responses.Add(result);

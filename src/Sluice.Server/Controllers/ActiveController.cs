@@ -48,11 +48,11 @@ internal sealed class ActiveController(
     /// Encodes the records of a decision and applies them to a copy of the controller's state. Throws if they cannot be written or applied;
     /// nothing has changed then.
     /// </summary>
-    public PreparedDecision Prepare(IReadOnlyList<MetadataRecord> records, bool isAtomic, Lane lane)
+    public PreparedDecision Prepare(IReadOnlyList<MetadataRecord> records, bool isAtomic, Lane lane, long maxBytes = long.MaxValue)
     {
         if (records.Count == 0) return new PreparedDecision([], [], controller.View);
         long baseOffset = quorum.Node.Log.EndOffset;
-        IReadOnlyList<byte[]> encoded = writer.EncodeRecords(records, isAtomic, baseOffset, epoch, lane.NowMs);
+        IReadOnlyList<byte[]> encoded = writer.EncodeRecords(records, isAtomic, baseOffset, epoch, lane.NowMs, maxBytes);
         var batches = new List<MetadataBatch>(encoded.Count);
         foreach (byte[] batch in encoded) MetadataBatchReader.ReadAll(batch, batches);
         var last = new Provenance(baseOffset + records.Count - 1, epoch, lane.NowMs);

@@ -23,10 +23,11 @@ internal sealed class MetadataBatchWriter : IDisposable
 
     /// <summary>
     /// Encodes metadata records, in several batches if they do not fit into one. Throws <see cref="MetadataFaultException"/> if a record is
-    /// too large, or if <paramref name="isAtomic"/> is true and one batch is not enough.
+    /// too large, or if <paramref name="isAtomic"/> is true and one batch is not enough, or if all records together have more than
+    /// <paramref name="maxBytes"/>.
     /// </summary>
     public IReadOnlyList<byte[]> EncodeRecords(
-        IReadOnlyList<MetadataRecord> records, bool isAtomic, long baseOffset, int epoch, long timestampMs)
+        IReadOnlyList<MetadataRecord> records, bool isAtomic, long baseOffset, int epoch, long timestampMs, long maxBytes)
     {
         var batches = new List<byte[]>(1);
         Begin(baseOffset, epoch, isControl: false);
@@ -35,6 +36,8 @@ internal sealed class MetadataBatchWriter : IDisposable
             _value.Reset();
             MetadataRecordCodec.Write(_value, record);
             int bytes = _value.Length + RecordOverheadBytes;
+            maxBytes -= bytes;
+            if (maxBytes < 0) throw new MetadataFaultException($"The {records.Count} records of a request need too much memory.");
             if (_builder.RecordCount > 0 && _builder.EstimatedSize + bytes > MaxBatchBytes)
             {
                 if (isAtomic) throw TooLarge($"{records.Count} records that belong together");

@@ -258,7 +258,9 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
         try
         {
             (IReadOnlyList<MetadataRecord> records, bool isAtomic, kraftVersion) = work.DecideNow(turn);
-            prepared = active.Prepare(records, isAtomic, lane);
+
+            // A small request of a client can lead to large records. Those of brokers count as nothing, and must never be refused.
+            prepared = active.Prepare(records, isAtomic, lane, work.HeldBytes > 0 ? _services.MaxImageBytes / 4 : long.MaxValue);
         }
         catch (Exception e)
         {

@@ -9,9 +9,18 @@ namespace Sluice.Server.Requests.Handlers;
 /// <summary>16 ListGroups (KIP-518): lists the groups whose coordinator is this node.</summary>
 internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestHandler<ListGroupsRequest>
 {
+    /// <summary>Each shard reads the filters anew, and there are only a few states and types.</summary>
+    private const int MostFilters = 1_000;
+
     public override ApiKey Key => ApiKey.ListGroups;
 
-    protected override void Handle(RequestContext context, BrokerView view, ListGroupsRequest request) =>
+    protected override void Handle(RequestContext context, BrokerView view, ListGroupsRequest request)
+    {
+        if (request.StatesFilter.Count + request.TypesFilter.Count > MostFilters)
+        {
+            context.Respond(new ListGroupsResponse { ErrorCode = (short)ErrorCode.InvalidRequest, Groups = [] });
+            return;
+        }
         Gathering<(ErrorCode Error, List<ListGroupsResponseGroup> Groups)>.Run(
             GroupCoordinator.HostedPartitions(view),
             (partition, onListed) => coordinator.SubmitTo(
@@ -27,4 +36,5 @@ internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestH
                 ErrorCode = (short)Array.Find(parts, static part => part.Error != ErrorCode.None).Error,
                 Groups = [.. parts.SelectMany(static part => part.Groups)],
             }));
+    }
 }

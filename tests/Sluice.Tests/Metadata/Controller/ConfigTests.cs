@@ -152,6 +152,17 @@ public sealed class ConfigTests
     }
 
     [Fact]
+    public void The_id_of_a_broker_has_only_one_spelling()
+    {
+        ControllerResult<IncrementalAlterConfigsResponse> result = Alter(Harness(), 4, "0001", "log.retention.ms", 0, "60000");
+        Assert.Equal(ErrorCode.InvalidRequest, (ErrorCode)result.Response.Responses[0].ErrorCode);
+    }
+
+    [Fact]
+    public void Deleting_a_setting_that_a_broker_does_not_have_writes_nothing() =>
+        Assert.Empty(Alter(Harness(), 4, "1", "log.retention.ms", 1, null).Records);
+
+    [Fact]
     public void AlterConfigs_replaces_all_settings()
     {
         ControllerHarness harness = Harness();

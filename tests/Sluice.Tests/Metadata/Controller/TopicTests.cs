@@ -330,4 +330,25 @@ public sealed class TopicTests
             3));
         return (ErrorCode)response.Topics[0].Partitions[0].ErrorCode;
     }
+
+    [Fact]
+    public void Only_the_first_errors_about_partitions_name_their_topic()
+    {
+        ControllerHarness harness = new ControllerHarness().WithBrokers(1);
+        harness.Create("orders");
+        int[] missing = [.. Enumerable.Range(1, 5_000)];
+        var election = new ElectLeadersRequest { TopicPartitions = [new() { Topic = "orders", Partitions = [.. missing] }] };
+        var reassignment = new AlterPartitionReassignmentsRequest
+        {
+            Topics = [new() { Name = "orders", Partitions = [.. missing.Select(static id => Cancel(id))] }],
+        };
+
+        var elected = LeaderElections.Decide(harness.Controller.View, election, 2).Response.ReplicaElectionResults[0].PartitionResult;
+        var assigned = Reassignments.Alter(harness.Controller.View, reassignment).Response.Responses[0].Partitions;
+
+        Assert.Equal(1_000, elected.Count(static one => one.ErrorMessage!.Contains("orders", StringComparison.Ordinal)));
+        Assert.Equal(1_000, assigned.Count(static one => one.ErrorMessage!.Contains("orders", StringComparison.Ordinal)));
+
+        static AlterPartitionReassignmentsRequestPartition Cancel(int id) => new() { PartitionIndex = id };
+    }
 }

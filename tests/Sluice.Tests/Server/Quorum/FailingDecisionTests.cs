@@ -36,6 +36,20 @@ public sealed class FailingDecisionTests
     }
 
     [Fact]
+    public void Records_of_a_client_that_would_take_too_much_memory_are_refused()
+    {
+        using MetadataFixture node = new MetadataFixture().RunWithBroker();
+        MetadataRecord[] records = [.. Enumerable.Repeat(Settings(1).Single(), 10_000)];
+        var work = new MetadataFixture.Outcome<string>(_ => new(records, "done", IsAtomic: false)) { HeldBytes = 1 };
+
+        Assert.True(node.Driver.TrySubmit(work));
+        Assert.True(node.Scheduler.RunUntilIdle());
+
+        Assert.Equal(ErrorCode.UnknownServerError, work.Refused);
+        AssertWorks(node);
+    }
+
+    [Fact]
     public void A_record_that_is_larger_than_a_batch_is_refused()
     {
         using MetadataFixture node = new MetadataFixture().RunWithBroker();
