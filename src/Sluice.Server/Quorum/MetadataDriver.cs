@@ -300,6 +300,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     {
         if (_hasEnded) return;
         _hasEnded = true;
+        _raft.End(lane); // it may believe in changes that were not carried out
         _remote.Close();
         ActiveController? active = Active;
         Active = null;

@@ -193,17 +193,14 @@ public sealed class PartitionLog : IDisposable
     /// </summary>
     public void TruncateTo(long offset, long nowMs)
     {
-        if (offset < _state.Segments[0].BaseOffset) LogTruncation.TruncateFully(_state, offset, nowMs);
-        else LogTruncation.TruncateTo(_state, offset);
+        if (offset < _state.Segments[0].BaseOffset) TruncateFullyAndStartAt(offset, nowMs);
+        else Truncate(() => LogTruncation.TruncateTo(_state, offset));
     }
 
     /// <summary>
     /// Writer: removes everything; the log begins anew at <paramref name="offset"/>. For the checkpoints, the same holds.
     /// </summary>
-    public void TruncateFullyAndStartAt(long offset, long nowMs)
-    {
-        LogTruncation.TruncateFully(_state, offset, nowMs);
-    }
+    public void TruncateFullyAndStartAt(long offset, long nowMs) => Truncate(() => LogTruncation.TruncateFully(_state, offset, nowMs));
 
     /// <summary>
     /// Moves the log start forward, at most to the high watermark; the segments go with retention. False when it did not move.
@@ -371,4 +368,18 @@ public sealed class PartitionLog : IDisposable
 
     /// <summary>Writer: releases everything without finishing anything.</summary>
     public void Dispose() => Close(clean: false);
+
+    /// <summary>After a failure, the files have more than the log knows of, so nothing must be appended.</summary>
+    private void Truncate(Action truncate)
+    {
+        try
+        {
+            truncate();
+        }
+        catch (DiskException failure)
+        {
+            _state.Directory.TakeOffline(failure);
+            throw;
+        }
+    }
 }

@@ -326,4 +326,23 @@ public sealed class PartitionLogTests
         read.Region!.Value.File.Dispose();
         return read.Region!.Value.Length;
     }
+
+    /// <summary>New batches would lie before the old ones, which are still in the file.</summary>
+    [Fact]
+    public void Nothing_is_appended_after_a_truncation_has_failed()
+    {
+        using var fixture = new LogFixture();
+        for (int i = 0; i < 3; i++) fixture.AppendOk(new Batch());
+        fixture.Memory.Faults = new FailingTruncation();
+
+        Assert.Throws<DiskException>(() => fixture.Log.TruncateTo(1, LogFixture.Now));
+
+        Assert.Equal(ErrorCode.KafkaStorageError, fixture.Append(new Batch()).Error);
+    }
+
+    private sealed class FailingTruncation : IDiskFaults
+    {
+        public DiskFault Before(in DiskOperation operation) =>
+            operation.Kind == DiskOperationKind.Truncate ? new DiskFault(DiskFailure.Io) : default;
+    }
 }
