@@ -43,6 +43,15 @@ public sealed class FetchSessionCacheTests
         Assert.Null(_cache.Find(idle.Id));
     }
 
+    [Fact]
+    public void A_session_gives_back_the_memory_of_partitions_that_it_forgets()
+    {
+        var session = new FetchSession(1, isPrivileged: false, usesTopicIds: false, default);
+        for (int i = 0; i < 10_000; i++) session.GetOrAdd("topic", Uuid.Zero, i);
+        for (int i = 1; i < 10_000; i++) session.Remove("topic", Uuid.Zero, i);
+        Assert.InRange(HeapSize.LongestArray(session), 1, 100);
+    }
+
     private FetchSession? Create(int partitions)
     {
         FetchSession? session = _cache.TryCreate(isPrivileged: false, usesTopicIds: false, partitions, _now);

@@ -3,7 +3,6 @@ using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
-using Sluice.Server.Fetching;
 using Sluice.Storage.Disks.Memory;
 using Xunit;
 
@@ -176,23 +175,6 @@ public sealed class RequestMemoryTests
             next.Pump();
             return next.IsClosed;
         }
-    }
-
-    [Fact]
-    public void A_fetch_session_gives_back_the_memory_of_partitions_that_it_forgets()
-    {
-        var session = new FetchSession(1, isPrivileged: false, usesTopicIds: false, default);
-        for (int i = 0; i < 10_000; i++) session.GetOrAdd("topic", Uuid.Zero, i);
-        for (int i = 1; i < 10_000; i++) session.Remove("topic", Uuid.Zero, i);
-        Assert.InRange(HeapSize.LongestArray(session), 1, 100);
-    }
-
-    [Fact]
-    public void ListGroups_with_very_many_filters_is_refused()
-    {
-        var request = new ListGroupsRequest { StatesFilter = [.. Enumerable.Repeat("Stable", 1_001)] };
-        ListGroupsResponse response = SteppedNode.Running().Connect().Call<ListGroupsResponse>(ApiKey.ListGroups, 5, request);
-        Assert.Equal(ErrorCode.InvalidRequest, (ErrorCode)response.ErrorCode);
     }
 
     [Fact]

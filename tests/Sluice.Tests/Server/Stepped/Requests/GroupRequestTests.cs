@@ -21,6 +21,14 @@ public sealed class GroupRequestTests
     }
 
     [Fact]
+    public void ListGroups_with_very_many_filters_is_refused()
+    {
+        var request = new ListGroupsRequest { StatesFilter = [.. Enumerable.Repeat("Stable", 1_001)] };
+        ListGroupsResponse response = _client.Call<ListGroupsResponse>(ApiKey.ListGroups, 5, request);
+        Assert.Equal(ErrorCode.InvalidRequest, (ErrorCode)response.ErrorCode);
+    }
+
+    [Fact]
     public void Groups_are_described_once()
     {
         var classic = new DescribeGroupsRequest { Groups = ["group", "other", "group"] };
