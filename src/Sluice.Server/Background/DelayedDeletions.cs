@@ -26,6 +26,7 @@ internal sealed class DelayedDeletions(IReadOnlyList<LogDirectory> directories, 
         if (next < 0) return false;
         PendingDeletion deletion = _pending[next].Deletion;
         _pending.RemoveAt(next);
+        if (deletion.MovedTo is { IsOffline: true }) return true;
         if (DirectoryOf(deletion.Path) is { IsOffline: false } directory) Delete(deletion, directory);
         return true;
     }

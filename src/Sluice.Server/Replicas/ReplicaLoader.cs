@@ -3,6 +3,7 @@ using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Server.Background;
 using Sluice.Storage.Directories;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
 
@@ -25,7 +26,7 @@ internal sealed class ReplicaLoader(
     private readonly Dictionary<TopicPartition, PartitionLog> _logs = [];
     private readonly Dictionary<TopicPartition, MissingReplica> _missing = [];
     private readonly List<(PartitionDirectoryEntry Copy, LogDirectory Target)> _unfinishedMoves = [];
-    private readonly List<(TopicPartition Partition, string Path)> _leftBehind = [];
+    private readonly List<(TopicPartition Partition, string Path, LogDirectory Directory)> _leftBehind = [];
     private readonly List<Lane> _lanes = [];
     private int _unfinishedWork = 1;
     private volatile bool _isCancelled;
@@ -56,12 +57,24 @@ internal sealed class ReplicaLoader(
         if (Interlocked.Decrement(ref _unfinishedWork) > 0) return;
         foreach (Lane lane in _lanes) services.Scheduler.Stop(lane);
         foreach (TopicPartition moved in _logs.Keys) _missing.Remove(moved); // the checkpoints of its old directory may still contain it
-        foreach ((TopicPartition partition, string path) in _leftBehind)
-        {
-            if (_logs.GetValueOrDefault(partition) is { Directory.IsOffline: false })
-                services.Delete(new PendingDeletion(path, IsDirectory: true, DelayMs: 0));
-        }
+        foreach ((TopicPartition partition, string path, LogDirectory directory) in _leftBehind) RemoveOld(partition, path, directory);
         caller.Post(_ => onLoaded(new LoadedReplicas(image.Topics, _logs, _missing, _unfinishedMoves)));
+    }
+
+    /// <summary>Deletes the old folder of an only replica that was moved, unless it may have records that the new one lacks.</summary>
+    private void RemoveOld(TopicPartition partition, string path, LogDirectory directory)
+    {
+        if (directory.IsOffline || _logs.GetValueOrDefault(partition) is not { Directory.IsOffline: false } log) return;
+        try
+        {
+            if (log.RecoveryLosses.All(static loss => loss.Kind == RecoveryLossKind.Removed))
+                services.Delete(new PendingDeletion(path, IsDirectory: true, DelayMs: 0));
+            else services.Log.DuplicateRenamed(path, directory.RenameToStray(path, partition));
+        }
+        catch (DiskException failure)
+        {
+            directory.TakeOffline(failure);
+        }
     }
 
     private void LoadDirectory(LogDirectory directory, Lane[] lanes)
@@ -75,7 +88,7 @@ internal sealed class ReplicaLoader(
             {
                 foreach (MissingReplica missing in finder.Missing) _missing[missing.Partition] = missing;
                 foreach (PartitionDirectoryEntry copy in finder.Copies) _unfinishedMoves.Add((copy, directory));
-                _leftBehind.AddRange(finder.LeftBehind);
+                foreach ((TopicPartition partition, string path) in finder.LeftBehind) _leftBehind.Add((partition, path, directory));
             }
         }
         catch (Exception failure)

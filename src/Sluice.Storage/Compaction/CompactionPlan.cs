@@ -78,7 +78,7 @@ internal sealed class CompactionPlan
         {
             return Segments[index].Log.Acquire();
         }
-        catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
+        catch (DiskException e) when (e.Failure == DiskFailure.NotFound && Segments[index].Log.IsFinished)
         {
             return null;
         }

@@ -62,7 +62,7 @@ public sealed class LogCompaction : IDisposable
         }
         catch (DiskException e)
         {
-            _plan.State.Directory.TakeOffline(e);
+            _plan.State.OnReadFailed(e);
             return CompactionStep.Abandoned;
         }
     }

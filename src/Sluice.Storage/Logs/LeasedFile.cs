@@ -28,6 +28,9 @@ internal sealed class LeasedFile : IDisposable
     /// <summary>True while the file is open.</summary>
     public bool IsOpen => Volatile.Read(ref _open) is not null;
 
+    /// <summary>True if the log has closed or deleted the file.</summary>
+    public bool IsFinished => _finished;
+
     /// <summary>True if the last attempt to open the file has failed, or has not ended yet.</summary>
     public bool HasFailedToOpen { get; private set; }
 

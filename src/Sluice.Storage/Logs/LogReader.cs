@@ -50,7 +50,7 @@ internal sealed class LogReader(LogState state)
         }
         catch (DiskException e)
         {
-            state.Directory.TakeOffline(e);
+            state.OnReadFailed(e);
             return new LogRead(ErrorCode.KafkaStorageError);
         }
     }

@@ -37,8 +37,21 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
     {
         long lastBase = state.Segments.Count > 0 ? state.Segments.Active.BaseOffset : 0;
         if (opening.IsRestored) _recoveryPoint = Math.Max(lastBase, ProducerSnapshots.FindNewest(state, snapshots));
+        RemoveNeedlessFillers();
         if (state.Segments.Count > 0) Recover();
         SkipOffsetsOfMissingRecords();
+    }
+
+    /// <summary>
+    /// Removes a segment that <see cref="FillGap"/> has written if somebody has put the missing records back into the one before it.
+    /// </summary>
+    private void RemoveNeedlessFillers()
+    {
+        for (int i = state.Segments.Count - 2; i > 0; i--)
+        {
+            if (state.Segments[i].SizeBytes != RecordBatchHeader.Size) continue;
+            if (state.Segments[i - 1].TryReadNextOffset(out long end) && end > state.Segments[i].BaseOffset) state.DeleteSegment(i);
+        }
     }
 
     private void Recover()

@@ -12,12 +12,11 @@ internal static class LogRetention
     public static RetentionCounts DeleteOldSegments(LogState state, long nowMs)
     {
         if (state.Directory.IsOffline) return default;
+        RetentionCounts counts = Count(state, nowMs);
+        int count = counts.Total;
+        if (count == 0) return default;
         try
         {
-            RetentionCounts counts = RetentionPolicy.CountDeletable(
-                Summaries(state, nowMs), state.Settings, state.LogStartOffset, state.HighWatermark, nowMs);
-            int count = counts.Total;
-            if (count == 0) return default;
             if (count == state.Segments.Count) LogRoll.Roll(state, state.LogEndOffset, nowMs);
             FlushFirst(state, count);
             foreach (LogSegment segment in TakeFirst(state, count)) state.DeleteFiles(segment);
@@ -51,6 +50,20 @@ internal static class LogRetention
         }
 
         return missing;
+    }
+
+    private static RetentionCounts Count(LogState state, long nowMs)
+    {
+        try
+        {
+            return RetentionPolicy.CountDeletable(
+                Summaries(state, nowMs), state.Settings, state.LogStartOffset, state.HighWatermark, nowMs);
+        }
+        catch (DiskException e)
+        {
+            state.OnReadFailed(e);
+            return default;
+        }
     }
 
     /// <summary>

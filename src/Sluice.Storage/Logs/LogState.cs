@@ -1,5 +1,6 @@
 using Sluice.Base.Lanes;
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Epochs;
 using Sluice.Storage.Moves;
 using Sluice.Storage.Producers;
@@ -84,13 +85,15 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
 
     /// <summary>
     /// The recovery point that may be written to the checkpoint while the log is open. After a crash, all segments below that of the
-    /// recovery point are trusted, with their indexes. So the point must stay within a segment until its indexes are flushed.
+    /// recovery point are trusted, with their indexes. So the point must stay within a segment until its indexes are flushed. It is never below
+    /// the first segment, or else a start would remove that if somebody restores an older, incomplete one.
     /// </summary>
     public long RecoveryPointToNote
     {
         get
         {
             int floor = Segments.FloorIndex(RecoveryPoint);
+            if (floor < 0 && Segments.Count > 0) return Segments[0].BaseOffset;
             if (floor > 0 && Segments[floor].BaseOffset > IndexedEnd)
                 return Segments[Math.Max(0, Segments.FloorIndex(IndexedEnd)) + 1].BaseOffset - 1;
             bool isWithin = floor >= 0 && Segments[floor].BaseOffset < RecoveryPoint;
@@ -136,6 +139,16 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     {
         Producers.Release();
         Producers = producers;
+    }
+
+    /// <summary>
+    /// Takes the directory offline after work has failed that only reads. A log file that somebody has deleted is no failure of the disk:
+    /// <see cref="LogRetention.FindMissingSegments"/> reports it, and the other logs go on.
+    /// </summary>
+    public void OnReadFailed(DiskException failure)
+    {
+        bool isMissing = failure.Failure == DiskFailure.NotFound && failure.Path.EndsWith(SegmentFiles.Log, StringComparison.Ordinal);
+        if (!isMissing) Directory.TakeOffline(failure);
     }
 
     public void SetHighWatermark(long offset)

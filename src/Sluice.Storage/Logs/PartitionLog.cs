@@ -252,7 +252,7 @@ public sealed class PartitionLog : IDisposable
         }
         catch (DiskException e)
         {
-            _state.Directory.TakeOffline(e);
+            _state.OnReadFailed(e);
             return default;
         }
         catch (OutOfMemoryException)
@@ -276,7 +276,7 @@ public sealed class PartitionLog : IDisposable
         }
         catch (DiskException e)
         {
-            _state.Directory.TakeOffline(e);
+            _state.OnReadFailed(e);
             return null;
         }
         catch (OutOfMemoryException)

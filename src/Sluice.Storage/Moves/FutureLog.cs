@@ -232,7 +232,7 @@ public sealed class FutureLog
         try
         {
             string deleted = source.RenameToDeleted(original, _state.Partition);
-            Original = new PendingDeletion(deleted, IsDirectory: true, _state.Settings.FileDeleteDelayMs);
+            Original = new PendingDeletion(deleted, IsDirectory: true, _state.Settings.FileDeleteDelayMs) { MovedTo = Target };
             using (_state.Lock.EnterScope()) _state.Future = null;
         }
         catch (DiskException)
@@ -251,8 +251,8 @@ public sealed class FutureLog
     {
         bool isOfTarget = $"{failure.Path}/".StartsWith($"{Target.Path}/", StringComparison.Ordinal);
         if (!isOfTarget && HasDropped(_copies[^1].Source)) return MoveStep.Continue;
-        if (!isOfTarget || failure.Failure != DiskFailure.Full)
-            (isOfTarget ? Target : _state.Directory).TakeOffline(failure);
+        if (!isOfTarget) _state.OnReadFailed(failure);
+        else if (failure.Failure != DiskFailure.Full) Target.TakeOffline(failure);
         return Fail(failure.Message);
     }
 

@@ -9,21 +9,31 @@ namespace Sluice.Storage.Segments;
 /// </summary>
 internal static class LeftBehindSpace
 {
+    private const long BytesForStart = 1 << 20;
+
     /// <summary>Frees the space if the disk is nearly full. Nobody else uses the partitions of the directory yet.</summary>
     public static void FreeIfScarce(IDisk disk, string directory)
     {
         try
         {
             if (!disk.Space(directory).IsScarce) return;
-            foreach (DiskEntry entry in disk.List(directory))
-            {
-                if (entry.IsDirectory && PartitionDirectoryName.TryParse(entry.Name, out PartitionDirectoryName name))
-                    Free(disk, $"{directory}/{entry.Name}", isDeleted: name.Kind == PartitionDirectoryKind.Deleted);
-            }
+            FreeAll(disk, directory, alsoDeleted: false);
+
+            // A deleted folder may be the last copy of a replica that was moved, which is not known yet.
+            if (disk.Space(directory).UsableBytes < BytesForStart) FreeAll(disk, directory, alsoDeleted: true);
         }
         catch (DiskException)
         {
             // The start goes on. Whatever needs the disk reports what is wrong with it.
+        }
+    }
+
+    private static void FreeAll(IDisk disk, string directory, bool alsoDeleted)
+    {
+        foreach (DiskEntry entry in disk.List(directory))
+        {
+            if (entry.IsDirectory && PartitionDirectoryName.TryParse(entry.Name, out PartitionDirectoryName name))
+                Free(disk, $"{directory}/{entry.Name}", isDeleted: alsoDeleted && name.Kind == PartitionDirectoryKind.Deleted);
         }
     }
 

@@ -290,6 +290,32 @@ public sealed class ReplicaMoveTests : IDiskFaults
         _node.RunUntil(() => !Folders("/a").Any());
     }
 
+    [Fact]
+    public void The_folder_that_a_move_left_behind_stays_if_the_new_directory_fails_soon()
+    {
+        Move("/b");
+        _node.RunUntil(() => Place == "/b");
+        _failing = "/b";
+
+        _node.RunFor(200_000);
+
+        Assert.Single(Folders("/a"));
+    }
+
+    [Fact]
+    public void The_folder_that_a_move_left_behind_stays_if_the_new_one_has_lost_records()
+    {
+        Move("/b");
+        _node.RunUntil(() => Place == "/b");
+        _node.Stop();
+        using (IDiskFile file = _node.Disk.Open($"/b/{Topic}-0/00000000000000000002.log", DiskOpenMode.ReadWrite)) file.Truncate(0);
+
+        Restart();
+        _node.RunFor(10_000);
+
+        Assert.EndsWith("-stray", Assert.Single(Folders("/a")), StringComparison.Ordinal);
+    }
+
     /// <summary>The replica gets its first records in the new directory, before the metadata says that it is there.</summary>
     [Fact]
     public void No_empty_replica_takes_the_place_of_one_that_was_empty_when_it_was_moved()

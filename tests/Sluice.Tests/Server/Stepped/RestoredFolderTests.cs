@@ -1,3 +1,5 @@
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
 using Sluice.Server.Partitions;
 using Sluice.Storage.Checkpoints;
@@ -140,6 +142,64 @@ public sealed class RestoredFolderTests
         _node.RunFor(CheckpointsWrittenMs);
 
         Assert.Equal([(0, "a"), (1, "b"), (2, "c")], _node.Connect().ReadAll("t"));
+    }
+
+    [Fact]
+    public void An_old_segment_that_is_restored_after_a_crash_takes_no_newer_records_with_it()
+    {
+        string path = WriteSegments("a");
+        byte[] backup = Read(SegmentFiles.Path(path, 0, SegmentFiles.Log));
+        _node.Start();
+        _node.Connect().Produce("t", 0, Batches.Of("deleted"));
+        _node.Connect().AlterTopic("t", ("retention.ms", "1"));
+        _node.RunUntil(() => _node.Node!.View.Topics.Find("t")![0]!.Log!.LogStartOffset == 2);
+        _node.Connect().AlterTopic("t", ("retention.ms", "-1"));
+        _node.Connect().Produce("t", 0, Batches.Of("new"));
+        _node.RunFor(CheckpointsWrittenMs);
+        _node.Kill();
+
+        AtomicFile.Write(_node.Disk, SegmentFiles.Path(path, 0, SegmentFiles.Log), backup);
+        _node.Start();
+
+        Assert.Equal([(0, "a"), (2, "new")], _node.Connect().ReadAll("t"));
+    }
+
+    [Fact]
+    public void The_complete_segment_can_be_put_back_after_a_start_with_an_older_copy()
+    {
+        string file = SegmentFiles.Path(WriteSegments("a"), 0, SegmentFiles.Log);
+        byte[] older = Read(file);
+        _node.Start();
+        _node.Connect().Produce("t", 0, Batches.Of("b"));
+        _node.Stop();
+        byte[] complete = Read(file);
+        AtomicFile.Write(_node.Disk, file, older);
+        _node.Start();
+        _node.Stop();
+
+        AtomicFile.Write(_node.Disk, file, complete);
+        _node.Start();
+
+        Assert.Equal([(1, "b")], _node.Connect().ReadAll("t", from: 1));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_segment_that_disappears_does_not_take_its_directory_offline(bool isMoved)
+    {
+        string path = WriteSegments("a", "b", "c");
+        _node.Start();
+        _node.Disk.DeleteFile(SegmentFiles.Path(path, 1, SegmentFiles.Log));
+        Partition partition = _node.Node!.View.Topics.Find("t")![0]!;
+
+        var other = new AlterReplicaLogDirsRequestDir { Path = "/data/b", Topics = [new() { Name = "t", Partitions = [0] }] };
+        var move = new AlterReplicaLogDirsRequest { Dirs = [other] };
+        if (isMoved) _node.Connect().Call<AlterReplicaLogDirsResponse>(ApiKey.AlterReplicaLogDirs, 2, move);
+        else _node.Connect().AlterTopic("t", ("cleanup.policy", "compact"), ("max.compaction.lag.ms", "1"));
+        _node.RunFor(CheckpointsWrittenMs);
+
+        Assert.Equal(("/data/a", false), (partition.Directory!.Path, partition.Directory.IsOffline));
     }
 
     [Fact]

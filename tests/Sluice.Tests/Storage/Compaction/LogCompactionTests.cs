@@ -217,10 +217,12 @@ public sealed class LogCompactionTests
     }
 
     [Fact]
-    public void A_round_that_finds_no_segment_does_not_count_as_done()
+    public void A_round_does_not_go_on_without_a_segment_that_somebody_has_taken_away()
     {
         using var log = new KeyedLog();
-        log.Write("a=1");
+        log.Write("gone=old");
+        log.Roll();
+        log.Write("gone");
         log.Roll();
         log.Fixture.Reopen();
         log.Fixture.Disk.DeleteFile(SegmentFiles.Path(log.Fixture.Path, 0, SegmentFiles.Log));
