@@ -15,6 +15,8 @@ namespace Sluice.Server.Fetching;
 /// </summary>
 internal sealed class FetchOperation(FetchPool pool) : LaneTimer
 {
+    private const int SpareTargets = 4;
+
     private const short FirstTopicIdVersion = 13;
 
     /// <summary>An index, a file, a batch header and the records behind it may have to be read one after the other.</summary>
@@ -316,6 +318,8 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
     /// <summary>Waits for new records in all partitions. Returns false if one got some since it was read.</summary>
     private bool TryWait(long missingBytes)
     {
+        // Only the partitions count against the limit, and the array may come from a much larger request.
+        if (Capacity > 2 * (Count + SpareTargets)) Array.Resize(ref _targets, Count + SpareTargets);
         var wait = new MissingBytes(this, missingBytes);
         _wait = wait;
         pool.BeginWait(Count);

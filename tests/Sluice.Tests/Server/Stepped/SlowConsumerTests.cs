@@ -1,5 +1,6 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Fetching;
 using Sluice.Storage.Logs;
 using Xunit;
 
@@ -13,6 +14,23 @@ public sealed class SlowConsumerTests
 {
     private const int LogFiles = 6;
     private const int Partitions = 20;
+
+    [Fact]
+    public void A_fetch_that_waits_keeps_nothing_of_a_large_fetch_before_it()
+    {
+        SteppedNode node = SteppedNode.Running();
+        SteppedClient consumer = node.Connect();
+        consumer.CreateTopic("topic");
+        FetchRequest large = SteppedRequests.FetchOf("missing", [.. Enumerable.Range(0, 10_000).Select(static i => (i, 0L))]);
+        consumer.Fetch(large, SteppedRequests.FetchVersion);
+        FetchRequest small = SteppedRequests.FetchOf("topic", (0, 0));
+        small.MaxWaitMs = 30_000;
+
+        consumer.Send(ApiKey.Fetch, SteppedRequests.FetchVersion, small);
+        consumer.Settle();
+
+        Assert.InRange(HeapSize.LongestArray<FetchPartition>(node.Node!), 1, 100);
+    }
 
     [Fact]
     public void Consumers_that_do_not_receive_keep_a_limited_number_of_files_open()
