@@ -24,6 +24,9 @@ public sealed class QuotaRules
     private readonly Dictionary<IPAddress, double> _ofAddresses = [];
     private readonly double _ofOtherAddresses = double.PositiveInfinity;
 
+    /// <summary>Stands for these rules where they must not be kept alive, because they can take megabytes.</summary>
+    public object Identity { get; } = new();
+
     public QuotaRules(ImmutableSortedDictionary<QuotaEntity, ImmutableSortedDictionary<string, double>> quotas)
     {
         foreach ((QuotaEntity entity, ImmutableSortedDictionary<string, double> values) in quotas)

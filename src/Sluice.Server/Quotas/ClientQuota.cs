@@ -10,6 +10,7 @@ namespace Sluice.Server.Quotas;
 /// </summary>
 internal sealed class ClientQuota(QuotaMeters meters, QuotaRules rules, int generation, KafkaPrincipal principal, string clientId)
 {
+    private readonly object _rules = rules.Identity;
     private readonly Applied? _produce = meters.Find(rules, QuotaKind.Produce, principal, clientId);
     private readonly Applied? _fetch = meters.Find(rules, QuotaKind.Fetch, principal, clientId);
     private readonly Applied? _time = meters.Find(rules, QuotaKind.RequestTime, principal, clientId);
@@ -17,7 +18,7 @@ internal sealed class ClientQuota(QuotaMeters meters, QuotaRules rules, int gene
 
     /// <summary>True if this still applies to the requests of a client.</summary>
     public bool IsCurrent(QuotaRules newest, int newestGeneration, KafkaPrincipal user, string client) =>
-        ReferenceEquals(rules, newest) && generation == newestGeneration && ReferenceEquals(principal, user) && clientId == client;
+        _rules == newest.Identity && generation == newestGeneration && ReferenceEquals(principal, user) && clientId == client;
 
     /// <summary>True if the time that requests take must be measured.</summary>
     public bool LimitsTime => _time is not null;

@@ -23,6 +23,16 @@ public sealed class QuotaMetersTests
         _meters = new QuotaMeters(QuotaSettings.Read(new SettingReader(new ServerProperties())), _time, MaxMeters);
 
     [Fact]
+    public void What_a_connection_keeps_of_its_quotas_does_not_keep_all_rules_alive()
+    {
+        var rules = new QuotaRules(Enumerable.Range(0, 1_000).ToImmutableSortedDictionary(
+            static i => new QuotaEntity([new("client-id", $"{i}")]),
+            static _ => ImmutableSortedDictionary<string, double>.Empty.Add("producer_byte_rate", 100)));
+        var quota = new Sluice.Server.Quotas.ClientQuota(_meters, rules, generation: 0, KafkaPrincipal.Anonymous, "1");
+        Assert.InRange(HeapSize.LongestArray(quota, _time), 0, 100);
+    }
+
+    [Fact]
     public void Clients_that_are_gone_are_forgotten()
     {
         for (int i = 0; i < MaxMeters; i++) Find($"old-{i}");
