@@ -20,7 +20,7 @@ internal static class TopicCreation
     {
         var response = new CreateTopicsResponse { Topics = [] };
         List<MetadataRecord> records = [];
-        if (TotalPartitions(request) > ControllerView.MaxRecordsPerOperation)
+        if (TotalPartitions(request, view.Layers.Long("num.partitions")) > ControllerView.MaxRecordsPerOperation)
             return RefuseAll(request, "Excessively large number of partitions per request.");
         Dictionary<string, int> names = Duplicates.Count(request.Topics.Select(topic => topic.Name));
         var collisions = new NameCollisions(view.Image.Topics);
@@ -125,11 +125,14 @@ internal static class TopicCreation
         return PartitionCreation.Place(view, 0, count, replicationFactor, random, partitions);
     }
 
-    private static long TotalPartitions(CreateTopicsRequest request)
+    private static long TotalPartitions(CreateTopicsRequest request, long byDefault)
     {
         long total = 0;
         foreach (CreateTopicsRequestTopic topic in request.Topics)
-            total += topic.Assignments.Count > 0 ? topic.Assignments.Count : Math.Max(topic.NumPartitions, 1);
+        {
+            total += topic.Assignments.Count > 0 ? topic.Assignments.Count
+                : topic.NumPartitions == -1 ? byDefault : Math.Max(topic.NumPartitions, 1);
+        }
         return total;
     }
 

@@ -351,4 +351,16 @@ public sealed class TopicTests
 
         static AlterPartitionReassignmentsRequestPartition Cancel(int id) => new() { PartitionIndex = id };
     }
+
+    [Fact]
+    public void Topics_with_the_default_number_of_partitions_count_with_that_number()
+    {
+        ControllerHarness harness = new ControllerHarness(new Dictionary<string, string> { ["num.partitions"] = "6000" }).WithBrokers(1);
+        var request = new CreateTopicsRequest
+        {
+            Topics = [.. "ab".Select(static name => new CreateTopicsRequestTopic { Name = $"{name}", NumPartitions = -1 })],
+        };
+        CreateTopicsResponse response = harness.Controller.Topics.Create(request, harness.Random).Response;
+        Assert.Equal("Excessively large number of partitions per request.", response.Topics[0].ErrorMessage);
+    }
 }
