@@ -42,7 +42,8 @@ internal sealed class ExpressionLookups(GroupShard shard)
         });
         decision.InBackground(
             isOverdue => Array.ConvertAll(expressions, one => (one, TopicExpressions.FindTopics(one, cluster, isOverdue))),
-            (found, later) => OnFound(id, found, cluster.Version, change, later));
+            (found, later) => OnFound(id, found, cluster.Version, change, later),
+            () => shard.Consumer.Find(id) is { Subscriptions.HasExpressions: true });
     }
 
     private static bool IsDue(ConsumerGroup group, string own, long change, Decision decision)

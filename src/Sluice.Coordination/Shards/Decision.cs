@@ -69,11 +69,13 @@ public sealed class Decision
     /// Decides what follows from the result. It may never be called, because the shard may stop before, or the other lane may have too much
     /// to do.
     /// </param>
-    public void InBackground<T>(Func<Func<bool>, T> compute, Action<T, Decision> then) => (_backgroundWork ??= []).Add(new(isOverdue =>
-    {
-        T result = compute(isOverdue);
-        return decision => then(result, decision);
-    }));
+    /// <param name="isNeeded">Is called on the shard's lane when it is the turn of the work.</param>
+    public void InBackground<T>(Func<Func<bool>, T> compute, Action<T, Decision> then, Func<bool> isNeeded) =>
+        (_backgroundWork ??= []).Add(new(isNeeded, isOverdue =>
+        {
+            T result = compute(isOverdue);
+            return decision => then(result, decision);
+        }));
 
     /// <summary>Runs the changes. Only the driver calls it.</summary>
     public void RunChanges()

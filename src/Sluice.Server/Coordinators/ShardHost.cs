@@ -19,12 +19,9 @@ internal sealed class ShardHost<TShard> : LaneTimer
     /// <summary>After so much time a timer whose decision could not be written fires again.</summary>
     private const int RetryMs = 500;
 
-    /// <summary>Background work should end after so much time, because all shards use the same lane for it.</summary>
-    private const int BackgroundWorkMs = 1_000;
-
     private readonly CoordinatorServices _services;
     private readonly Lane _lane;
-    private readonly Lane _background;
+    private readonly BackgroundQueue _background;
     private readonly Action<ShardHost<TShard>> _onBroken;
     private readonly ShardWriter _writer;
     private readonly ResponseQueue _responses;
@@ -41,7 +38,8 @@ internal sealed class ShardHost<TShard> : LaneTimer
     {
         _services = services;
         _lane = lane;
-        _background = background;
+        _background = new BackgroundQueue(lane, background, services, partition.Name, decide =>
+            Submit(new ShardEvent<TShard>((_, result) => decide(result))));
         _onBroken = onBroken;
         Partition = partition;
         Leadership = leadership;
@@ -98,6 +96,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
         if (_shard is null) return;
         foreach (PendingResponse waiting in _shard.TakeWaiting()) waiting.Refuse(reason);
         _shard = null;
+        _background.Clear();
     }
 
     /// <summary>
@@ -151,7 +150,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
         else if (TryApply(shard, work, decision))
         {
             _responses.Add(decision.Responses);
-            StartBackgroundWork(decision);
+            _background.Add(decision.BackgroundWork);
         }
     }
 
@@ -179,7 +178,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
         }
         if (!TryApply(shard, work, decision)) return;
         _responses.Add(decision.Responses, _writer.EndOffset, _writer.Outcome);
-        StartBackgroundWork(decision);
+        _background.Add(decision.BackgroundWork);
     }
 
     /// <summary>
@@ -210,30 +209,6 @@ internal sealed class ShardHost<TShard> : LaneTimer
                 Close(ErrorCode.CoordinatorNotAvailable);
             }
             return false;
-        }
-    }
-
-    /// <summary>
-    /// Lets the other lane compute what the decision asked for, and then decides on the result. If very much work waits there, it is left
-    /// out.
-    /// </summary>
-    private void StartBackgroundWork(Decision decision)
-    {
-        foreach (BackgroundWork work in decision.BackgroundWork)
-        {
-            _background.TryPost(_ =>
-            {
-                try
-                {
-                    Instant end = _services.Clock().PlusMs(BackgroundWorkMs);
-                    Action<Decision> decide = work.Run(() => _services.Clock() >= end);
-                    _lane.Post(_ => Submit(new ShardEvent<TShard>((_, result) => decide(result))));
-                }
-                catch (Exception fault)
-                {
-                    _services.Log.DecisionFailed(Partition.Name, fault);
-                }
-            });
         }
     }
 }

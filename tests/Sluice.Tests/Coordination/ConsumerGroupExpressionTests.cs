@@ -28,6 +28,15 @@ public sealed class ConsumerGroupExpressionTests
     }
 
     [Fact]
+    public void Nothing_is_looked_up_for_a_member_that_has_left()
+    {
+        _fixture.DelaysBackgroundWork = true;
+        _fixture.IsOverdue = static () => throw new InvalidOperationException("the lookup has begun");
+        Join("a", "fo+").Leave();
+        _fixture.RunBackgroundWork();
+    }
+
+    [Fact]
     public void Large_sets_of_characters_cost_nothing() =>
         AssertCostsNothing("(?i)foo|" + string.Concat(Enumerable.Repeat("[\u0100-\uffff]", 700)));
 

@@ -197,6 +197,7 @@ internal sealed class GroupFixture
     {
         while (_backgroundWork.TryDequeue(out BackgroundWork work))
         {
+            if (!work.IsNeeded()) continue;
             Action<Decision> decide = work.Run(IsOverdue);
             Run((_, decision) => decide(decision));
         }

@@ -62,7 +62,7 @@ public sealed class ShardHostTests : IDisposable
 
         Submit(decision =>
         {
-            for (int i = 0; i < Asked; i++) decision.InBackground(_ => computed++, static (_, _) => { });
+            for (int i = 0; i < Asked; i++) decision.InBackground(_ => computed++, static (_, _) => { }, static () => true);
         });
 
         Assert.True(_fixture.Scheduler.RunUntilIdle());
