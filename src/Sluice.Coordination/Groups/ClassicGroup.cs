@@ -24,7 +24,6 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
     private readonly Dictionary<string, int> _supporters = new(StringComparer.Ordinal);
     private readonly OrderedDictionary<string, Instant> _pending = new(StringComparer.Ordinal);
     private string _protocolType = "";
-    private SubscribedTopics? _subscribed;
 
     public override GroupType Type => GroupType.Classic;
 
@@ -118,15 +117,12 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
     /// <inheritdoc/>
     public override ErrorCode CheckFetch(string? memberId, int memberEpoch) => ErrorCode.None;
 
-    /// <summary>
-    /// True if a member is subscribed to the topic. Only a stable group can tell: the members of others may join with new subscriptions.
-    /// </summary>
-    public override bool IsSubscribedTo(string topic) => State switch
+    /// <summary>Only a stable group can tell: the members of others may join with new subscriptions.</summary>
+    public override Predicate<string> ReadSubscriptions() => State switch
     {
-        ClassicGroupState.Empty => false,
-        ClassicGroupState.Stable when _protocolType == ConsumerProtocol.Type =>
-            (_subscribed ??= new SubscribedTopics(this)).Contains(topic),
-        _ => true,
+        ClassicGroupState.Empty => static _ => false,
+        ClassicGroupState.Stable when _protocolType == ConsumerProtocol.Type => new SubscribedTopics(this).Contains,
+        _ => static _ => true,
     };
 
     /// <inheritdoc/>
@@ -295,7 +291,6 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
             }
         }
         SetProtocolType(value.ProtocolType);
-        _subscribed = null;
         Generation = value.Generation;
         Protocol = value.Protocol;
         Leader = value.Leader;

@@ -125,7 +125,7 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         ReservedBytes = bytes;
     }
 
-    public override bool IsSubscribedTo(string topic) => Subscriptions.MayContain(topic);
+    public override Predicate<string> ReadSubscriptions() => Subscriptions.MayContain;
 
     public override IEnumerable<PendingResponse> TakeWaiting() => [];
 

@@ -55,7 +55,7 @@ internal sealed class ForeignGroup(string id, GroupType type) : Group(id)
         type == GroupType.Share ? ErrorCode.GroupIdNotFound : ErrorCode.None;
 
     /// <summary>The offsets stay for Kafka.</summary>
-    public override bool IsSubscribedTo(string topic) => true;
+    public override Predicate<string> ReadSubscriptions() => static _ => true;
 
     public override void AddDeletion(Decision decision) => throw new InvalidOperationException("Only empty groups are deleted.");
 

@@ -36,8 +36,11 @@ public abstract class Group(string id)
     /// <summary>Returns whether a member may fetch offsets. Requests without a member id always may.</summary>
     public abstract ErrorCode CheckFetch(string? memberId, int memberEpoch);
 
-    /// <summary>True if a member is subscribed to the topic, so that its offsets neither expire nor may be deleted.</summary>
-    public abstract bool IsSubscribedTo(string topic);
+    /// <summary>
+    /// Returns a test for the topics to which members are subscribed, whose offsets neither expire nor may be deleted. It may take much
+    /// time and memory that no limit counts, so it must not be kept.
+    /// </summary>
+    public abstract Predicate<string> ReadSubscriptions();
 
     /// <summary>
     /// Returns since when the group has no members, in milliseconds since 1970, or null if it has some or if that is unknown. Its offsets

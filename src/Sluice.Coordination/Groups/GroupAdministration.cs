@@ -85,6 +85,7 @@ public sealed class GroupAdministration(GroupShard shard)
 
         // To find out whether anybody is subscribed may take long, and a request can name very many partitions.
         Dictionary<string, bool> subscribed = new(StringComparer.Ordinal);
+        Predicate<string> subscriptions = group!.ReadSubscriptions();
         var deletion = new OffsetDeletion(_shard.Offsets, request.GroupId, decision);
         decision.Respond(to, new OffsetDeleteResponse
         {
@@ -95,7 +96,7 @@ public sealed class GroupAdministration(GroupShard shard)
                 Partitions = topic.Partitions.ConvertAll(partition => new OffsetDeleteResponsePartition
                 {
                     PartitionIndex = partition.PartitionIndex,
-                    ErrorCode = (short)DeleteOffset(group!, topic.Name, partition.PartitionIndex, subscribed, deletion, decision),
+                    ErrorCode = (short)DeleteOffset(subscriptions, topic.Name, partition.PartitionIndex, subscribed, deletion, decision),
                 }),
             }),
         });
@@ -151,13 +152,14 @@ public sealed class GroupAdministration(GroupShard shard)
     }
 
     private static ErrorCode DeleteOffset(
-        Group group, string topic, int partition, Dictionary<string, bool> subscribed, OffsetDeletion deletion, Decision decision)
+        Predicate<string> subscriptions, string topic, int partition, Dictionary<string, bool> subscribed, OffsetDeletion deletion,
+        Decision decision)
     {
         if (decision.Cluster.FindTopic(topic) is not { } info || partition < 0 || partition >= info.PartitionCount)
         {
             return ErrorCode.UnknownTopicOrPartition;
         }
-        if (!subscribed.TryGetValue(topic, out bool isSubscribed)) subscribed[topic] = isSubscribed = group.IsSubscribedTo(topic);
+        if (!subscribed.TryGetValue(topic, out bool isSubscribed)) subscribed[topic] = isSubscribed = subscriptions(topic);
         if (isSubscribed) return ErrorCode.GroupSubscribedToTopic;
         deletion.TryDelete(topic, partition);
         return ErrorCode.None;

@@ -91,16 +91,18 @@ internal sealed class OffsetCleaner
         if (!_store.TryFind(group.Id, out GroupOffsets? offsets)) return isUnused;
         long retentionMs = decision.Cluster.SettingsOf(group.Id).OffsetsRetentionMs;
         long nowMs = _clock.TimeMs(decision.Now, decision.NowMs);
+        Predicate<string>? subscriptions = null;
         foreach (TopicOffsets topic in offsets.Topics)
         {
             TopicInfo? info = decision.Cluster.FindTopic(topic.Topic);
-            bool isSubscribed = group.IsSubscribedTo(topic.Topic);
+            bool? isSubscribed = null;
             foreach (ref readonly CommittedOffset offset in topic.Offsets)
             {
                 bool isDeleted = info is null
                     ? offset.TopicId.IsZero || _store.Topics.Contains(topic.Topic)
                     : !offset.BelongsTo(info.Id);
-                if (!isDeleted && (onlyDeletedTopics || isSubscribed || !IsExpired(group, in offset, retentionMs, nowMs)
+                if (!isDeleted && (onlyDeletedTopics || !IsExpired(group, in offset, retentionMs, nowMs)
+                    || (isSubscribed ??= (subscriptions ??= group.ReadSubscriptions())(topic.Topic))
                     || _store.Pending.Has(group.Id, topic.Topic, offset.Partition)))
                 {
                     isUnused = false;

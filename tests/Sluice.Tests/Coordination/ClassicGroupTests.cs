@@ -177,18 +177,19 @@ public sealed class ClassicGroupTests
     public void OffsetsAreInUseWhileAConsumerIsSubscribed()
     {
         string member = _fixture.FormGroup(1)[0];
-        Assert.True(Find().IsSubscribedTo("unknown, because the subscription is not a consumer's"));
+        Assert.True(Find().ReadSubscriptions()("unknown, because the subscription is not a consumer's"));
         Assert.Null(Find().UnusedSinceMs);
 
         JoinGroupRequest request = ClassicCalls.JoinRequest(member);
         request.Protocols[0].Metadata = [0, 1, 0, 0, 0, 1, 0, 1, (byte)'t', 0xFF, 0xFF, 0xFF, 0xFF, 0, 0, 0, 0];
         _fixture.Join(request);
         _fixture.Sync(member, 2, [member]);
-        Assert.True(Find().IsSubscribedTo("t"));
-        Assert.False(Find().IsSubscribedTo("u"));
+        Assert.True(Find().ReadSubscriptions()("t"));
+        Assert.False(Find().ReadSubscriptions()("u"));
+        Assert.NotSame(Find().ReadSubscriptions().Target, Find().ReadSubscriptions().Target); // no limit would count it
 
         _fixture.Leave((member, null));
-        Assert.False(Find().IsSubscribedTo("t"));
+        Assert.False(Find().ReadSubscriptions()("t"));
         Assert.Equal(_fixture.NowMs, Find().UnusedSinceMs);
     }
 

@@ -47,7 +47,7 @@ internal sealed class FakeGroup(string id) : Group(id)
 
     public override ErrorCode CheckFetch(string? memberId, int memberEpoch) => FetchError;
 
-    public override bool IsSubscribedTo(string topic) => Subscription.Contains(topic);
+    public override Predicate<string> ReadSubscriptions() => topic => Subscription.Contains(topic);
 
     public override void AddDeletion(Decision decision) =>
         decision.Write(new CoordinatorRecord(GroupMetadataKey.RecordType, new GroupMetadataKey { Group = Id }, 0, null));
