@@ -85,8 +85,8 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
 
     /// <summary>
     /// The recovery point that may be written to the checkpoint while the log is open. After a crash, all segments below that of the
-    /// recovery point are trusted, with their indexes. So the point must stay within a segment until its indexes are flushed. It is never below
-    /// the first segment, or else a start would remove that if somebody restores an older, incomplete one.
+    /// recovery point are trusted, with their indexes. So the point must stay within a segment until its indexes are flushed.
+    /// It is never below the first segment. Otherwise a start would remove that if somebody restores an older, incomplete one.
     /// </summary>
     public long RecoveryPointToNote
     {

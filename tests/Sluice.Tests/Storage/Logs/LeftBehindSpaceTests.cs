@@ -12,18 +12,19 @@ public sealed class LeftBehindSpaceTests
     private const string Active = "/data/t-0/00000000000000000010.log";
 
     [Theory]
-    [InlineData(1_000_000, true)]
-    [InlineData(300_100, false)]
-    public void A_full_disk_loses_the_files_that_wait_for_their_deletion(long capacity, bool staysAll)
+    [InlineData(100_000_000, true, true)]
+    [InlineData(30_000_100, true, false)] // the folder may be the last copy of a moved replica, and the rest makes enough room
+    [InlineData(300_100, false, false)]
+    public void A_full_disk_loses_the_files_that_wait_for_their_deletion(long capacity, bool keepsFolder, bool keepsSegment)
     {
         var disk = new MemoryDisk { CapacityBytes = capacity };
         foreach (string path in (string[])[Deleted, Replaced, Active])
         {
             disk.CreateDirectory(path[..path.LastIndexOf('/')]);
             using IDiskFile file = disk.Open(path, DiskOpenMode.CreateNew);
-            file.WriteAt(0, new byte[100_000]);
+            file.WriteAt(0, new byte[capacity > 1_000_000 ? 10_000_000 : 100_000]);
         }
         LeftBehindSpace.FreeIfScarce(disk, "/data");
-        Assert.Equal((staysAll, staysAll, true), (disk.FileExists(Deleted), disk.FileExists(Replaced), disk.FileExists(Active)));
+        Assert.Equal((keepsFolder, keepsSegment, true), (disk.FileExists(Deleted), disk.FileExists(Replaced), disk.FileExists(Active)));
     }
 }
