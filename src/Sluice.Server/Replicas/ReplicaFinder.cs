@@ -98,7 +98,9 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
         bool isRestored = isOnly && OtherDirectoryOf(partition) is not null && !_checkpoints.HasRecoveryPoint(partition);
         return _checkpoints.GetState(partition, topicId, _isClean && !isRestored) with
         {
-            IsOnlyReplica = isOnly, IsRestored = isRestored, DistrustsGaps = !isOnly && _checkpoints.HasRecoveryPoints,
+            IsOnlyReplica = isOnly,
+            IsRestored = isRestored,
+            DistrustsGaps = !isOnly && _checkpoints.HasRecoveryPoints,
         };
     }
 
