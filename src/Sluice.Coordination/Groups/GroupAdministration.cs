@@ -85,7 +85,7 @@ public sealed class GroupAdministration(GroupShard shard)
 
         // To find out whether anybody is subscribed may take long, and a request can name very many partitions.
         Dictionary<string, bool> subscribed = new(StringComparer.Ordinal);
-        Predicate<string> subscriptions = group!.ReadSubscriptions();
+        Predicate<string>? subscriptions = error == ErrorCode.None ? group!.ReadSubscriptions() : null;
         var deletion = new OffsetDeletion(_shard.Offsets, request.GroupId, decision);
         decision.Respond(to, new OffsetDeleteResponse
         {
@@ -96,7 +96,7 @@ public sealed class GroupAdministration(GroupShard shard)
                 Partitions = topic.Partitions.ConvertAll(partition => new OffsetDeleteResponsePartition
                 {
                     PartitionIndex = partition.PartitionIndex,
-                    ErrorCode = (short)DeleteOffset(subscriptions, topic.Name, partition.PartitionIndex, subscribed, deletion, decision),
+                    ErrorCode = (short)DeleteOffset(subscriptions!, topic.Name, partition.PartitionIndex, subscribed, deletion, decision),
                 }),
             }),
         });
