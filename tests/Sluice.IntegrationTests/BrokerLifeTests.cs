@@ -97,10 +97,10 @@ public sealed class BrokerLifeTests : IDisposable
     [Fact]
     public void Up_names_the_flag_that_chooses_another_port()
     {
-        using var taken = new TcpListener(IPAddress.Loopback, 0);
+        int port = ServerProperties.FreePort();
+        using var taken = new TcpListener(IPAddress.Loopback, port + 1);
         taken.Start();
-        int port = ((IPEndPoint)taken.LocalEndpoint).Port;
-        ProgramResult result = SluiceProgram.Run("up", "--data", _directory["data"], "--port", $"{port - 1}");
+        ProgramResult result = SluiceProgram.Run("up", "--data", _directory["data"], "--port", $"{port}");
         Assert.Equal(1, result.ExitCode);
         Assert.EndsWith(
             "That is the controller's port (--port plus 1). Choose another port with --port.\n", result.Error, StringComparison.Ordinal);

@@ -12,6 +12,7 @@ public sealed class RunningSluice : IDisposable
     private readonly StringBuilder _output = new();
     private readonly StringBuilder _error = new();
     private readonly ManualResetEventSlim _ready = new();
+    private bool _isDisposed;
 
     private RunningSluice(Process process)
     {
@@ -103,8 +104,11 @@ public sealed class RunningSluice : IDisposable
         kill.WaitForExit();
     }
 
+    /// <summary>May be called twice, so that a failed restart is reported instead of the second call.</summary>
     public void Dispose()
     {
+        if (_isDisposed) return;
+        _isDisposed = true;
         if (!_process.HasExited) Kill();
         _process.Dispose();
         _ready.Dispose();

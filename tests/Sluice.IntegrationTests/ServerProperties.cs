@@ -6,6 +6,11 @@ namespace Sluice.IntegrationTests;
 /// <summary>Writes a <c>server.properties</c> of a combined node for a test.</summary>
 public static class ServerProperties
 {
+    private const int FirstPort = 10_000;
+    private const int Pairs = 10_000;
+
+    private static int _lastPair = Environment.ProcessId % 50 * 200; // two test programs run at the same time
+
     /// <summary>Writes the file. If a setting is named twice, the last value counts.</summary>
     public static string Write(TemporaryDirectory directory, params string[] more)
     {
@@ -20,11 +25,30 @@ public static class ServerProperties
         return path;
     }
 
-    /// <summary>Finds a free port, for a node that must use the same one after a restart.</summary>
+    /// <summary>
+    /// Finds a free port whose successor is free, too, for a node that must use the same ones after a restart. They lie below those that
+    /// the system gives to connections, so that nobody takes them meanwhile.
+    /// </summary>
     public static int FreePort()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
+        while (true)
+        {
+            int port = FirstPort + (2 * (Interlocked.Increment(ref _lastPair) % Pairs));
+            if (IsFree(port) && IsFree(port + 1)) return port;
+        }
+    }
+
+    private static bool IsFree(int port)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, port);
+        try
+        {
+            listener.Start();
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
     }
 }

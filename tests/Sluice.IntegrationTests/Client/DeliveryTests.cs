@@ -29,9 +29,8 @@ public sealed class DeliveryTests : IDisposable
     public async Task Records_arrive_once_and_in_order_although_the_node_is_killed()
     {
         const int Count = 20_000;
-        string[] options = ["--override", "num.partitions=3"];
-        RunningSluice node = RunningSluice.Up(_directory["data"], options);
-        string port = node.Bootstrap.Split(':')[1];
+        string[] up = ["up", "--port", $"{ServerProperties.FreePort()}", "--data", _directory["data"], "--override", "num.partitions=3"];
+        RunningSluice node = RunningSluice.Start(up);
         try
         {
             await using var kafka = new KafkaClient(node.Bootstrap);
@@ -41,9 +40,9 @@ public sealed class DeliveryTests : IDisposable
             {
                 await producer.EnqueueAsync("numbers", (i % 10).ToString(CultureInfo.InvariantCulture), i);
                 if (i % (Count / 3) != Count / 6) continue;
-                node.Kill();
-                node.Dispose();
-                node = RunningSluice.Start(["up", "--port", port, "--data", _directory["data"], .. options]);
+                using RunningSluice killed = node;
+                killed.Kill();
+                node = RunningSluice.Start(up);
             }
             await producer.FlushAsync();
 
