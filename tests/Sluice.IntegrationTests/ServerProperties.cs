@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 
 namespace Sluice.IntegrationTests;
 
@@ -9,7 +10,7 @@ public static class ServerProperties
     private const int FirstPort = 10_000;
     private const int Pairs = 10_000;
 
-    private static int _lastPair = Environment.ProcessId % 50 * 200; // two test programs run at the same time
+    private static int _lastPair = RandomNumberGenerator.GetInt32(Pairs); // two test programs run at the same time
 
     /// <summary>Writes the file. If a setting is named twice, the last value counts.</summary>
     public static string Write(TemporaryDirectory directory, params string[] more)
