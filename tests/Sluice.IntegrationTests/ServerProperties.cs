@@ -8,9 +8,10 @@ namespace Sluice.IntegrationTests;
 public static class ServerProperties
 {
     private const int FirstPort = 10_000;
-    private const int Pairs = 10_000;
+    private const int Blocks = 2_000;
+    private const int PortsInBlock = 10;
 
-    private static int _lastPair = RandomNumberGenerator.GetInt32(Pairs); // two test programs run at the same time
+    private static int _lastBlock = RandomNumberGenerator.GetInt32(Blocks); // two test programs run at the same time
 
     /// <summary>Writes the file. If a setting is named twice, the last value counts.</summary>
     public static string Write(TemporaryDirectory directory, params string[] more)
@@ -27,15 +28,15 @@ public static class ServerProperties
     }
 
     /// <summary>
-    /// Finds a free port whose successor is free, too, for a node that must use the same ones after a restart. They lie below those that
-    /// the system gives to connections, so that nobody takes them meanwhile.
+    /// Returns the first of ten free ports in a row, for nodes that must use the same ones after a restart. They lie below those that the
+    /// system gives to connections, so that nobody takes them meanwhile.
     /// </summary>
     public static int FreePort()
     {
         while (true)
         {
-            int port = FirstPort + (2 * (Interlocked.Increment(ref _lastPair) % Pairs));
-            if (IsFree(port) && IsFree(port + 1)) return port;
+            int first = FirstPort + (PortsInBlock * (Interlocked.Increment(ref _lastBlock) % Blocks));
+            if (Enumerable.Range(first, PortsInBlock).All(IsFree)) return first;
         }
     }
 

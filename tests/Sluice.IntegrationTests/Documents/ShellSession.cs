@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 
@@ -12,8 +10,6 @@ namespace Sluice.IntegrationTests.Documents;
 /// </summary>
 internal sealed partial class ShellSession
 {
-    private const int Ports = 10;
-
     /// <summary>Starts one or more nodes and waits until they are ready. The page has no more use for earlier ones.</summary>
     private const string Start = """
         set -euo pipefail
@@ -33,7 +29,7 @@ internal sealed partial class ShellSession
 
         """;
 
-    private readonly int _firstPort = FindPorts();
+    private readonly int _firstPort = ServerProperties.FreePort();
 
     /// <summary>Returns the script for some lines of a page.</summary>
     public string Write(IEnumerable<string> commands)
@@ -70,29 +66,6 @@ internal sealed partial class ShellSession
         return command.StartsWith("kcat -C", StringComparison.Ordinal) && !command.Contains(" -e", StringComparison.Ordinal)
             ? $"{command} -e"
             : command;
-    }
-
-    /// <summary>Finds ports in a row that nobody uses. The system itself gives higher ones to connections and to tests.</summary>
-    private static int FindPorts()
-    {
-        for (int first = 20_000 + (Environment.ProcessId % 500 * Ports); ; first += Ports)
-        {
-            if (Enumerable.Range(first, Ports).All(IsFree)) return first;
-        }
-    }
-
-    private static bool IsFree(int port)
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, port);
-        try
-        {
-            listener.Start();
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
     }
 
     [GeneratedRegex(@"^(?<what>.*?)(\s{2,}# (?<comment>.*))?$")]
