@@ -24,7 +24,7 @@ public sealed class QuotaRules
     private readonly Dictionary<IPAddress, double> _ofAddresses = [];
     private readonly double _ofOtherAddresses = double.PositiveInfinity;
 
-    /// <summary>Stands for these rules where they must not be kept alive, because they can take megabytes.</summary>
+    /// <summary>Identifies these rules without keeping them alive, because they can take megabytes.</summary>
     public object Identity { get; } = new();
 
     public QuotaRules(ImmutableSortedDictionary<QuotaEntity, ImmutableSortedDictionary<string, double>> quotas)

@@ -20,7 +20,7 @@ internal sealed class Housekeeping
 
     /// <summary>
     /// The first round of retention deletes nothing by time, so another one follows soon. It must not be close to a regular one, because
-    /// two rounds that see the same wrong time believe it.
+    /// a wrong time is accepted once two rounds have seen it.
     /// </summary>
     private const long SecondRetentionMs = 120_000;
 

@@ -23,7 +23,7 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
 
     public void DeleteOldSegments(IEnumerable<Partition> partitions, Lane lane)
     {
-        // The cleaner reads the clock between the rounds, so the last one ends only now.
+        // The previous round ends only now, so that the cleaner does not accept a new time before retention does.
         if (_lastRound is { } last) clock.EndRound(last.Now, last.NowMs);
         _lastRound = (lane.Now, lane.NowMs);
         long nowMs = clock.TimeMs(lane.Now, lane.NowMs);

@@ -263,7 +263,7 @@ internal sealed class ClientConnection
         _contexts.Clear();
         Loop.OnClosed(this, reason);
 
-        // Each connection may exceed the memory budget by a request. So it counts against the limits of connections until that is gone.
+        // Each connection may exceed the memory budget by one request, so it counts as open until its requests are released.
         _keepsPlace = _inProgressBytes > 0;
         if (!_keepsPlace) Loop.ReleasePlace(this);
         if (reason != CloseReason.Stopping) OnClosed?.Invoke();

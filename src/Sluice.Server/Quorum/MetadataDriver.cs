@@ -259,7 +259,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
         {
             (IReadOnlyList<MetadataRecord> records, bool isAtomic, kraftVersion) = work.DecideNow(turn);
 
-            // A small request of a client can lead to large records. Those of brokers count as nothing, and must never be refused.
+            // A small request of a client can lead to large records. Requests of brokers hold no bytes and have no limit.
             prepared = active.Prepare(records, isAtomic, lane, work.HeldBytes > 0 ? _services.MaxImageBytes / 4 : long.MaxValue);
         }
         catch (Exception e)
@@ -300,7 +300,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     {
         if (_hasEnded) return;
         _hasEnded = true;
-        _raft.End(lane); // it may believe in changes that were not carried out
+        _raft.End(lane); // its state may include changes that never reached the log
         _remote.Close();
         ActiveController? active = Active;
         Active = null;

@@ -86,7 +86,7 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     /// <summary>
     /// The recovery point that may be written to the checkpoint while the log is open. After a crash, all segments below that of the
     /// recovery point are trusted, with their indexes. So the point must stay within a segment until its indexes are flushed.
-    /// It is never below the first segment. Otherwise a start would remove that if somebody restores an older, incomplete one.
+    /// The point is never below the first segment. Otherwise, restoring an incomplete older segment would make recovery remove the log.
     /// </summary>
     public long RecoveryPointToNote
     {
@@ -142,7 +142,7 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     }
 
     /// <summary>
-    /// Takes the directory offline after work has failed that only reads. A log file that somebody has deleted is no failure of the disk:
+    /// Takes the directory offline after a read has failed, unless somebody has deleted the log file. That is not a disk failure:
     /// <see cref="LogRetention.FindMissingSegments"/> reports it, and the other logs go on.
     /// </summary>
     public void OnReadFailed(DiskException failure)

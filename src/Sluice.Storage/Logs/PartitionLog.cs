@@ -236,7 +236,7 @@ public sealed class PartitionLog : IDisposable
         return taken;
     }
 
-    /// <summary>Writer: returns the base offsets of segments that a reader has missed, because somebody has deleted them.</summary>
+    /// <summary>Writer: returns the base offsets of segments whose files could not be opened and no longer exist.</summary>
     public List<long> FindMissingSegments() => LogRetention.FindMissingSegments(_state);
 
     /// <summary>
