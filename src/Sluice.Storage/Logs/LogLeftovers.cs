@@ -1,13 +1,14 @@
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Logs;
 
 /// <summary>
-/// Cleans up a replica's directory before its log is opened. Files that waited for deletion are deleted. If Sluice or Kafka was replacing
-/// segments by compacted ones, that is completed or undone: files with <c>.swap</c> are valid unless there is a <c>.cleaned</c> file with
-/// the same or a lower offset, which means that not all were renamed. May be repeated after a crash at any point. Returns the files that
-/// are left.
+/// Cleans up a replica's directory before its log is opened. Files that waited for deletion are deleted, and so are indexes and leader
+/// epochs that were not written to their end. If Sluice or Kafka was replacing segments by compacted ones, that is completed or undone:
+/// files with <c>.swap</c> are valid unless there is a <c>.cleaned</c> file with the same or a lower offset, which means that not all were
+/// renamed. May be repeated after a crash at any point. Returns the files that are left.
 /// </summary>
 internal static class LogLeftovers
 {
@@ -18,6 +19,7 @@ internal static class LogLeftovers
         List<string> swaps = WithSuffix(listing, SegmentFiles.Swap);
         List<string> deleted = WithSuffix(listing, SegmentFiles.Deleted);
         deleted.RemoveAll(static name => name.EndsWith(".checkpoint" + SegmentFiles.Deleted, StringComparison.Ordinal));
+        deleted.AddRange(WithSuffix(listing, AtomicFile.StageSuffix).Where(BelongsToLog));
         swaps.RemoveAll(static name => !SegmentFiles.TryParseOffset(name, out _));
         if (cleaned.Count + swaps.Count + deleted.Count == 0) return listing;
         UndoSwap(state, swaps, cleaned);
@@ -26,6 +28,9 @@ internal static class LogLeftovers
         if (swaps.Count > 0) FinishSwap(state, swaps);
         return state.Directory.Disk.List(state.Path);
     }
+
+    private static bool BelongsToLog(string name) =>
+        name.StartsWith(LeaderEpochCheckpointFile.Name, StringComparison.Ordinal) || SegmentFiles.TryParseOffset(name, out _);
 
     private static List<string> WithSuffix(IReadOnlyList<DiskEntry> listing, string suffix)
     {

@@ -185,6 +185,23 @@ public sealed class PartitionLogTests
         Assert.Equal(5, fixture.Headers().Count);
     }
 
+    [Theory]
+    [InlineData("leader-epoch-checkpoint.flush.tmp", false)]
+    [InlineData("leader-epoch-checkpoint.tmp", false)]
+    [InlineData("00000000000000000000.index.tmp", false)]
+    [InlineData("notes.tmp", true)]
+    public void Own_files_that_were_not_written_to_their_end_are_removed_at_the_start(string name, bool stays)
+    {
+        using var fixture = new LogFixture(new LogSettings());
+        fixture.AppendOk(new Batch { Count = 3 });
+        fixture.Log.Close(clean: true);
+        fixture.WriteFile($"{fixture.Path}/{name}", [1]);
+
+        fixture.Open();
+
+        Assert.Equal(stays, fixture.Files().Any(file => file.EndsWith(name, StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Timestamps_are_found_in_compressed_batches()
     {
