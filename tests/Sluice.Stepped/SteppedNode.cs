@@ -119,6 +119,7 @@ internal sealed class SteppedNode : ISteppedHost
         {
             LoopLimit = _options.Loops,
             MemoryBytes = _options.MemoryBytes,
+            Heap = _options.Heap,
             Descriptors = new DescriptorShares(_options.LogFiles, Connections: int.MaxValue),
         };
         Node = Node.Open(Settings, seams);

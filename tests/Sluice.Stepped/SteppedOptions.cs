@@ -1,3 +1,4 @@
+using Sluice.Server.Hosting;
 using Sluice.Storage.Disks.Memory;
 
 namespace Sluice.Stepped;
@@ -18,6 +19,9 @@ internal sealed record SteppedOptions
 
     /// <summary>The memory that the node believes to have.</summary>
     public long MemoryBytes { get; init; } = 16L << 30;
+
+    /// <summary>What the node believes to use of its memory; null if it doesn't ask.</summary>
+    public IHeap? Heap { get; init; }
 
     /// <summary>The number of log files that may be open.</summary>
     public int LogFiles { get; init; } = 512;

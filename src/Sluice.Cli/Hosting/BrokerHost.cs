@@ -26,6 +26,7 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
             new NodeLoggers(new LineLogger(output), logLevel))
         {
             Descriptors = Machine.Descriptors(settings),
+            Heap = new ProcessHeap(),
         };
         INode node = INode.Open(settings, seams);
         using var ended = new ManualResetEventSlim();

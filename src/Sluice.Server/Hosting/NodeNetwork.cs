@@ -44,11 +44,12 @@ internal sealed class NodeNetwork
             parts.View, parts.Metadata, parts.Groups, FetchSessions,
             [.. ReplicaApis.All(directories, parts.Mover, Pool), .. TelemetryApis.All(ClientTelemetry, Pool)], Pool);
         Quotas = new QuotaMeters(settings.Quotas, seams.Scheduler.Time);
+        var heap = new HeapGuard(seams);
         var lane = new LaneSettings("", MailboxCapacity: 65_536, SpinNs: settings.Network.SpinUs * 1000);
         for (int i = 0; i < loops.Length; i++)
         {
             var state = new LoopState(parts.RequestFlush, maxPlainBytes, seams.Memory.WaitingFetches / loops.Length, seams.Scheduler.Time);
-            var dispatcher = new RequestDispatcher(table, parts.View, Quotas, state, seams.Log);
+            var dispatcher = new RequestDispatcher(table, parts.View, Quotas, heap, state, seams.Log);
             loops[i] = new ProcessorLoop($"processor-{i}", limits, dispatcher, Connections, memory, log)
             {
                 ColdReader = ColdReads,

@@ -25,6 +25,9 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
     /// <summary>The memory that the process can use. Limits that have no setting are a part of it.</summary>
     public long MemoryBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
+    /// <summary>Tells how much of that memory is in use. It is null if the node shares its process, for example with tests.</summary>
+    public IHeap? Heap { get; init; }
+
     internal MemoryShares Memory => new(MemoryBytes);
 
     /// <summary>The most processor loops that the node creates. By default that is the number of cores.</summary>

@@ -221,6 +221,8 @@ internal sealed class ClientConnection
             return;
         }
 
+        // Otherwise a Produce request could be written although the one before it was dropped.
+        if (context.ClosesFor is { } reason) CloseWhenSent(reason, dropsInProgress: false);
         while (!_dropsInProgress && _inProgress.TryPeek(out RequestContext? first) && first.IsReady)
         {
             _inProgress.Dequeue();

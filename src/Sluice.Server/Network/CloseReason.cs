@@ -35,7 +35,7 @@ internal enum CloseReason
     /// <summary>The peer received no responses for a minute while the node's memory budget was used up.</summary>
     SlowReader,
 
-    /// <summary>The response is larger than 1 MiB, and the node's memory budget is used up.</summary>
+    /// <summary>The node has too little memory for the request, or for its response.</summary>
     OutOfMemory,
 
     /// <summary>A file ended before the last byte that was to be sent.</summary>

@@ -13,7 +13,7 @@ namespace Sluice.Server.Requests;
 /// if the listener doesn't serve the API in that version, or if the request can't be read.
 /// </summary>
 internal sealed partial class RequestDispatcher(
-    ApiTable table, PublishedView view, QuotaMeters quotas, LoopState loop, ILogger log) : IRequestDispatcher
+    ApiTable table, PublishedView view, QuotaMeters quotas, HeapGuard heap, LoopState loop, ILogger log) : IRequestDispatcher
 {
     /// <summary>The state that handlers keep for the loop of this dispatcher.</summary>
     public LoopState Loop { get; } = loop;
@@ -33,6 +33,11 @@ internal sealed partial class RequestDispatcher(
                 || !(entry.Serves(version) || key == (short)ApiKey.ApiVersions))
             {
                 context.Close(CloseReason.InvalidRequest);
+                return;
+            }
+            if (!heap.Admits(context))
+            {
+                context.Close(CloseReason.OutOfMemory);
                 return;
             }
             context.ClientId = context.Connection.ClientIds.Read(ref reader);

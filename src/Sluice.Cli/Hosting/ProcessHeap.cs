@@ -1,0 +1,11 @@
+using Sluice.Server.Hosting;
+
+namespace Sluice.Cli.Hosting;
+
+/// <summary>The heap of .NET's garbage collector.</summary>
+internal sealed class ProcessHeap : IHeap
+{
+    public long UsedBytes => GC.GetTotalMemory(forceFullCollection: false);
+
+    public void Collect() => GC.Collect();
+}
