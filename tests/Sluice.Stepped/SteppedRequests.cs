@@ -42,13 +42,14 @@ internal static class SteppedRequests
     {
         var request = new FindCoordinatorRequest { CoordinatorKeys = [group] };
         ErrorCode error;
+        int attempts = 0;
         do
         {
             FindCoordinatorResponse response = client.Call<FindCoordinatorResponse>(ApiKey.FindCoordinator, 4, request);
             error = (ErrorCode)Assert.Single(response.Coordinators).ErrorCode;
             client.Settle();
         }
-        while (error == ErrorCode.CoordinatorNotAvailable);
+        while (error == ErrorCode.CoordinatorNotAvailable && ++attempts < 1_000);
         Assert.Equal(ErrorCode.None, error);
     }
 

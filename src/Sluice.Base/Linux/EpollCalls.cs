@@ -16,6 +16,7 @@ internal static unsafe class EpollCalls
     private const int CloseOnExec = 0x80000;
     private const int NonBlock = 0x800;
     private const int Add = 1;
+    private const int Delete = 2;
 
     private static readonly int DataAt = Processor.IsX64 ? 4 : 8;
 
@@ -41,6 +42,9 @@ internal static unsafe class EpollCalls
         *(ulong*)(change + DataAt) = data;
         return Libc.EpollCtl(epoll, Add, descriptor, change) == 0 ? Errno.None : SysResult.LastError;
     }
+
+    internal static Errno Unwatch(int epoll, int descriptor) =>
+        Libc.EpollCtl(epoll, Delete, descriptor, null) == 0 ? Errno.None : SysResult.LastError;
 
     /// <summary>Waits for events and returns their number. It is 0 after a timeout, and also if a signal interrupted the wait.</summary>
     internal static SysResult Wait(int epoll, Span<byte> events, int timeoutMs)

@@ -24,6 +24,12 @@ public interface IConnection : IDisposable
     /// <summary>Lets the poller report when the connection can receive or send. Its events have this token.</summary>
     void Register(IPoller poller, object token);
 
+    /// <summary>
+    /// Ends the events of the poller, so that another lane can register the connection. Returns false and changes nothing if that is not
+    /// possible.
+    /// </summary>
+    bool TryUnregister();
+
     /// <summary>Receives at least one byte. The status is <see cref="IoStatus.Closed"/> if the peer will send no more.</summary>
     IoResult Receive(Span<byte> into);
 

@@ -40,10 +40,10 @@ internal sealed class GroupCoordinator
     }
 
     /// <summary>
-    /// Sets the lanes of the processor loops. They run the shards, because most requests to a group are so short that passing them to
-    /// another thread would cost more than the request. Must be called before this node leads a partition.
+    /// Sets the processor loops. They run the shards, because most requests to a group are so short that passing them to another
+    /// thread would cost more than the request. Must be called before this node leads a partition.
     /// </summary>
-    public void UseLoops(IReadOnlyList<Lane> loops) => _lanes =
+    public void UseLoops(IReadOnlyList<ProcessorLoop> loops) => _lanes =
         [.. loops.Select((loop, i) => new ShardLane(loop, _loaders[i % _loaders.Length], new ShardEncoder(_services.Buffers)))];
 
     /// <summary>Requests that wait for their shards. Small ones to a single group don't count.</summary>
@@ -79,11 +79,20 @@ internal sealed class GroupCoordinator
         return (hash == int.MinValue ? 0 : Math.Abs(hash)) % partitionCount;
     }
 
-    /// <summary>Passes work to the shard of a group. Refuses it if this node is not the coordinator. Can be called from any lane.</summary>
-    public void Submit(string group, MetadataImage image, IShardWork<GroupShard> work)
+    /// <summary>
+    /// Passes work to the shard of a group, and returns its loop if there is one. Refuses the work if this node is not the coordinator. Can
+    /// be called from any lane.
+    /// </summary>
+    public ProcessorLoop? Submit(string group, MetadataImage image, IShardWork<GroupShard> work)
     {
-        if (image.Topics.Find(Topic) is { } topic) SubmitTo(PartitionOf(group, topic.Partitions.Length), work);
-        else work.Refuse(ErrorCode.NotCoordinator);
+        if (image.Topics.Find(Topic) is not { } topic)
+        {
+            work.Refuse(ErrorCode.NotCoordinator);
+            return null;
+        }
+        int partition = PartitionOf(group, topic.Partitions.Length);
+        SubmitTo(partition, work);
+        return LaneOf(partition).Loop;
     }
 
     /// <summary>Returns the partitions of <see cref="Topic"/> that this node leads, and so coordinates.</summary>
@@ -198,9 +207,11 @@ internal sealed class GroupCoordinator
         });
     }
 
-    /// <summary>A processor loop's lane and its shards. Another lane loads them.</summary>
-    private sealed record ShardLane(Lane Lane, Lane Loader, ShardEncoder Encoder)
+    /// <summary>A processor loop and its shards. Another lane loads them.</summary>
+    private sealed record ShardLane(ProcessorLoop Loop, Lane Loader, ShardEncoder Encoder)
     {
+        public Lane Lane => Loop.Lane;
+
         public Dictionary<int, ShardHost<GroupShard>> Hosts { get; } = [];
 
         /// <summary>Returns the memory that the groups of this lane take. Only for the lane.</summary>

@@ -31,7 +31,8 @@ internal sealed class ControllerNetwork
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes));
         var log = new NetworkLog(seams.Loggers.Network);
         var state = new LoopState(static _ => { }, maxPlainBytes: 0, maxWaitingFetchBytes: 0, seams.Scheduler.Time);
-        var dispatcher = new RequestDispatcher(ControllerApis.Table(metadata, quotas), view, quotas, new HeapGuard(seams), state, seams.Log);
+        ApiTable table = ControllerApis.Table(metadata, quotas);
+        var dispatcher = new RequestDispatcher(table, view, quotas, new HeapGuard(seams), state, seams.Log);
         Loop = new ProcessorLoop("controller", limits, dispatcher, connections, memory, log) { ColdReader = new NoColdReads() };
         Loop.Start(seams.Scheduler, seams.Transport, new LaneSettings("", MailboxCapacity: 65_536), fault);
         _acceptor = new Acceptor([Loop], connections, log, () => view.Current.TopicSettings.Layers);

@@ -69,7 +69,7 @@ internal sealed class NodeParts
             Controllers = new ControllerNetwork(
                 settings, seams, View, Metadata, Network.Quotas, Network.Connections, events.OnLaneFailed);
         }
-        Groups.UseLoops([.. Network.Loops.Select(static loop => loop.Lane)]);
+        Groups.UseLoops(Network.Loops);
     }
 
     /// <summary>What request handlers know about the node.</summary>

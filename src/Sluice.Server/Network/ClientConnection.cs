@@ -31,6 +31,7 @@ internal sealed class ClientConnection
     private bool _sendBlocked;
     private ColdSend? _coldSend;   // Reads the next bytes of a response from the disk.
     private ThrottleTimer? _throttle;
+    private LoopAffinity _affinity;
     private volatile bool _closed;
     private bool _keepsPlace;      // It is closed, but requests of it still hold memory.
     private CloseReason? _closeWhenSent; // Start no further request, and close once all responses are sent.
@@ -38,7 +39,7 @@ internal sealed class ClientConnection
 
     internal ClientConnection(ProcessorLoop loop, IConnection socket, ListenerBinding listener)
     {
-        Loop = loop;
+        Loop = AssignedLoop = loop;
         Listener = listener;
         _socket = socket;
         Remote = socket.Remote;
@@ -48,7 +49,21 @@ internal sealed class ClientConnection
         _deadline = new ConnectionDeadline(this, loop.Limits);
     }
 
+    /// <summary>Continues a connection that another loop has given up. All that is known about the client must be copied here.</summary>
+    internal ClientConnection(ProcessorLoop loop, ClientConnection moved) : this(loop, moved._socket, moved.Listener)
+    {
+        AssignedLoop = moved.AssignedLoop;
+        Principal = moved.Principal;
+        Software = moved.Software;
+    }
+
     public ProcessorLoop Loop { get; }
+
+    /// <summary>
+    /// The loop that the acceptor chose. A connection that moves still counts there. Otherwise, the members of a large group would make all
+    /// producers and consumers go to the other loops.
+    /// </summary>
+    public ProcessorLoop AssignedLoop { get; }
 
     /// <summary>The listener that accepted the connection.</summary>
     public ListenerBinding Listener { get; }
@@ -199,6 +214,7 @@ internal sealed class ClientConnection
 
         if (_output.IsEmpty && _responses.HasAny) _responses.OnSent(Loop.ReadClock());
         if (_output.IsEmpty && CloseIfAllSent()) return false;
+        if (_affinity.Preferred is { } other && other != Loop && TryMoveTo(other)) return false;
         if ((_readable || _input.HasBytes) && MayStartRequests()) Loop.ContinueLater(this);
         return !_output.IsEmpty && CanSend;
     }
@@ -241,6 +257,9 @@ internal sealed class ClientConnection
         Loop.FlushInThisStep(this);
     }
 
+    /// <inheritdoc cref="LoopAffinity.OnPassedTo"/>
+    internal void OnPassedTo(ProcessorLoop loop) => _affinity.OnPassedTo(loop);
+
     internal void Unmute()
     {
         IsMuted = false;
@@ -269,6 +288,22 @@ internal sealed class ClientConnection
         _keepsPlace = _inProgressBytes > 0;
         if (!_keepsPlace) Loop.ReleasePlace(this);
         if (reason != CloseReason.Stopping) OnClosed?.Invoke();
+    }
+
+    /// <summary>
+    /// Gives the socket to another loop, if nothing else would have to go along. This object then counts as closed. The other loop still
+    /// runs, because a node stops its loops only after all of them have stopped reading.
+    /// </summary>
+    private bool TryMoveTo(ProcessorLoop other)
+    {
+        bool isIdle = _inProgress.Count == 0 && !_input.HasBytes && _output.IsEmpty && MayStartRequests();
+        if (!isIdle || Loop.IsStopping || !_socket.TryUnregister()) return false;
+        _closed = true;
+        Loop.Lane.Disarm(_deadline);
+        _input.Clear();
+        _output.Clear();
+        Loop.Move(this, other);
+        return true;
     }
 
     private void CloseWhenSent(CloseReason reason, bool dropsInProgress)
@@ -344,6 +379,7 @@ internal sealed class ClientConnection
         _inProgress.Enqueue(context);
         _inProgressBytes += size;
         _deadline.OnFrameTaken();
+        _affinity.OnRequestStarted();
         try
         {
             Loop.Dispatcher.Dispatch(context);

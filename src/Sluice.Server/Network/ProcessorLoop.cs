@@ -208,8 +208,20 @@ internal sealed class ProcessorLoop : ILaneOwner
     {
         if (!_connections.Remove(connection)) return;
         Counters.OnClosed(connection.Listener.Name);
-        Interlocked.Decrement(ref _connectionCount);
+        Interlocked.Decrement(ref connection.AssignedLoop._connectionCount);
         Log.OnClosed(connection.Listener, connection.Remote, reason);
+    }
+
+    /// <summary>Lets another loop continue a connection whose socket is not registered here any more.</summary>
+    internal void Move(ClientConnection connection, ProcessorLoop other)
+    {
+        _connections.Remove(connection);
+        Counters.OnMoved(connection.Listener.Name, arrives: false);
+        other.Lane.Post(_ =>
+        {
+            other.Counters.OnMoved(connection.Listener.Name, arrives: true);
+            other.Add(new ClientConnection(other, connection));
+        });
     }
 
     /// <summary>Lets another connection take the place of a closed one.</summary>
@@ -218,9 +230,14 @@ internal sealed class ProcessorLoop : ILaneOwner
     private void Open(IConnection socket, ListenerBinding listener)
     {
         var connection = new ClientConnection(this, socket, listener);
-        _connections.Add(connection);
         Counters.OnOpened(listener.Name);
         Log.OnOpened(listener, connection.Remote);
+        Add(connection);
+    }
+
+    private void Add(ClientConnection connection)
+    {
+        _connections.Add(connection);
         try
         {
             connection.Open();

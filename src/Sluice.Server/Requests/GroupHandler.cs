@@ -28,7 +28,7 @@ internal abstract class GroupHandler<TRequest, TResponse>(GroupCoordinator coord
             }
             call.OnTaken = () => coordinator.Requests.Release(heldBytes);
         }
-        coordinator.Submit(GroupOf(request), view.Image, call);
+        if (coordinator.Submit(GroupOf(request), view.Image, call) is { } loop) context.Connection.OnPassedTo(loop);
         context.ReleaseFrame(); // a member may wait for others for hours; a large request would hold memory that all clients share
     }
 

@@ -5,6 +5,7 @@ internal sealed class ListenerCounters(string name)
 {
     private long _opened;
     private long _closed;
+    private long _moved;
 
     public string Name { get; } = name;
 
@@ -19,4 +20,13 @@ internal sealed class ListenerCounters(string name)
         get => Volatile.Read(ref _closed);
         set => _closed = value;
     }
+
+    /// <summary>The connections that came from other loops, minus those that went to them.</summary>
+    public long Moved
+    {
+        get => Volatile.Read(ref _moved);
+        set => _moved = value;
+    }
+
+    public long Open => Opened + Moved - Closed;
 }

@@ -44,6 +44,8 @@ internal sealed class LoopCounters
 
     public void OnClosed(string listener) => Of(listener).Closed++;
 
+    public void OnMoved(string listener, bool arrives) => Of(listener).Moved += arrives ? 1 : -1;
+
     private ListenerCounters Of(string listener)
     {
         foreach (ListenerCounters known in _listeners)

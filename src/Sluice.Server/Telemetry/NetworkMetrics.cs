@@ -19,7 +19,7 @@ internal static class NetworkMetrics
         MetricDefinition.Gauge("kafka.network:type=RequestChannel,name=RequestQueueSize",
             "Always 0: the loop that receives a request also serves it.", static _ => 0),
         MetricDefinition.Gauge("kafka.network:type=RequestChannel,name=ResponseQueueSize", "Always 0, for the same reason.", static _ => 0),
-        OfListeners(MetricDefinition.Gauge, "connection-count", "Open connections.", static counters => counters.Opened - counters.Closed),
+        OfListeners(MetricDefinition.Gauge, "connection-count", "Open connections.", static counters => counters.Open),
         OfListeners(MetricDefinition.Counter, "connection-creation-total", "Accepted connections.", static counters => counters.Opened),
         OfListeners(MetricDefinition.Counter, "connection-close-total", "Closed connections.", static counters => counters.Closed),
         Requests("PurgatorySize"),

@@ -59,6 +59,14 @@ internal sealed class EpollConnection : IConnection
         _registered = true;
     }
 
+    public bool TryUnregister()
+    {
+        if (!_registered || !_registration.Poller!.TryUnwatch(_descriptor)) return false;
+        _registration.Cancel();
+        _registered = _isEmpty = false;
+        return true;
+    }
+
     public IoResult Receive(Span<byte> into)
     {
         Check.That(into.Length > 0);

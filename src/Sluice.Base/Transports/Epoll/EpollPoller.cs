@@ -92,6 +92,8 @@ internal sealed class EpollPoller : IPoller
         throw new IOException($"epoll_ctl: {SysResult.Describe(error)}");
     }
 
+    internal bool TryUnwatch(int descriptor) => EpollCalls.Unwatch(_epoll, descriptor) == Errno.None;
+
     /// <summary>Reports a connection that failed before it had a socket.</summary>
     internal void ReportFailed(object token) => _failedEarly.Add(new ReadyEvent(token, Readiness.Broken | Readiness.Writable));
 

@@ -64,6 +64,13 @@ public sealed class MemoryConnection : IConnection
     }
 
     /// <inheritdoc/>
+    public bool TryUnregister()
+    {
+        lock (_network.Gate) _registration?.Cancel();
+        return true;
+    }
+
+    /// <inheritdoc/>
     public IoResult Receive(Span<byte> into)
     {
         Check.That(into.Length > 0);

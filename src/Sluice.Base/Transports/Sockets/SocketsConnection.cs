@@ -73,6 +73,9 @@ internal sealed class SocketsConnection : IConnection
         _registration.Mark(failed ? Broken : Readiness.Readable | Readiness.Writable);
     }
 
+    /// <summary>Returns false, because asynchronous calls that are in progress report to the first poller.</summary>
+    public bool TryUnregister() => false;
+
     public IoResult Receive(Span<byte> into)
     {
         Check.That(into.Length > 0);

@@ -48,6 +48,25 @@ public abstract class TransportConformance
     }
 
     [Fact]
+    public void Bytes_that_arrive_while_a_connection_moves_are_reported_by_its_new_poller()
+    {
+        using var pair = new TransportPair(Transport, Host);
+        using IPoller other = Transport.CreatePoller();
+        bool moves = pair.Server.TryUnregister();
+        pair.Client.Send("a"u8, more: false);
+        if (moves)
+        {
+            Assert.DoesNotContain(pair.Poll(0), ready => (string)ready.Token == "server");
+            pair.Server.Register(other, "moved");
+            var events = new ReadyEvent[1];
+            do Assert.Equal(1, other.Poll(events, timeoutNs: 600_000_000_000));
+            while (!events[0].Readiness.HasFlag(Readiness.Readable));
+        }
+
+        Assert.Equal("a"u8.ToArray(), pair.ReceiveExactly(pair.Server, "server", 1));
+    }
+
+    [Fact]
     public void A_sender_can_continue_when_the_other_side_has_read()
     {
         using var pair = new TransportPair(Transport, Host);

@@ -32,6 +32,8 @@ internal sealed class ChoppyConnection(bool canSendFile, int seed) : IConnection
 
     public void Register(IPoller poller, object token) => throw new NotSupportedException();
 
+    public bool TryUnregister() => false;
+
     public IoResult Receive(Span<byte> into) => throw new NotSupportedException();
 
     public void ShutdownSend() => throw new NotSupportedException();
