@@ -41,7 +41,7 @@ internal sealed class NodeStop(
 
     /// <summary>
     /// Lets the produce requests end whose records are in the log, or soon will be. Otherwise their clients would get an error and send the
-    /// records again, and the next run could not tell that these are duplicates. It knows only the last batch of each producer.
+    /// records again, and those of producers that are not idempotent would be written twice.
     /// <para>Requests that wait for other replicas do not end, because the node receives no fetches any more. If a disk stalls, the stop
     /// goes on after half of its time, so that other nodes can lead the partitions.</para>
     /// </summary>

@@ -218,8 +218,7 @@ internal sealed class LogLoader
 
         DeleteStraySnapshots();
         long end = _state.LogEndOffset;
-        long start = Math.Min(_state.LogStartOffset, end - 1); // the snapshot at the log end counts even if all records were deleted
-        long from = ProducerSnapshots.Load(_state, _state.Producers, _snapshots, start, end);
+        long from = ProducerSnapshots.Load(_state, _state.Producers, _snapshots, Math.Min(_state.LogStartOffset, end), end);
         ProducerReplay.Run(_state, _state.Producers, from, end);
     }
 

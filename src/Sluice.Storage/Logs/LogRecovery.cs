@@ -81,7 +81,6 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
     /// <summary>Prepares the states of producers as they were before an offset.</summary>
     public void LoadProducers(ProducerStates producers, long offset)
     {
-        // A snapshot below the first segment is of no use: the records that followed it are gone.
         long firstBase = state.Segments.Count > 0 ? state.Segments[0].BaseOffset : 0;
         long start = Math.Min(offset, Math.Max(opening.LogStartOffset, firstBase));
         long from = ProducerSnapshots.Load(state, producers, snapshots, start, offset);
@@ -180,7 +179,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
             if (i + 1 == state.Segments.Count) continue;
             long next = state.Segments[i + 1].BaseOffset;
             bool isDeleted = next > state.LogEndOffset && next <= opening.LogStartOffset;
-            if (isDeleted) ProducerSnapshots.Load(state, state.Producers, snapshots, next - 1, next); // only deleted records are missing
+            if (isDeleted) ProducerSnapshots.Load(state, state.Producers, snapshots, next, next); // only deleted records are missing
             else if (IsTorn(next, recovery)) Remove(i + 1, state.Segments.Count - i - 1);
             else mustFlush |= next > state.LogEndOffset;
         }

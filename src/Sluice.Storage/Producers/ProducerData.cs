@@ -22,6 +22,9 @@ internal struct ProducerData
         Epoch = -1, CoordinatorEpoch = -1, TransactionFirstOffset = NoTransaction, LastAppendMs = -1,
     };
 
+    /// <summary>How many of its last batches are known.</summary>
+    public readonly int BatchCount => _count;
+
     public readonly bool InTransaction => TransactionFirstOffset != NoTransaction;
 
     public readonly int LastSequence => _count == 0 ? -1 : _batches[_count - 1].LastSequence;
@@ -30,7 +33,7 @@ internal struct ProducerData
 
     public readonly long LastOffset => _count == 0 ? -1 : _batches[_count - 1].LastOffset;
 
-    public readonly int LastOffsetDelta => _count == 0 ? 0 : _batches[_count - 1].OffsetDelta;
+    public readonly BatchMetadata BatchAt(int index) => _batches[index];
 
     public readonly bool TryFindDuplicate(int firstSequence, int lastSequence, out BatchMetadata batch)
     {

@@ -52,17 +52,20 @@ internal static class ProducerSnapshots
     }
 
     /// <summary>
-    /// Loads the newest intact snapshot of <paramref name="offsets"/> above <paramref name="logStartOffset"/> and up to <paramref
-    /// name="endOffset"/>, and returns its offset. Damaged ones are deleted. If there is none, there are no producers, and the result is
-    /// <paramref name="logStartOffset"/>. The caller replays the batches from the returned offset on.
+    /// Loads the newest intact snapshot of <paramref name="offsets"/> up to <paramref name="endOffset"/>, and returns its offset. One below
+    /// the segment with <paramref name="logStartOffset"/> is of no use, because the records that followed it are gone. Damaged ones are
+    /// deleted. If there is none, there are no producers, and the result is <paramref name="logStartOffset"/>. The caller replays the
+    /// batches from the returned offset on.
     /// </summary>
     public static long Load(LogState state, ProducerStates into, List<long> offsets, long logStartOffset, long endOffset)
     {
+        int first = state.Segments.FloorIndex(logStartOffset);
+        long lowest = first < 0 ? logStartOffset : state.Segments[first].BaseOffset;
         var entries = new List<ProducerEntry>();
         for (int i = offsets.Count - 1; i >= 0; i--)
         {
             if (offsets[i] > endOffset) continue;
-            if (offsets[i] <= logStartOffset) break;
+            if (offsets[i] < lowest) break;
             entries.Clear();
             if (TryRead(state, offsets[i], entries))
             {

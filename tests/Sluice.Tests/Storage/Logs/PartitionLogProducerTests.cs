@@ -11,11 +11,33 @@ namespace Sluice.Tests.Storage.Logs;
 
 public sealed class PartitionLogProducerTests
 {
-    [Fact]
-    public void The_last_five_batches_of_a_producer_are_recognized_as_duplicates()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_producer_is_known_after_a_crash_although_its_last_batch_was_deleted(int deletedInFirstSegment)
+    {
+        using var fixture = new LogFixture(new LogSettings { SegmentBytes = 1500 });
+        var batch = new Batch { ProducerId = 9, Epoch = 0, Sequence = 0 };
+        fixture.AppendOk(batch);
+        while (fixture.Log.SegmentCount == 1) fixture.AppendOk(new Batch());
+        long firstBase = fixture.Log.LogEndOffset - 1;
+        fixture.AppendOk(new Batch());
+        foreach (string suffix in (string[])[SegmentFiles.Log, SegmentFiles.OffsetIndex, SegmentFiles.TimeIndex])
+            fixture.Disk.DeleteFile(SegmentFiles.Path(fixture.Path, 0, suffix));
+
+        fixture.Recover(recoveryPoint: firstBase, logStart: firstBase + deletedInFirstSegment);
+
+        Assert.True(fixture.Append(batch).IsDuplicate);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void The_last_five_batches_of_a_producer_are_recognized_as_duplicates(int restarts)
     {
         using var fixture = new LogFixture();
         for (int i = 0; i < 6; i++) fixture.AppendOk(new Batch { Count = 2, ProducerId = 9, Epoch = 0, Sequence = i * 2 });
+        for (int i = 0; i < restarts; i++) fixture.Reopen();
         for (int i = 1; i < 6; i++)
         {
             var again = fixture.Append(new Batch { Count = 2, ProducerId = 9, Epoch = 0, Sequence = i * 2 });
