@@ -12,6 +12,12 @@ public sealed class MemoryBudget(long limitBytes)
     private long _used;
     private long _largeReturns;
 
+    /// <summary>The limit.</summary>
+    public long LimitBytes => limitBytes;
+
+    /// <summary>True if twice the limit is in use.</summary>
+    public bool IsOverdrawn => Volatile.Read(ref _used) / 2 >= limitBytes;
+
     /// <summary>True if at least half of the limit is free.</summary>
     public bool IsHalfFree => Volatile.Read(ref _used) <= limitBytes / 2;
 
@@ -20,9 +26,10 @@ public sealed class MemoryBudget(long limitBytes)
     /// </summary>
     public long LargeReturns => Volatile.Read(ref _largeReturns);
 
-    internal bool IsExhausted(long unreportedBytes) => Volatile.Read(ref _used) + unreportedBytes >= limitBytes;
+    /// <summary>Counts memory that is in use, or with a negative number, that was released.</summary>
+    public void Add(long bytes) => Interlocked.Add(ref _used, bytes);
 
-    internal void Add(long bytes) => Interlocked.Add(ref _used, bytes);
+    internal bool IsExhausted(long unreportedBytes) => Volatile.Read(ref _used) + unreportedBytes >= limitBytes;
 
     internal void OnLargeReturned() => Interlocked.Increment(ref _largeReturns);
 }

@@ -28,6 +28,9 @@ internal sealed partial class NetworkLog(ILogger log) : INetworkLog
             case CloseReason.ProxyProtocol:
                 WrongProtocol(log, remote, listener.Name, "sent a PROXY protocol header, which is not supported");
                 break;
+            case CloseReason.HoldsBuffers:
+                HeldBuffers(log, remote, listener.Name);
+                break;
             default:
                 ConnectionClosed(log, remote, listener.Name, reason);
                 break;
@@ -62,4 +65,9 @@ internal sealed partial class NetworkLog(ILogger log) : INetworkLog
     [LoggerMessage(24, LogLevel.Warning,
         "Listener {Listener} accepts no connections for now, because there are as many as max.connections allows.")]
     private static partial void TooManyConnections(ILogger log, string listener);
+
+    [LoggerMessage(25, LogLevel.Warning,
+        "The connection from {Remote} to listener {Listener} was closed, because too many clients don't receive their responses or don't "
+        + "finish their requests. Stop such clients, or raise queued.max.request.bytes.")]
+    private static partial void HeldBuffers(ILogger log, EndPoint remote, string listener);
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Protocol;
@@ -113,6 +114,12 @@ internal sealed class ClientConnection
 
     /// <inheritdoc cref="FrameBuffer.LargeMissingBytes"/>
     internal int? MissingBytes => _input.LargeMissingBytes;
+
+    /// <summary>The memory for responses that were not sent yet, and for small requests that have not started yet.</summary>
+    internal long SlabBytes => (_output.Slabs + (_input.HoldsSlab ? 1L : 0)) * BufferPool.SlabBytes;
+
+    /// <inheritdoc cref="ConnectionDeadline.LastActivity"/>
+    internal Instant LastActivity => _deadline.LastActivity;
 
     /// <summary>True if no response is to be sent for a request in progress.</summary>
     internal bool IsQuiet => _inProgress.Count == 0 || _dropsInProgress;
@@ -398,7 +405,8 @@ internal sealed class ClientConnection
     }
 
     private bool MayStartRequests() =>
-        _closeWhenSent is null && !IsMuted && !IsThrottled && CanSend && _output.PendingBytes < NetworkLimits.TurnBytes;
+        _closeWhenSent is null && !IsMuted && !IsThrottled && CanSend
+        && (_output.IsEmpty || (_output.PendingBytes < NetworkLimits.TurnBytes && !Loop.Buffers.IsBudgetExhausted));
 
     private bool MayStart(short apiKey, int size)
     {
@@ -415,10 +423,8 @@ internal sealed class ClientConnection
         else _responses.Add(context.Count(), context.Times, context.ReadyAt);
         if (context.TakeResponse() is { } response)
         {
-            // A small request can ask for a large response, and a client that receives nothing would hold its memory.
-            if (response.Writer.Length > NetworkLimits.TurnBytes && Loop.Buffers.IsBudgetExhausted)
-                CloseWhenSent(CloseReason.OutOfMemory, dropsInProgress: true);
-            else response.MoveTo(_output);
+            if (Loop.HasRoomFor(response)) response.MoveTo(_output);
+            else CloseWhenSent(CloseReason.OutOfMemory, dropsInProgress: true);
             Loop.Return(response);
         }
 

@@ -28,6 +28,9 @@ internal sealed class ConnectionDeadline(ClientConnection connection, NetworkLim
     private Instant _lastSent;
     private Instant _peerClosed = Instant.Never;
 
+    /// <summary>When bytes were last sent or received.</summary>
+    internal Instant LastActivity => _lastActivity;
+
     public override void Fire(Lane lane)
     {
         Instant now = lane.Now;

@@ -26,6 +26,9 @@ internal sealed class FrameBuffer(BufferPool pool, int maxFrameBytes)
     /// <summary>True if a part of a frame was received.</summary>
     internal bool HasBytes => _large is not null || _end > _start;
 
+    /// <summary>True if received bytes wait in a slab.</summary>
+    internal bool HoldsSlab => _end > _start;
+
     /// <summary>True while a large frame is being received.</summary>
     internal bool IsReceivingLarge => _large is not null;
 

@@ -30,6 +30,9 @@ internal sealed class OutputQueue(BufferPool pool)
     /// <summary>The number of bytes that were not sent yet.</summary>
     internal long PendingBytes { get; private set; }
 
+    /// <summary>The number of slabs that hold these bytes.</summary>
+    internal int Slabs { get; private set; }
+
     internal bool IsEmpty => _count == 0;
 
     /// <summary>
@@ -196,6 +199,7 @@ internal sealed class OutputQueue(BufferPool pool)
 
         NativeBuffer slab = pool.Rent();
         Add(new Part { Buffer = slab });
+        Slabs++;
         return slab.Span;
     }
 
@@ -217,8 +221,9 @@ internal sealed class OutputQueue(BufferPool pool)
     private void RemoveFirst()
     {
         ref Part part = ref _parts[_first];
-        if (part.Buffer is not null) part.Buffer.Release();
+        if (part.Buffer is not null) Slabs--;
         else part.Region.File.Dispose();
+        part.Buffer?.Release();
         part = default;
         _first = (_first + 1) % _parts.Length;
         _count--;

@@ -25,7 +25,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     private readonly ConnectionQuota _quota;
     private readonly HashSet<ClientConnection> _connections = [];
     private readonly Stack<ResponseFrame> _frames = new();
-    private readonly MemoryBudget _memory;
+    private readonly BufferSweep _sweep;
     private readonly List<ClientConnection> _waitingForMemory = [];
     private readonly MemoryTimer _memoryTimer;
 
@@ -52,7 +52,8 @@ internal sealed class ProcessorLoop : ILaneOwner
         Buffers = new BufferPool(budget: memory);
         Log = log;
         _quota = quota;
-        _memory = memory;
+        Memory = memory;
+        _sweep = new BufferSweep(memory);
         _memoryTimer = new MemoryTimer(this);
     }
 
@@ -79,6 +80,9 @@ internal sealed class ProcessorLoop : ILaneOwner
 
     /// <summary>The time when the clock was read last in this step. The time of the lane stands still during a step.</summary>
     internal Instant StepTime => _clock > Lane.Now ? _clock : Lane.Now;
+
+    /// <summary>The budget of all loops.</summary>
+    internal MemoryBudget Memory { get; }
 
     internal NetworkLimits Limits { get; }
 
@@ -139,6 +143,7 @@ internal sealed class ProcessorLoop : ILaneOwner
         }
 
         FlushAll(_flushingNow);
+        _sweep.Run(_connections, lane.Now);
         Counters.OnWorked(StepTime.Nanoseconds - lane.Now.Nanoseconds);
         return _continuing.Count > 0 || _flushInThisStep.Count > 0 || _flushLater.Count > 0;
     }
@@ -151,6 +156,17 @@ internal sealed class ProcessorLoop : ILaneOwner
     }
 
     internal ResponseFrame RentResponseFrame() => _frames.TryPop(out ResponseFrame? kept) ? kept : new ResponseFrame(Limits.ResponseBytes);
+
+    /// <summary>
+    /// Returns false if a response must be dropped. A small request can ask for a large response, and a client that receives nothing would
+    /// hold its memory. On any lane.
+    /// </summary>
+    internal bool HasRoomFor(ResponseFrame response) => response.Writer.Length switch
+    {
+        <= BufferPool.SlabBytes => true,
+        <= NetworkLimits.TurnBytes => !Memory.IsOverdrawn,
+        _ => !Buffers.IsBudgetExhausted,
+    };
 
     internal void Return(ResponseFrame frame)
     {
@@ -198,7 +214,7 @@ internal sealed class ProcessorLoop : ILaneOwner
         if (_noMemorySince == Instant.Never)
         {
             _noMemorySince = Lane.Now;
-            _largeReturnsSeen = _memory.LargeReturns;
+            _largeReturnsSeen = Memory.LargeReturns;
         }
 
         if (!_memoryTimer.IsArmed) Lane.Arm(_memoryTimer, Lane.Now.PlusMs(MemoryRetryMs));
@@ -300,7 +316,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     /// </summary>
     private void RetryWithMemory()
     {
-        if (!Buffers.IsBudgetExhausted || _memory.LargeReturns != _largeReturnsSeen) _noMemorySince = Instant.Never;
+        if (!Buffers.IsBudgetExhausted || Memory.LargeReturns != _largeReturnsSeen) _noMemorySince = Instant.Never;
         else if (_noMemorySince.PlusMs(Limits.Settings.FrameIdleMs) <= Lane.Now) CloseLargestWaiting();
         MemoryTurn.Continue(Buffers.IsBudgetExhausted, _waitingForMemory, Lane.Now);
         foreach (ClientConnection connection in _waitingForMemory) ContinueLater(connection);
@@ -312,7 +328,7 @@ internal sealed class ProcessorLoop : ILaneOwner
         _waitingForMemory.Sort(static (a, b) => b.LargeFrameBytes.CompareTo(a.LargeFrameBytes));
         foreach (ClientConnection connection in _waitingForMemory)
         {
-            if (_memory.IsHalfFree) break;
+            if (Memory.IsHalfFree) break;
             connection.Close(CloseReason.SlowFrame);
         }
 

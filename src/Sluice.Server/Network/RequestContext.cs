@@ -24,6 +24,7 @@ internal sealed class RequestContext : ILaneWork
     private const int Completed = 2;
     private const int Abandoned = 3; // The connection was closed while the request waited.
 
+    private int _postedBytes;
     private int _state;
     private ErrorTally _errors;
     private int _frameBytes;
@@ -217,6 +218,7 @@ internal sealed class RequestContext : ILaneWork
     /// <summary>Continues on the loop after another lane completed the request.</summary>
     void ILaneWork.Run(Lane lane)
     {
+        Loop.Memory.Add(-_postedBytes);
         try
         {
             OnCompleted();
@@ -328,7 +330,21 @@ internal sealed class RequestContext : ILaneWork
         Response = response;
         ClosesFor = closesFor;
         if (Loop.Lane.IsCurrent) OnCompleted();
-        else Loop.Lane.Post(this);
+        else PostToLoop();
+    }
+
+    /// <summary>The response counts against the budget on its way, because many may be made before the loop takes the first.</summary>
+    private void PostToLoop()
+    {
+        if (Response is { } response && !Loop.HasRoomFor(response))
+        {
+            response.Dispose();
+            (Response, ClosesFor) = (null, CloseReason.OutOfMemory);
+        }
+
+        _postedBytes = Response?.Writer.Length ?? 0;
+        Loop.Memory.Add(_postedBytes);
+        Loop.Lane.Post(this);
     }
 
     private void OnCompleted()

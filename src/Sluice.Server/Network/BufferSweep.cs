@@ -1,0 +1,33 @@
+using Sluice.Base;
+using Sluice.Base.Buffers;
+
+namespace Sluice.Server.Network;
+
+/// <summary>
+/// Closes connections while buffers take twice the node's budget. Each connection may exceed the budget by a little, but thousands that
+/// don't receive their responses or don't finish their requests could fill the memory together. Owned by a loop.
+/// </summary>
+internal sealed class BufferSweep(MemoryBudget memory)
+{
+    private const long PauseMs = 20;
+
+    private Instant _next;
+
+    /// <summary>
+    /// Closes the connections that were silent for longest first. Leaves a part of the budget to the others, because large requests or
+    /// other loops may be what takes the memory.
+    /// </summary>
+    public void Run(HashSet<ClientConnection> connections, Instant now)
+    {
+        if (!memory.IsOverdrawn || now < _next) return;
+        _next = now.PlusMs(PauseMs);
+        ClientConnection[] holders = [.. connections.Where(static one => one.SlabBytes > 0).OrderBy(static one => one.LastActivity)];
+        long excessBytes = holders.Sum(static one => one.SlabBytes) - (memory.LimitBytes / 8);
+        foreach (ClientConnection connection in holders)
+        {
+            if (excessBytes <= 0) return;
+            excessBytes -= connection.SlabBytes;
+            connection.Close(CloseReason.HoldsBuffers);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Xunit;
+
+namespace Sluice.Tests.Server.Stepped;
+
+/// <summary>Each connection may hold a little beyond the node's budget, but many together must not fill the memory.</summary>
+public sealed class ResponseMemoryTests
+{
+    private const int BudgetBytes = 2 << 20;
+    private const int OffsetBytes = 4_000;
+
+    private readonly SteppedNode _node = SteppedNode.Running(1, SteppedOptions.With(
+        ("offsets.topic.replication.factor", "1"), ("offsets.topic.num.partitions", "1"),
+        ("queued.max.request.bytes", $"{BudgetBytes}"), ("socket.request.max.bytes", "1048576")));
+
+    private readonly OffsetFetchRequest _request = new() { Groups = [new() { GroupId = "group", Topics = null }] };
+
+    private long RentedBytes => _node.Node!.Network.Loops.Sum(static loop => loop.Buffers.RentedBytes);
+
+    [Theory]
+    [InlineData(15)]
+    [InlineData(250)]
+    public void Many_clients_that_receive_nothing_hold_at_most_three_times_the_budget(int offsets)
+    {
+        Commit(offsets);
+
+        for (int i = 0; i < 200; i++)
+        {
+            SteppedClient silent = _node.Connect($"client-{i}");
+            silent.IsReading = false;
+            for (int sent = 0; sent < 20; sent++) silent.Send(ApiKey.OffsetFetch, 8, _request);
+            silent.Settle();
+            _node.RunFor(20);
+            Assert.InRange(RentedBytes, 0, 3 * BudgetBytes);
+        }
+
+        _node.AssertAlive();
+    }
+
+    [Fact]
+    public void Many_small_requests_that_are_never_finished_hold_at_most_three_times_the_budget()
+    {
+        for (int i = 0; i < 200; i++)
+        {
+            SteppedClient slow = _node.Connect($"client-{i}");
+            slow.SendRaw(slow.Frame(ApiKey.OffsetFetch, 8, _request).AsSpan(..^1));
+            _node.RunFor(20);
+            Assert.InRange(RentedBytes, 0, 3 * BudgetBytes);
+        }
+
+        Assert.Contains(_node.Log.Lines, static line => line.Contains("don't finish their requests", StringComparison.Ordinal));
+        _node.AssertAlive();
+    }
+
+    [Fact]
+    public void Responses_that_wait_for_a_busy_loop_count_against_the_budget()
+    {
+        Commit(offsets: 300);
+        SteppedClient[] all = [.. Enumerable.Range(0, 20).Select(i => _node.Connect($"client-{i}"))];
+        SteppedClient[] clients = [.. all.Where(static (_, i) => i % 2 == 0)]; // those of the second loop
+        _node.RunFor(20);
+        _node.Scheduler.Held = static lane => lane == "processor-0"; // the loop of the group
+        foreach (SteppedClient client in clients) client.Send(ApiKey.OffsetFetch, 8, _request);
+        _node.RunFor(20);
+
+        _node.Scheduler.Held = static lane => lane == "processor-1";
+        _node.RunFor(20);
+
+        Assert.True(_node.Node!.Network.Loops[1].Buffers.IsBudgetExhausted);
+        Assert.Equal(0, RentedBytes);
+        _node.Scheduler.Held = null;
+        Assert.NotEmpty(clients[0].Receive<OffsetFetchResponse>(ApiKey.OffsetFetch, 8).Groups);
+        foreach (SteppedClient client in clients) client.Reset();
+        _node.RunFor(100);
+        Assert.True(_node.Node.Network.Loops[1].Memory.IsHalfFree);
+    }
+
+    private void Commit(int offsets)
+    {
+        SteppedClient client = _node.Connect();
+        client.CreateTopic("topic", offsets);
+        client.FindCoordinator("group");
+        foreach (int[] some in Enumerable.Range(0, offsets).Chunk(100))
+        {
+            var topic = new OffsetCommitRequestTopic { Name = "topic" };
+            foreach (int i in some) topic.Partitions.Add(new() { PartitionIndex = i, CommittedMetadata = new string('x', OffsetBytes) });
+            client.Call<OffsetCommitResponse>(ApiKey.OffsetCommit, 8, new OffsetCommitRequest { GroupId = "group", Topics = [topic] });
+        }
+    }
+}
