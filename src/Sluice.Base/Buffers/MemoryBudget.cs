@@ -15,6 +15,9 @@ public sealed class MemoryBudget(long limitBytes)
     /// <summary>The limit.</summary>
     public long LimitBytes => limitBytes;
 
+    /// <summary>The bytes in use.</summary>
+    public long UsedBytes => Volatile.Read(ref _used);
+
     /// <summary>True if twice the limit is in use.</summary>
     public bool IsOverdrawn => Volatile.Read(ref _used) / 2 >= limitBytes;
 

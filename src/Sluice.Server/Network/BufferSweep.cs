@@ -14,15 +14,16 @@ internal sealed class BufferSweep(MemoryBudget memory)
     private Instant _next;
 
     /// <summary>
-    /// Closes the connections that were silent for longest first. Leaves a part of the budget to the others, because large requests or
-    /// other loops may be what takes the memory.
+    /// Closes the connections that were silent for longest, until one and a half times the budget is left. Spares the last few, because
+    /// large requests or other loops may be what takes the memory.
     /// </summary>
     public void Run(HashSet<ClientConnection> connections, Instant now)
     {
         if (!memory.IsOverdrawn || now < _next) return;
         _next = now.PlusMs(PauseMs);
         ClientConnection[] holders = [.. connections.Where(static one => one.SlabBytes > 0).OrderBy(static one => one.LastActivity)];
-        long excessBytes = holders.Sum(static one => one.SlabBytes) - (memory.LimitBytes / 8);
+        long excessBytes = Math.Min(
+            memory.UsedBytes - (memory.LimitBytes * 3 / 2), holders.Sum(static one => one.SlabBytes) - (memory.LimitBytes / 8));
         foreach (ClientConnection connection in holders)
         {
             if (excessBytes <= 0) return;

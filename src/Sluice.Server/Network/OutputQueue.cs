@@ -191,14 +191,24 @@ internal sealed class OutputQueue(BufferPool pool)
 
     private Span<byte> FreeSpace()
     {
-        if (_count > 0)
+        for (int place = _count - 1; place >= 0; place--)
         {
-            ref Part last = ref _parts[Index(_count - 1)];
-            if (last.Buffer is not null && last.Buffer.Length > last.End) return last.Buffer.Span[last.End..];
+            ref Part last = ref _parts[Index(place)];
+            if (last.Buffer is not { } buffer) continue;
+            int filled = last.End;
+            if (filled == buffer.Length) break;
+            if (place < _count - 1)
+            {
+                // The few bytes between the records of two partitions must not take a slab of their own.
+                last.OwnsBuffer = false;
+                Add(new Part { Buffer = buffer, OwnsBuffer = true, Start = filled, End = filled });
+            }
+
+            return buffer.Span[filled..];
         }
 
         NativeBuffer slab = pool.Rent();
-        Add(new Part { Buffer = slab });
+        Add(new Part { Buffer = slab, OwnsBuffer = true });
         Slabs++;
         return slab.Span;
     }
@@ -221,9 +231,16 @@ internal sealed class OutputQueue(BufferPool pool)
     private void RemoveFirst()
     {
         ref Part part = ref _parts[_first];
-        if (part.Buffer is not null) Slabs--;
-        else part.Region.File.Dispose();
-        part.Buffer?.Release();
+        if (part.Buffer is null)
+        {
+            part.Region.File.Dispose();
+        }
+        else if (part.OwnsBuffer)
+        {
+            part.Buffer.Release();
+            Slabs--;
+        }
+
         part = default;
         _first = (_first + 1) % _parts.Length;
         _count--;
@@ -233,6 +250,7 @@ internal sealed class OutputQueue(BufferPool pool)
     private struct Part
     {
         internal NativeBuffer? Buffer;
+        internal bool OwnsBuffer; // Of the parts that share a slab, the last one releases it.
         internal FileRegion Region;
         internal int Start;
         internal int End;

@@ -36,6 +36,24 @@ public sealed class OutputQueueTests
     }
 
     [Fact]
+    public void The_headers_between_the_records_of_many_partitions_share_a_slab()
+    {
+        var pool = new BufferPool();
+        var queue = new OutputQueue(pool);
+        var file = new ContentFile(descriptor: 7);
+
+        for (int i = 0; i < 1000; i++)
+        {
+            queue.Append(new byte[40]);
+            queue.Append(file.Region(0, 1000));
+        }
+
+        Assert.Equal((1, BufferPool.SlabBytes), (queue.Slabs, pool.RentedBytes));
+        queue.Clear();
+        Assert.Equal((0, 0), (queue.Slabs, pool.RentedBytes));
+    }
+
+    [Fact]
     public void Sendfile_is_used_only_for_whole_pages()
     {
         using var connection = new ChoppyConnection(canSendFile: true, 1) { IsGreedy = true };
