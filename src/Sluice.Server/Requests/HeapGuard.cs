@@ -66,6 +66,7 @@ internal sealed partial class HeapGuard(NodeSeams seams)
         is ApiKey.Produce or ApiKey.Fetch or ApiKey.ApiVersions or ApiKey.Metadata or ApiKey.ListOffsets or ApiKey.OffsetForLeaderEpoch
         or ApiKey.InitProducerId or ApiKey.AllocateProducerIds or ApiKey.BrokerRegistration or ApiKey.Envelope
         or ApiKey.FindCoordinator or ApiKey.Heartbeat or ApiKey.ConsumerGroupHeartbeat or ApiKey.OffsetCommit or ApiKey.OffsetFetch
+        or ApiKey.JoinGroup or ApiKey.SyncGroup or ApiKey.GetTelemetrySubscriptions or ApiKey.PushTelemetry
         or ApiKey.LeaveGroup or ApiKey.DeleteTopics or ApiKey.DeleteRecords or ApiKey.DeleteGroups or ApiKey.OffsetDelete;
 
     /// <summary>
