@@ -49,7 +49,7 @@ internal static class LogClose
         FlushFile(state, SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.ProducerSnapshot));
     }
 
-    private static void FlushFile(LogState state, string path)
+    internal static void FlushFile(LogState state, string path)
     {
         if (!state.Directory.Disk.FileExists(path)) return;
         using var file = state.Directory.Disk.Open(path, Disks.DiskOpenMode.ReadWrite);

@@ -57,7 +57,7 @@ internal static class LogFlush
         var segment = state.Segments[index];
         work.Add(segment.Log);
         if (segment.Aborted.Entries.Exists) work.Add(segment.Aborted.Entries.Path);
-        if (index > 0) work.Add(SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.ProducerSnapshot));
+        if (segment.BaseOffset > 0) work.Add(SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.ProducerSnapshot));
 
         // The active segment's indexes are made anew after a crash, whatever the disk has.
         if (index == state.Segments.Count - 1) return;

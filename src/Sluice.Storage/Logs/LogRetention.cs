@@ -68,7 +68,7 @@ internal static class LogRetention
 
     /// <summary>
     /// A power loss can bring the segments back. If one of them were torn then, recovery would remove everything behind it, although that
-    /// was flushed.
+    /// was flushed. The snapshot behind them is then all that knows their producers.
     /// </summary>
     private static void FlushFirst(LogState state, int count)
     {
@@ -77,6 +77,9 @@ internal static class LogRetention
         {
             if (state.Segments.EndOffset(i, state.LogEndOffset) > flushedEnd) LogClose.Flush(state, state.Segments[i]);
         }
+
+        long newBase = state.Segments[count].BaseOffset;
+        if (newBase >= flushedEnd) LogClose.FlushFile(state, SegmentFiles.Path(state.Path, newBase, SegmentFiles.ProducerSnapshot));
     }
 
     private static LogSegment[] TakeFirst(LogState state, int count)

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Sluice.Base;
 using Sluice.Protocol.Errors;
+using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Producers;
@@ -26,6 +27,21 @@ public sealed class PartitionLogProducerTests
             fixture.Disk.DeleteFile(SegmentFiles.Path(fixture.Path, 0, suffix));
 
         fixture.Recover(recoveryPoint: firstBase, logStart: firstBase + deletedInFirstSegment);
+
+        Assert.True(fixture.Append(batch).IsDuplicate);
+    }
+
+    [Fact]
+    public void A_producer_is_known_after_a_power_cut_although_retention_has_deleted_its_last_batch()
+    {
+        using var fixture = new LogFixture(new LogSettings { RetentionMs = 1_000 });
+        var batch = new Batch { ProducerId = 9, Epoch = 0, Sequence = 0 };
+        fixture.AppendOk(batch);
+        fixture.Log.UpdateHighWatermark(1);
+        Assert.Equal(1, fixture.Log.DeleteOldSegments(long.MaxValue / 2).Total);
+
+        fixture.Memory.Crash(CrashPolicies.LoseContents);
+        fixture.Recover();
 
         Assert.True(fixture.Append(batch).IsDuplicate);
     }
