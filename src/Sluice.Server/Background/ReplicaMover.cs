@@ -169,7 +169,7 @@ internal sealed class ReplicaMover
         {
             _moves.Remove((partition, copy));
             _services.Log.ReplicaMoved(partition.Name, source.Path, copy.Target.Path);
-            _services.Delete(copy.Original);
+            _services.Delete(copy.Original with { MovedLog = partition.Log });
             _services.OnMoved(partition, source, () => _lane.Post(_ => EndWait()));
             return;
         }

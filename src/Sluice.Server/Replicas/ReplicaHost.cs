@@ -108,6 +108,10 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
         placement.OnDeleted(from);
         placement.OnCreated(directory);
         services.ReportDirectory(partition.TopicId, partition.Name.Partition, directory.Id);
+
+        // No change of the metadata need follow if the replica has moved back, or if the metadata.version has no directories.
+        Uuid? assigned = _image.Topics.Partition(partition.TopicId, partition.Name.Partition)?.DirectoryOf(services.NodeId);
+        if (assigned == directory.Id || assigned == ReplicaDirectories.Migrating) partition.Log?.OnAssigned(directory);
     }
 
     /// <summary>

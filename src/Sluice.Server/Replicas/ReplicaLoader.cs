@@ -68,7 +68,7 @@ internal sealed class ReplicaLoader(
         try
         {
             if (log.RecoveryLosses.All(static loss => loss.Kind == RecoveryLossKind.Removed))
-                services.Delete(new PendingDeletion(path, IsDirectory: true, DelayMs: 0));
+                services.Delete(new PendingDeletion(path, IsDirectory: true, DelayMs: 0) { MovedLog = log });
             else services.Log.DuplicateRenamed(path, directory.RenameToStray(path, partition));
         }
         catch (DiskException failure)
@@ -118,6 +118,9 @@ internal sealed class ReplicaLoader(
                 var log = PartitionLog.Open(directory, partition, ofTopic, opening, lane.NowMs);
                 foreach (RecoveryLoss loss in log.RecoveryLosses) services.Log.RecordsLost(partition, directory.Path, loss);
                 if (services.Partitions.FlushBeforeAck) Flush(log);
+                Uuid? assigned = AssignedDirectory(partition);
+                if (services.Directories.FirstOrDefault(other => other != directory && other.Id == assigned) is { } origin)
+                    log.OnFoundAwayFrom(origin);
                 Add(log);
             }
         }

@@ -43,6 +43,9 @@ public sealed class PartitionLog : IDisposable
     /// </summary>
     public LogDirectory? Origin => _state.Origin;
 
+    /// <summary>True if the log is in use, and the metadata may still say that it is in another directory.</summary>
+    public bool AwaitsAssignment => _state is { Origin: not null, IsClosed: false };
+
     /// <summary>The copy in another directory while the log is being moved there, or null.</summary>
     public FutureLog? Future => _state.Future;
 
@@ -294,6 +297,9 @@ public sealed class PartitionLog : IDisposable
         using (Lock.EnterScope()) _state.Future = future;
         return future;
     }
+
+    /// <summary>The metadata says that the log is in another directory, because the last run could not report its move.</summary>
+    public void OnFoundAwayFrom(LogDirectory assigned) => _state.Origin = assigned;
 
     /// <summary>The metadata says that the log is in this directory. It may have left it meanwhile. Not under any lock.</summary>
     public void OnAssigned(LogDirectory directory)

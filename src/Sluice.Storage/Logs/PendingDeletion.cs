@@ -6,6 +6,9 @@ namespace Sluice.Storage.Logs;
 /// <param name="DelayMs">How long to wait before it is deleted.</param>
 public readonly record struct PendingDeletion(string Path, bool IsDirectory, long DelayMs)
 {
-    /// <summary>The log directory to which the replica was moved. The old folder stays if that fails meanwhile.</summary>
-    public LogDirectory? MovedTo { get; init; }
+    /// <summary>
+    /// The log that has left this folder. Until the metadata knows where it is, the folder may be the only sign that it has records. The
+    /// folder also stays if the new directory fails meanwhile.
+    /// </summary>
+    public PartitionLog? MovedLog { get; init; }
 }

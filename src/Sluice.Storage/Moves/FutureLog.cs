@@ -232,7 +232,7 @@ public sealed class FutureLog
         try
         {
             string deleted = source.RenameToDeleted(original, _state.Partition);
-            Original = new PendingDeletion(deleted, IsDirectory: true, _state.Settings.FileDeleteDelayMs) { MovedTo = Target };
+            Original = new PendingDeletion(deleted, IsDirectory: true, _state.Settings.FileDeleteDelayMs);
             using (_state.Lock.EnterScope()) _state.Future = null;
         }
         catch (DiskException)

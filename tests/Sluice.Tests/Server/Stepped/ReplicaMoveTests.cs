@@ -230,6 +230,34 @@ public sealed class ReplicaMoveTests : IDiskFaults
         Verify();
     }
 
+    [Fact]
+    public void No_empty_replica_takes_the_place_of_one_whose_move_was_not_reported_in_two_runs()
+    {
+        _node.Scheduler.Held = static lane => lane == "metadata";
+        Move("/b");
+        _node.RunUntil(() => Place == "/b");
+        _node.Kill();
+        _node.Scheduler.Held = null;
+
+        _node.BeginStart();
+        _node.RunUntil(() => _node.Node!.View.Topics.Find(Topic)?[0] is not null);
+        _node.Scheduler.Held = static lane => lane == "metadata";
+        _node.RunFor(70_000);
+        Assert.Contains(Folders("/a"), static folder => folder.StartsWith("t-0.", StringComparison.Ordinal));
+        _node.Kill();
+        _node.Scheduler.Held = null;
+
+        _failing = "/b";
+        Restart();
+        Assert.NotEqual(ErrorCode.None, (ErrorCode)_client.Produce(Topic, 0, Batches.Of("new")).ErrorCode);
+
+        _node.Kill();
+        _failing = null;
+        Restart();
+        Verify();
+        _node.RunUntil(() => !Folders("/a").Any(static folder => folder.StartsWith("t-0", StringComparison.Ordinal)));
+    }
+
     /// <summary>No checkpoint knows the replica yet. Only the folder that the move left behind shows that it had records.</summary>
     [Theory]
     [InlineData(true)]
