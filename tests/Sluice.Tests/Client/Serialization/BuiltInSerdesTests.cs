@@ -150,7 +150,9 @@ public sealed class BuiltInSerdesTests
             numbers.Serialize(i, writer, SerdeExtensions.Key);
             if (numbers.Deserialize(writer.Written, isNull: false, SerdeExtensions.Key) != i) Assert.Fail("The number has changed.");
         }
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+
+        // The runtime sometimes adds a few KB to the count. One object in each round would be 216,000 bytes.
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 50_000);
     }
 
     private static ISerde<T> Serde<T>() => SerdeRegistry.Default.Get<T>();
