@@ -87,13 +87,14 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     /// The recovery point that may be written to the checkpoint while the log is open. After a crash, all segments below that of the
     /// recovery point are trusted, with their indexes. So the point must stay within a segment until its indexes are flushed.
     /// The point is never below the first segment. Otherwise, restoring an incomplete older segment would make recovery remove the log.
+    /// But it says that something was flushed only if the folder was.
     /// </summary>
     public long RecoveryPointToNote
     {
         get
         {
             int floor = Segments.FloorIndex(RecoveryPoint);
-            if (floor < 0 && Segments.Count > 0) return Segments[0].BaseOffset;
+            if (floor < 0 && Segments.Count > 0 && IsFolderDurable) return Segments[0].BaseOffset;
             if (floor > 0 && Segments[floor].BaseOffset > IndexedEnd)
                 return Segments[Math.Max(0, Segments.FloorIndex(IndexedEnd)) + 1].BaseOffset - 1;
             bool isWithin = floor >= 0 && Segments[floor].BaseOffset < RecoveryPoint;

@@ -185,6 +185,18 @@ public sealed class PartitionLogTests
         Assert.Equal(5, fixture.Headers().Count);
     }
 
+    [Fact]
+    public void A_log_whose_folder_was_never_flushed_notes_no_recovery_point_although_retention_has_emptied_it()
+    {
+        using var fixture = new LogFixture(new LogSettings { RetentionMs = 1_000 });
+        fixture.AppendOk(new Batch { Count = 3 });
+        fixture.Log.UpdateHighWatermark(3);
+
+        Assert.Equal(1, fixture.Log.DeleteOldSegments(long.MaxValue / 2).Total);
+
+        Assert.Equal(0, fixture.Log.RecoveryPointToNote);
+    }
+
     [Theory]
     [InlineData("leader-epoch-checkpoint.flush.tmp", false)]
     [InlineData("leader-epoch-checkpoint.tmp", false)]
