@@ -22,13 +22,11 @@ internal sealed class DelayedDeletions(IReadOnlyList<LogDirectory> directories, 
     /// </summary>
     public bool DeleteNext(Instant now)
     {
-        int next = _pending.FindIndex(pending => pending.Due <= now && pending.Deletion.MovedLog is not { AwaitsAssignment: true });
+        int next = _pending.FindIndex(pending => pending.Due <= now && pending.Deletion.MovedLog?.Origin is null);
         if (next < 0) return false;
         PendingDeletion deletion = _pending[next].Deletion;
         _pending.RemoveAt(next);
-
-        // The next start decides about the old folder if the log has failed, or was closed before its move was reported.
-        if (deletion.MovedLog is { Directory.IsOffline: true } or { Origin: not null }) return true;
+        if (deletion.MovedLog is { Directory.IsOffline: true }) return true;
         if (DirectoryOf(deletion.Path) is { IsOffline: false } directory) Delete(deletion, directory);
         return true;
     }

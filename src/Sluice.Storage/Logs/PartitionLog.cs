@@ -43,9 +43,6 @@ public sealed class PartitionLog : IDisposable
     /// </summary>
     public LogDirectory? Origin => _state.Origin;
 
-    /// <summary>True if the log is in use, and the metadata may still say that it is in another directory.</summary>
-    public bool AwaitsAssignment => _state is { Origin: not null, IsClosed: false };
-
     /// <summary>The copy in another directory while the log is being moved there, or null.</summary>
     public FutureLog? Future => _state.Future;
 

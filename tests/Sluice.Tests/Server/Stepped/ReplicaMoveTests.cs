@@ -258,6 +258,21 @@ public sealed class ReplicaMoveTests : IDiskFaults
         _node.RunUntil(() => !Folders("/a").Any(static folder => folder.StartsWith("t-0", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void The_old_folder_is_deleted_with_a_topic_whose_move_was_never_reported()
+    {
+        _node.Scheduler.Held = static lane => lane == "replicas";
+        Move("/b");
+        _node.RunUntil(() => Place == "/b");
+        _client.Send(ApiKey.DeleteTopics, 5, new DeleteTopicsRequest { TopicNames = [Topic], TimeoutMs = 10_000 });
+        _node.RunFor(1_000);
+
+        _node.Scheduler.Held = null;
+        _node.RunFor(70_000);
+
+        Assert.Empty(Folders("/a").Concat(Folders("/b")));
+    }
+
     /// <summary>No checkpoint knows the replica yet. Only the folder that the move left behind shows that it had records.</summary>
     [Theory]
     [InlineData(true)]
