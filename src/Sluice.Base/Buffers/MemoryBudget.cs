@@ -5,21 +5,22 @@ namespace Sluice.Base.Buffers;
 /// only changes of more than <see cref="ReportedBytes"/>, so the sum may be wrong by that much for each pool.
 /// </summary>
 /// <param name="limitBytes">The limit. The budget only says when it is reached; the owners of the pools decide what then waits.</param>
-public sealed class MemoryBudget(long limitBytes)
+/// <param name="overdraftBytes">How much may be used beyond the limit before connections are closed for it.</param>
+public sealed class MemoryBudget(long limitBytes, long overdraftBytes = long.MaxValue)
 {
     internal const long ReportedBytes = 4 * BufferPool.SlabBytes;
 
     private long _used;
     private long _largeReturns;
 
-    /// <summary>The limit.</summary>
-    public long LimitBytes => limitBytes;
+    /// <summary>How much may be used beyond the limit.</summary>
+    public long OverdraftBytes => overdraftBytes;
 
-    /// <summary>The bytes in use.</summary>
-    public long UsedBytes => Volatile.Read(ref _used);
+    /// <summary>The bytes in use beyond the limit, or a negative number.</summary>
+    public long ExcessBytes => Volatile.Read(ref _used) - limitBytes;
 
-    /// <summary>True if twice the limit is in use.</summary>
-    public bool IsOverdrawn => Volatile.Read(ref _used) / 2 >= limitBytes;
+    /// <summary>True if the overdraft is used up, too.</summary>
+    public bool IsOverdrawn => ExcessBytes >= overdraftBytes;
 
     /// <summary>True if at least half of the limit is free.</summary>
     public bool IsHalfFree => Volatile.Read(ref _used) <= limitBytes / 2;

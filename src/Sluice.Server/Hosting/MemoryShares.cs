@@ -41,6 +41,9 @@ internal readonly record struct MemoryShares(long MachineBytes)
     /// <summary>The tables of keys of the log cleaner.</summary>
     public long Cleaner => MachineBytes / 16;
 
+    /// <summary>What all connections together may hold beyond the budget of the network. It comes on top, like that budget.</summary>
+    public long Overdraft => MachineBytes / 8;
+
     /// <summary>A single response. This is no share of its own, because responses count against the budget of the network.</summary>
     public long Response => MachineBytes / 16;
 }

@@ -30,7 +30,7 @@ internal sealed class NodeNetwork
         var limits = new NetworkLimits(settings.Network);
         limits = limits with { ResponseBytes = (int)Math.Min(limits.ResponseBytes, seams.Memory.Response) };
         Connections = new ConnectionQuota(seams.Descriptors.Connections);
-        var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes));
+        var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), seams.Memory.Overdraft);
         var log = new NetworkLog(seams.Loggers.Network);
         int workers = Math.Max(1, Math.Min(settings.Network.IoThreads, seams.LoopLimit));
         var loops = new ProcessorLoop[Math.Max(1, Math.Min(settings.Network.NetworkThreads, seams.LoopLimit))];

@@ -4,8 +4,8 @@ using Sluice.Base.Buffers;
 namespace Sluice.Server.Network;
 
 /// <summary>
-/// Closes connections while buffers take twice the node's budget. Each connection may exceed the budget by a little, but thousands that
-/// don't receive their responses or don't finish their requests could fill the memory together. Owned by a loop.
+/// Closes connections while the node's budget is overdrawn. Each connection may exceed the budget by a little, but thousands that don't
+/// receive their responses or don't finish their requests could fill the memory together. Owned by a loop.
 /// </summary>
 internal sealed class BufferSweep(MemoryBudget memory)
 {
@@ -14,8 +14,8 @@ internal sealed class BufferSweep(MemoryBudget memory)
     private Instant _next;
 
     /// <summary>
-    /// Closes the connections that were silent for longest, until one and a half times the budget is left. Spares the last few, because
-    /// large requests or other loops may be what takes the memory.
+    /// Closes the connections that were silent for longest, until half of the overdraft is free. Spares the last few, because large
+    /// requests or other loops may be what takes the memory.
     /// </summary>
     public void Run(HashSet<ClientConnection> connections, Instant now)
     {
@@ -23,7 +23,7 @@ internal sealed class BufferSweep(MemoryBudget memory)
         _next = now.PlusMs(PauseMs);
         ClientConnection[] holders = [.. connections.Where(static one => one.SlabBytes > 0).OrderBy(static one => one.LastActivity)];
         long excessBytes = Math.Min(
-            memory.UsedBytes - (memory.LimitBytes * 3 / 2), holders.Sum(static one => one.SlabBytes) - (memory.LimitBytes / 8));
+            memory.ExcessBytes - (memory.OverdraftBytes / 2), holders.Sum(static one => one.SlabBytes) - (memory.OverdraftBytes / 8));
         foreach (ClientConnection connection in holders)
         {
             if (excessBytes <= 0) return;

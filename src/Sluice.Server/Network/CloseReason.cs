@@ -35,7 +35,7 @@ internal enum CloseReason
     /// <summary>The peer received no responses for a minute while the node's memory budget was used up.</summary>
     SlowReader,
 
-    /// <summary>The connection held buffers while those of all connections took twice the node's memory budget.</summary>
+    /// <summary>The connection held buffers while the node's memory budget was overdrawn.</summary>
     HoldsBuffers,
 
     /// <summary>The node has too little memory for the request, or for its response.</summary>

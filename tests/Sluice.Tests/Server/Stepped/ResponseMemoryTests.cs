@@ -8,11 +8,12 @@ namespace Sluice.Tests.Server.Stepped;
 public sealed class ResponseMemoryTests
 {
     private const int BudgetBytes = 2 << 20;
+    private const int OverdraftBytes = 8 << 20;
     private const int OffsetBytes = 4_000;
 
     private readonly SteppedNode _node = SteppedNode.Running(1, SteppedOptions.With(
         ("offsets.topic.replication.factor", "1"), ("offsets.topic.num.partitions", "1"),
-        ("queued.max.request.bytes", $"{BudgetBytes}"), ("socket.request.max.bytes", "1048576")));
+        ("queued.max.request.bytes", $"{BudgetBytes}"), ("socket.request.max.bytes", "1048576")) with { MemoryBytes = 8 * OverdraftBytes });
 
     private readonly OffsetFetchRequest _request = new() { Groups = [new() { GroupId = "group", Topics = null }] };
 
@@ -21,36 +22,52 @@ public sealed class ResponseMemoryTests
     [Theory]
     [InlineData(15)]
     [InlineData(250)]
-    public void Many_clients_that_receive_nothing_hold_at_most_three_times_the_budget(int offsets)
+    public void Many_clients_that_receive_nothing_hold_little_more_than_the_overdraft(int offsets)
     {
         Commit(offsets);
 
-        for (int i = 0; i < 200; i++)
+        for (int i = 0; i < 300; i++)
         {
             SteppedClient silent = _node.Connect($"client-{i}");
             silent.IsReading = false;
             for (int sent = 0; sent < 20; sent++) silent.Send(ApiKey.OffsetFetch, 8, _request);
             silent.Settle();
             _node.RunFor(20);
-            Assert.InRange(RentedBytes, 0, 3 * BudgetBytes);
+            Assert.InRange(RentedBytes, 0, (2 * BudgetBytes) + OverdraftBytes);
         }
 
         _node.AssertAlive();
     }
 
     [Fact]
-    public void Many_small_requests_that_are_never_finished_hold_at_most_three_times_the_budget()
+    public void Many_small_requests_that_are_never_finished_hold_little_more_than_the_overdraft()
     {
-        for (int i = 0; i < 200; i++)
+        for (int i = 0; i < 300; i++)
         {
             SteppedClient slow = _node.Connect($"client-{i}");
             slow.SendRaw(slow.Frame(ApiKey.OffsetFetch, 8, _request).AsSpan(..^1));
             _node.RunFor(20);
-            Assert.InRange(RentedBytes, 0, 3 * BudgetBytes);
+            Assert.InRange(RentedBytes, 0, (2 * BudgetBytes) + OverdraftBytes);
         }
 
         Assert.Contains(_node.Log.Lines, static line => line.Contains("don't finish their requests", StringComparison.Ordinal));
         _node.AssertAlive();
+    }
+
+    [Fact]
+    public void A_small_budget_alone_closes_no_connection()
+    {
+        List<SteppedClient> clients = [];
+        for (int i = 0; i < 100; i++)
+        {
+            clients.Add(_node.Connect($"client-{i}"));
+            clients[i].SendRaw(clients[i].Frame(ApiKey.OffsetFetch, 8, _request).AsSpan(..^1));
+            _node.RunFor(20);
+        }
+
+        foreach (SteppedClient slow in clients) slow.Pump();
+        Assert.DoesNotContain(clients, static slow => slow.IsClosed);
+        Assert.InRange(RentedBytes, 3 * BudgetBytes, long.MaxValue);
     }
 
     [Fact]
