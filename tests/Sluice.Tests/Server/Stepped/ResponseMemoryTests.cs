@@ -11,9 +11,15 @@ public sealed class ResponseMemoryTests
     private const int OverdraftBytes = 8 << 20;
     private const int OffsetBytes = 4_000;
 
-    private readonly SteppedNode _node = SteppedNode.Running(1, SteppedOptions.With(
-        ("offsets.topic.replication.factor", "1"), ("offsets.topic.num.partitions", "1"),
-        ("queued.max.request.bytes", $"{BudgetBytes}"), ("socket.request.max.bytes", "1048576")) with { MemoryBytes = 8 * OverdraftBytes });
+    private readonly SteppedNode _node = SteppedNode.Running(1, new SteppedOptions
+    {
+        MemoryBytes = 8 * OverdraftBytes,
+        Properties =
+        [
+            ("offsets.topic.replication.factor", "1"), ("offsets.topic.num.partitions", "1"),
+            ("queued.max.request.bytes", $"{BudgetBytes}"), ("socket.request.max.bytes", "1048576"),
+        ],
+    });
 
     private readonly OffsetFetchRequest _request = new() { Groups = [new() { GroupId = "group", Topics = null }] };
 
