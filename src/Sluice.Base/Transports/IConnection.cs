@@ -25,7 +25,7 @@ public interface IConnection : IDisposable
     void Register(IPoller poller, object token);
 
     /// <summary>
-    /// Ends the events of the poller, so that another lane can register the connection. Returns false and changes nothing if that is not
+    /// Removes the connection from its poller, so that another lane can register it. Returns false and changes nothing if that is not
     /// possible.
     /// </summary>
     bool TryUnregister();

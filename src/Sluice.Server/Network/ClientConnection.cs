@@ -298,7 +298,7 @@ internal sealed class ClientConnection
     }
 
     /// <summary>
-    /// Gives the socket to another loop, if nothing else would have to go along. This object then counts as closed. The other loop still
+    /// Gives the socket to another loop if no request or response is pending. This object then counts as closed. The other loop still
     /// runs, because a node stops its loops only after all of them have stopped reading.
     /// </summary>
     private bool TryMoveTo(ProcessorLoop other)

@@ -6,7 +6,7 @@ namespace Sluice.Server.Network;
 /// </summary>
 internal struct LoopAffinity
 {
-    /// <summary>So many successive requests show that the client uses the connection for nothing else.</summary>
+    /// <summary>After this many such requests in a row, the connection is taken to be used for nothing else.</summary>
     private const int MinRequests = 4;
 
     private ProcessorLoop? _loop;

@@ -109,7 +109,7 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
         placement.OnCreated(directory);
         services.ReportDirectory(partition.TopicId, partition.Name.Partition, directory.Id);
 
-        // No change of the metadata need follow if the replica has moved back, or if the metadata.version has no directories.
+        // The metadata will not change if the replica has moved back, or if the metadata.version does not store directories.
         Uuid? assigned = _image.Topics.Partition(partition.TopicId, partition.Name.Partition)?.DirectoryOf(services.NodeId);
         if (assigned == directory.Id || assigned == ReplicaDirectories.Migrating) partition.Log?.OnAssigned(directory);
     }

@@ -34,7 +34,7 @@ internal static class LogClose
 
     public static PendingDeletion RenameForDeletion(LogState state)
     {
-        state.Origin = null; // a folder that it has left there may be deleted, too
+        state.Origin = null; // The old folder of a move no longer has to wait for the metadata.
         state.Path = state.Directory.RenameToDeleted(state.Path, state.Partition);
         for (int i = 0; i < state.Segments.Count; i++) state.Segments[i].MovedTo(state.Path);
         return new PendingDeletion(state.Path, IsDirectory: true, state.Settings.FileDeleteDelayMs);

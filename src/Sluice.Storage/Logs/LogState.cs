@@ -87,7 +87,7 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     /// The recovery point that may be written to the checkpoint while the log is open. After a crash, all segments below that of the
     /// recovery point are trusted, with their indexes. So the point must stay within a segment until its indexes are flushed.
     /// The point is never below the first segment. Otherwise, restoring an incomplete older segment would make recovery remove the log.
-    /// But it says that something was flushed only if the folder was.
+    /// The exception is a log whose folder was never flushed: its point must not claim a flush.
     /// </summary>
     public long RecoveryPointToNote
     {
