@@ -91,7 +91,7 @@ public class OffsetBenchmarks : IClusterView
         _log.Add((key.Written.ToArray(), value.Written.ToArray()));
     }
 
-    private sealed class Request() : PendingResponse<OffsetCommitResponse>("client", "/127.0.0.1", 9)
+    private sealed class Request() : PendingRequest<OffsetCommitResponse>("client", "/127.0.0.1", 9)
     {
         public override void Send(OffsetCommitResponse response)
         {

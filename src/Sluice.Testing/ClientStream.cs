@@ -5,7 +5,7 @@ namespace Sluice.Testing;
 
 /// <summary>
 /// The client's end of a connection in memory. It works like the stream of a socket: one thread can read while another writes, and any
-/// thread can dispose it meanwhile. <see cref="ClientConnection"/> is the other end.
+/// thread can dispose it meanwhile. <see cref="RelayedConnection"/> is the other end.
 /// </summary>
 internal sealed class ClientStream(RequestQueue requests, PipeReader responses, Action wake) : Stream
 {

@@ -24,7 +24,7 @@ public sealed class TestCluster : IAsyncDisposable
     private static readonly TimeSpan SettleLimit = TimeSpan.FromMilliseconds(50);
 
     private readonly TestClock _clock = new();
-    private readonly List<ClientConnection> _connections = []; // only for the thread of the cluster
+    private readonly List<RelayedConnection> _connections = []; // only for the thread of the cluster
     private readonly TcpGate? _gate;
     private readonly Lazy<KafkaClient> _client;
     private readonly SemaphoreSlim _advancing = new(1, 1);
@@ -197,12 +197,12 @@ public sealed class TestCluster : IAsyncDisposable
 
     private async Task<Stream> ConnectAsync(int broker, FaultPlan? faults)
     {
-        ClientConnection? connection = null;
+        RelayedConnection? connection = null;
         await Thread.RunAsync(() =>
         {
             IConnection link = Network.Host(ClientHost).Connect(TestBroker.HostOf(broker), TestBroker.ClientPort);
             if (link.IsRefused) throw new IOException($"Broker {broker} isn't running.");
-            connection = new ClientConnection(link, Brokers[broker - 1], faults, Thread.Wake);
+            connection = new RelayedConnection(link, Brokers[broker - 1], faults, Thread.Wake);
             _connections.Add(connection);
         }).ConfigureAwait(false);
         return connection!.Stream;
@@ -211,7 +211,7 @@ public sealed class TestCluster : IAsyncDisposable
     private bool Carry()
     {
         bool hasMoved = false;
-        foreach (ClientConnection connection in _connections) hasMoved |= connection.Carry();
+        foreach (RelayedConnection connection in _connections) hasMoved |= connection.Carry();
         _connections.RemoveAll(static connection => connection.HasEnded);
         foreach (TestBroker broker in Brokers)
         {
@@ -224,7 +224,7 @@ public sealed class TestCluster : IAsyncDisposable
     private void EndAll()
     {
         foreach (TestBroker broker in Brokers) broker.Kill();
-        foreach (ClientConnection connection in _connections) connection.End();
+        foreach (RelayedConnection connection in _connections) connection.End();
         _connections.Clear();
     }
 

@@ -18,7 +18,7 @@ public sealed class TestGroup
         _cluster.Client.Admin.DescribeGroupLagAsync(Name, cancellationToken);
 
     /// <summary>
-    /// Waits until the group has committed everything but so many records. Partitions without a committed offset count as a whole.
+    /// Waits until the group has committed everything but this many records. Partitions without a committed offset count as a whole.
     /// </summary>
     /// <exception cref="TimeoutException">It is still behind after the time, 10 seconds if nothing else is said.</exception>
     public Task WaitForLagAsync(long atMost = 0, TimeSpan? timeout = null, CancellationToken cancellationToken = default) => WaitAsync(
@@ -33,7 +33,7 @@ public sealed class TestGroup
         timeout,
         cancellationToken);
 
-    /// <summary>Waits until the group has so many members, and all of them know their partitions.</summary>
+    /// <summary>Waits until the group has this many members, and all of them know their partitions.</summary>
     /// <exception cref="TimeoutException">It hasn't after the time, 10 seconds if nothing else is said.</exception>
     public Task WaitForMembersAsync(int count, TimeSpan? timeout = null, CancellationToken cancellationToken = default) => WaitAsync(
         async () =>

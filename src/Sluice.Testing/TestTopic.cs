@@ -31,7 +31,7 @@ public sealed class TestTopic
         return records;
     }
 
-    /// <summary>Waits until the topic has so many records, and returns them.</summary>
+    /// <summary>Waits until the topic has this many records, and returns them.</summary>
     /// <exception cref="TimeoutException">It still has fewer after the time, 10 seconds if nothing else is said.</exception>
     public async Task<IReadOnlyList<ConsumeResult<string?, TValue>>> WaitForAsync<TValue>(
         int count, TimeSpan? timeout = null, CancellationToken cancellationToken = default)

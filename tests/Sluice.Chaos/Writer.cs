@@ -9,7 +9,7 @@ namespace Sluice.Chaos;
 internal sealed class Writer : IDisposable
 {
     private const int PauseMs = 10;
-    private const int MostWaiting = 20_000;
+    private const int MaxWaiting = 20_000;
 
     private readonly int _number;
     private readonly Acknowledgements[] _partitions;
@@ -69,7 +69,7 @@ internal sealed class Writer : IDisposable
     {
         for (int number = 0; !_isEnding && _failure is null; number++)
         {
-            while (Volatile.Read(ref _waiting) >= MostWaiting && !_isEnding) Thread.Sleep(PauseMs);
+            while (Volatile.Read(ref _waiting) >= MaxWaiting && !_isEnding) Thread.Sleep(PauseMs);
             Send(number);
             Thread.Sleep(PauseMs);
         }

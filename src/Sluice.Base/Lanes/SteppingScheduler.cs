@@ -9,10 +9,10 @@ namespace Sluice.Base.Lanes;
 /// </summary>
 public sealed class SteppingScheduler : IScheduler
 {
-    private const int MostInterleavedSteps = 3;
+    private const int MaxInterleavedSteps = 3;
     private const int DeepestInterleaving = 3;
     private const int PauseOneIn = 64;
-    private const int LongestPauseBits = 30; // 2³⁰ ns are about a second
+    private const int MaxPauseBits = 30; // 2³⁰ ns are about a second
 
     private readonly ManualTimeProvider _time;
     private readonly IRandomSource _random;
@@ -33,7 +33,7 @@ public sealed class SteppingScheduler : IScheduler
     /// <inheritdoc/>
     public TimeProvider Time => _time;
 
-    /// <summary>At one in so many calls of <see cref="Interleave"/> other lanes run, or time passes. 0: never.</summary>
+    /// <summary>At one in this many calls of <see cref="Interleave"/> other lanes run, or time passes. 0: never.</summary>
     public int InterleaveOneIn { get; init; }
 
     /// <inheritdoc/>
@@ -189,8 +189,8 @@ public sealed class SteppingScheduler : IScheduler
         _depth++;
         try
         {
-            if (_random.NextInt(PauseOneIn) == 0) _time.Advance(1L << _random.NextInt(LongestPauseBits));
-            for (int left = _random.NextInt(MostInterleavedSteps + 1); left > 0 && StepOne(); left--)
+            if (_random.NextInt(PauseOneIn) == 0) _time.Advance(1L << _random.NextInt(MaxPauseBits));
+            for (int left = _random.NextInt(MaxInterleavedSteps + 1); left > 0 && StepOne(); left--)
             {
             }
         }

@@ -8,7 +8,7 @@ namespace Sluice.Cli.Balancing;
 /// </summary>
 internal sealed class ClusterBalancer(ClusterAdmin admin, ProgressBar progress, Output output, CancellationToken stop)
 {
-    private const int MostAtOnce = 50;
+    private const int MaxAtOnce = 50;
     private const int PollMs = 250;
 
     private readonly Dictionary<TopicPartition, ReplicaMove> _started = [];
@@ -80,7 +80,7 @@ internal sealed class ClusterBalancer(ClusterAdmin admin, ProgressBar progress, 
                         $"{finished} of {count} partitions, {BalanceReport.Size(copied)} of {BalanceReport.Size(total)}"));
             }
             if (waiting.Count == 0 && finished == _started.Count) return true;
-            Start(waiting, MostAtOnce - underWay.Count);
+            Start(waiting, MaxAtOnce - underWay.Count);
             stop.WaitHandle.WaitOne(PollMs);
         }
         return false;

@@ -28,7 +28,7 @@ internal sealed class UpCommand(Output output)
 
     private readonly Option<int> _nodes = new("--nodes")
     {
-        Description = "Starts a cluster of so many nodes, each in a process of its own.",
+        Description = "Starts a cluster of this many nodes, each in a process of its own.",
         DefaultValueFactory = static _ => 1,
     };
 

@@ -4,7 +4,7 @@ namespace Sluice.Configuration;
 internal static class ConsumerChecks
 {
     /// <summary>Connections refuse responses of more than 256 MiB. The rest is for what comes with the records.</summary>
-    public const int MostFetchBytes = 255 << 20;
+    public const int MaxFetchBytes = 255 << 20;
 
     /// <summary>The settings that only classic groups use, and what the brokers use instead in newer ones.</summary>
     private static readonly (string Id, string Name, string Instead)[] OnlyClassic =
@@ -92,12 +92,12 @@ internal static class ConsumerChecks
                 "max.partition.fetch.bytes",
                 $"{values.Show("max.partition.fetch.bytes")} is more than {values.Show("fetch.max.bytes")}, which limits it.");
         }
-        if (most > MostFetchBytes)
+        if (most > MaxFetchBytes)
         {
             problems.AddWarning(
                 "SLU6210",
                 "fetch.max.bytes",
-                $"{values.Show("fetch.max.bytes")} is more than this client takes at once. It asks for {MostFetchBytes}.",
+                $"{values.Show("fetch.max.bytes")} is more than this client takes at once. It asks for {MaxFetchBytes}.",
                 "Lower it.");
         }
         int wait = values.Int("fetch.max.wait.ms");

@@ -115,7 +115,7 @@ public class ConsumerConfig : ClientConfig
             AutoCommitInterval = Values.Duration("auto.commit.interval.ms"),
             FetchMinBytes = Values.Int("fetch.min.bytes"),
             FetchMaxWait = Values.Duration("fetch.max.wait.ms"),
-            FetchMaxBytes = Math.Min(Values.Int("fetch.max.bytes"), ConsumerChecks.MostFetchBytes),
+            FetchMaxBytes = Math.Min(Values.Int("fetch.max.bytes"), ConsumerChecks.MaxFetchBytes),
             MaxPartitionFetchBytes = Values.Int("max.partition.fetch.bytes"),
             MaxPollRecords = Values.Int("max.poll.records"),
             MaxPollInterval = Values.Duration("max.poll.interval.ms"),

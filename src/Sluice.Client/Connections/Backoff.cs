@@ -6,13 +6,13 @@ namespace Sluice.Connections;
 /// </summary>
 internal readonly record struct Backoff(TimeSpan First, TimeSpan Limit)
 {
-    private const int MostDoublings = 20;
+    private const int MaxDoublings = 20;
 
     /// <param name="failures">The failures in a row. After none, there is nothing to wait for.</param>
     public TimeSpan After(int failures)
     {
         if (failures <= 0) return TimeSpan.Zero;
-        double milliseconds = First.TotalMilliseconds * (1L << Math.Min(failures - 1, MostDoublings));
+        double milliseconds = First.TotalMilliseconds * (1L << Math.Min(failures - 1, MaxDoublings));
 #pragma warning disable CA5394 // Nobody gains anything by guessing it.
         double factor = 0.8 + (0.4 * Random.Shared.NextDouble());
 #pragma warning restore CA5394

@@ -5,12 +5,12 @@ namespace Sluice.Connections;
 /// <summary>The host and port of a broker.</summary>
 internal readonly record struct BrokerAddress(string Host, int Port)
 {
-    private const int MostHostCharacters = 255;
+    private const int MaxHostCharacters = 255;
 
     /// <summary>
     /// False if nothing can have this address. Brokers tell such addresses when they have none. An empty host would be this computer.
     /// </summary>
-    public bool IsPossible => Port is > 0 and <= ushort.MaxValue && !string.IsNullOrWhiteSpace(Host) && Host.Length <= MostHostCharacters;
+    public bool IsPossible => Port is > 0 and <= ushort.MaxValue && !string.IsNullOrWhiteSpace(Host) && Host.Length <= MaxHostCharacters;
 
     /// <summary>Reads <c>host:port</c> or <c>[ipv6]:port</c>. Returns false if the host or the port is missing or invalid.</summary>
     public static bool TryParse(string text, out BrokerAddress address)

@@ -9,7 +9,7 @@ namespace Sluice.Connections;
 internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposable
 {
     /// <summary>No cluster has more. So a broker that makes addresses up can't use all sockets of this process.</summary>
-    internal const int MostBrokers = 1000;
+    internal const int MaxBrokers = 1000;
 
     private readonly ConnectionOpener _opener = new(runtime);
     private readonly ConcurrentDictionary<BrokerAddress, Slot> _slots = new();
@@ -74,7 +74,7 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
         var backoff = new Backoff(runtime.Settings.ReconnectBackoff, runtime.Settings.ReconnectBackoffMax);
         TimeSpan wait = backoff.After(slot.Failures) - runtime.Time.GetElapsedTime(slot.LastAttempt);
         if (wait > TimeSpan.Zero) await Task.Delay(wait, runtime.Time, cancellationToken).ConfigureAwait(false);
-        if (_slots.Count > MostBrokers) await ForgetOneAsync(slot).ConfigureAwait(false);
+        if (_slots.Count > MaxBrokers) await ForgetOneAsync(slot).ConfigureAwait(false);
         try
         {
             BrokerConnection opened = await _opener.OpenAsync(slot.Address, cancellationToken).ConfigureAwait(false);

@@ -10,8 +10,8 @@ internal static class TcpDialer
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// After so much silence, the system checks whether the other end still exists. Firewalls and load balancers forget silent connections
-    /// after some minutes, without telling anybody.
+    /// After this much silence, the system checks whether the other end still exists. Firewalls and load balancers forget silent
+    /// connections after some minutes, without telling anybody.
     /// </summary>
     private const int SecondsBeforeCheck = 60;
 

@@ -5,10 +5,10 @@ namespace Sluice.Consuming;
 /// <summary>Turns fetched records into keys and values, some hundred at a time. Only the application's loop uses it.</summary>
 internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDeserializer<TValue> values)
 {
-    /// <summary>So many are decoded at once. More would take memory for records that the application may not want any more.</summary>
-    private const int MostResults = 512;
+    /// <summary>This many are decoded at once. More would take memory for records that the application may not want any more.</summary>
+    private const int MaxResults = 512;
 
-    private readonly ConsumeResult<TKey, TValue>[] _results = new ConsumeResult<TKey, TValue>[MostResults];
+    private readonly ConsumeResult<TKey, TValue>[] _results = new ConsumeResult<TKey, TValue>[MaxResults];
 
     public int Count { get; private set; }
 
@@ -52,7 +52,7 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
         int read = 0;
         try
         {
-            while (Count < MostResults && Failure is null && reader.Read())
+            while (Count < MaxResults && Failure is null && reader.Read())
             {
                 if (reader.Offset >= position) Failure = Add(id, in header, in reader);
                 read++;

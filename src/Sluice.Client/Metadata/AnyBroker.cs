@@ -8,7 +8,7 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
     /// <summary>
     /// How many of the known brokers are tried. If none of them can be reached, each takes seconds, and the others are probably gone too.
     /// </summary>
-    internal const int MostKnown = 4;
+    internal const int MaxKnown = 4;
 
     /// <exception cref="BrokerUnreachableException">No broker responded.</exception>
     public async Task<TResponse> RequestAsync<TResponse>(
@@ -57,6 +57,6 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
 #pragma warning disable CA5394 // The order only spreads the load.
         Random.Shared.Shuffle(known);
 #pragma warning restore CA5394
-        return [.. known.OrderBy(connections.IsDoubtful).Take(MostKnown)];
+        return [.. known.OrderBy(connections.IsDoubtful).Take(MaxKnown)];
     }
 }

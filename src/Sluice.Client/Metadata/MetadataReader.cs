@@ -11,7 +11,7 @@ internal static class MetadataReader
     /// A broker that is behind tells earlier epochs for a moment. If that doesn't end, the later epoch was wrong, or the cluster was
     /// restored from a copy, and its leaders count from an earlier epoch on.
     /// </summary>
-    internal const int MostDoubts = 20;
+    internal const int MaxDoubts = 20;
 
     /// <summary>
     /// Removes what nobody can use: brokers without an address, topics without a name, and everything that was said twice. Callers look
@@ -72,7 +72,7 @@ internal static class MetadataReader
     }
 
     private static PartitionView Choose(PartitionView known, PartitionView told) =>
-        told.LeaderEpoch >= 0 && told.LeaderEpoch < known.LeaderEpoch && known.Doubts < MostDoubts
+        told.LeaderEpoch >= 0 && told.LeaderEpoch < known.LeaderEpoch && known.Doubts < MaxDoubts
             ? known with { Doubts = known.Doubts + 1 }
             : told;
 }

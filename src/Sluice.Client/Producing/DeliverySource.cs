@@ -9,7 +9,7 @@ namespace Sluice.Producing;
 /// </summary>
 internal sealed class DeliverySource : IValueTaskSource<DeliveryResult>
 {
-    private const int MostKept = 10_000;
+    private const int MaxKept = 10_000;
 
     private static readonly ConcurrentQueue<DeliverySource> Free = new();
 
@@ -26,7 +26,7 @@ internal sealed class DeliverySource : IValueTaskSource<DeliveryResult>
     public void Return()
     {
         _core.Reset();
-        if (Free.Count < MostKept) Free.Enqueue(this);
+        if (Free.Count < MaxKept) Free.Enqueue(this);
     }
 
     DeliveryResult IValueTaskSource<DeliveryResult>.GetResult(short token)

@@ -3,7 +3,7 @@ namespace Sluice.Producing;
 /// <summary>Remembers failures of records that nobody waits for, until the next flush throws them.</summary>
 internal sealed class UnobservedFailures
 {
-    private const int MostKept = 10;
+    private const int MaxKept = 10;
 
     private readonly Lock _lock = new(); // for everything below
     private readonly List<ProduceException> _first = [];
@@ -16,7 +16,7 @@ internal sealed class UnobservedFailures
         lock (_lock)
         {
             _count += records;
-            if (_first.Count < MostKept) _first.Add(failure);
+            if (_first.Count < MaxKept) _first.Add(failure);
         }
     }
 

@@ -11,8 +11,8 @@ namespace Sluice.Telemetry;
 /// </summary>
 internal sealed class ConsumerSpans(ConsumerSettings settings, ClientRuntime runtime)
 {
-    /// <summary>So many links are enough to find the producers of a batch. Many tools don't keep more.</summary>
-    private const int MostLinks = 128;
+    /// <summary>This many links are enough to find the producers of a batch. Many tools don't keep more.</summary>
+    private const int MaxLinks = 128;
 
     private readonly ActivitySource _activities = runtime.Telemetry.Activities;
 
@@ -53,7 +53,7 @@ internal sealed class ConsumerSpans(ConsumerSettings settings, ClientRuntime run
         TagList tags = TagsOf(operation, type, topic);
         tags.Add(SemanticNames.MessageCount, batch.Count);
         IEnumerable<ActivityLink> links = batch.Select(static record => TraceContext.Find(record.Headers))
-            .Where(static origin => origin != default).Distinct().Take(MostLinks).Select(static origin => new ActivityLink(origin));
+            .Where(static origin => origin != default).Distinct().Take(MaxLinks).Select(static origin => new ActivityLink(origin));
         return _activities.StartActivity(
             topic is null ? operation : $"{operation} {topic}", kind, default(ActivityContext), tags, links.ToArray(), start);
     }

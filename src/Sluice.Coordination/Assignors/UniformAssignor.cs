@@ -23,7 +23,7 @@ internal sealed class UniformAssignor : IPartitionAssignor
     {
         int total = table.Topics.Sum(static topic => topic.PartitionCount);
         int quota = total / members.Count;
-        int extra = total % members.Count; // so many members get one partition more
+        int extra = total % members.Count; // this many members get one partition more
         int[] loads = table.Loads;
         for (int member = 0; member < members.Count; member++)
         {

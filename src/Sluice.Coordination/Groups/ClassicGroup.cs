@@ -94,7 +94,7 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
     }
 
     /// <inheritdoc/>
-    public override ErrorCode CheckCommit(CommitSender committer, Decision decision)
+    public override ErrorCode AdmitCommit(Committer committer, Decision decision)
     {
         if (committer.Generation < 0 && IsEmpty) return ErrorCode.None;
         if (committer.Generation >= 0 || committer.MemberId.Length > 0 || committer.InstanceId is not null)
@@ -126,12 +126,12 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
     };
 
     /// <inheritdoc/>
-    public override void AddDeletion(Decision decision) => decision.Write(ClassicGroupRecords.Delete(Id));
+    public override void WriteDeletion(Decision decision) => decision.Write(ClassicGroupRecords.Delete(Id));
 
     /// <inheritdoc/>
-    public override IEnumerable<PendingResponse> TakeWaiting()
+    public override IEnumerable<PendingRequest> TakeWaiting()
     {
-        var waiting = new List<PendingResponse>();
+        var waiting = new List<PendingRequest>();
         foreach (ClassicMember member in Members)
         {
             if (TakeJoin(member) is { } join) waiting.Add(join);
@@ -203,16 +203,16 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
     }
 
     /// <summary>Lets a request wait until all members have joined.</summary>
-    internal void WaitForJoin(ClassicMember member, PendingResponse<JoinGroupResponse> to)
+    internal void WaitForJoin(ClassicMember member, PendingRequest<JoinGroupResponse> to)
     {
         member.Join = to;
         JoinedCount++;
     }
 
     /// <summary>Returns the JoinGroup request of a member that waits, or null. It does not wait any more then.</summary>
-    internal PendingResponse<JoinGroupResponse>? TakeJoin(ClassicMember member)
+    internal PendingRequest<JoinGroupResponse>? TakeJoin(ClassicMember member)
     {
-        PendingResponse<JoinGroupResponse>? join = member.Join;
+        PendingRequest<JoinGroupResponse>? join = member.Join;
         member.Join = null;
         if (join is not null) JoinedCount--;
         return join;

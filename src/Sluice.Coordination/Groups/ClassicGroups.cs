@@ -31,10 +31,10 @@ public sealed class ClassicGroups
 
     internal ClassicRebalances Rebalances { get; }
 
-    public void Join(PendingResponse<JoinGroupResponse> to, JoinGroupRequest request, Decision decision) =>
+    public void Join(PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision) =>
         _joins.Join(to, request, decision);
 
-    public void Sync(PendingResponse<SyncGroupResponse> to, SyncGroupRequest request, Decision decision)
+    public void Sync(PendingRequest<SyncGroupResponse> to, SyncGroupRequest request, Decision decision)
     {
         if (FindConsumerGroup(request.GroupId) is { } consumerGroup && HasProtocol(to.Version, request))
         {
@@ -70,7 +70,7 @@ public sealed class ClassicGroups
         }
     }
 
-    public void Heartbeat(PendingResponse<HeartbeatResponse> to, HeartbeatRequest request, Decision decision)
+    public void Heartbeat(PendingRequest<HeartbeatResponse> to, HeartbeatRequest request, Decision decision)
     {
         if (FindConsumerGroup(request.GroupId) is { } consumerGroup)
         {
@@ -88,7 +88,7 @@ public sealed class ClassicGroups
         decision.Respond(to, new HeartbeatResponse { ErrorCode = (short)error });
     }
 
-    public void Leave(PendingResponse<LeaveGroupResponse> to, LeaveGroupRequest request, Decision decision)
+    public void Leave(PendingRequest<LeaveGroupResponse> to, LeaveGroupRequest request, Decision decision)
     {
         if (request.GroupId.Length == 0)
         {
@@ -214,7 +214,7 @@ public sealed class ClassicGroups
     }
 
     private void Assign(
-        ClassicGroup group, ClassicMember leader, PendingResponse<SyncGroupResponse> to, SyncGroupRequest request, Decision decision)
+        ClassicGroup group, ClassicMember leader, PendingRequest<SyncGroupResponse> to, SyncGroupRequest request, Decision decision)
     {
         var assignments = new Dictionary<string, byte[]>(StringComparer.Ordinal);
         foreach (SyncGroupRequestAssignment assignment in request.Assignments) assignments[assignment.MemberId] = assignment.Assignment;

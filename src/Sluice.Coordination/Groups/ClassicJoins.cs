@@ -26,7 +26,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
     /// </summary>
     private const int MaxMetadataBytes = 4 << 20;
 
-    public void Join(PendingResponse<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
+    public void Join(PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
     {
         ErrorCode error = CheckRequest(request, decision);
         if (error != ErrorCode.None)
@@ -57,7 +57,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         }
         else
         {
-            found?.AddDeletion(decision);
+            found?.WriteDeletion(decision);
 
             // The offsets of a group that has had members are kept for longer, and its protocol type says that it had some.
             string protocolType = found?.ProtocolType ?? "";
@@ -84,7 +84,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
             : ErrorCode.None;
     }
 
-    private static void Refuse(PendingResponse<JoinGroupResponse> to, string memberId, ErrorCode error, Decision decision) =>
+    private static void Refuse(PendingRequest<JoinGroupResponse> to, string memberId, ErrorCode error, Decision decision) =>
         decision.Respond(to, JoinResponses.Refuse(to, memberId, error));
 
     private static bool HasRoom(ClassicGroup group, ClassicMember? member, int maxSize) => group.State switch
@@ -113,7 +113,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         return $"{prefix}-{new Guid(bytes, bigEndian: true)}";
     }
 
-    private static ClassicMember CreateMember(string id, PendingResponse to, JoinGroupRequest request) =>
+    private static ClassicMember CreateMember(string id, PendingRequest to, JoinGroupRequest request) =>
         new(id, request.GroupInstanceId, to.ClientId, to.ClientHost)
         {
             RebalanceTimeoutMs = RebalanceTimeoutOf(request),
@@ -127,7 +127,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
             .Select(static protocol => new MemberProtocol(protocol.Name, protocol.Metadata)),
     ];
 
-    private void Join(ClassicGroup group, PendingResponse<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
+    private void Join(ClassicGroup group, PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
     {
         ClassicMember? known = group.FindMember(request.MemberId);
         ClassicMember? former = request.GroupInstanceId is { } instance ? group.FindInstance(instance) : null;
@@ -168,7 +168,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         request.Protocols = [];
     }
 
-    private void JoinWithoutId(ClassicGroup group, PendingResponse<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
+    private void JoinWithoutId(ClassicGroup group, PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
     {
         string id = CreateMemberId(request.GroupInstanceId ?? to.ClientId, decision.Random);
         if (request.GroupInstanceId is not null && group.FindInstance(request.GroupInstanceId) is { } old)
@@ -187,7 +187,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
     }
 
     private void Add(
-        ClassicGroup group, ClassicMember member, PendingResponse<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
+        ClassicGroup group, ClassicMember member, PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
     {
         member.IsNew = true;
         group.Add(member, request.ProtocolType);
@@ -196,7 +196,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
     }
 
     /// <summary>Lets a member wait for the next generation, and begins a rebalance if there is none.</summary>
-    private void Wait(ClassicGroup group, ClassicMember member, PendingResponse<JoinGroupResponse> to, string reason, Decision decision)
+    private void Wait(ClassicGroup group, ClassicMember member, PendingRequest<JoinGroupResponse> to, string reason, Decision decision)
     {
         group.WaitForJoin(member, to);
         if (member.IsNew) group.RestartSession(member, decision.Now);
@@ -205,11 +205,11 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
     }
 
     private void JoinAgain(
-        ClassicGroup group, ClassicMember member, PendingResponse<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
+        ClassicGroup group, ClassicMember member, PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
     {
         List<MemberProtocol> protocols = ProtocolsOf(request);
 
-        // The response may have been lost. But the leader of a stable group joins again when it wants to assign the partitions anew.
+        // The response may have been lost. But the leader of a stable group joins again when it wants to assign the partitions again.
         bool isUnchanged = member.Supports(protocols);
         bool isRepeated = isUnchanged && (group.State == ClassicGroupState.CompletingRebalance
             || (group.State == ClassicGroupState.Stable && member.Id != group.Leader));
@@ -233,7 +233,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
     /// else notices (KIP-345).
     /// </summary>
     private void Replace(
-        ClassicGroup group, ClassicMember old, ClassicMember member, PendingResponse<JoinGroupResponse> to, Decision decision)
+        ClassicGroup group, ClassicMember old, ClassicMember member, PendingRequest<JoinGroupResponse> to, Decision decision)
     {
         member.Assignment = old.Assignment;
         ClassicMember[] members = [.. group.Members.Where(other => other != old), member];
@@ -256,7 +256,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
 
     /// <summary>The log has the new id of a static member.</summary>
     private static void Resume(
-        ClassicGroup group, string oldId, ClassicMember replacement, PendingResponse<JoinGroupResponse> to, Decision decision)
+        ClassicGroup group, string oldId, ClassicMember replacement, PendingRequest<JoinGroupResponse> to, Decision decision)
     {
         ClassicMember member = group.FindMember(replacement.Id)!;
         group.SetProtocols(member, replacement.Protocols);
@@ -269,7 +269,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         }
         else if (member.Id == group.Leader)
         {
-            // Older clients would assign the partitions anew if they knew that they are the leader.
+            // Older clients would assign the partitions again if they knew that they are the leader.
             response.Leader = oldId;
             response.Members = [];
         }

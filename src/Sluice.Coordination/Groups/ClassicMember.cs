@@ -34,10 +34,10 @@ public sealed class ClassicMember(string id, string? instanceId, string clientId
     public byte[] Assignment { get; set; } = [];
 
     /// <summary>The JoinGroup request that waits for the other members, or null. <see cref="ClassicGroup"/> counts them.</summary>
-    internal PendingResponse<JoinGroupResponse>? Join { get; set; }
+    internal PendingRequest<JoinGroupResponse>? Join { get; set; }
 
     /// <summary>The SyncGroup request that waits for the leader, or null.</summary>
-    internal PendingResponse<SyncGroupResponse>? Sync { get; set; }
+    internal PendingRequest<SyncGroupResponse>? Sync { get; set; }
 
     /// <summary>
     /// True until the first JoinGroup was answered. The client may not know its member id before, so it sends no heartbeats.

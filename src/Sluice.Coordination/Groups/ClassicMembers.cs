@@ -10,7 +10,7 @@ namespace Sluice.Coordination.Groups;
 /// </summary>
 internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, MemberTimers timers)
 {
-    public void Join(ConsumerGroup group, PendingResponse<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
+    public void Join(ConsumerGroup group, PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
     {
         GroupSettings settings = decision.Cluster.SettingsOf(group.Id);
         string memberId = request.MemberId.Length > 0 ? request.MemberId : ConsumerMember.CreateId(decision.Random);
@@ -67,7 +67,7 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
         });
     }
 
-    public void Sync(ConsumerGroup group, PendingResponse<SyncGroupResponse> to, SyncGroupRequest request, Decision decision)
+    public void Sync(ConsumerGroup group, PendingRequest<SyncGroupResponse> to, SyncGroupRequest request, Decision decision)
     {
         ErrorCode error = Find(group, request.MemberId, request.GroupInstanceId, request.GenerationId, out ConsumerMember? member);
         string protocol = member?.Metadata.ClassicMemberMetadata?.SupportedProtocols[0].Name ?? "";
@@ -100,7 +100,7 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
         });
     }
 
-    public void Heartbeat(ConsumerGroup group, PendingResponse<HeartbeatResponse> to, HeartbeatRequest request, Decision decision)
+    public void Heartbeat(ConsumerGroup group, PendingRequest<HeartbeatResponse> to, HeartbeatRequest request, Decision decision)
     {
         ErrorCode error = Find(group, request.MemberId, request.GroupInstanceId, request.GenerationId, out ConsumerMember? member);
         if (error == ErrorCode.None)
@@ -154,7 +154,7 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
         return responses;
     }
 
-    private static ConsumerGroupMemberMetadataValue Describe(JoinGroupRequest request, PendingResponse to) => new()
+    private static ConsumerGroupMemberMetadataValue Describe(JoinGroupRequest request, PendingRequest to) => new()
     {
         InstanceId = request.GroupInstanceId,
         RackId = null,

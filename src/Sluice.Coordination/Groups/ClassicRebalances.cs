@@ -72,7 +72,7 @@ internal sealed class ClassicRebalances(GroupShard shard)
     /// <summary>A member was silent for too long.</summary>
     public void OnSessionExpired(ClassicGroup group, ClassicMember member, Decision decision)
     {
-        // Whoever waits for a response can't send heartbeats. The session begins anew with the response.
+        // Whoever waits for a response can't send heartbeats. The session begins again with the response.
         bool isWaiting = member.Join is not null || member.Sync is not null;
         string reason = isWaiting ? RemovalReasons.Waited : RemovalReasons.Silent;
         if (member.IsNew || !isWaiting) Remove(group, [member], reason, decision);

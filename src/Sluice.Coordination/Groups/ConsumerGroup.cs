@@ -127,7 +127,7 @@ internal sealed class ConsumerGroup(string id) : Group(id)
 
     public override Predicate<string> ReadSubscriptions() => Subscriptions.MayContain;
 
-    public override IEnumerable<PendingResponse> TakeWaiting() => [];
+    public override IEnumerable<PendingRequest> TakeWaiting() => [];
 
     /// <inheritdoc/>
     internal override void OnRemoved(GroupShard shard)
@@ -137,9 +137,9 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         foreach (ResolvedExpression found in Subscriptions.Resolved.Values) shard.HeldBytes -= GroupMemory.Of(found.Topics);
     }
 
-    public override void AddDeletion(Decision decision) => ConsumerGroupRecords.DeleteGroup(Id, decision);
+    public override void WriteDeletion(Decision decision) => ConsumerGroupRecords.DeleteGroup(Id, decision);
 
-    public override ErrorCode CheckCommit(CommitSender committer, Decision decision)
+    public override ErrorCode AdmitCommit(Committer committer, Decision decision)
     {
         // A consumer that left the group still sends its member id.
         if (committer.Generation < 0 && IsEmpty) return ErrorCode.None;
@@ -152,7 +152,7 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         return committer.Generation >= 0 && committer.Generation <= member.Current.Epoch ? ErrorCode.None : WrongEpoch(member);
     }
 
-    public override Func<Uuid, int, ErrorCode>? PartitionCheckFor(CommitSender committer) =>
+    public override Func<Uuid, int, ErrorCode>? PartitionCheckFor(Committer committer) =>
         TryFind(committer.MemberId, out ConsumerMember? member) && committer.Generation < member.Current.Epoch
             ? AllowOnlySince(member, committer.Generation)
             : null;

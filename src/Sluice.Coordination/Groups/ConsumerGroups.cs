@@ -32,7 +32,7 @@ public sealed class ConsumerGroups
     internal long ClusterChange { get; private set; } = 1;
 
     /// <summary>Lets a member join, stay in or leave its group.</summary>
-    public void Heartbeat(PendingResponse<ConsumerGroupHeartbeatResponse> to, ConsumerGroupHeartbeatRequest request, Decision decision)
+    public void Heartbeat(PendingRequest<ConsumerGroupHeartbeatResponse> to, ConsumerGroupHeartbeatRequest request, Decision decision)
     {
         GroupSettings settings = decision.Cluster.SettingsOf(request.GroupId);
         ApiError? error = HeartbeatValidation.Check(request, to.Version, settings);
@@ -77,7 +77,7 @@ public sealed class ConsumerGroups
     /// member joins.
     /// </summary>
     internal bool TryDowngrade(
-        ConsumerGroup group, ConsumerMember replaced, PendingResponse<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
+        ConsumerGroup group, ConsumerMember replaced, PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
     {
         if (replaced.IsClassic || !GroupConversion.IsDowngradeDue(group, [replaced], decision.Cluster.SettingsOf(group.Id))) return false;
         decision.Note(new GroupNote(NoteKind.MemberRemoved, group.Id, replaced.Id, RemovalReasons.Replaced));
@@ -138,7 +138,7 @@ public sealed class ConsumerGroups
     }
 
     private ApiError? Leave(
-        PendingResponse<ConsumerGroupHeartbeatResponse> to, ConsumerGroup group, ConsumerGroupHeartbeatRequest request, Decision decision)
+        PendingRequest<ConsumerGroupHeartbeatResponse> to, ConsumerGroup group, ConsumerGroupHeartbeatRequest request, Decision decision)
     {
         MemberLookup lookup = MemberLookup.FindKnown(group, request.MemberId, request.InstanceId);
         if (lookup.Error is { } error) return error;
@@ -164,7 +164,7 @@ public sealed class ConsumerGroups
     }
 
     private ApiError? Stay(
-        PendingResponse<ConsumerGroupHeartbeatResponse> to,
+        PendingRequest<ConsumerGroupHeartbeatResponse> to,
         ConsumerGroup group,
         ConsumerGroupHeartbeatRequest request,
         GroupSettings settings,
@@ -219,7 +219,7 @@ public sealed class ConsumerGroups
     private void Replace(Group other, IReadOnlyList<CoordinatorRecord> upgrade, Decision decision)
     {
         if (upgrade.Count > 0) _timers.ContinueSessions(other, decision);
-        other.AddDeletion(decision);
+        other.WriteDeletion(decision);
         foreach (CoordinatorRecord record in upgrade) decision.Write(record);
         if (upgrade.Count > 0) decision.Then(() => other.OnUpgraded(decision));
     }

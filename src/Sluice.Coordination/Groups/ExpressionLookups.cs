@@ -40,7 +40,7 @@ internal sealed class ExpressionLookups(GroupShard shard)
         {
             if (shard.Consumer.Find(id) is { } current) current.Refresh = current.Refresh with { BusyUntil = busyUntil };
         });
-        decision.InBackground(
+        decision.RunInBackground(
             isOverdue => Array.ConvertAll(expressions, one => (one, TopicExpressions.FindTopics(one, cluster, isOverdue))),
             (found, later) => OnFound(id, found, cluster.Version, change, later),
             () => shard.Consumer.Find(id) is { Subscriptions.HasExpressions: true });

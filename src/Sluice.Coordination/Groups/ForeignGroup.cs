@@ -48,7 +48,7 @@ internal sealed class ForeignGroup(string id, GroupType type) : Group(id)
         if (exists && record is { Value: null, Key: ShareGroupMetadataKey or StreamsGroupMetadataKey }) shard.Remove(groupId);
     }
 
-    public override ErrorCode CheckCommit(CommitSender committer, Decision decision) => ErrorCode.GroupIdNotFound;
+    public override ErrorCode AdmitCommit(Committer committer, Decision decision) => ErrorCode.GroupIdNotFound;
 
     /// <summary>Share groups have no committed offsets.</summary>
     public override ErrorCode CheckFetch(string? memberId, int memberEpoch) =>
@@ -57,7 +57,7 @@ internal sealed class ForeignGroup(string id, GroupType type) : Group(id)
     /// <summary>The offsets stay for Kafka.</summary>
     public override Predicate<string> ReadSubscriptions() => static _ => true;
 
-    public override void AddDeletion(Decision decision) => throw new InvalidOperationException("Only empty groups are deleted.");
+    public override void WriteDeletion(Decision decision) => throw new InvalidOperationException("Only empty groups are deleted.");
 
-    public override IEnumerable<PendingResponse> TakeWaiting() => [];
+    public override IEnumerable<PendingRequest> TakeWaiting() => [];
 }

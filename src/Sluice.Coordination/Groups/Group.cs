@@ -24,14 +24,14 @@ public abstract class Group(string id)
     /// <summary>True if the group has no members.</summary>
     public abstract bool IsEmpty { get; }
 
-    /// <summary>Returns whether a member may commit offsets. If it may, its session begins anew.</summary>
-    public abstract ErrorCode CheckCommit(CommitSender committer, Decision decision);
+    /// <summary>Returns the error if the sender may not commit offsets. A classic group also restarts the member's session.</summary>
+    public abstract ErrorCode AdmitCommit(Committer committer, Decision decision);
 
     /// <summary>
     /// Returns a function that says whether a member that may commit may do so for a partition, or null if it may for all. If it may not
     /// for one, all partitions of its request are refused.
     /// </summary>
-    public virtual Func<Uuid, int, ErrorCode>? PartitionCheckFor(CommitSender committer) => null;
+    public virtual Func<Uuid, int, ErrorCode>? PartitionCheckFor(Committer committer) => null;
 
     /// <summary>Returns whether a member may fetch offsets. Requests without a member id always may.</summary>
     public abstract ErrorCode CheckFetch(string? memberId, int memberEpoch);
@@ -65,7 +65,7 @@ public abstract class Group(string id)
     }
 
     /// <summary>Writes the records that delete the group, but not its offsets.</summary>
-    public abstract void AddDeletion(Decision decision);
+    public abstract void WriteDeletion(Decision decision);
 
     /// <summary>The group is deleted, or replaced by one of another type: stops its timers, and gives back its memory.</summary>
     internal virtual void OnRemoved(GroupShard shard)
@@ -73,5 +73,5 @@ public abstract class Group(string id)
     }
 
     /// <summary>Returns the requests that wait for something to happen in the group, and forgets them.</summary>
-    public abstract IEnumerable<PendingResponse> TakeWaiting();
+    public abstract IEnumerable<PendingRequest> TakeWaiting();
 }

@@ -59,7 +59,7 @@ public sealed class GroupAdministration(GroupShard shard)
     }
 
     /// <summary>Deletes a group without members, and its offsets.</summary>
-    public void Delete(PendingResponse<DeleteGroupsResponseResult> to, string group, Decision decision)
+    public void Delete(PendingRequest<DeleteGroupsResponseResult> to, string group, Decision decision)
     {
         ErrorCode error = ErrorCode.None;
         if (!_shard.TryFind(group, out Group? found))
@@ -72,14 +72,14 @@ public sealed class GroupAdministration(GroupShard shard)
         }
         else
         {
-            _shard.Offsets.AddDeletions(group, decision);
-            found.AddDeletion(decision);
+            _shard.Offsets.WriteDeletions(group, decision);
+            found.WriteDeletion(decision);
         }
         decision.Respond(to, new DeleteGroupsResponseResult { GroupId = group, ErrorCode = (short)error });
     }
 
     /// <summary>Deletes the offsets of partitions to which no member is subscribed.</summary>
-    public void DeleteOffsets(PendingResponse<OffsetDeleteResponse> to, OffsetDeleteRequest request, Decision decision)
+    public void DeleteOffsets(PendingRequest<OffsetDeleteResponse> to, OffsetDeleteRequest request, Decision decision)
     {
         ErrorCode error = CheckDeleteOffsets(request.GroupId, out Group? group);
 

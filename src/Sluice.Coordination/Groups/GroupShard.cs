@@ -100,5 +100,5 @@ public sealed class GroupShard : CoordinatorShard
     }
 
     /// <inheritdoc/>
-    public override IEnumerable<PendingResponse> TakeWaiting() => _groups.Values.SelectMany(static group => group.TakeWaiting());
+    public override IEnumerable<PendingRequest> TakeWaiting() => _groups.Values.SelectMany(static group => group.TakeWaiting());
 }

@@ -10,7 +10,7 @@ internal static class JoinResponses
     private const short FirstVersionWithNullProtocol = 7;
 
     /// <summary>The member belongs to the current generation. The leader also gets the metadata of all members.</summary>
-    public static JoinGroupResponse Accept(PendingResponse to, ClassicGroup group, ClassicMember member) => new()
+    public static JoinGroupResponse Accept(PendingRequest to, ClassicGroup group, ClassicMember member) => new()
     {
         GenerationId = group.Generation,
         ProtocolType = group.ProtocolType,
@@ -20,14 +20,14 @@ internal static class JoinResponses
         Members = member.Id == group.Leader ? ListMembers(group) : [],
     };
 
-    public static JoinGroupResponse Refuse(PendingResponse to, string memberId, ErrorCode error) => new()
+    public static JoinGroupResponse Refuse(PendingRequest to, string memberId, ErrorCode error) => new()
     {
         ErrorCode = (short)error,
         ProtocolName = NoProtocol(to),
         MemberId = memberId,
     };
 
-    private static string? NoProtocol(PendingResponse to) => to.Version < FirstVersionWithNullProtocol ? "" : null;
+    private static string? NoProtocol(PendingRequest to) => to.Version < FirstVersionWithNullProtocol ? "" : null;
 
     private static List<JoinGroupResponseMember> ListMembers(ClassicGroup group) =>
     [

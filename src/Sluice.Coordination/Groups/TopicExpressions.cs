@@ -10,7 +10,7 @@ internal static class TopicExpressions
     /// <summary>Longer expressions are refused, because each heartbeat may bring a new one to check.</summary>
     private const int MaxLength = 4_000;
 
-    /// <summary>With so many, the longest name can take some milliseconds.</summary>
+    /// <summary>With this many, the longest name can take some milliseconds.</summary>
     private const int MaxSteps = 10_000;
 
     public static bool IsValid(string expression, [NotNullWhen(false)] out string? problem)

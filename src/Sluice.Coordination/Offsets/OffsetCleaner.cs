@@ -6,14 +6,14 @@ namespace Sluice.Coordination.Offsets;
 
 /// <summary>
 /// Deletes expired offsets and groups that have neither offsets nor members, from time to time, and the offsets of deleted topics at once.
-/// Only timers do it, because the driver fires a timer again if the deletions could not be written.
+/// Only timers do it, because the host fires a timer again if the deletions could not be written.
 /// </summary>
 internal sealed class OffsetCleaner
 {
     /// <summary>The most characters in the keys of one batch. The rest is deleted next, so that others have their turns.</summary>
     private const int MaxBatchLength = 200_000;
 
-    private const int MostBytesPerCharacter = 3;
+    private const int MaxBytesPerCharacter = 3;
 
     /// <summary>What a record needs besides the names in its key, at most.</summary>
     private const int RecordOverhead = 32;
@@ -65,7 +65,7 @@ internal sealed class OffsetCleaner
     /// <summary>Deletes what is not needed. If that is too much for one batch, lets the timer fire again and returns false.</summary>
     private bool Clean(ShardTimer timer, Decision decision, bool onlyDeletedTopics)
     {
-        int room = Math.Min(MaxBatchLength, decision.Cluster.SettingsOf("").MaxMessageBytes / MostBytesPerCharacter);
+        int room = Math.Min(MaxBatchLength, decision.Cluster.SettingsOf("").MaxMessageBytes / MaxBytesPerCharacter);
         foreach (Group group in _shard.Groups)
         {
             bool isUnused = DeleteOffsets(group, decision, onlyDeletedTopics, ref room, out int expired);
@@ -73,7 +73,7 @@ internal sealed class OffsetCleaner
             if (isUnused && !onlyDeletedTopics && group.IsEmpty)
             {
                 room -= RecordsPerGroup * (group.Id.Length + RecordOverhead);
-                if (room >= 0 || decision.Records.Count == 0) group.AddDeletion(decision);
+                if (room >= 0 || decision.Records.Count == 0) group.WriteDeletion(decision);
             }
             if (room >= 0) continue;
             decision.Then(() => _shard.Timers.Set(timer, decision.Now));

@@ -14,7 +14,7 @@ namespace Sluice.Coordination.Offsets;
 /// <param name="expireTimestampMs">When the offsets expire, or −1 if <c>offsets.retention.minutes</c> decides that.</param>
 /// <param name="decision">Collects the records.</param>
 internal sealed class OffsetCommit(
-    GroupShard shard, string groupId, CommitSender committer, long expireTimestampMs, Decision decision)
+    GroupShard shard, string groupId, Committer committer, long expireTimestampMs, Decision decision)
 {
     private const short FirstVersionWithGroupIdNotFound = 9;
 
@@ -63,7 +63,7 @@ internal sealed class OffsetCommit(
         if (shard.TryFind(groupId, out Group? group))
         {
             _checkPartition = group.PartitionCheckFor(committer);
-            return group.CheckCommit(committer, decision);
+            return group.AdmitCommit(committer, decision);
         }
         if (committer.Generation < 0) return ErrorCode.None; // applying the offset creates the group
         return committer is { IsTransactional: false, Version: >= FirstVersionWithGroupIdNotFound }

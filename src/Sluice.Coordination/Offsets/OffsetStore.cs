@@ -38,10 +38,10 @@ public sealed class OffsetStore
     public bool TryFind(string group, [NotNullWhen(true)] out GroupOffsets? offsets) => _groups.TryGetValue(group, out offsets);
 
     /// <summary>Decides on OffsetCommit.</summary>
-    public void Commit(PendingResponse<OffsetCommitResponse> to, OffsetCommitRequest request, Decision decision)
+    public void Commit(PendingRequest<OffsetCommitResponse> to, OffsetCommitRequest request, Decision decision)
     {
         bool hasTopicIds = to.Version >= FirstVersionWithTopicIds;
-        var committer = new CommitSender(
+        var committer = new Committer(
             request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch, to.Version, IsTransactional: false);
         var commit = new OffsetCommit(_shard, request.GroupId, committer, ExpireTimestampMs(request, decision), decision);
         foreach (OffsetCommitRequestTopic topic in request.Topics)
@@ -69,7 +69,7 @@ public sealed class OffsetStore
     }
 
     /// <summary>Decides on one group of OffsetFetch.</summary>
-    public void Fetch(PendingResponse<OffsetFetchResponseGroup> to, OffsetFetchRequestGroup request, bool requireStable, Decision decision)
+    public void Fetch(PendingRequest<OffsetFetchResponseGroup> to, OffsetFetchRequestGroup request, bool requireStable, Decision decision)
     {
         var response = new OffsetFetchResponseGroup { GroupId = request.GroupId };
         if (_shard.TryFind(request.GroupId, out Group? group))
@@ -99,7 +99,7 @@ public sealed class OffsetStore
     };
 
     /// <summary>Deletes all offsets of a group, also those of open transactions.</summary>
-    public void AddDeletions(string group, Decision decision)
+    public void WriteDeletions(string group, Decision decision)
     {
         if (_groups.TryGetValue(group, out GroupOffsets? offsets))
         {

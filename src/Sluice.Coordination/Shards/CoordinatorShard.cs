@@ -26,5 +26,5 @@ public abstract class CoordinatorShard
     public abstract void OnClusterChanged(Decision decision);
 
     /// <summary>This node stops being the coordinator. Returns the requests that still wait for a response; they must be refused.</summary>
-    public abstract IEnumerable<PendingResponse> TakeWaiting();
+    public abstract IEnumerable<PendingRequest> TakeWaiting();
 }

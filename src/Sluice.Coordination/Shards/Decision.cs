@@ -3,9 +3,9 @@ using Sluice.Base;
 namespace Sluice.Coordination.Shards;
 
 /// <summary>
-/// Collects what a shard decides: records, responses and changes of its memory. A decision itself changes nothing. The driver appends the
-/// records and applies them to the shard, then runs the other changes, and sends the responses once the records are committed. If the
-/// records cannot be written, the shard stays as it was, and the request is refused.
+/// Collects what a shard decides: records, responses and changes of its memory. The shard's host appends the records and applies them,
+/// then runs the other changes, and sends the responses once the records are committed. If the records cannot be written, the request is
+/// refused. So while it decides, a shard may change only what stays true in that case, such as the end of a member's session.
 /// </summary>
 public sealed class Decision
 {
@@ -51,11 +51,11 @@ public sealed class Decision
     /// </summary>
     public void Then(Action change) => (_changes ??= []).Add(change);
 
-    /// <summary>Lets the driver log something when the records were applied, and not at all if they could not be written.</summary>
+    /// <summary>Lets the host log something when the records were applied, and not at all if they could not be written.</summary>
     public void Note(GroupNote note) => (_notes ??= []).Add(note);
 
     /// <summary>Responds to a request, which may be another one than the request that is being decided.</summary>
-    public void Respond<TResponse>(PendingResponse<TResponse> to, TResponse response) =>
+    public void Respond<TResponse>(PendingRequest<TResponse> to, TResponse response) =>
         _responses.Add(new DecidedResponse(to, () => to.Send(response)));
 
     /// <summary>
@@ -70,14 +70,14 @@ public sealed class Decision
     /// to do.
     /// </param>
     /// <param name="isNeeded">Is called on the shard's lane when it is the turn of the work.</param>
-    public void InBackground<T>(Func<Func<bool>, T> compute, Action<T, Decision> then, Func<bool> isNeeded) =>
+    public void RunInBackground<T>(Func<Func<bool>, T> compute, Action<T, Decision> then, Func<bool> isNeeded) =>
         (_backgroundWork ??= []).Add(new(isNeeded, isOverdue =>
         {
             T result = compute(isOverdue);
             return decision => then(result, decision);
         }));
 
-    /// <summary>Runs the changes. Only the driver calls it.</summary>
+    /// <summary>Runs the changes. Only the host calls it.</summary>
     public void RunChanges()
     {
         if (_changes is null) return;

@@ -17,6 +17,6 @@ public interface IClusterView
     /// <summary>Returns the topic with this id, or null.</summary>
     TopicInfo? FindTopic(Uuid id);
 
-    /// <summary>The settings of a group: those of the brokers, changed by those of the group.</summary>
+    /// <summary>The settings of a group: those of the brokers, changed by those of the group. An empty id means no group.</summary>
     GroupSettings SettingsOf(string group);
 }

@@ -3,7 +3,7 @@ namespace Sluice.Coordination.Shards;
 /// <summary>What a <see cref="GroupNote"/> is about.</summary>
 public enum NoteKind
 {
-    /// <summary>The partitions of the group are assigned anew.</summary>
+    /// <summary>The partitions of the group are assigned again.</summary>
     Rebalance,
 
     /// <summary>A member is not in the group any more.</summary>

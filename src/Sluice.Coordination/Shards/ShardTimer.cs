@@ -12,6 +12,6 @@ public sealed class ShardTimer(Action<Decision> onDue)
     /// <summary>Its place in the queue, or null if it has none.</summary>
     internal ShardTimers.Place? Place { get; set; }
 
-    /// <summary>Only the driver calls it.</summary>
+    /// <summary>Only the host calls it.</summary>
     public void Fire(Decision decision) => onDue(decision);
 }

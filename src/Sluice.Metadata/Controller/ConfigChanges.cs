@@ -18,10 +18,10 @@ internal static class ConfigChanges
     /// <summary>
     /// The most settings of one resource. Brokers accept names that Kafka doesn't know, and whoever describes a broker gets all of them.
     /// </summary>
-    private const int MostSettings = 2_000;
+    private const int MaxSettings = 2_000;
 
     /// <summary>The most resources of one request, as for topics. Nothing else is decided meanwhile.</summary>
-    private const int MostResources = 10_000;
+    private const int MaxResources = 10_000;
 
     public static ControllerResult<IncrementalAlterConfigsResponse> Decide(ControllerView view, IncrementalAlterConfigsRequest request)
     {
@@ -68,7 +68,7 @@ internal static class ConfigChanges
     }
 
     private static ApiError CheckNumber(int resources, int times) =>
-        resources > MostResources ? new(ErrorCode.PolicyViolation, $"A request can change at most {MostResources} resources.")
+        resources > MaxResources ? new(ErrorCode.PolicyViolation, $"A request can change at most {MaxResources} resources.")
         : times > 1 ? new(ErrorCode.InvalidRequest, "Each resource must appear at most once.")
         : ApiError.None;
 
@@ -208,8 +208,8 @@ internal static class ConfigChanges
             if (value is null) after.Remove(name);
             else after[name] = value;
         }
-        if (after.Count > Math.Max(MostSettings, before.Count))
-            return new(ErrorCode.InvalidConfig, $"A resource can have at most {MostSettings} settings.");
+        if (after.Count > Math.Max(MaxSettings, before.Count))
+            return new(ErrorCode.InvalidConfig, $"A resource can have at most {MaxSettings} settings.");
         if (resource.Type == ConfigResourceType.ClientMetrics && room.Take(before, after) is { IsFailure: true } full) return full;
         ApiError error = resource.Type == ConfigResourceType.Broker
             ? CheckBroker(view, resource, after.ToImmutable(), changes)

@@ -61,7 +61,7 @@ internal static class ConfigRecords
 
     /// <summary>
     /// A ClearElr record also clears the last leaders. A partition without a leader would then never get one again, though its only replica
-    /// may just be waiting for the repair of a disk. So the last leaders are written anew, which Kafka does not do.
+    /// may just be waiting for the repair of a disk. So the last leaders are written again, which Kafka does not do.
     /// </summary>
     private static void KeepLastLeaders(ControllerView view, TopicImage topic, List<MetadataRecord> into)
     {

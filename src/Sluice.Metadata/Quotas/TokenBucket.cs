@@ -6,7 +6,7 @@ namespace Sluice.Metadata.Quotas;
 /// Limits a rate by tokens, which come back over time (KIP-599). A single large request may take more tokens than there are. Then its owner
 /// must wait until the debt is paid.
 /// </summary>
-/// <param name="burstSeconds">A full bucket has the tokens of so many seconds.</param>
+/// <param name="burstSeconds">A full bucket has the tokens of this many seconds.</param>
 public sealed class TokenBucket(double burstSeconds) : IUsage
 {
     private double _tokens = double.PositiveInfinity; // Full, whatever the limit is.

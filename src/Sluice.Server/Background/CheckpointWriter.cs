@@ -16,7 +16,7 @@ internal sealed class CheckpointWriter(IReadOnlyList<LogDirectory> directories)
     /// How many folders are flushed before one checkpoint. If thousands of new partitions get records at the same time, the checkpoints and
     /// the flushes of records must not wait for all of them.
     /// </summary>
-    private const int MostFolders = 200;
+    private const int MaxFolders = 200;
 
     private readonly Dictionary<TopicPartition, MissingReplica> _missing = [];
     private readonly Dictionary<LogDirectory, SortedDictionary<TopicPartition, long>> _cleanerOffsets = []; // as written last
@@ -43,7 +43,7 @@ internal sealed class CheckpointWriter(IReadOnlyList<LogDirectory> directories)
             if (work is null) continue;
             work.Run();
             using (log.Lock.EnterScope()) log.CompleteFlush(work);
-            if (++flushed == MostFolders) return;
+            if (++flushed == MaxFolders) return;
         }
     }
 

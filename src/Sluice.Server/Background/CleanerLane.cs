@@ -14,10 +14,10 @@ namespace Sluice.Server.Background;
 internal sealed class CleanerLane
 {
     /// <summary>The longest pause, so that other settings take effect soon.</summary>
-    private const int LongestPauseMs = 1_000;
+    private const int MaxPauseMs = 1_000;
 
     private readonly LogCleaner _cleaner;
-    private readonly Timer _timer;
+    private readonly ActionTimer _timer;
     private readonly List<(Partition Partition, LogDirtiness Dirtiness)> _due = [];
     private int _awaited;
     private double _maxDirtyRatio;
@@ -32,7 +32,7 @@ internal sealed class CleanerLane
     {
         _cleaner = cleaner;
         Lane = lane;
-        _timer = new Timer(this);
+        _timer = new ActionTimer(_ => Continue());
     }
 
     public Lane Lane { get; }
@@ -44,13 +44,12 @@ internal sealed class CleanerLane
     public void Start()
     {
         _isWorking = true;
-        GoOn();
+        Continue();
     }
 
-    /// <summary>Ends the compaction of a partition.</summary>
-    public void Release(Partition retired)
+    public void EndCompaction(Partition partition)
     {
-        if (!ReferenceEquals(_partition, retired)) return;
+        if (!ReferenceEquals(_partition, partition)) return;
         Drop();
         Lane.Arm(_timer, Lane.Now);
     }
@@ -62,10 +61,10 @@ internal sealed class CleanerLane
         Drop();
     }
 
-    private void GoOn()
+    private void Continue()
     {
         if (!_isWorking) return;
-        if (PauseMs() is > 0 and var pauseMs) Lane.Arm(_timer, Lane.Now.PlusMs(Math.Min(pauseMs, LongestPauseMs)));
+        if (PauseMs() is > 0 and var pauseMs) Lane.Arm(_timer, Lane.Now.PlusMs(Math.Min(pauseMs, MaxPauseMs)));
         else if (_compaction is { } compaction) Advance(compaction);
         else if (_partition is null && _awaited == 0) Measure();
     }
@@ -83,12 +82,13 @@ internal sealed class CleanerLane
         _restingSince = null;
         _due.Clear();
         _maxDirtyRatio = 0;
-        List<Partition> candidates = _cleaner.Candidates();
+        List<Partition> candidates = _cleaner.FindCandidates();
         _awaited = candidates.Count + 1;
-        long expiryMs = Services.ExpiryClock.TimeMs(Lane.Now, Lane.NowMs);
+        long expiryNowMs = Services.ExpiryClock.TimeMs(Lane.Now, Lane.NowMs);
         foreach (Partition partition in candidates)
         {
-            partition.Ask(Lane, (log, nowMs) => log.MeasureDirtiness(nowMs, expiryMs), dirtiness => OnMeasured(partition, dirtiness));
+            partition.RunAsWriter(
+                Lane, (log, nowMs) => log.MeasureDirtiness(nowMs, expiryNowMs), dirtiness => OnMeasured(partition, dirtiness));
         }
 
         OnMeasured(null, default);
@@ -121,8 +121,8 @@ internal sealed class CleanerLane
     {
         _partition = partition;
         CompactionLimits limits = Settings.Limits;
-        long expiryMs = Services.ExpiryClock.TimeMs(Lane.Now, Lane.NowMs);
-        partition.Ask(Lane, (log, nowMs) => log.BeginCompaction(limits, nowMs, expiryMs), compaction =>
+        long expiryNowMs = Services.ExpiryClock.TimeMs(Lane.Now, Lane.NowMs);
+        partition.RunAsWriter(Lane, (log, nowMs) => log.BeginCompaction(limits, nowMs, expiryNowMs), compaction =>
         {
             if (!ReferenceEquals(_partition, partition))
             {
@@ -161,7 +161,7 @@ internal sealed class CleanerLane
         switch (step)
         {
             case CompactionStep.Continue:
-                Lane.Post(_ => IfCurrent(compaction));
+                Lane.Post(_ => ContinueIfCurrent(compaction));
                 break;
             case CompactionStep.Replace:
                 Replace(compaction);
@@ -186,7 +186,7 @@ internal sealed class CleanerLane
     private void Replace(LogCompaction compaction)
     {
         _isReplacing = true;
-        _partition!.Ask(Lane, (log, _) =>
+        _partition!.RunAsWriter(Lane, (log, _) =>
         {
             compaction.ReplaceSegments();
             List<PendingDeletion> renamed = [];
@@ -197,13 +197,13 @@ internal sealed class CleanerLane
         {
             if (ReferenceEquals(_compaction, compaction)) _isReplacing = false;
             else compaction.Dispose();
-            IfCurrent(compaction);
+            ContinueIfCurrent(compaction);
         }, isSlow: true);
     }
 
-    private void IfCurrent(LogCompaction compaction)
+    private void ContinueIfCurrent(LogCompaction compaction)
     {
-        if (ReferenceEquals(_compaction, compaction)) GoOn();
+        if (ReferenceEquals(_compaction, compaction)) Continue();
     }
 
     private void End(bool isSetAside)
@@ -221,7 +221,7 @@ internal sealed class CleanerLane
     private void Rest()
     {
         _restingSince = Lane.Now;
-        GoOn();
+        Continue();
     }
 
     /// <summary>Forgets the current log. While its segments are being replaced, the compaction is ended after that.</summary>
@@ -232,10 +232,5 @@ internal sealed class CleanerLane
         _isReplacing = false;
         _compaction = null;
         _partition = null;
-    }
-
-    private sealed class Timer(CleanerLane cleaner) : LaneTimer
-    {
-        public override void Fire(Lane lane) => cleaner.GoOn();
     }
 }

@@ -10,20 +10,20 @@ namespace Sluice.Server.Background;
 internal readonly record struct CleanerSettings(long BackoffMs, double BytesPerMs, CompactionLimits Limits)
 {
     /// <summary>More lanes than this would only compete for the disk.</summary>
-    private const int MostLanes = 64;
+    private const int MaxLanes = 64;
 
     /// <summary>With a backoff of 0, which Kafka allows, a lane would do nothing but look for work.</summary>
-    private const long LeastBackoffMs = 10;
+    private const long MinBackoffMs = 10;
 
     /// <summary>How many lanes a node starts: <c>log.cleaner.threads</c>.</summary>
-    public static int LanesOf(ConfigLayers settings) => Math.Clamp(settings.Int("log.cleaner.threads"), 1, MostLanes);
+    public static int LanesOf(ConfigLayers settings) => Math.Clamp(settings.Int("log.cleaner.threads"), 1, MaxLanes);
 
     /// <summary>
     /// The settings of each of <paramref name="lanes"/> lanes. If their tables of keys are too small for all keys of a log, the log needs
     /// several rounds.
     /// </summary>
     public static CleanerSettings Of(ConfigLayers settings, int lanes, long maxTableBytes) => new(
-        Math.Max(LeastBackoffMs, settings.Long("log.cleaner.backoff.ms")),
+        Math.Max(MinBackoffMs, settings.Long("log.cleaner.backoff.ms")),
         settings.Double("log.cleaner.io.max.bytes.per.second") / 1000 / lanes,
         new CompactionLimits(
             Math.Min(settings.Long("log.cleaner.dedupe.buffer.size"), maxTableBytes) / lanes,

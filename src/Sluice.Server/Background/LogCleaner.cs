@@ -7,7 +7,7 @@ namespace Sluice.Server.Background;
 
 /// <summary>
 /// Compacts the logs of topics whose <c>cleanup.policy</c> contains <c>compact</c>. Each of its lanes takes the log that needs it most, and
-/// works on it in short steps. A log that cannot be compacted is set aside until the node restarts.
+/// works on it in short steps. A log that cannot be compacted is set aside until the node restarts or the replica is moved.
 /// </summary>
 internal sealed class LogCleaner
 {
@@ -41,16 +41,16 @@ internal sealed class LogCleaner
     }
 
     /// <summary>
-    /// Ends the compaction of a partition that is being deleted, and then calls <paramref name="onReleased"/>, on any lane. Files are
-    /// created by their names, so this must happen before a new topic can get the name. Can be called from any lane.
+    /// Ends the compaction of a partition that is being deleted or moved, and then calls <paramref name="onEnded"/>, on any lane. Files are
+    /// created by their names, so this must happen before the folder is renamed. Can be called from any lane.
     /// </summary>
-    public void Release(Partition retired, Action onReleased) => OnAllLanes(cleaner => cleaner.Release(retired), () =>
+    public void EndCompaction(Partition partition, Action onEnded) => OnAllLanes(cleaner => cleaner.EndCompaction(partition), () =>
     {
-        Return(retired);
-        onReleased();
+        Return(partition);
+        onEnded();
     });
 
-    /// <summary>Stops to compact, and then calls <paramref name="onStopped"/>, on any lane. Can be called from any lane.</summary>
+    /// <summary>Stops compacting, and then calls <paramref name="onStopped"/>, on any lane. Can be called from any lane.</summary>
     public void StopWork(Action onStopped) => OnAllLanes(static cleaner => cleaner.StopWork(), onStopped);
 
     /// <summary>Stops the lanes.</summary>
@@ -59,8 +59,8 @@ internal sealed class LogCleaner
         foreach (CleanerLane cleaner in _lanes) scheduler.Stop(cleaner.Lane);
     }
 
-    /// <summary>The partitions that can be considered, also those on a slow disk: nothing else may ever free their space.</summary>
-    public List<Partition> Candidates()
+    /// <summary>Finds the partitions that can be compacted, also those on a slow disk: nothing else frees their space.</summary>
+    public List<Partition> FindCandidates()
     {
         List<Partition> candidates = [];
         foreach (HostedTopic topic in Services.Topics().Topics)
@@ -82,7 +82,7 @@ internal sealed class LogCleaner
         lock (_gate) return _taken.Add(partition);
     }
 
-    /// <summary>Allows to take the partition again.</summary>
+    /// <summary>Lets a lane take the partition again.</summary>
     public void Return(Partition partition)
     {
         lock (_gate)

@@ -20,11 +20,11 @@ internal sealed class ReplicaMover
     private const int StepBytes = 1 << 20;
 
     /// <summary>The longest pause, so that a higher limit takes effect soon.</summary>
-    private const int LongestPauseMs = 1_000;
+    private const int MaxPauseMs = 1_000;
 
     private readonly MoverServices _services;
     private readonly Lane _lane;
-    private readonly Timer _timer;
+    private readonly ActionTimer _timer;
     private readonly SampledRate _rate;
     private readonly List<(Partition Partition, FutureLog Copy)> _moves = [];
     private readonly Queue<Action> _postponed = []; // while this lane waits for others
@@ -37,7 +37,7 @@ internal sealed class ReplicaMover
     {
         _services = services;
         _lane = scheduler.Create(new LaneSettings("mover"), PassiveLaneOwner.Instance, transport: null, fault);
-        _timer = new Timer(this);
+        _timer = new ActionTimer(_ => Continue());
         _rate = new SampledRate(
             services.Settings().Int("alter.log.dirs.replication.quota.window.num"),
             services.Settings().Int("alter.log.dirs.replication.quota.window.size.seconds"));
@@ -84,7 +84,7 @@ internal sealed class ReplicaMover
     }
 
     /// <summary>
-    /// Begins a move anew that the last run has not finished. Its copy stays if the original cannot be read. Can be called from any lane.
+    /// Restarts a move that the last run has not finished. Its copy stays if the original cannot be read. Can be called from any lane.
     /// </summary>
     public void Repeat(Partition partition, LogDirectory target, string unfinishedCopy) => Run(() =>
     {
@@ -103,7 +103,7 @@ internal sealed class ReplicaMover
     });
 
     /// <summary>
-    /// Stops to copy, and then calls <paramref name="onStopped"/>. The folders of the copies stay, so that the next start begins anew. Can
+    /// Stops copying, and then calls <paramref name="onStopped"/>. The folders of the copies stay, so that the next start begins again. Can
     /// be called from any lane.
     /// </summary>
     public void StopWork(Action onStopped) => Run(() =>
@@ -117,13 +117,13 @@ internal sealed class ReplicaMover
 
     private void Wake() => _lane.Arm(_timer, _lane.Now);
 
-    private void GoOn()
+    private void Continue()
     {
         if (!_isWorking || _isWaiting || _moves.Count == 0) return;
         double limit = _services.Settings().Long("replica.alter.log.dirs.io.max.bytes.per.second");
         if (_rate.ThrottleTimeMs(limit, _lane.Now) is > 0 and var pauseMs)
         {
-            _lane.Arm(_timer, _lane.Now.PlusMs(Math.Min(LongestPauseMs, pauseMs)));
+            _lane.Arm(_timer, _lane.Now.PlusMs(Math.Min(MaxPauseMs, pauseMs)));
             return;
         }
         if (_buffer.Length == 0) _buffer = new byte[StepBytes];
@@ -148,7 +148,7 @@ internal sealed class ReplicaMover
     private void Prepare(Partition partition, FutureLog copy)
     {
         _isWaiting = true;
-        _services.EndCompaction(partition, () => _services.WriteCheckpoints(() => partition.Ask(_lane, static (_, _) => true, _ =>
+        _services.EndCompaction(partition, () => _services.WriteCheckpoints(() => partition.RunAsWriter(_lane, static (_, _) => true, _ =>
         {
             _prepared = copy;
             EndWait();
@@ -160,7 +160,7 @@ internal sealed class ReplicaMover
     {
         _isWaiting = true;
         LogDirectory source = partition.Directory!;
-        partition.Ask(_lane, (_, _) => copy.TryReplace(_buffer), step => OnReplaced(partition, copy, source, step), isSlow: true);
+        partition.RunAsWriter(_lane, (_, _) => copy.TryReplace(_buffer), step => OnReplaced(partition, copy, source, step), isSlow: true);
     }
 
     private void OnReplaced(Partition partition, FutureLog copy, LogDirectory source, MoveStep step)
@@ -197,10 +197,5 @@ internal sealed class ReplicaMover
         if (at < 0) return;
         if (_moves[at].Copy.Discard() is { } rest) _services.Delete(rest);
         _moves.RemoveAt(at);
-    }
-
-    private sealed class Timer(ReplicaMover mover) : LaneTimer
-    {
-        public override void Fire(Lane lane) => mover.GoOn();
     }
 }

@@ -14,12 +14,12 @@ namespace Sluice.Server.Background;
 /// </summary>
 internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> delete, ILogger logger)
 {
-    private const long LongestIdleMs = 24 * 3600 * 1000;
+    private const long MaxIdleMs = 24 * 3600 * 1000;
     private const long ShortestIdleMs = 5 * 60 * 1000; // producers repeat a batch for two minutes by default
 
     private readonly Dictionary<LogDirectory, StrongBox<int>> _unfinished = []; // the number of logs that are still to be visited
     private (Instant Now, long NowMs)? _lastRound;
-    private long _maxIdleMs = LongestIdleMs;
+    private long _maxIdleMs = MaxIdleMs;
 
     public void DeleteOldSegments(IEnumerable<Partition> partitions, Lane lane)
     {
@@ -45,7 +45,7 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
     {
         if (!budget.IsHalfUsed)
         {
-            _maxIdleMs = LongestIdleMs;
+            _maxIdleMs = MaxIdleMs;
             return;
         }
         _maxIdleMs = Math.Max(ShortestIdleMs, _maxIdleMs / 2);

@@ -41,7 +41,7 @@ internal sealed class ControllerTurn
     /// <summary>The offset that the first record of the decision will get.</summary>
     public long NextOffset => _node.Log.EndOffset;
 
-    public short KraftVersion => _node.Membership.KRaftVersion;
+    public short KRaftVersion => _node.Membership.KRaftVersion;
 
     /// <summary>The current voters with their endpoints.</summary>
     public VoterSet Voters => _node.Membership.Voters;

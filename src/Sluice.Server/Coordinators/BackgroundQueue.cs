@@ -16,17 +16,17 @@ namespace Sluice.Server.Coordinators;
 internal sealed class BackgroundQueue(
     Lane lane, Lane background, CoordinatorServices services, TopicPartition partition, Action<Action<Decision>> onDone)
 {
-    /// <summary>Each piece should end after so much time.</summary>
+    /// <summary>The time after which a piece of work should end.</summary>
     private const int WorkMs = 1_000;
 
-    private const int MostWaiting = 256;
+    private const int MaxWaiting = 256;
 
     private readonly Queue<BackgroundWork> _waiting = new();
     private bool _isWorking;
 
     public void Add(IReadOnlyList<BackgroundWork> more)
     {
-        for (int i = 0; i < more.Count && _waiting.Count < MostWaiting; i++) _waiting.Enqueue(more[i]);
+        for (int i = 0; i < more.Count && _waiting.Count < MaxWaiting; i++) _waiting.Enqueue(more[i]);
         StartNext();
     }
 

@@ -10,25 +10,25 @@ namespace Sluice.Server.Coordinators;
 /// <param name="refuse">Creates the response for an error of the coordinator.</param>
 /// <param name="respond">Receives the response, on any lane.</param>
 internal sealed class GroupCall<TResponse>(
-    RequestContext context, Action<GroupShard, PendingResponse<TResponse>, Decision> decide, Func<ErrorCode, TResponse> refuse,
-    Action<TResponse> respond) : PendingResponse<TResponse>(context.ClientId, $"/{context.Connection.ClientAddress}", context.ApiVersion),
+    RequestContext context, Action<GroupShard, PendingRequest<TResponse>, Decision> decide, Func<ErrorCode, TResponse> refuse,
+    Action<TResponse> respond) : PendingRequest<TResponse>(context.ClientId, $"/{context.Connection.ClientAddress}", context.ApiVersion),
     IShardWork<GroupShard>
 {
     private bool _hasResponded;
 
     /// <summary>Called when the request does not wait for its shard any more.</summary>
-    public Action? OnTaken { get; set; }
+    public Action? OnWaitEnded { get; set; }
 
     public void Decide(GroupShard shard, Decision decision)
     {
-        Take();
+        EndWait();
         decide(shard, this, decision);
     }
 
     /// <summary>Responds with an error, unless there was a response already.</summary>
     public override void Refuse(ErrorCode error)
     {
-        Take();
+        EndWait();
         if (_hasResponded) return;
         _hasResponded = true;
         context.CloseIfFails(code => respond(refuse(code)), error);
@@ -44,9 +44,9 @@ internal sealed class GroupCall<TResponse>(
         context.CloseIfFails(respond, response);
     }
 
-    private void Take()
+    private void EndWait()
     {
-        OnTaken?.Invoke();
-        OnTaken = null;
+        OnWaitEnded?.Invoke();
+        OnWaitEnded = null;
     }
 }

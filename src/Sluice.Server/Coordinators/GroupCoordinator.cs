@@ -23,7 +23,7 @@ internal sealed class GroupCoordinator
     private readonly CoordinatorServices _services;
     private readonly Lane[] _loaders;
     private readonly Lane _background;
-    private ShardLane[] _lanes = [];
+    private LoopShards[] _loops = [];
     private TopicsImage? _topics;
 
     public GroupCoordinator(IScheduler scheduler, int loaders, CoordinatorServices services, Action<Lane, Exception> fault)
@@ -43,24 +43,24 @@ internal sealed class GroupCoordinator
     /// Sets the processor loops. They run the shards, because most requests to a group are so short that passing them to another
     /// thread would cost more than the request. Must be called before this node leads a partition.
     /// </summary>
-    public void UseLoops(IReadOnlyList<ProcessorLoop> loops) => _lanes =
-        [.. loops.Select((loop, i) => new ShardLane(loop, _loaders[i % _loaders.Length], new ShardEncoder(_services.Buffers)))];
+    public void UseLoops(IReadOnlyList<ProcessorLoop> loops) => _loops =
+        [.. loops.Select((loop, i) => new LoopShards(loop, _loaders[i % _loaders.Length], new ShardEncoder(_services.Buffers)))];
 
     /// <summary>Requests that wait for their shards. Small ones to a single group don't count.</summary>
     public WaitingRequests Requests { get; }
 
     /// <summary>The number of lanes that have shards.</summary>
-    public int LaneCount => _lanes.Length;
+    public int LoopCount => _loops.Length;
 
     /// <summary>
-    /// Lets each lane read its groups for the metrics, and pass them on with the number of the lane. Can be called from any thread.
+    /// Lets each loop read its groups for the metrics, and pass them on with the number of the loop. Can be called from any thread.
     /// </summary>
     public void Read(Action<int, CoordinatorReading> onRead)
     {
-        for (int i = 0; i < _lanes.Length; i++)
+        for (int i = 0; i < _loops.Length; i++)
         {
             int index = i;
-            _lanes[i].Lane.Post(new GroupWalk(_lanes[i].Hosts.Values, reading => onRead(index, reading)));
+            _loops[i].Lane.Post(new GroupWalk(_loops[i].Hosts.Values, reading => onRead(index, reading)));
         }
     }
 
@@ -68,7 +68,7 @@ internal sealed class GroupCoordinator
     public void Stop(IScheduler scheduler)
     {
         foreach (Lane lane in _loaders.Append(_background)) scheduler.Stop(lane);
-        foreach (ShardLane lane in _lanes) lane.Encoder.Dispose();
+        foreach (LoopShards shards in _loops) shards.Encoder.Dispose();
     }
 
     /// <summary>Returns the partition of <see cref="Topic"/> to which a group belongs.</summary>
@@ -92,7 +92,7 @@ internal sealed class GroupCoordinator
         }
         int partition = PartitionOf(group, topic.Partitions.Length);
         SubmitTo(partition, work);
-        return LaneOf(partition).Loop;
+        return ShardsOf(partition).Loop;
     }
 
     /// <summary>Returns the partitions of <see cref="Topic"/> that this node leads, and so coordinates.</summary>
@@ -139,18 +139,18 @@ internal sealed class GroupCoordinator
     /// <summary>Passes work to the shard of a partition.</summary>
     public void SubmitTo(int partition, IShardWork<GroupShard> work)
     {
-        ShardLane lane = LaneOf(partition);
-        var submission = new Submission(lane, partition, work);
-        if (lane.Lane.IsCurrent) submission.Run(lane.Lane);
-        else if (!lane.Lane.TryPost(submission)) work.Refuse(ErrorCode.CoordinatorNotAvailable);
+        LoopShards shards = ShardsOf(partition);
+        var submission = new ShardSubmission(shards, partition, work);
+        if (shards.Lane.IsCurrent) submission.Run(shards.Lane);
+        else if (!shards.Lane.TryPost(submission)) work.Refuse(ErrorCode.CoordinatorNotAvailable);
     }
 
     /// <summary>Loads or closes the shard of a partition. Can be called from any lane.</summary>
     public void OnLeadershipChanged(Partition partition)
     {
         if (partition.Name.Topic != Topic) return;
-        ShardLane lane = LaneOf(partition.Name.Partition);
-        lane.Lane.Post(_ => Follow(partition, lane));
+        LoopShards shards = ShardsOf(partition.Name.Partition);
+        shards.Lane.Post(_ => OpenOrCloseShard(partition, shards));
     }
 
     /// <summary>Tells the shards about changed topics. Called on the replica lane, after requests can see the image.</summary>
@@ -158,49 +158,49 @@ internal sealed class GroupCoordinator
     {
         if (ReferenceEquals(_topics, image.Topics)) return;
         _topics = image.Topics;
-        foreach (ShardLane lane in _lanes)
+        foreach (LoopShards shards in _loops)
         {
-            lane.Lane.Post(_ =>
+            shards.Lane.Post(_ =>
             {
                 // A shard that fails is replaced by a new one meanwhile.
-                foreach (ShardHost<GroupShard> host in lane.Hosts.Values.ToArray()) host.OnClusterChanged();
+                foreach (ShardHost<GroupShard> host in shards.Hosts.Values.ToArray()) host.OnClusterChanged();
             });
         }
     }
 
-    private ShardLane LaneOf(int partition) => _lanes[partition % _lanes.Length];
+    private LoopShards ShardsOf(int partition) => _loops[partition % _loops.Length];
 
-    private void Follow(Partition partition, ShardLane lane)
+    private void OpenOrCloseShard(Partition partition, LoopShards shards)
     {
         int index = partition.Name.Partition;
         PartitionLeader? leadership = partition.Leader;
-        if (lane.Hosts.TryGetValue(index, out ShardHost<GroupShard>? host))
+        if (shards.Hosts.TryGetValue(index, out ShardHost<GroupShard>? host))
         {
             if (ReferenceEquals(host.Leadership, leadership)) return;
             if (leadership is null && host.Partition != partition) return; // this is the end of a deleted topic of the same name
-            lane.Hosts.Remove(index);
+            shards.Hosts.Remove(index);
             host.Close(ErrorCode.NotCoordinator);
         }
-        if (leadership is not null) Open(partition, leadership, lane);
+        if (leadership is not null) Open(partition, leadership, shards);
     }
 
-    private void Open(Partition partition, PartitionLeader leadership, ShardLane lane)
+    private void Open(Partition partition, PartitionLeader leadership, LoopShards shards)
     {
-        var host = new ShardHost<GroupShard>(partition, leadership, _services, lane.Encoder, lane.Lane, _background, broken =>
+        var host = new ShardHost<GroupShard>(partition, leadership, _services, shards.Encoder, shards.Lane, _background, broken =>
         {
             broken.Close(ErrorCode.NotCoordinator);
-            lane.Hosts.Remove(partition.Name.Partition);
-            Open(partition, leadership, lane);
+            shards.Hosts.Remove(partition.Name.Partition);
+            Open(partition, leadership, shards);
         });
-        lane.Hosts.Add(partition.Name.Partition, host);
-        lane.Loader.Post(_ => Load(host, lane));
+        shards.Hosts.Add(partition.Name.Partition, host);
+        shards.Loader.Post(_ => Load(host, shards));
     }
 
-    private void Load(ShardHost<GroupShard> host, ShardLane lane)
+    private void Load(ShardHost<GroupShard> host, LoopShards shards)
     {
-        var shard = new GroupShard { IsMemoryUsedUp = () => lane.HeldBytes() > _services.MaxGroupBytes / _lanes.Length };
+        var shard = new GroupShard { IsMemoryUsedUp = () => shards.HeldBytes() > _services.MaxGroupBytes / _loops.Length };
         ErrorCode error = new ShardLoader(host.Partition, host.Leadership, shard, CoordinatorRecordCodec.Groups, _services).Run();
-        lane.Lane.Post(_ =>
+        shards.Lane.Post(_ =>
         {
             if (error == ErrorCode.None) host.OnLoaded(shard);
             else host.Close(WriteErrors.ToCoordinatorError(error));
@@ -208,13 +208,13 @@ internal sealed class GroupCoordinator
     }
 
     /// <summary>A processor loop and its shards. Another lane loads them.</summary>
-    private sealed record ShardLane(ProcessorLoop Loop, Lane Loader, ShardEncoder Encoder)
+    private sealed record LoopShards(ProcessorLoop Loop, Lane Loader, ShardEncoder Encoder)
     {
         public Lane Lane => Loop.Lane;
 
         public Dictionary<int, ShardHost<GroupShard>> Hosts { get; } = [];
 
-        /// <summary>Returns the memory that the groups of this lane take. Only for the lane.</summary>
+        /// <summary>Returns the memory that the groups of this loop take. Only for its lane.</summary>
         public long HeldBytes()
         {
             long bytes = 0;
@@ -223,11 +223,11 @@ internal sealed class GroupCoordinator
         }
     }
 
-    private sealed class Submission(ShardLane lane, int partition, IShardWork<GroupShard> work) : ILaneWork
+    private sealed class ShardSubmission(LoopShards shards, int partition, IShardWork<GroupShard> work) : ILaneWork
     {
         public void Run(Lane current)
         {
-            if (lane.Hosts.TryGetValue(partition, out ShardHost<GroupShard>? host)) host.Submit(work);
+            if (shards.Hosts.TryGetValue(partition, out ShardHost<GroupShard>? host)) host.Submit(work);
             else work.Refuse(ErrorCode.NotCoordinator);
         }
     }

@@ -9,6 +9,6 @@ internal interface IShardWork<in TShard>
     /// <summary>Lets the shard decide.</summary>
     void Decide(TShard shard, Decision decision);
 
-    /// <summary>Called instead, or afterwards if the records of the decision could not be written.</summary>
+    /// <summary>Refuses the work instead of <see cref="Decide"/>, or after it if the decision has failed or was not written.</summary>
     void Refuse(ErrorCode error);
 }

@@ -7,7 +7,7 @@ namespace Sluice.Server.Coordinators;
 
 /// <summary>
 /// Logs the notes of one shard. Clients decide how often groups change and what they are called, so the number of lines and what is in them
-/// have limits. A restless group hides only the lines of its own shard. Owned by the lane of the shard.
+/// have limits. A group that changes very often suppresses only the lines of its own shard. Owned by the lane of the shard.
 /// </summary>
 internal sealed class NoteLog(ILogger log, TopicPartition partition)
 {

@@ -12,7 +12,7 @@ namespace Sluice.Server.Coordinators;
 /// </summary>
 internal sealed class ResponseQueue(Partition partition, PartitionLeader leadership, CoordinatorServices services, Lane lane) : LaneTimer
 {
-    private readonly Queue<Entry> _entries = new();
+    private readonly Queue<HeldResponses> _entries = new();
     private long _appendedEnd;
     private long _committedEnd;
 
@@ -75,25 +75,25 @@ internal sealed class ResponseQueue(Partition partition, PartitionLeader leaders
     public void RefuseAll(ErrorCode error)
     {
         lane.Disarm(this);
-        while (_entries.TryDequeue(out Entry entry)) Refuse(entry.Responses, error);
+        while (_entries.TryDequeue(out HeldResponses entry)) Refuse(entry.Responses, error);
     }
 
     /// <summary>Refuses the responses that have waited too long. Their records stay in the log and may still be committed.</summary>
     public override void Fire(Lane current)
     {
-        while (_entries.TryPeek(out Entry first) && first.Due <= current.Now)
+        while (_entries.TryPeek(out HeldResponses first) && first.Due <= current.Now)
         {
             _entries.Dequeue();
             Refuse(first.Responses, ErrorCode.CoordinatorNotAvailable);
         }
-        if (_entries.TryPeek(out Entry next)) lane.Arm(this, next.Due);
+        if (_entries.TryPeek(out HeldResponses next)) lane.Arm(this, next.Due);
     }
 
     private void Enqueue(IReadOnlyList<DecidedResponse> responses)
     {
         if (responses.Count == 0) return;
         Instant due = lane.Now.PlusMs(services.CommitTimeoutMs);
-        _entries.Enqueue(new Entry(_appendedEnd, due, responses));
+        _entries.Enqueue(new HeldResponses(_appendedEnd, due, responses));
         if (!IsArmed) lane.Arm(this, due);
     }
 
@@ -106,7 +106,7 @@ internal sealed class ResponseQueue(Partition partition, PartitionLeader leaders
     private void SendUpTo(long committedEnd)
     {
         _committedEnd = Math.Max(_committedEnd, committedEnd);
-        while (_entries.TryPeek(out Entry first) && first.End <= _committedEnd)
+        while (_entries.TryPeek(out HeldResponses first) && first.End <= _committedEnd)
         {
             _entries.Dequeue();
             Send(first.Responses);
@@ -124,7 +124,7 @@ internal sealed class ResponseQueue(Partition partition, PartitionLeader leaders
         foreach (DecidedResponse response in responses) response.To.Refuse(error);
     }
 
-    private readonly record struct Entry(long End, Instant Due, IReadOnlyList<DecidedResponse> Responses);
+    private readonly record struct HeldResponses(long End, Instant Due, IReadOnlyList<DecidedResponse> Responses);
 
     private sealed class CommitWaiter(Lane lane, ResponseQueue queue) : AckWaiter(lane)
     {

@@ -16,7 +16,7 @@ namespace Sluice.Server.Coordinators;
 internal sealed class ShardHost<TShard> : LaneTimer
     where TShard : CoordinatorShard
 {
-    /// <summary>After so much time a timer whose decision could not be written fires again.</summary>
+    /// <summary>The time after which a timer fires again if its decision could not be written.</summary>
     private const int RetryMs = 500;
 
     private readonly CoordinatorServices _services;
@@ -94,7 +94,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
         _responses.RefuseAll(reason);
         while (_waiting.TryDequeue(out IShardWork<TShard>? work)) work.Refuse(reason);
         if (_shard is null) return;
-        foreach (PendingResponse waiting in _shard.TakeWaiting()) waiting.Refuse(reason);
+        foreach (PendingRequest waiting in _shard.TakeWaiting()) waiting.Refuse(reason);
         _shard = null;
         _background.Clear();
     }
@@ -145,7 +145,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
         if (decision.Records.Count > 0)
         {
             _appending = (work, decision);
-            if (_writer.TryAppend(decision.Records, decision.NowMs)) FinishAppend();
+            if (_writer.BeginAppend(decision.Records, decision.NowMs)) FinishAppend();
         }
         else if (TryApply(shard, work, decision))
         {

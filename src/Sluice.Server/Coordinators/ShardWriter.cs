@@ -39,8 +39,8 @@ internal sealed class ShardWriter(
     /// <summary>The state of the partition after the last append.</summary>
     public AppendOutcome Outcome => _outcome;
 
-    /// <summary>Appends the records. Returns false if the append must wait. The result is in <see cref="Error"/> when it is done.</summary>
-    public bool TryAppend(IReadOnlyList<CoordinatorRecord> records, long nowMs)
+    /// <summary>Begins to append. Returns true if the append has already ended, with or without an <see cref="Error"/>.</summary>
+    public bool BeginAppend(IReadOnlyList<CoordinatorRecord> records, long nowMs)
     {
         _append = new BatchAppend { Error = partition.HasEnoughInSync ? partition.CheckLeader() : ErrorCode.NotEnoughReplicas };
         if (Error != ErrorCode.None) return true;

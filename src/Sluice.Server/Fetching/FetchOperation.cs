@@ -17,7 +17,7 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
 {
     private const int SpareTargets = 4;
 
-    private const short FirstTopicIdVersion = 13;
+    public const short FirstVersionWithTopicIds = 13;
 
     /// <summary>An index, a file, a batch header and the records behind it may have to be read one after the other.</summary>
     private const int MaxColdReads = 8;
@@ -43,7 +43,7 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
     public int Capacity => _targets.Length;
 
     /// <summary>True if the request names topics by their ids, which it does from version 13 on.</summary>
-    public bool UsesTopicIds => Context.ApiVersion >= FirstTopicIdVersion;
+    public bool UsesTopicIds => Context.ApiVersion >= FirstVersionWithTopicIds;
 
     public FetchParameters Parameters { get; set; }
 

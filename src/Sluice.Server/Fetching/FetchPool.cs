@@ -23,7 +23,7 @@ internal sealed class FetchPool(long maxWaitingBytes)
     private int _partitions;
     private int _waitingPartitions;
 
-    /// <summary>Returns false if a fetch with so many partitions must respond at once, because too many wait already.</summary>
+    /// <summary>Returns false if a fetch with this many partitions must respond at once, because too many wait already.</summary>
     public bool MayWait(int partitions) => _waitingPartitions + partitions <= _maxWaitingPartitions;
 
     public void BeginWait(int partitions) => _waitingPartitions += partitions;

@@ -53,7 +53,7 @@ internal static class FetchReader
     /// get them, because producers wait for that.
     /// </summary>
     private static bool IsHeldBack(Partition partition, int replicaId) =>
-        partition.LeaderThrottle is { } throttle && throttle.PauseMs() > 0
+        partition.LeaderThrottle is { } throttle && throttle.GetThrottleMs() > 0
         && partition.Leader is { } leader && !leader.InSync.Committed.Contains(replicaId);
 
     /// <summary>Reads one partition while its lock is held.</summary>

@@ -13,7 +13,6 @@ namespace Sluice.Server.Fetching;
 internal static class FetchResponseWriter
 {
     private const short FirstFlexibleVersion = 12;
-    private const short FirstTopicIdVersion = 13;
     private const short FirstVersionWithLeader = 16;
 
     public static void Write(ResponseFrame frame, short version, FetchOperation fetch, LeaderHints hints)
@@ -37,7 +36,7 @@ internal static class FetchResponseWriter
                 continue;
             }
             int end = EndOfTopic(targets, start, out int included);
-            if (version >= FirstTopicIdVersion) writer.WriteUuid(targets[start].TopicId);
+            if (version >= FetchOperation.FirstVersionWithTopicIds) writer.WriteUuid(targets[start].TopicId);
             else writer.WriteString(targets[start].Topic, flexible);
             writer.WriteArrayLength(included, flexible);
             for (int i = start; i < end; i++)

@@ -12,10 +12,10 @@ namespace Sluice.Server.Followers;
 internal sealed class FollowerSession
 {
     /// <summary>
-    /// While nothing happens, each fetch waits longer, up to so many times the setting. With thousands of quiet partitions, this is most of
-    /// what a cluster does.
+    /// While nothing happens, each fetch waits longer, up to this many times the setting. With thousands of quiet partitions, this is most
+    /// of what a cluster does.
     /// </summary>
-    private const int MostPatience = 8;
+    private const int MaxWaitFactor = 8;
 
     private readonly HashSet<FollowedPartition> _changed = [];
     private readonly List<FollowedPartition> _forgotten = [];
@@ -48,7 +48,7 @@ internal sealed class FollowerSession
     /// <summary>The leader has responded. <paramref name="isIdle"/> is true if there was nothing new.</summary>
     public void OnResponse(int sessionId, bool isIdle)
     {
-        _patience = isIdle ? Math.Min(_patience * 2, MostPatience) : 1;
+        _patience = isIdle ? Math.Min(_patience * 2, MaxWaitFactor) : 1;
         _epoch = sessionId == 0 ? 0 : FetchSession.EpochAfter(_epoch);
         _id = sessionId;
     }

@@ -103,7 +103,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private void Fetch()
     {
         if (_isFetching || _appending > 0 || _connection is not { } connection) return;
-        if (services.Throttle.PauseMs() is > 0 and var pauseMs) HoldBack(Math.Min(pauseMs, _settings.BackoffMs));
+        if (services.Throttle.GetThrottleMs() is > 0 and var pauseMs) HoldBack(Math.Min(pauseMs, _settings.BackoffMs));
         if (_session.CreateRequest(_partitions.Values, _settings, lane.Now) is not { } request) return;
         int nodeId = services.Settings.NodeId;
         request.ReplicaId = nodeId;
@@ -289,7 +289,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     {
         followed.IsWriting = true;
         _session.OnLeft(followed);
-        followed.Partition.Ask(
+        followed.Partition.RunAsWriter(
             lane,
             (_, nowMs) =>
             {

@@ -23,7 +23,7 @@ internal sealed class ControllerNetwork
 
     public ControllerNetwork(
         BrokerSettings settings, NodeSeams seams, PublishedView view, MetadataDriver metadata, QuotaMeters quotas,
-        ConnectionQuota connections, Action<Lane, Exception> fault)
+        ConnectionCounter connections, Action<Lane, Exception> fault)
     {
         _seams = seams;
         _fault = fault;

@@ -41,7 +41,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         _lifecycle = new ControllerLifecycle(Metadata, settings, seams.Random);
         _network = new ControllerNetwork(
             settings, seams, _view, Metadata, new QuotaMeters(settings.Quotas, seams.Scheduler.Time),
-            new ConnectionQuota(seams.Descriptors.Connections), OnFault);
+            new ConnectionCounter(seams.Descriptors.Connections), OnFault);
         _network.Listen(settings);
     }
 

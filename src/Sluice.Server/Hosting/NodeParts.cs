@@ -47,7 +47,7 @@ internal sealed class NodeParts
         Mover = new ReplicaMover(seams.Scheduler, new MoverServices
         {
             Settings = () => View.Current.TopicSettings.Layers,
-            EndCompaction = Cleaner.Release,
+            EndCompaction = Cleaner.EndCompaction,
             WriteCheckpoints = Housekeeping.WriteCheckpoints,
             OnMoved = OnReplicaMoved,
             Delete = Housekeeping.Delete,
@@ -123,7 +123,7 @@ internal sealed class NodeParts
     public void ForgetReplica(Partition retired, Action onForgotten) => Housekeeping.Forget(retired.Name, () =>
     {
         if (retired.Directory is { } directory)
-            _flushers[directory].RunAfterFlush(retired, () => Cleaner.Release(retired, () => Mover.Release(retired, onForgotten)));
+            _flushers[directory].RunAfterFlush(retired, () => Cleaner.EndCompaction(retired, () => Mover.Release(retired, onForgotten)));
         else onForgotten();
     });
 

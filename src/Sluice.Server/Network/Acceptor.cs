@@ -20,7 +20,7 @@ internal sealed class Acceptor : ILaneOwner
     private const int MaxClosing = 1000;
 
     private readonly IReadOnlyList<ProcessorLoop> _loops;
-    private readonly ConnectionQuota _quota;
+    private readonly ConnectionCounter _counter;
     private readonly INetworkLog _log;
     private readonly Func<TypedSettings> _settings;
     private readonly ConnectionRate _rate = new();
@@ -28,11 +28,11 @@ internal sealed class Acceptor : ILaneOwner
     private readonly HashSet<ClosingConnection> _closing = [];
     private ConnectionLimits _limits;
 
-    public Acceptor(IReadOnlyList<ProcessorLoop> loops, ConnectionQuota quota, INetworkLog log, Func<TypedSettings> settings)
+    public Acceptor(IReadOnlyList<ProcessorLoop> loops, ConnectionCounter counter, INetworkLog log, Func<TypedSettings> settings)
     {
         _loops = loops;
         _settings = settings;
-        _quota = quota;
+        _counter = counter;
         _log = log;
         FollowSettings();
     }
@@ -78,7 +78,7 @@ internal sealed class Acceptor : ILaneOwner
         if (!ReferenceEquals(_limits.Settings, _settings())) FollowSettings();
         while (true)
         {
-            bool isFull = _quota.IsFull(_limits, listener.Binding.Kind, out bool outOfDescriptors);
+            bool isFull = _counter.IsFull(_limits, listener.Binding.Kind, out bool outOfDescriptors);
             if (isFull || !IsWithinRate(listener, lane.Now))
             {
                 Pause(lane, listener, isFull && outOfDescriptors);
@@ -91,8 +91,8 @@ internal sealed class Acceptor : ILaneOwner
             if (socket is null) break;
             CountConnection(listener, lane.Now);
             IPAddress address = (socket.Remote as IPEndPoint)?.Address ?? IPAddress.None;
-            if (!_quota.TryAdd(_limits, address)) Close(socket, listener.Binding, CloseReason.TooManyFromAddress);
-            else if (AddressRates?.AddAndThrottle(address, lane.Now) is not (> 0 and int throttleMs))
+            if (!_counter.TryAdd(_limits, address)) Close(socket, listener.Binding, CloseReason.TooManyFromAddress);
+            else if (AddressRates?.AddAndGetThrottleMs(address, lane.Now) is not (> 0 and int throttleMs))
                 LeastLoadedLoop().Assign(socket, listener.Binding);
             else CloseLater(lane, new ClosingConnection(this, socket, address, listener.Binding), throttleMs);
         }
@@ -193,7 +193,7 @@ internal sealed class Acceptor : ILaneOwner
         public override void Fire(Lane lane)
         {
             if (!acceptor._closing.Remove(this)) return;
-            acceptor._quota.Remove(address);
+            acceptor._counter.Remove(address);
             acceptor.Close(socket, binding, CloseReason.TooManyPerSecond);
         }
     }

@@ -10,14 +10,14 @@ namespace Sluice.Server.Network;
 /// </summary>
 internal sealed class AddressRates(QuotaSettings settings, Func<QuotaRules> rules)
 {
-    /// <summary>Idle addresses are forgotten when there are so many, or twice as many as were active the last time.</summary>
+    /// <summary>Idle addresses are forgotten when there are this many, or twice as many as were active the last time.</summary>
     private const int FirstCleanup = 1024;
 
     private readonly Dictionary<IPAddress, SampledRate> _rates = [];
     private int _cleanupAt = FirstCleanup;
 
     /// <summary>Counts a new connection. If the address has opened too many, returns how long it must wait, and doesn't count it.</summary>
-    public int AddAndThrottle(IPAddress address, Instant now)
+    public int AddAndGetThrottleMs(IPAddress address, Instant now)
     {
         double limit = rules().ConnectionsPerSecond(address);
         if (double.IsPositiveInfinity(limit)) return 0;

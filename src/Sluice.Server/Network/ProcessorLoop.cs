@@ -22,7 +22,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     private const int KeptFrames = 64;
     private const long MemoryRetryMs = 20;
 
-    private readonly ConnectionQuota _quota;
+    private readonly ConnectionCounter _counter;
     private readonly HashSet<ClientConnection> _connections = [];
     private readonly Stack<ResponseFrame> _frames = new();
     private readonly BufferSweep _sweep;
@@ -44,14 +44,14 @@ internal sealed class ProcessorLoop : ILaneOwner
     private Instant _clock;
 
     public ProcessorLoop(
-        string name, NetworkLimits limits, IRequestDispatcher dispatcher, ConnectionQuota quota, MemoryBudget memory, INetworkLog log)
+        string name, NetworkLimits limits, IRequestDispatcher dispatcher, ConnectionCounter counter, MemoryBudget memory, INetworkLog log)
     {
         Name = name;
         Limits = limits;
         Dispatcher = dispatcher;
         Buffers = new BufferPool(budget: memory);
         Log = log;
-        _quota = quota;
+        _counter = counter;
         Memory = memory;
         _sweep = new BufferSweep(memory);
         _memoryTimer = new MemoryTimer(this);
@@ -241,7 +241,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     }
 
     /// <summary>Lets another connection take the place of a closed one.</summary>
-    internal void ReleasePlace(ClientConnection closed) => _quota.Remove(closed.ClientAddress);
+    internal void ReleasePlace(ClientConnection closed) => _counter.Remove(closed.ClientAddress);
 
     private void Open(IConnection socket, ListenerBinding listener)
     {

@@ -16,7 +16,7 @@ namespace Sluice.Server.Network;
 /// </summary>
 internal sealed class RequestContext : ILaneWork
 {
-    /// <summary>The objects of a request may need so much more memory than its bytes.</summary>
+    /// <summary>The objects of a request may need this much more memory than its bytes.</summary>
     private const int HeldBytesPerByte = 16;
 
     private const int Free = 0;
@@ -315,7 +315,7 @@ internal sealed class RequestContext : ILaneWork
 
     private ResponseFrame BeginResponse(short version)
     {
-        if (Quota is { } quota) ThrottleTimeMs = Math.Max(ThrottleTimeMs, quota.ThrottleForTime());
+        if (Quota is { } quota) ThrottleTimeMs = Math.Max(ThrottleTimeMs, quota.GetTimeThrottleMs());
         ResponseFrame frame = Loop.Lane.IsCurrent ? Loop.RentResponseFrame() : new ResponseFrame(Loop.Limits.ResponseBytes);
         frame.Begin(CorrelationId, HeaderVersions.Response(ApiKey, version) > 0);
         return frame;

@@ -167,9 +167,9 @@ internal sealed partial class Partition
 
     /// <summary>
     /// Lets the log's writer do something, and passes the result to <paramref name="lane"/>. If that failed, or if the replica has no log,
-    /// the result is the default of its type.
+    /// the result is the default of its type. <paramref name="work"/> gets the log and the wall-clock time in milliseconds.
     /// </summary>
-    public void Ask<T>(Lane lane, Func<PartitionLog, long, T> work, Action<T?> onDone, bool isSlow = false)
+    public void RunAsWriter<T>(Lane lane, Func<PartitionLog, long, T> work, Action<T?> onDone, bool isSlow = false)
     {
         var task = new LogTask((log, current) =>
         {
@@ -212,7 +212,7 @@ internal sealed partial class Partition
     }
 
     /// <summary>
-    /// Lets a produce request wait until its records are committed or flushed. Returns false if it need not wait;
+    /// Lets a producer or a coordinator wait until its records are committed or flushed. Returns false if it need not wait;
     /// <see cref="AckWaiter.Error"/> is the result then.
     /// </summary>
     public bool TryWait(AckWaiter waiter)

@@ -26,7 +26,7 @@ internal static class BatchPreparer
     /// <summary>Compressed batches above this size go to the pool without a try on the loop.</summary>
     private const int MaxLoopBatchBytes = 64 * 1024;
 
-    /// <summary>At the highest levels, compressing takes as long as decompressing so many times the bytes.</summary>
+    /// <summary>At the highest levels, compressing takes as long as decompressing this many times the bytes.</summary>
     private const int CompressionCost = 128;
 
     /// <summary>Returns true if the check would certainly keep a loop busy for too long.</summary>

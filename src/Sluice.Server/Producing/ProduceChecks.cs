@@ -11,10 +11,9 @@ namespace Sluice.Server.Producing;
 /// </summary>
 internal static class ProduceChecks
 {
-    private const short FirstTopicIdVersion = 13;
     private const int MagicAt = 16;
 
-    /// <summary>For up to so many partitions, comparing each with all others is cheaper than a hash set.</summary>
+    /// <summary>For up to this many partitions, comparing each with all others is cheaper than a hash set.</summary>
     private const int ComparedSlots = 16;
 
     /// <summary>
@@ -39,7 +38,7 @@ internal static class ProduceChecks
     private static void FindPartitions(ProduceOperation operation, BrokerView view)
     {
         HostedTopics topics = view.Topics;
-        bool byId = operation.Context.ApiVersion >= FirstTopicIdVersion;
+        bool byId = operation.Context.ApiVersion >= ProduceRequestParser.FirstVersionWithTopicIds;
         foreach (ref ProduceTopic topic in operation.Topics)
         {
             topic.Topic = byId ? topics.Find(topic.Id) : topics.Find(operation.NameOf(topic));

@@ -13,7 +13,7 @@ namespace Sluice.Server.Producing;
 internal static class ProduceRequestParser
 {
     private const short FirstFlexibleVersion = 9;
-    private const short FirstTopicIdVersion = 13;
+    public const short FirstVersionWithTopicIds = 13;
 
     /// <summary>The smallest topic has an empty name, no partitions and no tagged fields.</summary>
     private const int MinStructBytes = 3;
@@ -46,7 +46,7 @@ internal static class ProduceRequestParser
     private static int ParseTopic(ref WireReader reader, short version, bool flexible, ProduceOperation? into)
     {
         var topic = new ProduceTopic();
-        if (version >= FirstTopicIdVersion)
+        if (version >= FirstVersionWithTopicIds)
         {
             topic.Id = reader.ReadUuid();
         }

@@ -10,15 +10,13 @@ internal static class ProduceResponseWriter
 {
     private const short FirstFlexibleVersion = 9;
     private const short FirstVersionWithLeader = 10;
-    private const short FirstTopicIdVersion = 13;
-
     public static void Write(WireWriter writer, short version, ProduceOperation operation, LeaderHints hints)
     {
         bool flexible = version >= FirstFlexibleVersion;
         writer.WriteArrayLength(operation.Topics.Length, flexible);
         foreach (ref readonly ProduceTopic topic in operation.Topics)
         {
-            if (version >= FirstTopicIdVersion) writer.WriteUuid(topic.Id);
+            if (version >= ProduceRequestParser.FirstVersionWithTopicIds) writer.WriteUuid(topic.Id);
             else WriteName(writer, flexible, operation.NameOf(topic));
             writer.WriteArrayLength(topic.SlotCount, flexible);
             foreach (ref readonly ProducePartition slot in operation.SlotsOf(topic))

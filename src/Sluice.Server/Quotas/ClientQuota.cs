@@ -24,7 +24,7 @@ internal sealed class ClientQuota(QuotaMeters meters, QuotaRules rules, int gene
     public bool LimitsTime => _time is not null;
 
     /// <summary>Counts a Produce request. Returns how long the client must wait before the next one, or 0.</summary>
-    public int AddProduce(int bytes) => _produce is { } quota ? quota.Meter.AddAndThrottle(bytes, quota.Limit) : 0;
+    public int AddProduce(int bytes) => _produce is { } quota ? quota.Meter.AddAndGetThrottleMs(bytes, quota.Limit) : 0;
 
     /// <summary>
     /// Counts the records of a Fetch response. If the client must wait, returns for how long. Then it gets no records, and they don't
@@ -32,9 +32,9 @@ internal sealed class ClientQuota(QuotaMeters meters, QuotaRules rules, int gene
     /// </summary>
     public int AddFetch(long bytes)
     {
-        int throttleMs = ThrottleForTime();
+        int throttleMs = GetTimeThrottleMs();
         if (_fetch is not { } quota) return throttleMs;
-        throttleMs = Math.Max(throttleMs, quota.Meter.AddAndThrottle(bytes, quota.Limit));
+        throttleMs = Math.Max(throttleMs, quota.Meter.AddAndGetThrottleMs(bytes, quota.Limit));
         if (throttleMs > 0) quota.Meter.Add(-bytes, quota.Limit);
         return throttleMs;
     }
@@ -45,11 +45,11 @@ internal sealed class ClientQuota(QuotaMeters meters, QuotaRules rules, int gene
     /// </summary>
     public int LimitFetch(int maxBytes) => _fetch is { } quota ? (int)Math.Min(maxBytes, quota.Limit * meters.BurstSeconds) : maxBytes;
 
-    /// <summary>Counts the time that a request took. It can throttle the next request.</summary>
+    /// <summary>Counts the time that a request took. It can throttle the next request. The quota is a percentage.</summary>
     public void AddTime(double seconds) => _time?.Meter.Add(seconds * 100, _time.Limit);
 
     /// <summary>Returns how long the client must wait because its earlier requests took too much time, or 0.</summary>
-    public int ThrottleForTime() => _time is { } quota ? quota.Meter.Throttle(quota.Limit, meters.WindowMs) : 0;
+    public int GetTimeThrottleMs() => _time is { } quota ? quota.Meter.GetThrottleMs(quota.Limit, meters.WindowMs) : 0;
 
     /// <summary>Begins to count the partitions that a request to the controller creates or deletes. Null if there is no limit.</summary>
     public MutationCharge? BeginMutations(ApiKey key, short version) =>

@@ -25,10 +25,10 @@ internal sealed class MutationCharge(QuotaMeter meter, double limit, bool isStri
     {
         if (!isStrict)
         {
-            ThrottleTimeMs = meter.AddAndThrottle(partitions, limit);
+            ThrottleTimeMs = meter.AddAndGetThrottleMs(partitions, limit);
             return true;
         }
-        ThrottleTimeMs = meter.Throttle(limit);
+        ThrottleTimeMs = meter.GetThrottleMs(limit);
         if (ThrottleTimeMs > 0) return false;
         meter.Add(partitions, limit);
         return true;

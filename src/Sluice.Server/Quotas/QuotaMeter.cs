@@ -4,8 +4,7 @@ using Sluice.Metadata.Quotas;
 namespace Sluice.Server.Quotas;
 
 /// <summary>
-/// Measures how much one owner of a quota uses. All loops share it. Its lock is taken once for each request, and only while there are
-/// quotas.
+/// Measures how much one owner of a quota uses. All loops share it. Its lock is taken only for clients that have a quota.
 /// </summary>
 internal sealed class QuotaMeter(QuotaOwner owner, IUsage usage, TimeProvider time)
 {
@@ -23,13 +22,13 @@ internal sealed class QuotaMeter(QuotaOwner owner, IUsage usage, TimeProvider ti
     }
 
     /// <summary>Counts what was used, and returns how long the client must wait, or 0.</summary>
-    public int AddAndThrottle(double amount, double limit)
+    public int AddAndGetThrottleMs(double amount, double limit)
     {
         lock (_gate) return usage.ThrottleTimeMs(limit, Count(amount, limit));
     }
 
     /// <summary>Returns how long the client must wait because of what was counted before, or 0.</summary>
-    public int Throttle(double limit, int maxMs = int.MaxValue)
+    public int GetThrottleMs(double limit, int maxMs = int.MaxValue)
     {
         lock (_gate) return Math.Min(maxMs, usage.ThrottleTimeMs(limit, Clock.Now(time)));
     }

@@ -6,8 +6,8 @@ using Sluice.Server.Settings;
 namespace Sluice.Server.Quotas;
 
 /// <summary>
-/// The meters of all owners of quotas on this node. All loops share them. A lock is only taken when a connection sends its first request,
-/// or when the quotas have changed.
+/// The meters of all owners of quotas on this node. All loops share them. The lock is taken only when a connection needs a new
+/// <see cref="ClientQuota"/>: at its first request, and after its client id, the rules or the meters have changed.
 /// </summary>
 internal sealed class QuotaMeters(QuotaSettings settings, TimeProvider time, int maxMeters = QuotaMeters.MaxMeters)
 {
@@ -23,16 +23,16 @@ internal sealed class QuotaMeters(QuotaSettings settings, TimeProvider time, int
     private Instant _nextCleanup;
     private int _generation; // Changes when meters were removed, so that connections don't keep them.
 
-    /// <summary>After a pause, a client may use the quota of so many seconds at once.</summary>
+    /// <summary>The number of seconds of its quota that a client may use at once after a pause.</summary>
     public double BurstSeconds => (settings.Samples - 1.0) * settings.WindowSeconds;
 
     /// <summary>The time that one sample covers, in milliseconds.</summary>
     public int WindowMs => (int)Math.Min(int.MaxValue, settings.WindowSeconds * 1000L);
 
-    /// <summary>The time that passes during a call, for measuring requests.</summary>
+    /// <summary>Reads the monotonic clock. The time of a lane does not advance during a request.</summary>
     public Instant Now => Clock.Now(time);
 
-    /// <summary>All meters, in no particular order.</summary>
+    /// <summary>Returns all meters, for tests.</summary>
     public QuotaMeter[] All()
     {
         lock (_gate) return [.. _meters.Values];

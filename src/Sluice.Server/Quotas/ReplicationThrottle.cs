@@ -36,7 +36,7 @@ internal sealed class ReplicationThrottle(int samples, int windowSeconds, TimePr
     }
 
     /// <summary>Returns how long replicas that are not in sync must wait until the rate is within the limit again, or 0 if it is.</summary>
-    public int PauseMs()
+    public int GetThrottleMs()
     {
         long limit = Limit;
         if (limit == long.MaxValue) return 0;

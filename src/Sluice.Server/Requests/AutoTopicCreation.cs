@@ -29,10 +29,10 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
         {
             if (!_underWay.Add(topic)) return;
         }
-        if (!driver.TrySubmit(new Creation(this, topic))) Done(topic);
+        if (!driver.TrySubmit(new Creation(this, topic))) OnEnded(topic);
     }
 
-    private void Done(string topic)
+    private void OnEnded(string topic)
     {
         lock (_gate) _underWay.Remove(topic);
     }
@@ -84,6 +84,6 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
 
         public override void OnResponse(CreateTopicsResponse response, Lane lane) => owner.OnResponse(response.Topics[0]);
 
-        public override void Refuse(ErrorCode error, Lane lane) => owner.Done(topic);
+        public override void Refuse(ErrorCode error, Lane lane) => owner.OnEnded(topic);
     }
 }

@@ -26,7 +26,7 @@ internal abstract class GroupHandler<TRequest, TResponse>(GroupCoordinator coord
                 call.Refuse(ErrorCode.CoordinatorNotAvailable);
                 return;
             }
-            call.OnTaken = () => coordinator.Requests.Release(heldBytes);
+            call.OnWaitEnded = () => coordinator.Requests.Release(heldBytes);
         }
         if (coordinator.Submit(GroupOf(request), view.Image, call) is { } loop) context.Connection.OnPassedTo(loop);
         context.ReleaseFrame(); // a member may wait for others for hours; a large request would hold memory that all clients share
@@ -36,7 +36,7 @@ internal abstract class GroupHandler<TRequest, TResponse>(GroupCoordinator coord
     protected abstract string GroupOf(TRequest request);
 
     /// <summary>Lets the shard decide. Runs on the processor loop of the shard, which need not be that of the request.</summary>
-    protected abstract void Decide(GroupShard shard, PendingResponse<TResponse> to, TRequest request, Decision decision);
+    protected abstract void Decide(GroupShard shard, PendingRequest<TResponse> to, TRequest request, Decision decision);
 
     /// <summary>Creates the response for an error that concerns the whole request.</summary>
     protected abstract TResponse Refuse(TRequest request, ErrorCode error);

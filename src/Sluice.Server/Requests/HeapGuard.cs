@@ -21,7 +21,7 @@ internal sealed partial class HeapGuard(NodeSeams seams)
     private const int Expansion = 16;
 
     private const long MeasureMs = 10;
-    private const long LeastCollectMs = 1_000;
+    private const long MinCollectMs = 1_000;
     private const long WarnMs = 10_000;
 
     private readonly Lock _lock = new();
@@ -93,7 +93,7 @@ internal sealed partial class HeapGuard(NodeSeams seams)
         heap.Collect();
         _liveBytes = heap.UsedBytes;
         Instant end = Clock.Now(seams.Scheduler.Time);
-        _nextCollect = end.PlusMs(Math.Max(LeastCollectMs, 20 * end.MsSince(start)));
+        _nextCollect = end.PlusMs(Math.Max(MinCollectMs, 20 * end.MsSince(start)));
     }
 
     [LoggerMessage(3, LogLevel.Warning,

@@ -4,10 +4,10 @@ namespace Sluice.Server.Settings;
 public sealed record DiskSettings
 {
     /// <summary>Kafka allows an interval of 0 between checkpoints. A node would then do nothing else.</summary>
-    private const int LeastIntervalMs = 10;
+    private const int MinIntervalMs = 10;
 
     /// <summary>More threads than this would only compete for the disk.</summary>
-    private const int MostRecoveryThreads = 256;
+    private const int MaxRecoveryThreads = 256;
 
     /// <summary><c>log.dirs</c>, else <c>log.dir</c>: absolute paths, at least one.</summary>
     public required IReadOnlyList<string> LogDirs { get; init; }
@@ -60,13 +60,13 @@ public sealed record DiskSettings
         {
             LogDirs = dirs,
             MetadataLogDir = string.IsNullOrEmpty(metadata) ? dirs[0] : Absolute(settings, "metadata.log.dir", metadata),
-            RecoveryThreadsPerDir = Math.Min(MostRecoveryThreads, settings.Int("num.recovery.threads.per.data.dir")),
+            RecoveryThreadsPerDir = Math.Min(MaxRecoveryThreads, settings.Int("num.recovery.threads.per.data.dir")),
             RetentionCheckIntervalMs = settings.Long("log.retention.check.interval.ms"),
             InitialTaskDelayMs = settings.Long("log.initial.task.delay.ms"),
             FlushSchedulerIntervalMs = settings.Long("log.flush.scheduler.interval.ms") is > 0 and long ms ? ms : long.MaxValue,
-            RecoveryPointCheckpointIntervalMs = Math.Max(LeastIntervalMs, settings.Int("log.flush.offset.checkpoint.interval.ms")),
+            RecoveryPointCheckpointIntervalMs = Math.Max(MinIntervalMs, settings.Int("log.flush.offset.checkpoint.interval.ms")),
             HighWatermarkCheckpointIntervalMs =
-                Math.Max(LeastIntervalMs, settings.Long("replica.high.watermark.checkpoint.interval.ms")),
+                Math.Max(MinIntervalMs, settings.Long("replica.high.watermark.checkpoint.interval.ms")),
             ProducerIdExpirationCheckIntervalMs = settings.Int("producer.id.expiration.check.interval.ms"),
             AppendsByLane = settings.String(OwnSettings.AppendLane) switch
             {

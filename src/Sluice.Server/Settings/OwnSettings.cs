@@ -35,13 +35,10 @@ public static class OwnSettings
     /// <summary>
     /// Which lane writes produced records. With <see cref="AppendOnStall"/> the processor loop writes them, and the lane of the directory
     /// takes over while the disk stalls. With <see cref="AppendAlways"/> it is always that lane, which adds some 20 µs. With
-    /// <see cref="AppendAuto"/> it is always that lane if there are several log directories, so that one slow disk does not delay the
+    /// <c>auto</c> it is always that lane if there are several log directories, so that one slow disk does not delay the
     /// partitions of another.
     /// </summary>
     public const string AppendLane = "sluice.log.append.lane";
-
-    /// <summary>The value of <see cref="AppendLane"/> that depends on the number of directories.</summary>
-    public const string AppendAuto = "auto";
 
     /// <summary>The value of <see cref="AppendLane"/> for the directory's lane.</summary>
     public const string AppendAlways = "always";

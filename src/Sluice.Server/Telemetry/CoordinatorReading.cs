@@ -1,6 +1,6 @@
 namespace Sluice.Server.Telemetry;
 
-/// <summary>The groups of one coordinator lane at one moment, and the number of its shards by their state.</summary>
+/// <summary>The groups of one processor loop at one moment, and the number of its shards by their state.</summary>
 internal sealed class CoordinatorReading
 {
     public List<GroupReading> Groups { get; } = [];

@@ -6,14 +6,14 @@ using Sluice.Server.Coordinators;
 namespace Sluice.Server.Telemetry;
 
 /// <summary>
-/// Copies the groups of a coordinator lane and their offsets. There may be a million offsets, so it copies some, lets the lane do other
+/// Copies the groups of a processor loop and their offsets. There may be a million offsets, so it copies some, lets the lane do other
 /// work, and goes on. A group that is deleted meanwhile may still be in the result.
 /// </summary>
 /// <param name="hosts">The shards of the lane.</param>
 /// <param name="onRead">Receives the result, on the lane.</param>
 internal sealed class GroupWalk(IReadOnlyCollection<ShardHost<GroupShard>> hosts, Action<CoordinatorReading> onRead) : ILaneWork
 {
-    /// <summary>Copying so many takes some 50 µs.</summary>
+    /// <summary>The number of offsets in one step. Copying them takes about 50 µs.</summary>
     private const int OffsetsPerStep = 2_000;
 
     /// <summary>No monitoring system can use more series than this. The groups behind them are shown without their offsets.</summary>

@@ -33,7 +33,7 @@ public sealed class MetricsReading
     /// <summary>The quorum and the controller, or null if the metadata lane has not answered.</summary>
     internal MetadataReading? Metadata => Volatile.Read(ref _metadata);
 
-    /// <summary>The groups of the coordinator lanes that have answered.</summary>
+    /// <summary>The groups of the processor loops that have answered.</summary>
     internal IEnumerable<CoordinatorReading> Coordinators
     {
         get

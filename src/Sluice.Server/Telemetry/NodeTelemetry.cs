@@ -12,8 +12,8 @@ using Sluice.Storage.Logs;
 namespace Sluice.Server.Telemetry;
 
 /// <summary>
-/// Answers how a node is doing. All methods can be called from any thread. They never wait for a lane: what only a lane knows, it brings
-/// when it comes to it. Nothing is collected while nobody asks.
+/// Reports the state of a node. Any thread can call its methods, and they never wait for a lane. A lane adds its part of the result
+/// later. Nothing is collected while nobody asks.
 /// </summary>
 public sealed class NodeTelemetry
 {
@@ -76,7 +76,7 @@ public sealed class NodeTelemetry
         BrokerView view = _parts.View.Current;
         NodeReading node;
         lock (_gate) node = ReadNow(view);
-        var reading = new MetricsReading(node, _parts.Groups.LaneCount, onComplete);
+        var reading = new MetricsReading(node, _parts.Groups.LoopCount, onComplete);
         _parts.Metadata.Lane.Post(lane => reading.OnRead(MetadataReading.Of(_parts.Metadata, lane)));
         _parts.Groups.Read(reading.OnRead);
         return reading;

@@ -10,7 +10,7 @@ internal sealed class SentResponses
 {
     private const int KeptEntries = 16;
 
-    private Entry[] _entries = [];
+    private SentResponse[] _entries = [];
     private int _count;
     private int _ready;   // The entries before this one have their time ReadyAt,
     private int _sending; // and those before this one have SendingAt.
@@ -26,7 +26,7 @@ internal sealed class SentResponses
     {
         if (_sending < _count && _entries[_count - 1].TryAdd(api, in times, readyAt)) return;
         if (_count == _entries.Length) Array.Resize(ref _entries, Math.Max(1, _count * 2));
-        _entries[_count++] = new Entry { Api = api, Times = times, ReadyAt = readyAt, Responses = 1 };
+        _entries[_count++] = new SentResponse { Api = api, Times = times, ReadyAt = readyAt, Responses = 1 };
     }
 
     /// <summary>The responses that were added in this step were ready by now.</summary>
@@ -45,14 +45,14 @@ internal sealed class SentResponses
     /// <summary>Everything was sent.</summary>
     public void OnSent(Instant now)
     {
-        foreach (ref readonly Entry entry in _entries.AsSpan(0, _count)) entry.Record(now);
+        foreach (ref readonly SentResponse entry in _entries.AsSpan(0, _count)) entry.Record(now);
         if (_entries.Length > KeptEntries) _entries = [];
         else Array.Clear(_entries, 0, _count);
         _count = _ready = _sending = 0;
     }
 
     /// <summary>One response, or several that have the same times because a client sent their requests together.</summary>
-    private struct Entry
+    private struct SentResponse
     {
         public int Responses;
         public ApiCounters Api;

@@ -15,13 +15,13 @@ namespace Sluice.Storage.Compaction;
 /// </summary>
 internal sealed class BatchFilter(
     NewestOffsets newest, TransactionScan transactions, IReadOnlyDictionary<long, LiveProducer> producers, long nowMs,
-    long expiryMs, long deleteRetentionMs)
+    long expiryNowMs, long deleteRetentionMs)
     : IDisposable
 {
     /// <summary>A batch with more decompressed bytes cannot be compacted.</summary>
-    public const int MostPlainBytes = 256 << 20;
+    public const int MaxPlainBytes = 256 << 20;
 
-    private readonly BoundedBuffer _plain = new(MostPlainBytes);
+    private readonly BoundedBuffer _plain = new(MaxPlainBytes);
     private readonly BoundedBuffer _output = new(int.MaxValue);
     private readonly RecordBatchBuilder _builder = new(new RecordBatchSettings());
     private readonly List<bool> _stays = [];
@@ -45,7 +45,7 @@ internal sealed class BatchFilter(
         {
             if (!IsEmptyTransaction(in batch) || isLastOfProducer) return BatchOutcome.Kept;
             if (!batch.Header.HasDeleteHorizon) return Rewrite(in batch, setHorizon: true);
-            if (expiryMs < batch.Header.BaseTimestamp) return BatchOutcome.Kept;
+            if (expiryNowMs < batch.Header.BaseTimestamp) return BatchOutcome.Kept;
             return mustStay ? Empty(in batch, keepsProducer: false) : BatchOutcome.Dropped;
         }
 
@@ -104,7 +104,7 @@ internal sealed class BatchFilter(
     private int Choose(in RecordBatchView batch, out bool hasTombstone)
     {
         RecordBatchHeader header = batch.Header;
-        bool mayDropTombstones = header.HasDeleteHorizon && expiryMs >= header.BaseTimestamp;
+        bool mayDropTombstones = header.HasDeleteHorizon && expiryNowMs >= header.BaseTimestamp;
         int left = 0;
         hasTombstone = false;
         _stays.Clear();

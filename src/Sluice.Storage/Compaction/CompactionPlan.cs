@@ -6,18 +6,18 @@ using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Compaction;
 
-/// <summary>The picture of a log that its writer takes when a round of compaction begins.</summary>
+/// <summary>The segments, producers and aborted transactions that a log has when a round of compaction begins.</summary>
 internal sealed class CompactionPlan
 {
     private readonly long _version;
 
-    private CompactionPlan(LogState state, SegmentToCompact[] measures, long firstDirtyOffset, long nowMs, long expiryMs)
+    private CompactionPlan(LogState state, SegmentToCompact[] measures, long firstDirtyOffset, long nowMs, long expiryNowMs)
     {
         State = state;
         Measures = measures;
         FirstDirtyOffset = firstDirtyOffset;
         NowMs = nowMs;
-        ExpiryMs = expiryMs;
+        ExpiryNowMs = expiryNowMs;
         _version = state.Version;
         Segments = new LogSegment[measures.Length];
         for (int i = 0; i < Segments.Length; i++) Segments[i] = state.Segments[i];
@@ -40,7 +40,7 @@ internal sealed class CompactionPlan
     public long NowMs { get; }
 
     /// <summary>Tombstones whose delete horizon is before this time are removed.</summary>
-    public long ExpiryMs { get; }
+    public long ExpiryNowMs { get; }
 
     /// <summary>All aborted transactions of the log, sorted by their first offset.</summary>
     public AbortedTxn[] Aborted { get; }
@@ -61,14 +61,14 @@ internal sealed class CompactionPlan
     }
 
     /// <summary>Returns null if nothing can be compacted. Called by the log's writer.</summary>
-    public static CompactionPlan? Create(LogState state, long nowMs, long expiryMs)
+    public static CompactionPlan? Create(LogState state, long nowMs, long expiryNowMs)
     {
-        SegmentToCompact[] measures = CompactionSurvey.Segments(state, expiryMs);
-        LogDirtiness dirtiness = CompactionSurvey.Measure(state, measures, nowMs, expiryMs);
+        SegmentToCompact[] measures = CompactionSurvey.Segments(state, expiryNowMs);
+        LogDirtiness dirtiness = CompactionSurvey.Measure(state, measures, nowMs, expiryNowMs);
         if (dirtiness.DirtyBytes == 0) return null;
         int count = 0;
         while (measures[count].EndOffset <= dirtiness.EndOffset && count < measures.Length - 1) count++;
-        return new CompactionPlan(state, measures[..count], dirtiness.FirstDirtyOffset, nowMs, expiryMs);
+        return new CompactionPlan(state, measures[..count], dirtiness.FirstDirtyOffset, nowMs, expiryNowMs);
     }
 
     /// <summary>Opens the log file of a segment. Returns null if retention has deleted it since.</summary>

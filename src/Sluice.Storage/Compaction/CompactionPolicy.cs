@@ -16,9 +16,10 @@ internal static class CompactionPolicy
     /// <param name="lastStableOffset">Everything below is committed and belongs to no open transaction.</param>
     /// <param name="flushedEnd">Everything below is flushed, with its indexes.</param>
     /// <param name="nowMs">The current time.</param>
+    /// <param name="expiryNowMs">The current time, without a recent forward jump of the wall clock.</param>
     public static LogDirtiness Measure(
         ReadOnlySpan<SegmentToCompact> segments, LogSettings settings, long cleanerOffset, long lastStableOffset, long flushedEnd,
-        long nowMs, long expiryMs)
+        long nowMs, long expiryNowMs)
     {
         // Records below the log start count, too: a crash can bring them back, and then their keys must have been compared.
         long firstDirty = Math.Max(cleanerOffset, segments[0].BaseOffset);
@@ -30,7 +31,7 @@ internal static class CompactionPolicy
         foreach (ref readonly SegmentToCompact segment in segments[..^1])
         {
             bool isDirty = segment.EndOffset > firstDirty;
-            if (segment.EndOffset > lastStableOffset || (isDirty && IsTooYoung(in segment, settings, expiryMs))) break;
+            if (segment.EndOffset > lastStableOffset || (isDirty && IsTooYoung(in segment, settings, expiryNowMs))) break;
             if (segment.EndOffset > flushedEnd)
             {
                 needsFlush = true;
@@ -68,6 +69,6 @@ internal static class CompactionPolicy
     }
 
     /// <summary>This goes by the time for deletions, because the wall clock may be ahead for a moment.</summary>
-    private static bool IsTooYoung(in SegmentToCompact segment, LogSettings settings, long expiryMs) =>
-        settings.MinCompactionLagMs > 0 && segment.LargestTimestampMs > expiryMs - settings.MinCompactionLagMs;
+    private static bool IsTooYoung(in SegmentToCompact segment, LogSettings settings, long expiryNowMs) =>
+        settings.MinCompactionLagMs > 0 && segment.LargestTimestampMs > expiryNowMs - settings.MinCompactionLagMs;
 }

@@ -13,8 +13,8 @@ public enum CompactionStep
     Done,
 
     /// <summary>
-    /// The log was truncated, closed or deleted meanwhile, retention has deleted what was being compacted, or the disk failed. Nothing more
-    /// is done in this round.
+    /// The round ends early, because the log has changed (<see cref="CompactionPlan.IsOutdated"/>), its segments were deleted, or the disk
+    /// is full or has failed.
     /// </summary>
     Abandoned,
 

@@ -6,7 +6,7 @@ namespace Sluice.Storage.Compaction;
 /// <summary>Collects what <see cref="CompactionPolicy"/> needs to know about a log. Called by the log's writer.</summary>
 internal static class CompactionSurvey
 {
-    public static LogDirtiness Measure(LogState state, SegmentToCompact[] segments, long nowMs, long expiryMs)
+    public static LogDirtiness Measure(LogState state, SegmentToCompact[] segments, long nowMs, long expiryNowMs)
     {
         long cleanerOffset;
         long lastStableOffset;
@@ -18,11 +18,11 @@ internal static class CompactionSurvey
             flushedEnd = Math.Min(state.RecoveryPoint, state.IndexedEnd);
         }
 
-        return CompactionPolicy.Measure(segments, state.Settings, cleanerOffset, lastStableOffset, flushedEnd, nowMs, expiryMs);
+        return CompactionPolicy.Measure(segments, state.Settings, cleanerOffset, lastStableOffset, flushedEnd, nowMs, expiryNowMs);
     }
 
     /// <summary>Timestamps are read, perhaps from the disk, only if a setting of the topic needs them.</summary>
-    public static SegmentToCompact[] Segments(LogState state, long expiryMs)
+    public static SegmentToCompact[] Segments(LogState state, long expiryNowMs)
     {
         long cleanerOffset;
         using (state.Lock.EnterScope()) cleanerOffset = state.CleanerOffset;
@@ -41,7 +41,7 @@ internal static class CompactionSurvey
                 segment.SizeBytes,
                 segment.IndexBytes,
                 hasMaxLag && !isActive ? segment.FirstTimestampMs() : -1,
-                hasMinLag && !isActive ? SegmentAge.LargestTimestampMs(state, segment, expiryMs, lagMs) : -1);
+                hasMinLag && !isActive ? SegmentAge.LargestTimestampMs(state, segment, expiryNowMs, lagMs) : -1);
         }
 
         return segments;

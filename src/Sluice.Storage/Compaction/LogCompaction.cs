@@ -5,7 +5,7 @@ namespace Sluice.Storage.Compaction;
 
 /// <summary>
 /// One round of compaction of one log. It first reads the keys of all records that were not compacted before, until its memory is full.
-/// Then it writes the segments up to there anew, without the records that have a newer one with the same key.
+/// Then it rewrites the segments up to there, without the records that have a newer one with the same key.
 /// <para>The log's writer begins it and replaces the segments. Everything else runs on a lane of its own, in short steps. Meanwhile records
 /// are appended, retention may delete segments, and the log may be truncated or closed.</para>
 /// </summary>
@@ -38,7 +38,7 @@ public sealed class LogCompaction : IDisposable
     /// <summary>The offset up to which the log is compacted, after <see cref="CompactionStep.Done"/>.</summary>
     public long EndOffset => _newest.LastOffset + 1;
 
-    /// <summary>Why the log could not be compacted, as the end of a sentence, or null if nothing is wrong with it.</summary>
+    /// <summary>Why the log could not be compacted, as the end of a sentence, or null if there is nothing to report.</summary>
     public string? Problem { get; private set; }
 
     /// <summary>Does the next piece of work. Waits for the disk.</summary>

@@ -7,7 +7,7 @@ namespace Sluice.Storage.Compaction;
 /// </summary>
 internal sealed class NewestOffsets
 {
-    private const int LeastSlots = 16;
+    private const int MinSlots = 16;
     private const int SlotBytes = 3 * sizeof(ulong);
     private const int BitShare = 16; // the bits take at most this part of the memory
     private readonly KeyHash _hash;
@@ -29,8 +29,8 @@ internal sealed class NewestOffsets
         long mostRecords = endOffset - firstOffset;
         _bitWords = (int)Math.Min((mostRecords / 64) + 1, Math.Min(limits.MapBytes / BitShare, Array.MaxLength * 8L) / sizeof(ulong));
         double load = Math.Clamp(limits.LoadFactor, 0.01, 0.99);
-        long allowed = Math.Clamp((limits.MapBytes - ((long)_bitWords * sizeof(ulong))) / SlotBytes, LeastSlots, Array.MaxLength);
-        long needed = (long)(Math.Min(mostRecords, int.MaxValue) / load) + LeastSlots;
+        long allowed = Math.Clamp((limits.MapBytes - ((long)_bitWords * sizeof(ulong))) / SlotBytes, MinSlots, Array.MaxLength);
+        long needed = (long)(Math.Min(mostRecords, int.MaxValue) / load) + MinSlots;
         _slotCount = (int)Math.Min(allowed, needed);
         _mostKeys = Math.Max(1, (int)(_slotCount * load));
         _hash = hash;

@@ -5,13 +5,13 @@ using Sluice.Storage.Segments;
 namespace Sluice.Storage.Compaction;
 
 /// <summary>
-/// Writes segments anew with what <see cref="BatchFilter"/> leaves of them. Small segments become one. A segment of which everything stays
+/// Rewrites segments with what <see cref="BatchFilter"/> leaves of them. Small segments become one. A segment of which everything stays
 /// is not written at all.
 /// </summary>
 internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest, int bufferBytes, IoMeter meter) : IDisposable
 {
     private readonly BatchFilter _filter = new(
-        newest, new TransactionScan(plan.Aborted), plan.Producers, plan.NowMs, plan.ExpiryMs, plan.State.Settings.DeleteRetentionMs);
+        newest, new TransactionScan(plan.Aborted), plan.Producers, plan.NowMs, plan.ExpiryNowMs, plan.State.Settings.DeleteRetentionMs);
 
     private readonly byte[] _buffer = new byte[Math.Clamp(bufferBytes, 1 << 12, 1 << 24)];
     private CleanedSegment? _cleaned;

@@ -14,8 +14,8 @@ public sealed class IndexBudget(long cacheBytes, long pinnedBytes = long.MaxValu
     /// <summary>About what a segment takes without the entries of its indexes: objects, and the paths of its files.</summary>
     internal const int BytesPerSegment = 2_000;
 
-    private const int MostEntries = 16_384;
-    private const int LeastEntries = 128;
+    private const int MaxEntries = 16_384;
+    private const int MinEntries = 128;
     private const int MaxRefusals = 64;
     private readonly Lock _gate = new();
     private IndexBudgetEntry? _newest;
@@ -38,7 +38,7 @@ public sealed class IndexBudget(long cacheBytes, long pinnedBytes = long.MaxValu
         get
         {
             double free = 1 - ((double)PinnedBytes / pinnedBytes);
-            return (int)Math.Clamp(2 * free * MostEntries, LeastEntries, MostEntries);
+            return (int)Math.Clamp(2 * free * MaxEntries, MinEntries, MaxEntries);
         }
     }
 

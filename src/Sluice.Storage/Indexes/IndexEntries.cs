@@ -114,7 +114,7 @@ internal sealed class IndexEntries : IEvictableIndex
         ThinIfTooMany(); // for example, those of Apache Kafka
     }
 
-    /// <summary>Allows to drop the entries from memory. They must be saved.</summary>
+    /// <summary>Allows the entries to be dropped from memory. They must be saved.</summary>
     public void Unpin()
     {
         _pinned = false;

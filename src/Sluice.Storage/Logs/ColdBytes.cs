@@ -13,7 +13,7 @@ namespace Sluice.Storage.Logs;
 public sealed class ColdBytes
 {
     /// <summary>The least that is read at once, because the bytes behind are usually wanted next.</summary>
-    private const int LeastBytes = 256 << 10;
+    private const int MinBytes = 256 << 10;
 
     private readonly LeasedFile _log;
     private readonly IndexEntries? _index;
@@ -29,7 +29,7 @@ public sealed class ColdBytes
         _log = segment.Log;
         _index = needsIndex ? segment.Offsets.Entries : null;
         _position = position;
-        _end = needsIndex ? position : Math.Min(segment.SizeBytes, position + Math.Max(length, LeastBytes));
+        _end = needsIndex ? position : Math.Min(segment.SizeBytes, position + Math.Max(length, MinBytes));
     }
 
     /// <summary>The damaged bytes at a position. Call it under the partition's lock.</summary>

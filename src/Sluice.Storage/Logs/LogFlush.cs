@@ -10,7 +10,7 @@ internal static class LogFlush
     {
         long upTo = Math.Min(upToOffset, state.LogEndOffset);
         if (state.Directory.IsOffline || state.IsLeaving || upTo <= state.RecoveryPoint) return null;
-        if (state.Segments.Count == 0) return null; // the log begins anew just now
+        if (state.Segments.Count == 0) return null; // the log begins again just now
         var work = new FlushWork(state, upTo);
         int at = Math.Max(0, state.Segments.FloorIndex(state.RecoveryPointToNote));
         for (; at < state.Segments.Count && state.Segments[at].BaseOffset < upTo; at++) Add(work, state, at);
@@ -38,7 +38,7 @@ internal static class LogFlush
 
     public static void Complete(LogState state, FlushWork done)
     {
-        // What was flushed may have been truncated away and written anew since. After a move, the old folder has another name.
+        // What was flushed may have been truncated away and written again since. After a move, the old folder has another name.
         bool isOutdated = done.Version != state.Version;
         if (done.Failure is { } failure)
         {
@@ -59,7 +59,7 @@ internal static class LogFlush
         if (segment.Aborted.Entries.Exists) work.Add(segment.Aborted.Entries.Path);
         if (segment.BaseOffset > 0) work.Add(SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.ProducerSnapshot));
 
-        // The active segment's indexes are made anew after a crash, whatever the disk has.
+        // The active segment's indexes are made again after a crash, whatever the disk has.
         if (index == state.Segments.Count - 1) return;
         work.Add(segment.Offsets.Entries.Path);
         work.Add(segment.Times.Entries.Path);

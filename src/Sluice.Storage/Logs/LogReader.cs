@@ -13,7 +13,7 @@ namespace Sluice.Storage.Logs;
 internal sealed class LogReader(LogState state)
 {
     /// <summary>The most that is read into memory at once.</summary>
-    private const int MostColdBytes = 1 << 20;
+    private const int MaxColdBytes = 1 << 20;
 
     private readonly CacheGuard _guard = new();
     private LogSegment? _boundSegment;
@@ -119,7 +119,7 @@ internal sealed class LogReader(LogState state)
             int cached = _guard.ColdAt < 0 && length > 0 ? _guard.CachedBytes(position, length) : 0;
             if (_guard.ColdAt >= 0)
             {
-                int wanted = Math.Clamp(limits.MaxBytes, 0, MostColdBytes);
+                int wanted = Math.Clamp(limits.MaxBytes, 0, MaxColdBytes);
                 read = new LogRead(new ColdBytes(state.Directory, segment, _guard.ColdAt, wanted, needsIndex: false));
                 return true;
             }

@@ -198,7 +198,7 @@ public sealed class PartitionLog : IDisposable
     }
 
     /// <summary>
-    /// Writer: removes everything; the log begins anew at <paramref name="offset"/>. For the checkpoints, the same holds.
+    /// Writer: removes everything; the log begins again at <paramref name="offset"/>. For the checkpoints, the same holds.
     /// </summary>
     public void TruncateFullyAndStartAt(long offset, long nowMs) => Truncate(() => LogTruncation.TruncateFully(_state, offset, nowMs));
 
@@ -243,12 +243,12 @@ public sealed class PartitionLog : IDisposable
     /// Writer: measures how much of the log can be compacted; nothing while it is being moved. The times are those of
     /// <see cref="BeginCompaction"/>.
     /// </summary>
-    public LogDirtiness MeasureDirtiness(long nowMs, long expiryMs)
+    public LogDirtiness MeasureDirtiness(long nowMs, long expiryNowMs)
     {
         if (!CanBeCompacted) return default;
         try
         {
-            return CompactionSurvey.Measure(_state, CompactionSurvey.Segments(_state, expiryMs), nowMs, expiryMs);
+            return CompactionSurvey.Measure(_state, CompactionSurvey.Segments(_state, expiryNowMs), nowMs, expiryNowMs);
         }
         catch (DiskException e)
         {
@@ -266,13 +266,13 @@ public sealed class PartitionLog : IDisposable
     /// </summary>
     /// <param name="limits">How much memory the round may use.</param>
     /// <param name="nowMs">The current time.</param>
-    /// <param name="expiryMs">The time by which tombstones expire and records are old enough. See <see cref="ExpiryClock"/>.</param>
-    public LogCompaction? BeginCompaction(CompactionLimits limits, long nowMs, long expiryMs)
+    /// <param name="expiryNowMs">The time by which tombstones expire and records are old enough. See <see cref="ExpiryClock"/>.</param>
+    public LogCompaction? BeginCompaction(CompactionLimits limits, long nowMs, long expiryNowMs)
     {
         if (!CanBeCompacted) return null;
         try
         {
-            return CompactionPlan.Create(_state, nowMs, expiryMs) is { } plan ? new LogCompaction(plan, limits) : null;
+            return CompactionPlan.Create(_state, nowMs, expiryNowMs) is { } plan ? new LogCompaction(plan, limits) : null;
         }
         catch (DiskException e)
         {
@@ -321,7 +321,10 @@ public sealed class PartitionLog : IDisposable
     /// <summary>True if the producer's transaction is open here, so that its appends need no verification (KIP-890).</summary>
     public bool IsInTransaction(long producerId, short producerEpoch) => _state.Producers.IsInTransaction(producerId, producerEpoch);
 
-    /// <summary>The guard to put into the producer's next transactional append, taken before the coordinator is asked (KIP-890).</summary>
+    /// <summary>
+    /// Returns the guard for the producer's next transactional append, before its coordinator is asked (KIP-890). The server does not call
+    /// this yet, because it has no transaction coordinator.
+    /// </summary>
     public long StartVerification(long producerId, short producerEpoch, int sequence, bool supportsEpochBump, long nowMs) =>
         _state.Producers.Verifications.Start(producerId, producerEpoch, sequence, supportsEpochBump, nowMs);
 

@@ -6,7 +6,7 @@ using Sluice.Storage.Segments;
 namespace Sluice.Storage.Logs;
 
 /// <summary>
-/// A look-up by timestamp. It is made under the partition's lock, which takes a picture of the log, and runs without the lock, because it
+/// A look-up by timestamp. It is made under the partition's lock, where it lists the segments, and runs without the lock, because it
 /// reads indexes and records, and decompresses them.
 /// </summary>
 public sealed class TimestampSearch

@@ -16,7 +16,7 @@ namespace Sluice.Storage.Moves;
 public sealed class FutureLog
 {
     /// <summary>The most that the last step copies, because nobody can write to the log meanwhile.</summary>
-    private const int MostLastBytes = 8 << 20;
+    private const int MaxLastBytes = 8 << 20;
 
     private readonly LogState _state;
     private readonly long _firstBytes;
@@ -52,7 +52,7 @@ public sealed class FutureLog
     public long CopiedBytes { get; private set; }
 
     /// <summary>True if the log seems to grow faster than it is copied, so that others should be moved first.</summary>
-    public bool IsLate => CopiedBytes > MostLastBytes + (2 * _firstBytes);
+    public bool IsLate => CopiedBytes > MaxLastBytes + (2 * _firstBytes);
 
     /// <summary>The folder of the original, after <see cref="MoveStep.Done"/>.</summary>
     public PendingDeletion Original { get; private set; }
@@ -83,7 +83,7 @@ public sealed class FutureLog
     public MoveStep TryReplace(byte[] buffer)
     {
         if (_state.Directory.IsOffline || Target.IsOffline) return MoveStep.Continue;
-        if (_state.Segments.SizeBytes - SizeBytes > MostLastBytes) return MoveStep.Continue;
+        if (_state.Segments.SizeBytes - SizeBytes > MaxLastBytes) return MoveStep.Continue;
         try
         {
             CopyRest(buffer);

@@ -8,8 +8,8 @@ namespace Sluice.Storage.Segments;
 /// <param name="buffer">Memory for at least one header.</param>
 internal readonly ref struct BatchSearch(LogSegment segment, IFileSource file, Span<byte> buffer)
 {
-    /// <summary>A search gives up after so many damaged places.</summary>
-    private const int MostDamagePassed = 1_000;
+    /// <summary>A search gives up after this many damaged places.</summary>
+    private const int MaxDamagePassed = 1_000;
 
     private readonly Span<byte> _buffer = buffer;
 
@@ -32,7 +32,7 @@ internal readonly ref struct BatchSearch(LogSegment segment, IFileSource file, S
         found = default;
         damagedAt = -1;
         int position = start;
-        for (int passed = 0; passed < MostDamagePassed; passed++)
+        for (int passed = 0; passed < MaxDamagePassed; passed++)
         {
             var scan = new BatchScan(file, position, segment.SizeBytes, _buffer);
             while (scan.MoveNext())

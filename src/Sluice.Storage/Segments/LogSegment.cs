@@ -353,7 +353,7 @@ internal sealed class LogSegment
         Times.Entries.Save();
     }
 
-    /// <summary>Allows to drop the indexes from memory, because the segment is not the last one any more.</summary>
+    /// <summary>Allows the indexes to be dropped from memory, because the segment is not the last one any more.</summary>
     public void Deactivate()
     {
         Offsets.Entries.Unpin();

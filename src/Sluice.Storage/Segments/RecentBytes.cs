@@ -5,7 +5,7 @@ namespace Sluice.Storage.Segments;
 internal struct RecentBytes(int end)
 {
     private const int RecentMs = 30_000;
-    private const int MostBytes = 16 << 20;
+    private const int MaxBytes = 16 << 20;
     private int _end = end;
     private int _from = int.MaxValue;
     private int _nextFrom;
@@ -26,5 +26,5 @@ internal struct RecentBytes(int end)
 
     /// <summary>Returns the position where the recent bytes begin.</summary>
     /// <param name="idleMs">The time since the last append.</param>
-    public readonly long From(long idleMs) => idleMs is >= 0 and < 2 * RecentMs ? Math.Max(_from, _end - MostBytes) : long.MaxValue;
+    public readonly long From(long idleMs) => idleMs is >= 0 and < 2 * RecentMs ? Math.Max(_from, _end - MaxBytes) : long.MaxValue;
 }

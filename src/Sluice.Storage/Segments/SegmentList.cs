@@ -1,8 +1,8 @@
 namespace Sluice.Storage.Segments;
 
 /// <summary>
-/// The segments of a log, ascending by base offset; the last is active. It is empty only for a moment, while a log begins anew, and nothing
-/// can be read then. Changed by the log's writer under the partition's lock.
+/// The segments of a log, ascending by base offset; the last is active. It is empty only for a moment, while a log begins again, and
+/// nothing can be read then. Changed by the log's writer under the partition's lock.
 /// </summary>
 internal sealed class SegmentList
 {

@@ -13,9 +13,9 @@ namespace Sluice.Storage.Segments;
 internal sealed class SoundBatchSearch(IFileSource file, long end)
 {
     private const int WindowBytes = 256 << 10;
-    private const int MostBatchesRead = 1_000_000;
+    private const int MaxBatchesRead = 1_000_000;
 
-    /// <summary>So many batches in order take 12 MB, which is more than the value of any usual record.</summary>
+    /// <summary>This many batches in order take 12 MB, which is more than the value of any usual record.</summary>
     private const int EnoughBatches = 200_000;
 
     private const int BytesPerBatchRead = 1024;
@@ -104,7 +104,7 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
                 Span<byte> header = window[i..Math.Min(i + RecordBatchHeader.Size, read)];
                 if (BatchScan.TryDecode(header, position + i, out BatchEntry entry)
                     && MayFollow(in entry) && IsSoundFrom(entry.Position)) return entry.Position;
-                if (_batchesRead > MostBatchesRead) return -1;
+                if (_batchesRead > MaxBatchesRead) return -1;
             }
 
             position += places;
@@ -140,7 +140,7 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
         {
             isInOrder = scan.Current.BaseOffset >= next && scan.Current.LastOffset < OffsetLimit;
             next = scan.Current.LastOffset + 1;
-            if (++_batchesRead > MostBatchesRead) return false;
+            if (++_batchesRead > MaxBatchesRead) return false;
         }
 
         bool isEnough = isInOrder && (count == EnoughBatches || next >= EnoughOffset || scan.Position == end);

@@ -6,7 +6,7 @@ namespace Sluice.Fuzz.Messages;
 /// <summary>Writes random values for all fields of a struct, and marks lengths, so that they can be changed.</summary>
 internal sealed class MessageWriter
 {
-    private const int MostBytes = 3000;
+    private const int MaxBytes = 3000;
 
     private static readonly byte[][] Texts =
     [
@@ -22,7 +22,7 @@ internal sealed class MessageWriter
     public void Write(StructPlan plan, FuzzRandom random, CaseBytes into)
     {
         (_random, _into) = (random, into);
-        _end = into.Length + MostBytes;
+        _end = into.Length + MaxBytes;
         Struct(plan);
     }
 

@@ -89,7 +89,7 @@ public sealed class ClassicGroupTests
         for (int i = 0; i < 5; i++)
         {
             _fixture.Advance(6_000);
-            Assert.Equal(ErrorCode.None, CheckCommit(new CommitSender(member, null, 1, 9, false)));
+            Assert.Equal(ErrorCode.None, AdmitCommit(new Committer(member, null, 1, 9, false)));
         }
     }
 
@@ -162,7 +162,7 @@ public sealed class ClassicGroupTests
         Assert.Equal(ErrorCode.IllegalGeneration, Check(member, 2));
         Assert.Equal(ErrorCode.UnknownMemberId, Check("somebody", 1));
         Assert.Equal(ErrorCode.UnknownMemberId, Check("", -1));
-        Assert.Equal(ErrorCode.None, CheckCommit(new CommitSender("", null, -1, 3, IsTransactional: true)));
+        Assert.Equal(ErrorCode.None, AdmitCommit(new Committer("", null, -1, 3, IsTransactional: true)));
 
         _fixture.JoinNew();
         Assert.Equal(ErrorCode.None, Check(member, 1));
@@ -170,7 +170,7 @@ public sealed class ClassicGroupTests
         Assert.Equal(ErrorCode.RebalanceInProgress, Check(member, 2));
 
         ErrorCode Check(string id, int generation) =>
-            CheckCommit(new CommitSender(id, null, generation, 9, IsTransactional: false));
+            AdmitCommit(new Committer(id, null, generation, 9, IsTransactional: false));
     }
 
     [Fact]
@@ -340,10 +340,10 @@ public sealed class ClassicGroupTests
         return group;
     }
 
-    private ErrorCode CheckCommit(CommitSender committer)
+    private ErrorCode AdmitCommit(Committer committer)
     {
         ErrorCode error = ErrorCode.None;
-        _fixture.Run((_, decision) => error = Find().CheckCommit(committer, decision));
+        _fixture.Run((_, decision) => error = Find().AdmitCommit(committer, decision));
         return error;
     }
 }

@@ -30,23 +30,23 @@ public sealed class ConsumerGroupCommitTests
     [InlineData("z", 3, 0, ErrorCode.UnknownMemberId)]
     public void A_member_commits_with_its_epoch_or_one_in_which_it_had_the_partition(
         string member, int epoch, int partition, ErrorCode error) =>
-        Assert.Equal(error, Commit(new CommitSender(member, null, epoch, Version: 9, IsTransactional: false), partition));
+        Assert.Equal(error, Commit(new Committer(member, null, epoch, Version: 9, IsTransactional: false), partition));
 
     [Fact]
     public void Old_versions_of_OffsetCommit_are_refused() =>
-        Assert.Equal(ErrorCode.UnsupportedVersion, Commit(new CommitSender("a", null, 3, Version: 8, IsTransactional: false), 0));
+        Assert.Equal(ErrorCode.UnsupportedVersion, Commit(new Committer("a", null, 3, Version: 8, IsTransactional: false), 0));
 
     [Fact]
     public void A_consumer_that_was_the_last_to_leave_can_still_commit_with_its_member_id()
     {
         _b.Leave();
         _a.Leave();
-        Assert.Equal(ErrorCode.None, Commit(new CommitSender("a", null, -1, Version: 9, IsTransactional: false), 0));
+        Assert.Equal(ErrorCode.None, Commit(new Committer("a", null, -1, Version: 9, IsTransactional: false), 0));
     }
 
     [Fact]
     public void Transactions_may_commit_without_a_member() =>
-        Assert.Equal(ErrorCode.None, Commit(new CommitSender("", null, -1, Version: 3, IsTransactional: true), 0));
+        Assert.Equal(ErrorCode.None, Commit(new Committer("", null, -1, Version: 3, IsTransactional: true), 0));
 
     [Theory]
     [InlineData(null, -1, ErrorCode.None)]
@@ -56,11 +56,11 @@ public sealed class ConsumerGroupCommitTests
     public void Members_fetch_offsets_with_their_epoch(string? member, int epoch, ErrorCode error) =>
         Assert.Equal(error, _fixture.Shard.Consumer.Find("group")!.CheckFetch(member, epoch));
 
-    private ErrorCode Commit(CommitSender committer, int partition)
+    private ErrorCode Commit(Committer committer, int partition)
     {
         ErrorCode error = ErrorCode.None;
         ConsumerGroup group = _fixture.Shard.Consumer.Find("group")!;
-        _fixture.Run((_, decision) => error = group.CheckCommit(committer, decision));
+        _fixture.Run((_, decision) => error = group.AdmitCommit(committer, decision));
         return error == ErrorCode.None && group.PartitionCheckFor(committer) is { } check ? check(_fixture.IdOf("foo"), partition) : error;
     }
 }

@@ -34,23 +34,23 @@ internal sealed class FakeGroup(string id) : Group(id)
     public HashSet<int> ForeignPartitions { get; init; } = [];
 
     /// <summary>Who committed last.</summary>
-    public CommitSender LastCommitter { get; private set; }
+    public Committer LastCommitter { get; private set; }
 
-    public override ErrorCode CheckCommit(CommitSender committer, Decision decision)
+    public override ErrorCode AdmitCommit(Committer committer, Decision decision)
     {
         LastCommitter = committer;
         return CommitError;
     }
 
-    public override Func<Uuid, int, ErrorCode> PartitionCheckFor(CommitSender committer) =>
+    public override Func<Uuid, int, ErrorCode> PartitionCheckFor(Committer committer) =>
         (_, partition) => ForeignPartitions.Contains(partition) ? ErrorCode.StaleMemberEpoch : ErrorCode.None;
 
     public override ErrorCode CheckFetch(string? memberId, int memberEpoch) => FetchError;
 
     public override Predicate<string> ReadSubscriptions() => topic => Subscription.Contains(topic);
 
-    public override void AddDeletion(Decision decision) =>
+    public override void WriteDeletion(Decision decision) =>
         decision.Write(new CoordinatorRecord(GroupMetadataKey.RecordType, new GroupMetadataKey { Group = Id }, 0, null));
 
-    public override IEnumerable<PendingResponse> TakeWaiting() => [];
+    public override IEnumerable<PendingRequest> TakeWaiting() => [];
 }

@@ -89,7 +89,7 @@ internal sealed class GroupFixture
 
     /// <summary>Sends a request to the shard. The response may come at once or later.</summary>
     public Call<TResponse> Send<TResponse>(
-        Action<GroupShard, PendingResponse<TResponse>, Decision> decide, short version = 0, string clientId = "client")
+        Action<GroupShard, PendingRequest<TResponse>, Decision> decide, short version = 0, string clientId = "client")
     {
         var call = new Call<TResponse>(clientId, version);
         if (Run((shard, decision) => decide(shard, call, decision)) is var error && error != ErrorCode.None) call.Refuse(error);
@@ -116,7 +116,7 @@ internal sealed class GroupFixture
     /// <summary>Replaces the shard by one that is loaded from the log, as after a crash.</summary>
     public void Reload()
     {
-        foreach (PendingResponse waiting in Shard.TakeWaiting()) waiting.Refuse(ErrorCode.NotCoordinator);
+        foreach (PendingRequest waiting in Shard.TakeWaiting()) waiting.Refuse(ErrorCode.NotCoordinator);
         _backgroundWork.Clear();
         string? before = ShardState.Of(Shard);
         Shard = CreateShard();
@@ -220,7 +220,7 @@ internal sealed class GroupFixture
     }
 
     /// <summary>A request and its response.</summary>
-    internal sealed class Call<TResponse>(string clientId, short version) : PendingResponse<TResponse>(clientId, "/127.0.0.1", version)
+    internal sealed class Call<TResponse>(string clientId, short version) : PendingRequest<TResponse>(clientId, "/127.0.0.1", version)
     {
         private TResponse? _response;
 

@@ -89,7 +89,7 @@ public sealed class OffsetCommitTests
         Assert.Equal(
             [(0, ErrorCode.IllegalGeneration), (1, ErrorCode.IllegalGeneration), (0, ErrorCode.UnknownTopicOrPartition)],
             ErrorsOf(_shard.Commit(request)));
-        Assert.Equal(new CommitSender("m", null, 3, OffsetClient.CommitVersion, IsTransactional: false), group.LastCommitter);
+        Assert.Equal(new Committer("m", null, 3, OffsetClient.CommitVersion, IsTransactional: false), group.LastCommitter);
         Assert.Empty(_shard.Log);
     }
 

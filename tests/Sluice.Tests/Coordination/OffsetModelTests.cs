@@ -73,7 +73,7 @@ public sealed class OffsetModelTests
     private void DeleteGroup()
     {
         string group = Groups[Pick(Groups.Length)];
-        if (_shard.Run((shard, decision) => shard.Offsets.AddDeletions(group, decision)) != ErrorCode.None) return;
+        if (_shard.Run((shard, decision) => shard.Offsets.WriteDeletions(group, decision)) != ErrorCode.None) return;
         foreach ((string Group, string Topic, int Partition) key in _model.Keys.Where(key => key.Group == group)) _model.Remove(key);
     }
 

@@ -67,7 +67,7 @@ public sealed class OffsetTransactionTests
         _shard.WriteInTransaction(Producer, "g", "orders", 0, 50);
         _shard.WriteInTransaction(Producer, "g", "orders", 3, 53);
 
-        _shard.Run((shard, decision) => shard.Offsets.AddDeletions("g", decision));
+        _shard.Run((shard, decision) => shard.Offsets.WriteDeletions("g", decision));
         _shard.Shard.OnTransactionEnded(Producer, isCommitted: true);
 
         Assert.Empty(_shard.Shard.Offsets.Groups);

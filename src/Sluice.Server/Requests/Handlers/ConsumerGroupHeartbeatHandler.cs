@@ -15,7 +15,7 @@ internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator coordinator
     protected override string GroupOf(ConsumerGroupHeartbeatRequest request) => request.GroupId;
 
     protected override void Decide(
-        GroupShard shard, PendingResponse<ConsumerGroupHeartbeatResponse> to, ConsumerGroupHeartbeatRequest request, Decision decision) =>
+        GroupShard shard, PendingRequest<ConsumerGroupHeartbeatResponse> to, ConsumerGroupHeartbeatRequest request, Decision decision) =>
         shard.Consumer.Heartbeat(to, request, decision);
 
     protected override ConsumerGroupHeartbeatResponse Refuse(ConsumerGroupHeartbeatRequest request, ErrorCode error) =>

@@ -20,7 +20,7 @@ internal sealed class FetchHandler(PublishedView published, FetchSessionCache se
     private const short FirstVersionForFollowers = 11;
 
     /// <summary>The size of a response is a 32-bit number, and its headers need some of it.</summary>
-    private const int MostBytes = int.MaxValue - (256 << 20);
+    private const int MaxBytes = int.MaxValue - (256 << 20);
 
     public override ApiKey Key => ApiKey.Fetch;
 
@@ -58,7 +58,7 @@ internal sealed class FetchHandler(PublishedView published, FetchSessionCache se
 
     private static FetchParameters ParametersOf(RequestContext context, BrokerView view, FetchRequest request)
     {
-        int maxBytes = Math.Clamp(request.MaxBytes, 0, Math.Min(view.Settings.Fetch.MaxBytes, MostBytes));
+        int maxBytes = Math.Clamp(request.MaxBytes, 0, Math.Min(view.Settings.Fetch.MaxBytes, MaxBytes));
         int replicaId = context.ApiVersion >= 15 ? request.ReplicaState.ReplicaId : request.ReplicaId;
         if (replicaId >= 0) context.Quota = null; // Followers have quotas of their own.
         if (context.Quota is { } quota) maxBytes = quota.LimitFetch(maxBytes);

@@ -14,7 +14,7 @@ internal sealed class HeartbeatHandler(GroupCoordinator coordinator) : GroupHand
     protected override string GroupOf(HeartbeatRequest request) => request.GroupId;
 
     protected override void Decide(
-        GroupShard shard, PendingResponse<HeartbeatResponse> to, HeartbeatRequest request, Decision decision) =>
+        GroupShard shard, PendingRequest<HeartbeatResponse> to, HeartbeatRequest request, Decision decision) =>
         shard.Classic.Heartbeat(to, request, decision);
 
     protected override HeartbeatResponse Refuse(HeartbeatRequest request, ErrorCode error) => new() { ErrorCode = (short)error };

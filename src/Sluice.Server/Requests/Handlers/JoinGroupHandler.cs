@@ -14,7 +14,7 @@ internal sealed class JoinGroupHandler(GroupCoordinator coordinator) : GroupHand
     protected override string GroupOf(JoinGroupRequest request) => request.GroupId;
 
     protected override void Decide(
-        GroupShard shard, PendingResponse<JoinGroupResponse> to, JoinGroupRequest request, Decision decision) =>
+        GroupShard shard, PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision) =>
         shard.Classic.Join(to, request, decision);
 
     protected override JoinGroupResponse Refuse(JoinGroupRequest request, ErrorCode error) =>

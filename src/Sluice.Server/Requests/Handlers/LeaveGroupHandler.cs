@@ -14,7 +14,7 @@ internal sealed class LeaveGroupHandler(GroupCoordinator coordinator) : GroupHan
     protected override string GroupOf(LeaveGroupRequest request) => request.GroupId;
 
     protected override void Decide(
-        GroupShard shard, PendingResponse<LeaveGroupResponse> to, LeaveGroupRequest request, Decision decision) =>
+        GroupShard shard, PendingRequest<LeaveGroupResponse> to, LeaveGroupRequest request, Decision decision) =>
         shard.Classic.Leave(to, request, decision);
 
     protected override LeaveGroupResponse Refuse(LeaveGroupRequest request, ErrorCode error) => new() { ErrorCode = (short)error };

@@ -9,14 +9,14 @@ namespace Sluice.Server.Requests.Handlers;
 /// <summary>16 ListGroups (KIP-518): lists the groups whose coordinator is this node.</summary>
 internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestHandler<ListGroupsRequest>
 {
-    /// <summary>Each shard reads the filters anew, and there are only a few states and types.</summary>
-    private const int MostFilters = 1_000;
+    /// <summary>Each shard reads the filters again, and there are only a few states and types.</summary>
+    private const int MaxFilters = 1_000;
 
     public override ApiKey Key => ApiKey.ListGroups;
 
     protected override void Handle(RequestContext context, BrokerView view, ListGroupsRequest request)
     {
-        if (request.StatesFilter.Count + request.TypesFilter.Count > MostFilters)
+        if (request.StatesFilter.Count + request.TypesFilter.Count > MaxFilters)
         {
             context.Respond(new ListGroupsResponse { ErrorCode = (short)ErrorCode.InvalidRequest, Groups = [] });
             return;

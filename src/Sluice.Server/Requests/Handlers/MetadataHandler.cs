@@ -16,7 +16,7 @@ internal sealed class MetadataHandler(AutoTopicCreation creation) : RequestHandl
     private const short FirstVersionByTopicId = 12;
     private const short FirstVersionWithTopicIds = 10;
 
-    /// <summary>A request that names more unknown topics creates only so many of them; the client asks again for the others.</summary>
+    /// <summary>A request that names more unknown topics creates only this many of them; the client asks again for the others.</summary>
     private const int MaxCreatedTopics = 1000;
 
     public override ApiKey Key => ApiKey.Metadata;

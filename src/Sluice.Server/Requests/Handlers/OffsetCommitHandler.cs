@@ -16,7 +16,7 @@ internal sealed class OffsetCommitHandler(GroupCoordinator coordinator)
     protected override string GroupOf(OffsetCommitRequest request) => request.GroupId;
 
     protected override void Decide(
-        GroupShard shard, PendingResponse<OffsetCommitResponse> to, OffsetCommitRequest request, Decision decision) =>
+        GroupShard shard, PendingRequest<OffsetCommitResponse> to, OffsetCommitRequest request, Decision decision) =>
         shard.Offsets.Commit(to, request, decision);
 
     protected override OffsetCommitResponse Refuse(OffsetCommitRequest request, ErrorCode error) => OffsetStore.Refuse(request, error);

@@ -15,7 +15,7 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator coordinator)
     protected override string GroupOf(OffsetDeleteRequest request) => request.GroupId;
 
     protected override void Decide(
-        GroupShard shard, PendingResponse<OffsetDeleteResponse> to, OffsetDeleteRequest request, Decision decision) =>
+        GroupShard shard, PendingRequest<OffsetDeleteResponse> to, OffsetDeleteRequest request, Decision decision) =>
         shard.Administration.DeleteOffsets(to, request, decision);
 
     protected override OffsetDeleteResponse Refuse(OffsetDeleteRequest request, ErrorCode error) => new() { ErrorCode = (short)error };

@@ -11,7 +11,7 @@ namespace Sluice.Server.Requests.Handlers;
 internal sealed class QuorumFetchHandler(MetadataDriver driver) : QuorumHandler<FetchRequest, FetchResponse>(driver)
 {
     /// <summary>The longest time that a fetch waits for something new. Kafka's nodes ask for half a second.</summary>
-    private const int MostWaitMs = 30_000;
+    private const int MaxWaitMs = 30_000;
 
     public override ApiKey Key => ApiKey.Fetch;
 
@@ -19,7 +19,7 @@ internal sealed class QuorumFetchHandler(MetadataDriver driver) : QuorumHandler<
 
     protected override (RaftMessage Message, int From)? Read(FetchRequest request, short version) =>
         request.MaxWaitMs >= 0 && QuorumFetchMessages.Read(request, version) is { } fetch
-            ? (fetch with { MaxWaitMs = Math.Min(MostWaitMs, fetch.MaxWaitMs) }, fetch.Replica.Id)
+            ? (fetch with { MaxWaitMs = Math.Min(MaxWaitMs, fetch.MaxWaitMs) }, fetch.Replica.Id)
             : null;
 
     protected override int MaxBytes(FetchRequest request) => Math.Clamp(request.MaxBytes, 1, MetadataBatchWriter.MaxBatchBytes);

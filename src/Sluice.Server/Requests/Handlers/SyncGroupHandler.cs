@@ -14,7 +14,7 @@ internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : GroupHand
     protected override string GroupOf(SyncGroupRequest request) => request.GroupId;
 
     protected override void Decide(
-        GroupShard shard, PendingResponse<SyncGroupResponse> to, SyncGroupRequest request, Decision decision) =>
+        GroupShard shard, PendingRequest<SyncGroupResponse> to, SyncGroupRequest request, Decision decision) =>
         shard.Classic.Sync(to, request, decision);
 
     protected override SyncGroupResponse Refuse(SyncGroupRequest request, ErrorCode error) => new() { ErrorCode = (short)error };

@@ -14,7 +14,7 @@ internal sealed class UpdateFeaturesHandler(MetadataDriver driver)
 
     protected override ControllerResult<UpdateFeaturesResponse> Decide(ControllerTurn turn, UpdateFeaturesRequest request, short version)
     {
-        ControllerResult<UpdateFeaturesResponse> result = turn.Controller.Configs.UpdateFeatures(request, version, turn.KraftVersion);
+        ControllerResult<UpdateFeaturesResponse> result = turn.Controller.Configs.UpdateFeatures(request, version, turn.KRaftVersion);
         return result.KRaftVersion is not { } raised || turn.CanRaiseKRaftVersion(raised) ? result : new([], new()
         {
             ErrorCode = (short)ErrorCode.InvalidUpdateVersion,

@@ -9,7 +9,7 @@ namespace Sluice.Storage.Disks.Memory;
 /// </summary>
 internal sealed class MemoryFile : MemoryNode
 {
-    /// <summary>After so many changes the file is flushed by itself, which bounds the list. A real kernel does that, too.</summary>
+    /// <summary>After this many changes the file is flushed by itself, which bounds the list. A real kernel does that, too.</summary>
     private const int MaxUnsynced = 1 << 16;
 
     private const int PageBytes = 4096;

@@ -77,12 +77,12 @@ public class BrokerConnectionsTests
     public async Task Invented_addresses_do_not_take_all_sockets()
     {
         await using BrokerConnections connections = Create(_closing.DialAsync);
-        for (int port = 1; port <= BrokerConnections.MostBrokers + 50; port++)
+        for (int port = 1; port <= BrokerConnections.MaxBrokers + 50; port++)
         {
             await GetAsync(connections, new BrokerAddress("broker", port));
             _clock.Advance(TimeSpan.FromMilliseconds(1));
         }
-        Assert.InRange(connections.OpenCount, 1, BrokerConnections.MostBrokers + 1);
+        Assert.InRange(connections.OpenCount, 1, BrokerConnections.MaxBrokers + 1);
         Assert.True((await GetAsync(connections, new BrokerAddress("broker", 1))).IsOpen);
     }
 

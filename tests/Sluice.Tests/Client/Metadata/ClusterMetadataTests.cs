@@ -57,7 +57,7 @@ public sealed class ClusterMetadataTests : IAsyncDisposable
         };
         var any = new AnyBroker(_runtime, _connections);
         await any.RequestAsync(lost, static (_, _) => Task.FromResult(true), CancellationToken.None);
-        Assert.InRange(_dialed.Count(static host => host == "lost"), 1, AnyBroker.MostKnown);
+        Assert.InRange(_dialed.Count(static host => host == "lost"), 1, AnyBroker.MaxKnown);
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public class MetadataReaderTests
     public void An_epoch_that_all_brokers_deny_was_wrong()
     {
         ClusterView view = Read(ClusterView.Empty, [(0, 1, int.MaxValue)]);
-        for (int i = 0; i < MetadataReader.MostDoubts; i++)
+        for (int i = 0; i < MetadataReader.MaxDoubts; i++)
         {
             view = Read(view, [(0, 2, 6)]);
             Assert.Equal(1, Leader(view));

@@ -62,7 +62,7 @@ public sealed class ShardHostTests : IDisposable
 
         Submit(decision =>
         {
-            for (int i = 0; i < Asked; i++) decision.InBackground(_ => computed++, static (_, _) => { }, static () => true);
+            for (int i = 0; i < Asked; i++) decision.RunInBackground(_ => computed++, static (_, _) => { }, static () => true);
         });
 
         Assert.True(_fixture.Scheduler.RunUntilIdle());
@@ -274,6 +274,6 @@ public sealed class ShardHostTests : IDisposable
         {
         }
 
-        public override IEnumerable<PendingResponse> TakeWaiting() => [];
+        public override IEnumerable<PendingRequest> TakeWaiting() => [];
     }
 }

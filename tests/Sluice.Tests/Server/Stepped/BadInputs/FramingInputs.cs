@@ -9,14 +9,14 @@ namespace Sluice.Tests.Server.Stepped.BadInputs;
 /// <summary>Invalid sizes, other protocols, and connections that stall, flood the node or break.</summary>
 internal static class FramingInputs
 {
-    private const int MostBytes = 104_857_600;
+    private const int MaxBytes = 104_857_600;
 
     public static IEnumerable<BadInput> All =>
     [
         Size(-1),
         Size(int.MinValue),
         Size(0),
-        Size(MostBytes + 1),
+        Size(MaxBytes + 1),
         new("the largest frame is begun and never comes", SilentLargeFrame),
         new("the largest frame trickles", TricklingLargeFrame),
         new("many large frames at once", ManyLargeFrames)

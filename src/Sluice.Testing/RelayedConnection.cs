@@ -10,7 +10,7 @@ namespace Sluice.Testing;
 /// Moves requests from a client to a broker, and responses back, and injects the faults of the test between them. Only the thread of the
 /// cluster uses it.
 /// </summary>
-internal sealed class ClientConnection
+internal sealed class RelayedConnection
 {
     private const int ChunkBytes = 64 * 1024;
 
@@ -32,7 +32,7 @@ internal sealed class ClientConnection
     /// <param name="broker">The broker.</param>
     /// <param name="faults">What goes wrong, or null if nothing does.</param>
     /// <param name="wake">Lets the thread of the cluster look at the connection.</param>
-    public ClientConnection(IConnection connection, TestBroker broker, FaultPlan? faults, Action wake)
+    public RelayedConnection(IConnection connection, TestBroker broker, FaultPlan? faults, Action wake)
     {
         (_connection, _broker, _faults, _wake) = (connection, broker, faults, wake);
         Stream = new ClientStream(_requests, _responses.Reader, wake);
