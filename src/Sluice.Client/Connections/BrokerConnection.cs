@@ -74,7 +74,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
     public async ValueTask<Task<ResponseFrame>> SendAsync(RequestFrame request, TimeSpan timeout, CancellationToken cancellationToken)
     {
         await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
-        PendingRequest? pending = null;
+        PendingResponse? pending = null;
         try
         {
             pending = _responses.TryAdd(timeout) ?? throw Lost();
@@ -210,7 +210,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
         {
             // Nothing more can be done with the stream.
         }
-        foreach (PendingRequest one in lost)
+        foreach (PendingResponse one in lost)
         {
             one.TrySetException(reason);
             _ = one.Task.Exception; // observed, because its request may not have been sent

@@ -3,7 +3,7 @@ namespace Sluice.Connections;
 /// <summary>A request that was sent and whose response is awaited.</summary>
 /// <param name="correlationId">The number that the response must repeat.</param>
 /// <param name="deadline">When to give up, as a timestamp of the clock.</param>
-internal sealed class PendingRequest(int correlationId, long deadline)
+internal sealed class PendingResponse(int correlationId, long deadline)
     : TaskCompletionSource<ResponseFrame>(TaskCreationOptions.RunContinuationsAsynchronously)
 {
     public int CorrelationId => correlationId;

@@ -12,7 +12,7 @@ internal sealed class ResponseQueue : IAsyncDisposable
     private readonly Action _onTimeout;
     private readonly ITimer _timer;
     private readonly Lock _lock = new(); // for everything below
-    private readonly Queue<PendingRequest> _pending = new();
+    private readonly Queue<PendingResponse> _pending = new();
     private KafkaException? _end;
     private int _nextCorrelationId;
     private long _writeDeadline = None;
@@ -41,12 +41,12 @@ internal sealed class ResponseQueue : IAsyncDisposable
     }
 
     /// <summary>Adds a request that is written next. Returns null if the queue has ended.</summary>
-    public PendingRequest? TryAdd(TimeSpan timeout)
+    public PendingResponse? TryAdd(TimeSpan timeout)
     {
         lock (_lock)
         {
             if (!TryBeginWrite(timeout)) return null;
-            var pending = new PendingRequest(_nextCorrelationId, _writeDeadline);
+            var pending = new PendingResponse(_nextCorrelationId, _writeDeadline);
             _nextCorrelationId = (_nextCorrelationId + 1) & int.MaxValue;
             _pending.Enqueue(pending);
             return pending;
@@ -74,23 +74,23 @@ internal sealed class ResponseQueue : IAsyncDisposable
     /// <summary>Returns true if this is the response that comes next.</summary>
     public bool IsNext(int correlationId)
     {
-        lock (_lock) return _pending.TryPeek(out PendingRequest? next) && next.CorrelationId == correlationId;
+        lock (_lock) return _pending.TryPeek(out PendingResponse? next) && next.CorrelationId == correlationId;
     }
 
     /// <summary>Removes the oldest request. Returns null if the queue has ended.</summary>
-    public PendingRequest? Take()
+    public PendingResponse? Take()
     {
-        lock (_lock) return _pending.TryDequeue(out PendingRequest? pending) ? pending : null;
+        lock (_lock) return _pending.TryDequeue(out PendingResponse? pending) ? pending : null;
     }
 
     /// <summary>Ends the queue and returns the requests that were under way, or null if it has ended before.</summary>
-    public PendingRequest[]? TryEnd(KafkaException reason)
+    public PendingResponse[]? TryEnd(KafkaException reason)
     {
         lock (_lock)
         {
             if (_end is not null) return null;
             _end = reason;
-            PendingRequest[] lost = [.. _pending];
+            PendingResponse[] lost = [.. _pending];
             _pending.Clear();
             return lost;
         }
@@ -106,7 +106,7 @@ internal sealed class ResponseQueue : IAsyncDisposable
             _nextCheck = None;
             if (_end is not null) return;
             long first = _writeDeadline;
-            foreach (PendingRequest pending in _pending) first = Math.Min(first, pending.Deadline);
+            foreach (PendingResponse pending in _pending) first = Math.Min(first, pending.Deadline);
             if (first == None) return;
             if (first > _time.GetTimestamp())
             {
