@@ -191,7 +191,8 @@ internal sealed class CleanerLane
             compaction.ReplaceSegments();
             List<PendingDeletion> renamed = [];
             log.TakePendingDeletions(renamed);
-            foreach (PendingDeletion deletion in renamed) Services.Delete(deletion);
+            foreach (PendingDeletion deletion in renamed)
+                Services.Delete(compaction.IsSpaceScarce ? deletion with { DelayMs = 0 } : deletion);
             return true;
         }, _ =>
         {

@@ -9,7 +9,7 @@ namespace Sluice.Storage.Compaction;
 /// <item>The newest record of each key stays, with its offset and bytes. Records without a key go, and so does aborted data.</item>
 /// <item>A tombstone stays until its delete horizon: the first compaction that meets it writes now + <c>delete.retention.ms</c> into its
 /// batch. The same holds for the marker of a transaction without data.</item>
-/// <item>The last batch of a producer stays, if only as a header, so that duplicates are still found after a restart.</item>
+/// <item>The last five batches of a producer stay, if only as headers, so that recovery and new replicas can still find duplicates.</item>
 /// </list>
 /// Does no I/O.
 /// </summary>
@@ -40,10 +40,10 @@ internal sealed class BatchFilter(
     public BatchOutcome Filter(ReadOnlySpan<byte> bytes, bool mustStay)
     {
         RecordBatchView batch = Read(bytes);
-        bool isLastOfProducer = IsLastOfProducer(batch.Header);
+        bool isRecent = IsRecentOfProducer(batch.Header);
         if (batch.Header.IsControl && batch.Header.RecordCount > 0)
         {
-            if (!IsEmptyTransaction(in batch) || isLastOfProducer) return BatchOutcome.Kept;
+            if (!IsEmptyTransaction(in batch) || isRecent) return BatchOutcome.Kept;
             if (!batch.Header.HasDeleteHorizon) return Rewrite(in batch, setHorizon: true);
             if (expiryNowMs < batch.Header.BaseTimestamp) return BatchOutcome.Kept;
             return mustStay ? Empty(in batch, keepsProducer: false) : BatchOutcome.Dropped;
@@ -52,7 +52,7 @@ internal sealed class BatchFilter(
         bool isAborted = transactions.IsAborted(batch.Header);
         bool hasTombstone = false;
         int left = isAborted || batch.Header.RecordCount == 0 ? 0 : Choose(in batch, out hasTombstone);
-        if (left == 0) return isLastOfProducer || mustStay ? Empty(in batch, isLastOfProducer) : BatchOutcome.Dropped;
+        if (left == 0) return isRecent || mustStay ? Empty(in batch, isRecent) : BatchOutcome.Dropped;
         bool setHorizon = hasTombstone && !batch.Header.HasDeleteHorizon;
         return left == batch.Header.RecordCount && !setHorizon ? BatchOutcome.Kept : Rewrite(in batch, setHorizon);
     }
@@ -83,11 +83,21 @@ internal sealed class BatchFilter(
         if (records.IsMalformed) throw new CompactionException($"the records at offset {baseOffset} are malformed");
     }
 
-    private bool IsLastOfProducer(in RecordBatchHeader header)
+    /// <summary>
+    /// Throws <see cref="CompactionException"/> unless a record follows the one before it, within its batch. Apache Kafka stores other
+    /// offsets if a client sends them, but compaction knows records only by their offsets.
+    /// </summary>
+    internal static void ThrowIfOutOfOrder(long offset, long previous, in RecordBatchHeader header)
+    {
+        if (offset <= previous || offset > header.LastOffset)
+            throw new CompactionException($"the records of the batch at offset {header.BaseOffset} do not have ascending offsets");
+    }
+
+    private bool IsRecentOfProducer(in RecordBatchHeader header)
     {
         if (!header.HasProducerId || !producers.TryGetValue(header.ProducerId, out LiveProducer producer)) return false;
-        return producer.LastOffset >= 0
-            ? header.LastOffset == producer.LastOffset
+        return producer.OldestBatchOffset >= 0
+            ? !header.IsControl && header.LastOffset >= producer.OldestBatchOffset
             : header.IsControl && header.ProducerEpoch == producer.Epoch;
     }
 
@@ -109,8 +119,9 @@ internal sealed class BatchFilter(
         hasTombstone = false;
         _stays.Clear();
         RecordReader records = Open(in batch, _plain);
-        while (records.Read())
+        for (long previous = header.BaseOffset - 1; records.Read(); previous = records.Offset)
         {
+            ThrowIfOutOfOrder(records.Offset, previous, in header);
             bool stays = records.Offset > newest.LastOffset
                 || (!records.KeyIsNull && newest.IsNewest(records.Key, records.Offset) && !(records.ValueIsNull && mayDropTombstones));
             _stays.Add(stays);

@@ -23,7 +23,8 @@ internal sealed class CompactionPlan
         for (int i = 0; i < Segments.Length; i++) Segments[i] = state.Segments[i];
         Aborted = AbortedTransactions(state);
         Producers = state.Producers.Entries.ToDictionary(
-            static entry => entry.ProducerId, static entry => new LiveProducer(entry.Data.Epoch, entry.Data.LastOffset),
+            static entry => entry.ProducerId,
+            static entry => new LiveProducer(entry.Data.Epoch, entry.Data.BatchCount == 0 ? -1 : entry.Data.BatchAt(0).LastOffset),
             SeededNumbers.Comparer);
     }
 

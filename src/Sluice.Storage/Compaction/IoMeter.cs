@@ -8,8 +8,11 @@ internal sealed class IoMeter
 
     public long Bytes { get; private set; }
 
-    /// <summary>Adds bytes. Returns true if a step has done enough.</summary>
-    public bool Add(int bytes)
+    /// <summary>Counts bytes that were written. The step ends with the next read.</summary>
+    public void AddWritten(int bytes) => Bytes += bytes;
+
+    /// <summary>Counts bytes that were read. Returns true if the step has done enough, and the caller must end it.</summary>
+    public bool AddRead(int bytes)
     {
         Bytes += bytes;
         if (Bytes < _stepEnd) return false;

@@ -24,7 +24,7 @@ internal sealed class KeyReader(CompactionPlan plan, NewestOffsets newest, IoMet
             while (batches.MoveNext())
             {
                 if (batches.Current.LastOffset >= plan.FirstDirtyOffset && !TryAdd(batches.Bytes)) yield break;
-                if (meter.Add(batches.Current.Size)) yield return CompactionStep.Continue;
+                if (meter.AddRead(batches.Current.Size)) yield return CompactionStep.Continue;
             }
 
             newest.LastOffset = plan.Measures[i].EndOffset - 1; // the segment may have had more offsets than its last batch
@@ -40,8 +40,9 @@ internal sealed class KeyReader(CompactionPlan plan, NewestOffsets newest, IoMet
         if (!batch.Header.IsControl && !_transactions.IsAborted(batch.Header))
         {
             RecordReader records = BatchFilter.Open(in batch, _plain);
-            while (records.Read())
+            for (long previous = batch.Header.BaseOffset - 1; records.Read(); previous = records.Offset)
             {
+                BatchFilter.ThrowIfOutOfOrder(records.Offset, previous, batch.Header);
                 if (records.Offset < plan.FirstDirtyOffset) continue; // the last round ended within this batch
                 if (!records.KeyIsNull && !newest.TryAdd(records.Key, records.Offset)) return false;
                 newest.LastOffset = records.Offset;

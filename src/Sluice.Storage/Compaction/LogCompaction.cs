@@ -18,6 +18,7 @@ public sealed class LogCompaction : IDisposable
     private readonly IoMeter _meter = new();
     private readonly IEnumerator<CompactionStep> _work;
     private bool _isAbandoned;
+    private long? _reserveBytes;
 
     internal LogCompaction(CompactionPlan plan, CompactionLimits limits)
     {
@@ -41,12 +42,16 @@ public sealed class LogCompaction : IDisposable
     /// <summary>Why the log could not be compacted, as the end of a sentence, or null if there is nothing to report.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>True if the disk is so full that replaced segments should be deleted without the usual delay.</summary>
+    public bool IsSpaceScarce { get; private set; }
+
     /// <summary>Does the next piece of work. Waits for the disk.</summary>
     public CompactionStep Advance()
     {
         if (_isAbandoned || _plan.IsOutdated) return CompactionStep.Abandoned;
         try
         {
+            CheckSpace();
             return _work.MoveNext() ? _work.Current : CompactionStep.Done;
         }
         catch (CompactionException e)
@@ -105,6 +110,16 @@ public sealed class LogCompaction : IDisposable
         {
             _plan.State.Directory.TakeOffline(e);
         }
+    }
+
+    /// <summary>Throws if the round has taken too much of the space that was free when it began.</summary>
+    private void CheckSpace()
+    {
+        DiskSpace space = _plan.State.Directory.Disk.Space(_plan.State.Directory.Path);
+        IsSpaceScarce = space.IsScarce;
+        _reserveBytes ??= DiskSpace.ReserveBeside(space.UsableBytes / 2);
+        if (space.UsableBytes < _reserveBytes)
+            throw new DiskException("write to", _plan.State.Path, $"only {space.UsableBytes} bytes are free", DiskFailure.Full);
     }
 
     private IEnumerable<CompactionStep> Run()

@@ -97,7 +97,7 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
 
             if (outcome == BatchOutcome.Kept) Append(batches.Bytes);
             else if (outcome == BatchOutcome.Rewritten) Append(_filter.Rewritten);
-            if (meter.Add(batch.Size)) yield return CompactionStep.Continue;
+            if (meter.AddRead(batch.Size)) yield return CompactionStep.Continue;
         }
     }
 
@@ -108,7 +108,7 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
         while (batches.MoveNext())
         {
             Append(batches.Bytes);
-            if (meter.Add(batches.Current.Size)) yield return CompactionStep.Continue;
+            if (meter.AddRead(batches.Current.Size)) yield return CompactionStep.Continue;
         }
     }
 
@@ -117,6 +117,6 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
         if (_cleaned is null) return;
         RecordBatchHeader.TryRead(bytes, out RecordBatchHeader header);
         _cleaned.Append(bytes, header.LastOffset, header.MaxTimestamp);
-        meter.Add(bytes.Length);
+        meter.AddWritten(bytes.Length);
     }
 }

@@ -5,4 +5,10 @@ public readonly record struct DiskSpace(long TotalBytes, long UsableBytes)
 {
     /// <summary>True if less than a tenth is free, so that no space should be reserved ahead.</summary>
     public bool IsScarce => UsableBytes < TotalBytes / 10;
+
+    /// <summary>
+    /// Returns how much space must stay free beside a copy of this size. Compactions and moves can wait for space, but an append that finds
+    /// none takes its directory offline.
+    /// </summary>
+    public static long ReserveBeside(long copyBytes) => Math.Min(copyBytes, 256 << 20);
 }

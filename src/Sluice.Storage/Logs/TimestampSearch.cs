@@ -87,7 +87,33 @@ public sealed class TimestampSearch
             if (best is null || MaxOf(segment).TimestampMs > MaxOf(best).TimestampMs) best = segment;
         }
 
-        return best is null ? null : FindIn(best, MaxOf(best).TimestampMs, best.BaseOffset, isExact: true);
+        return best is null ? null : FindIn(best, MaxOf(best).TimestampMs, best.BaseOffset, isExact: true) ?? FindMaxOfRecords();
+    }
+
+    /// <summary>Reads the headers of batches, because the largest timestamp belongs to one that compaction has left empty.</summary>
+    private OffsetAtTimestamp? FindMaxOfRecords()
+    {
+        (LogSegment? Segment, long TimestampMs) best = (null, -1);
+        foreach (LogSegment segment in _segments.OrderByDescending(segment => MaxOf(segment).TimestampMs))
+        {
+            if (MaxOf(segment).TimestampMs <= best.TimestampMs) break;
+            try
+            {
+                using FileLease file = segment.Log.Acquire();
+                using var batches = new SegmentBatches(file, segment.BaseOffset, 0, SizeOf(segment), checkSums: false);
+                while (batches.MoveNext())
+                {
+                    if (batches.Current.Size > RecordBatchHeader.Size && batches.Current.MaxTimestampMs > best.TimestampMs)
+                        best = (segment, batches.Current.MaxTimestampMs);
+                }
+            }
+            catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
+            {
+                // Retention has deleted the segment meanwhile.
+            }
+        }
+
+        return best.Segment is null ? null : FindIn(best.Segment, best.TimestampMs, best.Segment.BaseOffset, isExact: true);
     }
 
     private bool IsActive(LogSegment segment) => ReferenceEquals(segment, _segments[^1]);

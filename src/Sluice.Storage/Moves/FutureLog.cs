@@ -127,7 +127,7 @@ public sealed class FutureLog
         bool isFinal = isSealed || isLastStep;
         if (size - copy.CopiedBytes > (isFinal ? 0 : buffer.Length))
         {
-            if (Target.Disk.Space(Target.Path).UsableBytes < _leftBytes)
+            if (Target.Disk.Space(Target.Path).UsableBytes < _leftBytes + DiskSpace.ReserveBeside(_leftBytes))
                 throw new DiskException("copy to", Path, $"there is no room for another {_leftBytes} bytes", DiskFailure.Full);
             CopiedBytes += copy.CopyRecords(size, buffer);
             return true;

@@ -4,8 +4,8 @@ using Sluice.Storage.Disks;
 namespace Sluice.Storage.Segments;
 
 /// <summary>
-/// Frees the space that a process has left behind: what it had reserved behind the active segments, and files that waited for their
-/// deletion. The start does this later for each log, but on a full disk the node could not even begin.
+/// Frees the space that a process has left behind: what it had reserved behind the active segments, unfinished compactions, and files that
+/// waited for their deletion. The start does this later for each log, but on a full disk the node could not even begin.
 /// </summary>
 internal static class LeftBehindSpace
 {
@@ -47,10 +47,19 @@ internal static class LeftBehindSpace
             bool isLog = entry.Name.EndsWith(SegmentFiles.Log, StringComparison.Ordinal);
             if ((isLog && isDeleted) || entry.Name.EndsWith(SegmentFiles.Log + SegmentFiles.Deleted, StringComparison.Ordinal))
                 disk.DeleteFile($"{partition}/{entry.Name}");
+            else if (entry.Name.EndsWith(SegmentFiles.Log + SegmentFiles.Cleaned, StringComparison.Ordinal))
+                Empty(disk, $"{partition}/{entry.Name}");
             else if (isLog) active = entry.Name;
         }
         if (active is null) return;
         using IDiskFile file = disk.Open($"{partition}/{active}", DiskOpenMode.ReadWrite);
         file.FreeReserved();
+    }
+
+    /// <summary>The file must stay, because its name tells the start that a replacement of segments is not complete.</summary>
+    private static void Empty(IDisk disk, string path)
+    {
+        using IDiskFile file = disk.Open(path, DiskOpenMode.ReadWrite);
+        file.Truncate(0);
     }
 }

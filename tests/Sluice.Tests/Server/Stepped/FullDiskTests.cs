@@ -1,3 +1,4 @@
+using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
 using Xunit;
 
@@ -39,6 +40,30 @@ public sealed class FullDiskTests
             Assert.Equal(ErrorCode.None, (ErrorCode)_client.Produce("t", 0, Batches.Of(new string('x', 100_000))).ErrorCode);
 
         Assert.InRange(_node.Disk.UsedBytes - before, 0, 1_100_000);
+    }
+
+    /// <summary>The log takes 40 of the 64 MiB, and compaction removes little of it.</summary>
+    [Theory]
+    [InlineData(2 << 20, true)]
+    [InlineData(40 << 20, false)]
+    public void Compaction_leaves_space_for_appends(int segmentBytes, bool isPossible)
+    {
+        _client.CreateTopic("t", 1, ("segment.bytes", $"{segmentBytes}"), ("retention.ms", "-1"));
+        for (int i = 0; i < 43; i++)
+        {
+            using var batch = new RecordBatchBuilder(new RecordBatchSettings());
+            batch.Append(1, [(byte)i], new byte[1_000_000]);
+            batch.Append(1, [255], [1]);
+            Assert.Equal(ErrorCode.None, (ErrorCode)_client.Produce("t", 0, batch.Build()).ErrorCode);
+        }
+        long mostUsed = 0;
+        _node.Disk.Interleave = () => mostUsed = Math.Max(mostUsed, _node.Disk.UsedBytes);
+
+        Assert.Equal(ErrorCode.None, _client.AlterTopic("t", ("cleanup.policy", "compact")));
+        _node.RunFor(300_000);
+
+        Assert.Equal(isPossible, _node.Node!.View.Topics.Find("t")![0]!.Log!.CleanerOffset > 0);
+        Assert.InRange(mostUsed, 50 << 20, CapacityBytes - (2 << 20));
     }
 
     [Fact]

@@ -155,6 +155,49 @@ public sealed class LogCompactionTests
     }
 
     [Fact]
+    public void All_batches_that_a_producer_may_repeat_are_found_after_compaction_and_a_crash()
+    {
+        using var log = new KeyedLog();
+        for (int i = 0; i < 7; i++) log.Write(producerId: 5, sequence: i, $"a={i}");
+        log.Compact();
+        log.Fixture.Recover();
+        Assert.Equal(5, log.Fixture.Headers().Count);
+        BatchAppend again = log.Fixture.Append(new Batch { ProducerId = 5, Epoch = 0, Sequence = 2 });
+        Assert.Equal((true, 2L), (again.IsDuplicate, again.BaseOffset));
+    }
+
+    [Fact]
+    public void The_largest_timestamp_is_that_of_a_record_which_is_left()
+    {
+        using var log = new KeyedLog();
+        using (var builder = new RecordBatchBuilder(new RecordBatchSettings { ProducerId = 5, ProducerEpoch = 0, BaseSequence = 0 }))
+        {
+            builder.Append(KeyedLog.Now + 1, "a"u8.ToArray(), [1]);
+            log.Fixture.Append(AppendOrigin.Client, NativeBatch.From(builder.Build()));
+        }
+        log.Write("a=2");
+        log.Compact();
+        Assert.Equal(1, log.Log.SearchMaxTimestamp().Run()?.Offset);
+    }
+
+    [Fact]
+    public void A_batch_whose_records_share_an_offset_is_left_alone()
+    {
+        using var log = new KeyedLog();
+        log.Write("a=1", "b=1");
+        log.Write("a=2");
+        log.Roll();
+        byte[] bytes = log.Fixture.File(0, ".log");
+        const int SecondOffsetDelta = RecordBatchHeader.Size + 9 + 3;
+        Assert.Equal(2, bytes[SecondOffsetDelta]);
+        bytes[SecondOffsetDelta] = 0;
+        RecordBatchEdit.SetChecksum(bytes.AsSpan(0, log.Fixture.Headers()[0].TotalSize));
+        log.Fixture.WriteFile($"{log.Fixture.Path}/00000000000000000000.log", bytes);
+        Assert.Equal(CompactionStep.Impossible, log.CompactOnly());
+        Assert.Equal("0:a=1 0:b=1 2:a=2", log.Records());
+    }
+
+    [Fact]
     public void Small_segments_become_one_and_their_offsets_stay_without_a_gap_at_the_end()
     {
         using var log = new KeyedLog();

@@ -27,4 +27,15 @@ public sealed class LeftBehindSpaceTests
         LeftBehindSpace.FreeIfScarce(disk, "/data");
         Assert.Equal((keepsFolder, keepsSegment, true), (disk.FileExists(Deleted), disk.FileExists(Replaced), disk.FileExists(Active)));
     }
+
+    [Fact]
+    public void An_unfinished_compaction_gives_up_its_space_but_keeps_its_name()
+    {
+        const string Cleaned = "/data/t-0/00000000000000000000.log.cleaned";
+        var disk = new MemoryDisk { CapacityBytes = 100_000 };
+        disk.CreateDirectory("/data/t-0");
+        using (IDiskFile file = disk.Open(Cleaned, DiskOpenMode.CreateNew)) file.WriteAt(0, new byte[100_000]);
+        LeftBehindSpace.FreeIfScarce(disk, "/data");
+        Assert.Equal((true, 0L), (disk.FileExists(Cleaned), disk.UsedBytes));
+    }
 }
