@@ -27,12 +27,8 @@ internal sealed class ExpressionLookups(GroupShard shard)
 
     private void Begin(ConsumerGroup group, string own, long change, Decision decision)
     {
-        // There may be too little time for all of them, so each must sometimes be among the first.
-        string[] expressions =
-        [
-            .. group.Subscriptions.Expressions.Append(own).Where(static text => text.Length > 0).Distinct(StringComparer.Ordinal)
-                .OrderBy(_ => decision.Random.Next()),
-        ];
+        // The work waits in a queue, so no lambda in this method may capture the decision, which refers to its request.
+        string[] expressions = Shuffle(group.Subscriptions.Expressions.Append(own), decision.Random);
         string id = group.Id;
         IClusterView cluster = decision.Cluster;
         Instant busyUntil = decision.Now.PlusMs(MinIntervalMs);
@@ -45,6 +41,10 @@ internal sealed class ExpressionLookups(GroupShard shard)
             (found, later) => OnFound(id, found, cluster.Version, change, later),
             () => shard.Consumer.Find(id) is { Subscriptions.HasExpressions: true });
     }
+
+    /// <summary>There may be too little time for all expressions, so each must sometimes be among the first.</summary>
+    private static string[] Shuffle(IEnumerable<string> expressions, IRandomSource random) =>
+        [.. expressions.Where(static text => text.Length > 0).Distinct(StringComparer.Ordinal).OrderBy(_ => random.Next())];
 
     private static bool IsDue(ConsumerGroup group, string own, long change, Decision decision)
     {

@@ -4,6 +4,6 @@ namespace Sluice.Coordination.Shards;
 /// <param name="IsNeeded">Returns false if nobody waits for the result any more. Only for the lane of the shard.</param>
 /// <param name="Run">
 /// Computes the result, on any lane. It gets a function that says whether it has used up its time. What it returns is a decision, which the
-/// driver then runs like that of a request.
+/// host then runs like that of a request.
 /// </param>
 public readonly record struct BackgroundWork(Func<bool> IsNeeded, Func<Func<bool>, Action<Decision>> Run);

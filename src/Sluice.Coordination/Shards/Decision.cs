@@ -55,8 +55,11 @@ public sealed class Decision
     public void Note(GroupNote note) => (_notes ??= []).Add(note);
 
     /// <summary>Responds to a request, which may be another one than the request that is being decided.</summary>
-    public void Respond<TResponse>(PendingRequest<TResponse> to, TResponse response) =>
+    public void Respond<TResponse>(PendingRequest<TResponse> to, TResponse response)
+    {
+        to.OnDecided(response);
         _responses.Add(new DecidedResponse(to, () => to.Send(response)));
+    }
 
     /// <summary>
     /// Lets another lane compute something that would keep the shard busy for too long.

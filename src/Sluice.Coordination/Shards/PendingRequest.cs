@@ -25,6 +25,11 @@ public abstract class PendingRequest(string clientId, string clientHost, short v
 public abstract class PendingRequest<TResponse>(string clientId, string clientHost, short version)
     : PendingRequest(clientId, clientHost, version)
 {
+    /// <summary>The response was made. It may have to wait before it is sent.</summary>
+    public virtual void OnDecided(TResponse response)
+    {
+    }
+
     /// <summary>Sends the response. Only the host calls it, when everything that the response is based on is committed.</summary>
     public abstract void Send(TResponse response);
 }

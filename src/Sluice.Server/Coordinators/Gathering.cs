@@ -18,15 +18,14 @@ internal sealed class Gathering<TPart>
     /// <param name="items">What the request names.</param>
     /// <param name="ask">Must call its second argument exactly once, on any lane.</param>
     /// <param name="onComplete">Receives all parts, on the lane of the last one.</param>
-    public static void Run<TItem>(IEnumerable<TItem> items, Action<TItem, Action<TPart>> ask, Action<TPart[]> onComplete)
+    public static void Run<TItem>(IReadOnlyList<TItem> items, Action<TItem, Action<TPart>> ask, Action<TPart[]> onComplete)
     {
-        TItem[] asked = [.. items];
-        if (asked.Length == 0) onComplete([]);
-        var gathering = new Gathering<TPart>(asked.Length, onComplete);
-        for (int i = 0; i < asked.Length; i++)
+        if (items.Count == 0) onComplete([]);
+        var gathering = new Gathering<TPart>(items.Count, onComplete);
+        for (int i = 0; i < items.Count; i++)
         {
             int index = i;
-            ask(asked[i], part => gathering.Set(index, part));
+            ask(items[i], part => gathering.Set(index, part));
         }
     }
 

@@ -14,7 +14,11 @@ internal sealed class GroupCall<TResponse>(
     Action<TResponse> respond) : PendingRequest<TResponse>(context.ClientId, $"/{context.Connection.ClientAddress}", context.ApiVersion),
     IShardWork<GroupShard>
 {
+    private readonly HeldMemory? _held = context.Held;
     private bool _hasResponded;
+
+    /// <summary>Estimates the memory of a part of a response, if it can be much larger than its request.</summary>
+    public Func<TResponse, long>? BytesOf { get; init; }
 
     /// <summary>Called when the request does not wait for its shard any more.</summary>
     public Action? OnWaitEnded { get; set; }
@@ -22,8 +26,11 @@ internal sealed class GroupCall<TResponse>(
     public void Decide(GroupShard shard, Decision decision)
     {
         EndWait();
-        decide(shard, this, decision);
+        if (_held is { HasRoom: false }) Refuse(ErrorCode.CoordinatorNotAvailable);
+        else decide(shard, this, decision);
     }
+
+    public override void OnDecided(TResponse response) => _held?.Add(BytesOf?.Invoke(response) ?? 0);
 
     /// <summary>Responds with an error, unless there was a response already.</summary>
     public override void Refuse(ErrorCode error)

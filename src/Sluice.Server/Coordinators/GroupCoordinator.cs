@@ -20,6 +20,9 @@ internal sealed class GroupCoordinator
 {
     public const string Topic = "__consumer_offsets";
 
+    /// <summary>The memory of a call for one part of a request, with its decision.</summary>
+    private const int BytesOfCall = 1_200;
+
     private readonly CoordinatorServices _services;
     private readonly Lane[] _loaders;
     private readonly Lane _background;
@@ -46,7 +49,7 @@ internal sealed class GroupCoordinator
     public void UseLoops(IReadOnlyList<ProcessorLoop> loops) => _loops =
         [.. loops.Select((loop, i) => new LoopShards(loop, _loaders[i % _loaders.Length], new ShardEncoder(_services.Buffers)))];
 
-    /// <summary>Requests that wait for their shards. Small ones to a single group don't count.</summary>
+    /// <summary>Requests that wait for their shards, and the parts of their responses. Small ones to a single group don't count.</summary>
     public WaitingRequests Requests { get; }
 
     /// <summary>The number of lanes that have shards.</summary>
@@ -79,18 +82,21 @@ internal sealed class GroupCoordinator
         return (hash == int.MinValue ? 0 : Math.Abs(hash)) % partitionCount;
     }
 
+    /// <summary>Returns the partition of a group, or null if <see cref="Topic"/> does not exist yet.</summary>
+    public static int? PartitionOf(string group, MetadataImage image) =>
+        image.Topics.Find(Topic) is { } topic ? PartitionOf(group, topic.Partitions.Length) : null;
+
     /// <summary>
     /// Passes work to the shard of a group, and returns its loop if there is one. Refuses the work if this node is not the coordinator. Can
     /// be called from any lane.
     /// </summary>
     public ProcessorLoop? Submit(string group, MetadataImage image, IShardWork<GroupShard> work)
     {
-        if (image.Topics.Find(Topic) is not { } topic)
+        if (PartitionOf(group, image) is not { } partition)
         {
             work.Refuse(ErrorCode.NotCoordinator);
             return null;
         }
-        int partition = PartitionOf(group, topic.Partitions.Length);
         SubmitTo(partition, work);
         return ShardsOf(partition).Loop;
     }
@@ -106,43 +112,31 @@ internal sealed class GroupCoordinator
     }
 
     /// <summary>
-    /// Passes the parts of a request to the shards of their groups. Refuses all if the requests that wait take too much memory. Can be
-    /// called from any lane.
+    /// Passes the parts of a request to their shards. Refuses those for which there is no memory, and clients then ask again for them. On
+    /// the loop of the request.
     /// </summary>
     /// <param name="context">The request.</param>
-    /// <param name="image">Says how many shards there are.</param>
-    /// <param name="items">What the request says about each group.</param>
-    /// <param name="groupOf">Returns the id of the group.</param>
+    /// <param name="items">What the request says about each part.</param>
+    /// <param name="partitionOf">Returns the partition of the shard, or null if there is none.</param>
     /// <param name="createCall">Creates the part of the request. It must call its second argument exactly once.</param>
     /// <param name="onComplete">Receives the parts of the response.</param>
     public void SubmitAll<TItem, TPart>(
-        RequestContext context, MetadataImage image, IEnumerable<TItem> items, Func<TItem, string> groupOf,
+        RequestContext context, IReadOnlyList<TItem> items, Func<TItem, int?> partitionOf,
         Func<TItem, Action<TPart>, GroupCall<TPart>> createCall, Action<TPart[]> onComplete)
     {
-        long bytes = context.HeldBytes;
-        bool hasRoom = Requests.TryHold(bytes);
-        Gathering<TPart>.Run(
-            items,
-            (item, onPart) =>
-            {
-                GroupCall<TPart> call = createCall(item, onPart);
-                if (hasRoom) Submit(groupOf(item), image, call);
-                else call.Refuse(ErrorCode.CoordinatorNotAvailable);
-            },
-            parts =>
-            {
-                if (hasRoom) Requests.Release(bytes);
-                onComplete(parts);
-            });
-    }
+        long calls = Math.Min(items.Count, Requests.LimitBytes / BytesOfCall);
+        long bytes = context.HeldBytes + (calls * BytesOfCall);
+        if (Requests.TryHold(bytes)) context.Held = new HeldMemory(Requests, bytes);
+        else calls = 0;
+        context.CloseIfFails(all => Gathering<TPart>.Run(all, Ask, onComplete), items);
 
-    /// <summary>Passes work to the shard of a partition.</summary>
-    public void SubmitTo(int partition, IShardWork<GroupShard> work)
-    {
-        LoopShards shards = ShardsOf(partition);
-        var submission = new ShardSubmission(shards, partition, work);
-        if (shards.Lane.IsCurrent) submission.Run(shards.Lane);
-        else if (!shards.Lane.TryPost(submission)) work.Refuse(ErrorCode.CoordinatorNotAvailable);
+        void Ask(TItem item, Action<TPart> onPart)
+        {
+            GroupCall<TPart> call = createCall(item, onPart);
+            if (--calls < 0) call.Refuse(ErrorCode.CoordinatorNotAvailable);
+            else if (partitionOf(item) is { } partition) SubmitTo(partition, call);
+            else call.Refuse(ErrorCode.NotCoordinator);
+        }
     }
 
     /// <summary>Loads or closes the shard of a partition. Can be called from any lane.</summary>
@@ -166,6 +160,14 @@ internal sealed class GroupCoordinator
                 foreach (ShardHost<GroupShard> host in shards.Hosts.Values.ToArray()) host.OnClusterChanged();
             });
         }
+    }
+
+    private void SubmitTo(int partition, IShardWork<GroupShard> work)
+    {
+        LoopShards shards = ShardsOf(partition);
+        var submission = new ShardSubmission(shards, partition, work);
+        if (shards.Lane.IsCurrent) submission.Run(shards.Lane);
+        else if (!shards.Lane.TryPost(submission)) work.Refuse(ErrorCode.CoordinatorNotAvailable);
     }
 
     private LoopShards ShardsOf(int partition) => _loops[partition % _loops.Length];

@@ -73,6 +73,9 @@ internal sealed class RequestContext : ILaneWork
     /// </summary>
     public int ThrottleTimeMs { get; set; }
 
+    /// <summary>The memory to give back when the request is completed, or null. Must be set before another lane gets the request.</summary>
+    public HeldMemory? Held { get; set; }
+
     /// <summary>The quotas that apply to the client, or null if there are none.</summary>
     public ClientQuota? Quota { get; set; }
 
@@ -327,6 +330,8 @@ internal sealed class RequestContext : ILaneWork
         if (before != Started) response?.Dispose();
         if (before == Abandoned) return;
         Check.That(before == Started);
+        Held?.Release();
+        Held = null;
         Response = response;
         ClosesFor = closesFor;
         if (Loop.Lane.IsCurrent) OnCompleted();

@@ -8,6 +8,10 @@ internal sealed class WaitingRequests(long limitBytes)
 {
     private long _bytes;
 
+    public long LimitBytes => limitBytes;
+
+    public long UsedBytes => Volatile.Read(ref _bytes);
+
     /// <summary>
     /// Takes memory for a request. Returns false if others take too much already. A single request may always wait, and so may one that
     /// needs no memory, such as the heartbeat of a broker.
@@ -21,6 +25,9 @@ internal sealed class WaitingRequests(long limitBytes)
         return false;
     }
 
-    /// <summary>Gives back what <see cref="TryHold"/> has taken.</summary>
+    /// <summary>Counts memory that is in use already.</summary>
+    public void Add(long bytes) => Interlocked.Add(ref _bytes, bytes);
+
+    /// <summary>Gives back what was taken.</summary>
     public void Release(long bytes) => Interlocked.Add(ref _bytes, -bytes);
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Sluice.Coordination.Groups;
 using Sluice.Protocol.Messages;
 using Xunit;
@@ -34,6 +35,18 @@ public sealed class ConsumerGroupExpressionTests
         _fixture.IsOverdue = static () => throw new InvalidOperationException("the lookup has begun");
         Join("a", "fo+").Leave();
         _fixture.RunBackgroundWork();
+    }
+
+    [Fact]
+    public void A_lookup_that_waits_does_not_keep_the_call_that_began_it()
+    {
+        _fixture.DelaysBackgroundWork = true;
+        WeakReference response = JoinAndForget();
+        GC.Collect();
+        Assert.False(response.IsAlive);
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        WeakReference JoinAndForget() => new(Join("a", "fo+").Response);
     }
 
     [Fact]

@@ -12,7 +12,7 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : Reques
 
     protected override void Handle(RequestContext context, BrokerView view, DeleteGroupsRequest request) =>
         coordinator.SubmitAll<string, DeleteGroupsResponseResult>(
-            context, view.Image, request.GroupsNames.Distinct(StringComparer.Ordinal), static id => id,
+            context, [.. request.GroupsNames.Distinct(StringComparer.Ordinal)], id => GroupCoordinator.PartitionOf(id, view.Image),
             (id, onDeleted) => new GroupCall<DeleteGroupsResponseResult>(
                 context,
                 (shard, to, decision) => shard.Administration.Delete(to, id, decision),

@@ -8,11 +8,13 @@ namespace Sluice.Server.Requests.Handlers;
 /// <summary>15 DescribeGroups (KIP-430): describes classic groups with their members.</summary>
 internal sealed class DescribeGroupsHandler(GroupCoordinator coordinator) : RequestHandler<DescribeGroupsRequest>
 {
+    private const int BytesOfMember = 100;
+
     public override ApiKey Key => ApiKey.DescribeGroups;
 
     protected override void Handle(RequestContext context, BrokerView view, DescribeGroupsRequest request) =>
         coordinator.SubmitAll<string, DescribeGroupsResponseGroup>(
-            context, view.Image, request.Groups.Distinct(StringComparer.Ordinal), static id => id,
+            context, [.. request.Groups.Distinct(StringComparer.Ordinal)], id => GroupCoordinator.PartitionOf(id, view.Image),
             (id, onDescribed) => new GroupCall<DescribeGroupsResponseGroup>(
                 context,
                 (shard, to, decision) => decision.Respond(to, shard.Administration.Describe(id, to.Version)),
@@ -25,6 +27,9 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator coordinator) : Requ
                     bool isWanted = request.IncludeAuthorizedOperations && group.ErrorCode == 0;
                     if (isWanted) group.AuthorizedOperations = AuthorizedOperations.Group;
                     onDescribed(group);
-                }),
+                })
+            {
+                BytesOf = static group => (long)group.Members.Count * BytesOfMember,
+            },
             groups => context.Respond(new DescribeGroupsResponse { Groups = [.. groups] }));
 }

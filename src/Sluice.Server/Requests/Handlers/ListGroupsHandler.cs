@@ -12,6 +12,8 @@ internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestH
     /// <summary>Each shard reads the filters again, and there are only a few states and types.</summary>
     private const int MaxFilters = 1_000;
 
+    private const int BytesOfGroup = 64;
+
     public override ApiKey Key => ApiKey.ListGroups;
 
     protected override void Handle(RequestContext context, BrokerView view, ListGroupsRequest request)
@@ -21,16 +23,18 @@ internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestH
             context.Respond(new ListGroupsResponse { ErrorCode = (short)ErrorCode.InvalidRequest, Groups = [] });
             return;
         }
-        Gathering<(ErrorCode Error, List<ListGroupsResponseGroup> Groups)>.Run(
-            GroupCoordinator.HostedPartitions(view),
-            (partition, onListed) => coordinator.SubmitTo(
-                partition, new GroupCall<(ErrorCode Error, List<ListGroupsResponseGroup> Groups)>(
-                    context,
-                    (shard, to, decision) => decision.Respond(to, (ErrorCode.None, [.. shard.Administration.List(request)])),
+        coordinator.SubmitAll<int, (ErrorCode Error, List<ListGroupsResponseGroup> Groups)>(
+            context, [.. GroupCoordinator.HostedPartitions(view)], static partition => partition,
+            (_, onListed) => new GroupCall<(ErrorCode Error, List<ListGroupsResponseGroup> Groups)>(
+                context,
+                (shard, to, decision) => decision.Respond(to, (ErrorCode.None, [.. shard.Administration.List(request)])),
 
-                    // The partition has a new leader, which will list its groups.
-                    error => (error == ErrorCode.NotCoordinator ? ErrorCode.None : error, []),
-                    onListed)),
+                // The partition has a new leader, which will list its groups.
+                error => (error == ErrorCode.NotCoordinator ? ErrorCode.None : error, []),
+                onListed)
+            {
+                BytesOf = static part => (long)part.Groups.Count * BytesOfGroup,
+            },
             parts => context.Respond(new ListGroupsResponse
             {
                 ErrorCode = (short)Array.Find(parts, static part => part.Error != ErrorCode.None).Error,

@@ -10,6 +10,7 @@ namespace Sluice.Server.Requests.Handlers;
 internal sealed class OffsetFetchHandler(GroupCoordinator coordinator) : RequestHandler<OffsetFetchRequest>
 {
     private const short FirstVersionWithGroups = 8;
+    private const int BytesOfEntry = 100;
 
     public override ApiKey Key => ApiKey.OffsetFetch;
 
@@ -19,7 +20,8 @@ internal sealed class OffsetFetchHandler(GroupCoordinator coordinator) : Request
         bool hasGroups = version >= FirstVersionWithGroups;
         HashSet<string> named = new(StringComparer.Ordinal);
         coordinator.SubmitAll<OffsetFetchRequestGroup, OffsetFetchResponseGroup>(
-            context, view.Image, hasGroups ? request.Groups : [OffsetFetchVersions.ToGroup(request)], static group => group.GroupId,
+            context, hasGroups ? request.Groups : [OffsetFetchVersions.ToGroup(request)],
+            group => GroupCoordinator.PartitionOf(group.GroupId, view.Image),
             (group, onFetched) =>
             {
                 // Otherwise a small request could get all offsets of a large group very often.
@@ -32,7 +34,10 @@ internal sealed class OffsetFetchHandler(GroupCoordinator coordinator) : Request
                         else decision.Respond(to, Refuse(group, ErrorCode.InvalidRequest));
                     },
                     error => Refuse(group, error),
-                    onFetched);
+                    onFetched)
+                {
+                    BytesOf = static fetched => fetched.Topics.Sum(static topic => (1L + topic.Partitions.Count) * BytesOfEntry),
+                };
             },
             groups => context.Respond(
                 hasGroups ? new OffsetFetchResponse { Groups = [.. groups] } : OffsetFetchVersions.FromGroup(request, groups[0], version)));

@@ -1,0 +1,29 @@
+namespace Sluice.Server.Network;
+
+/// <summary>
+/// What one request holds of a share, if the parts of its response are made one after the other and wait for the rest. Its
+/// <see cref="RequestContext"/> gives it back, however the request ends. Can be used from any lane.
+/// </summary>
+/// <param name="share">The share.</param>
+/// <param name="requestBytes">What <see cref="WaitingRequests.TryHold"/> has granted.</param>
+internal sealed class HeldMemory(WaitingRequests share, long requestBytes)
+{
+    private const long Released = long.MinValue / 2;
+
+    private readonly long _requestBytes = requestBytes;
+    private long _bytes = requestBytes;
+
+    /// <summary>
+    /// True if another part may be made. The request itself doesn't count, so that a large one gets some parts each time.
+    /// </summary>
+    public bool HasRoom => share.UsedBytes - _requestBytes < share.LimitBytes;
+
+    /// <summary>Counts a part that was made, unless the request has ended meanwhile.</summary>
+    public void Add(long bytes)
+    {
+        share.Add(bytes);
+        if (Interlocked.Add(ref _bytes, bytes) < 0) share.Release(bytes);
+    }
+
+    public void Release() => share.Release(Interlocked.Exchange(ref _bytes, Released));
+}
