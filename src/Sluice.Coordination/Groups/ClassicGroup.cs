@@ -178,7 +178,23 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
     /// <summary>Removes a member and forgets what it waits for. If it was the leader, the first of the others follows.</summary>
     internal void Remove(ClassicMember member)
     {
-        if (!_members.Remove(member.Id)) return;
+        if (_members.Remove(member.Id)) OnRemoved(member);
+    }
+
+    /// <summary>Removes several members in one pass, because removing a single one takes time for each of those behind it.</summary>
+    internal void Remove(IEnumerable<ClassicMember> members)
+    {
+        HashSet<ClassicMember> leaving = [.. members];
+        if (leaving.Count == 1) Remove(leaving.First());
+        if (leaving.Count <= 1) return;
+        ClassicMember[] before = [.. _members.Values];
+        _members.Clear();
+        foreach (ClassicMember member in before.Where(member => !leaving.Contains(member))) _members.Add(member.Id, member);
+        foreach (ClassicMember member in before.Where(leaving.Contains)) OnRemoved(member);
+    }
+
+    private void OnRemoved(ClassicMember member)
+    {
         if (member.InstanceId is not null && FindInstance(member.InstanceId) == member) _instances.Remove(member.InstanceId);
         _members.TrimIfSparse();
         _instances.TrimIfSparse();
@@ -187,12 +203,6 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
         member.Sync = null;
         if (member.Session is not null) ShardTimers.Cancel(member.Session);
         if (Leader == member.Id) Leader = _members.Count > 0 ? Members[0].Id : null;
-    }
-
-    /// <summary>Removes several members, the last one first, because removing one takes time for each of those behind it.</summary>
-    internal void Remove(IEnumerable<ClassicMember> members)
-    {
-        foreach (ClassicMember member in members.Reverse()) Remove(member);
     }
 
     internal void SetProtocols(ClassicMember member, IReadOnlyList<MemberProtocol> protocols)

@@ -121,7 +121,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
             Protocols = ProtocolsOf(request),
         };
 
-    private static List<MemberProtocol> ProtocolsOf(JoinGroupRequest request) =>
+    internal static List<MemberProtocol> ProtocolsOf(JoinGroupRequest request) =>
     [
         .. request.Protocols.DistinctBy(static protocol => protocol.Name, StringComparer.Ordinal)
             .Select(static protocol => new MemberProtocol(protocol.Name, protocol.Metadata)),

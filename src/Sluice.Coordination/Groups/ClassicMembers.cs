@@ -14,12 +14,13 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
     {
         GroupSettings settings = decision.Cluster.SettingsOf(group.Id);
         string memberId = request.MemberId.Length > 0 ? request.MemberId : ConsumerMember.CreateId(decision.Random);
-        MemberLookup lookup = MemberLookup.JoiningClassic(group, memberId, request.GroupInstanceId);
+        MemberLookup lookup = request.MemberId.Length > 0 && request.GroupInstanceId is not null
+            ? MemberLookup.FindKnown(group, memberId, request.GroupInstanceId) // Only a new process may take the place of another.
+            : MemberLookup.JoiningClassic(group, memberId, request.GroupInstanceId);
         ConsumerMember? known = lookup.Member ?? lookup.Replaced;
         ConsumerGroupMemberMetadataValue metadata = Describe(request, to);
         ErrorCode error =
-            // The member with this id was replaced. Only a new process may take the place of another.
-            lookup.Replaced is not null && request.MemberId.Length > 0 ? ErrorCode.FencedInstanceId
+            lookup.Error is { } unknown ? unknown.Code
             : known is null && group.Members.Count >= settings.ConsumerMaxSize ? ErrorCode.GroupMaxSizeReached
             : settings.MigrationPolicy == GroupMigrationPolicy.Disabled && known is not { IsClassic: true }
                 ? ErrorCode.InconsistentGroupProtocol
@@ -30,10 +31,7 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
             : ErrorCode.None;
         ConsumerProtocolSubscription? subscription = error == ErrorCode.None ? MemberMetadata.Subscribe(metadata) : null;
         if (error == ErrorCode.None && subscription is null) error = ErrorCode.InconsistentGroupProtocol;
-
-        // While the assignment is postponed, the member would be told to join again and again, without a pause.
-        if (error == ErrorCode.None && (shard.LacksMemory(metadata, known?.Metadata) || decision.Now < group.PostponedUntil))
-            error = ErrorCode.CoordinatorNotAvailable;
+        if (error == ErrorCode.None && shard.LacksMemory(metadata, known?.Metadata)) error = ErrorCode.CoordinatorNotAvailable;
         if (error != ErrorCode.None)
         {
             decision.Respond(to, JoinResponses.Refuse(to, error == ErrorCode.MemberIdRequired ? memberId : request.MemberId, error));
@@ -74,8 +72,9 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
         bool isSameProtocol =
             (request.ProtocolType ?? ConsumerProtocol.Type) == ConsumerProtocol.Type && (request.ProtocolName ?? protocol) == protocol;
 
-        // An outdated member may have joined while this was a classic group, which perhaps chose another protocol.
-        if (error == ErrorCode.None && IsOutdated(group, member!))
+        // A member joins again at once, so it is told to only if a newer assignment is there. But it may have joined while this was a
+        // classic group, which perhaps chose another protocol.
+        if (error == ErrorCode.None && IsBehind(member!, isSameProtocol ? group.AssignmentEpoch : group.Epoch))
         {
             timers.ExpectAnswer(member!, decision.Now);
             error = ErrorCode.RebalanceInProgress;
@@ -106,7 +105,8 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
         if (error == ErrorCode.None)
         {
             timers.RestartSession(member!, decision.Now);
-            bool mustJoin = IsOutdated(group, member!) || member!.Current.State == MemberState.UnrevokedPartitions
+            int reachableEpoch = group.MayAssign(decision) ? group.Epoch : group.AssignmentEpoch;
+            bool mustJoin = IsBehind(member!, reachableEpoch) || member!.Current.State == MemberState.UnrevokedPartitions
                 || CanGetMore(group, member) || HaveTopicsChanged(group, decision);
             if (mustJoin)
             {
@@ -165,7 +165,7 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
         ClassicMemberMetadata = new ConsumerGroupMemberMetadataValueClassicMemberMetadata
         {
             SessionTimeoutMs = request.SessionTimeoutMs,
-            SupportedProtocols = request.Protocols.ConvertAll(static protocol =>
+            SupportedProtocols = ClassicJoins.ProtocolsOf(request).ConvertAll(static protocol =>
                 new ConsumerGroupMemberMetadataValueSupportedProtocol { Name = protocol.Name, Metadata = protocol.Metadata }),
         },
     };
@@ -186,8 +186,8 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
     }
 
     /// <summary>A member that is giving up partitions has joined already, and must first go through with it.</summary>
-    private static bool IsOutdated(ConsumerGroup group, ConsumerMember member) =>
-        group.Epoch > member.Current.Epoch && member.Current.State != MemberState.UnrevokedPartitions;
+    private static bool IsBehind(ConsumerMember member, int epoch) =>
+        epoch > member.Current.Epoch && member.Current.State != MemberState.UnrevokedPartitions;
 
     /// <summary>Returns whether everything that the member waits for is free now, so that it has to join only once more.</summary>
     private static bool CanGetMore(ConsumerGroup group, ConsumerMember member)

@@ -13,6 +13,12 @@ namespace Sluice.Coordination.Groups;
 /// </summary>
 internal sealed class ConsumerGroup(string id) : Group(id)
 {
+    /// <summary>
+    /// How long a group with many different subscriptions waits between two assignments. Other groups must wait while one is computed, so
+    /// it may take only a small part of the time.
+    /// </summary>
+    private const int SubscriptionsPerMs = 500;
+
     /// <summary>The epoch of a group before it has any subscription. So the first member usually gets epoch 2.</summary>
     public const int FirstEpoch = 1;
 
@@ -138,6 +144,15 @@ internal sealed class ConsumerGroup(string id) : Group(id)
     }
 
     public override void WriteDeletion(Decision decision) => ConsumerGroupRecords.DeleteGroup(Id, decision);
+
+    /// <summary>Returns true if enough time has passed since the last target assignment to compute the next one.</summary>
+    public bool MayAssign(Decision decision)
+    {
+        // If the wall clock was set back, the time of the last assignment may be in the future. It doesn't count then.
+        long elapsed = decision.NowMs - AssignedAtMs;
+        long interval = Math.Max(decision.Cluster.SettingsOf(Id).ConsumerAssignmentIntervalMs, Subscriptions.Size / SubscriptionsPerMs);
+        return decision.Now >= PostponedUntil && (elapsed < 0 || elapsed >= interval);
+    }
 
     public override ErrorCode AdmitCommit(Committer committer, Decision decision)
     {

@@ -42,14 +42,12 @@ internal readonly record struct MemberLookup(ConsumerMember? Member, ConsumerMem
     }
 
     /// <summary>
-    /// Finds the member that joins with JoinGroup. A static member of classic groups replaces its predecessor without asking.
+    /// Finds a member that joins with JoinGroup and is dynamic or new. A new static member replaces its predecessor without asking.
     /// </summary>
     public static MemberLookup JoiningClassic(ConsumerGroup group, string memberId, string? instanceId)
     {
         group.TryFind(memberId, out ConsumerMember? member);
-        return instanceId is not null && group.FindStatic(instanceId) is { } holder && holder != member
-            ? TakingPlace(member, holder)
-            : new MemberLookup(member, null, null);
+        return new MemberLookup(member, instanceId is null ? null : group.FindStatic(instanceId), null);
     }
 
     /// <summary>

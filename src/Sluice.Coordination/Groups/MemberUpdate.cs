@@ -9,12 +9,6 @@ namespace Sluice.Coordination.Groups;
 /// </summary>
 internal sealed class MemberUpdate
 {
-    /// <summary>
-    /// How long a group with many different subscriptions waits between two assignments. Other groups must wait while one is computed, so
-    /// it may take only a small part of the time.
-    /// </summary>
-    private const int SubscriptionsPerMs = 500;
-
     /// <summary>How long a group waits before it computes an assignment again, if there was no memory for the last one.</summary>
     private const int PostponementMs = 5_000;
 
@@ -128,13 +122,7 @@ internal sealed class MemberUpdate
     private (int Epoch, PartitionSet Target) UpdateTarget(int epoch, Decision decision)
     {
         PartitionSet target = Target ?? PartitionSet.Empty;
-        if (epoch <= Group.AssignmentEpoch || decision.Now < Group.PostponedUntil) return (Group.AssignmentEpoch, target);
-
-        // If the wall clock was set back, the time of the last assignment may be in the future. It doesn't count then.
-        long elapsed = decision.NowMs - Group.AssignedAtMs;
-        long interval =
-            Math.Max(decision.Cluster.SettingsOf(Group.Id).ConsumerAssignmentIntervalMs, Group.Subscriptions.Size / SubscriptionsPerMs);
-        if (elapsed >= 0 && elapsed < interval) return (Group.AssignmentEpoch, target);
+        if (epoch <= Group.AssignmentEpoch || !Group.MayAssign(decision)) return (Group.AssignmentEpoch, target);
         var assignment = new TargetAssignment(Group, decision);
         foreach (ConsumerMember member in Group.Members)
         {

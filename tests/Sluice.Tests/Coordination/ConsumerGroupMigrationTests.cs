@@ -388,14 +388,15 @@ public sealed class ConsumerGroupMigrationTests
     }
 
     [Fact]
-    public void A_member_with_JoinGroup_is_told_to_wait_while_its_group_waits_for_memory()
+    public void A_member_with_JoinGroup_is_not_told_to_join_again_while_its_group_waits_for_memory()
     {
         TestConsumer a = JoinConsumer("a");
         Join("c", FooSubscription);
         _fixture.IsMemoryUsedUp = true;
         _fixture.SetTopic("foo", 100);
         a.Heartbeat();
-        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (ErrorCode)Join("c", FooSubscription).ErrorCode);
+        int generation = Join("c", FooSubscription).GenerationId;
+        Assert.Equal((0, ErrorCode.None), (Sync("c", generation).ErrorCode, Heartbeat("c", generation)));
     }
 
     [Fact]
@@ -447,6 +448,36 @@ public sealed class ConsumerGroupMigrationTests
         });
         Assert.Equal("Stable", _fixture.Describe().GroupState);
         Assert.Equal(ErrorCode.None, JoinConsumer("a").Error);
+    }
+
+    [Fact]
+    public void A_member_with_JoinGroup_is_not_told_to_join_again_before_the_next_assignment_is_due()
+    {
+        _fixture.Cluster.Settings = new GroupSettings { ConsumerAssignmentIntervalMs = 1_000 };
+        JoinConsumer("a");
+        int generation = Join("c", FooSubscription).GenerationId;
+        Assert.Equal((0, ErrorCode.None), (Sync("c", generation).ErrorCode, Heartbeat("c", generation)));
+        _fixture.Advance(1_000);
+        Assert.Equal(ErrorCode.RebalanceInProgress, Heartbeat("c", generation));
+        Assert.Equal(generation + 1, Join("c", FooSubscription).GenerationId);
+    }
+
+    [Fact]
+    public void A_static_member_that_was_removed_cannot_join_with_its_old_id()
+    {
+        JoinConsumer("a");
+        string id = SendJoin("", FooSubscription, instance: "i").Response.MemberId;
+        _fixture.Leave(("", "i"));
+        Assert.Equal((short)ErrorCode.UnknownMemberId, SendJoin(id, FooSubscription, instance: "i").Response.ErrorCode);
+    }
+
+    [Fact]
+    public void A_member_that_names_a_protocol_twice_can_join_again_after_a_downgrade()
+    {
+        TestConsumer a = JoinConsumer("a");
+        Join("c", FooSubscription, protocol: "range,range");
+        a.Leave();
+        Assert.Equal(0, Join("c", FooSubscription).ErrorCode);
     }
 
     private static string SubscriptionTo(List<string> topics)
