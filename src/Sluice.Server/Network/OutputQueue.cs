@@ -1,3 +1,4 @@
+using System.Buffers;
 using Sluice.Base.Buffers;
 using Sluice.Base.Transports;
 
@@ -22,7 +23,8 @@ internal sealed class OutputQueue(BufferPool pool)
     private const int MaxCheckedBytes = 1 << 20;
     private const int MinGatheredBytes = 4096;
 
-    private Part[] _parts = new Part[4];
+    private readonly Part[] _fewParts = new Part[4];
+    private Part[]? _manyParts; // It is rented, and returned when all is sent, so that an idle connection stays small.
     private int _first;
     private int _count;
     private int _maxGathered = BufferPool.SlabBytes;
@@ -41,11 +43,13 @@ internal sealed class OutputQueue(BufferPool pool)
     /// </summary>
     internal FileRegion? Cold { get; private set; }
 
+    private Part[] Parts => _manyParts ?? _fewParts;
+
     /// <summary>The bytes of <see cref="Cold"/> are in the page cache now.</summary>
     internal void OnColdBytesRead(int bytes)
     {
         Cold = null;
-        _parts[_first].Cached += bytes;
+        Parts[_first].Cached += bytes;
     }
 
     /// <summary>Adds a copy of the bytes.</summary>
@@ -56,7 +60,7 @@ internal sealed class OutputQueue(BufferPool pool)
             Span<byte> space = FreeSpace();
             int moved = Math.Min(space.Length, bytes.Length);
             bytes[..moved].CopyTo(space);
-            _parts[Index(_count - 1)].End += moved;
+            Parts[Index(_count - 1)].End += moved;
             PendingBytes += moved;
             bytes = bytes[moved..];
         }
@@ -78,7 +82,7 @@ internal sealed class OutputQueue(BufferPool pool)
         long left = maxBytes;
         while (_count > 0 && left > 0)
         {
-            ref Part part = ref _parts[_first];
+            ref Part part = ref Parts[_first];
             if (part.Buffer is null && part.Start >= part.Cached && !CheckCached(ref part)) return IoStatus.Done;
             int pages = PagesAhead(connection, part);
             IoResult result;
@@ -138,7 +142,7 @@ internal sealed class OutputQueue(BufferPool pool)
             int filled = 0;
             for (int i = 0; i < _count && filled < _maxGathered; i++)
             {
-                ref readonly Part part = ref _parts[Index(i)];
+                ref readonly Part part = ref Parts[Index(i)];
                 if (PagesAhead(connection, part) > 0) break;
                 int wanted = Math.Min(CopiedAhead(connection, part), _maxGathered - filled);
                 Span<byte> into = scratch.Span.Slice(filled, wanted);
@@ -181,7 +185,7 @@ internal sealed class OutputQueue(BufferPool pool)
         PendingBytes -= sent;
         while (sent > 0)
         {
-            ref Part part = ref _parts[_first];
+            ref Part part = ref Parts[_first];
             int moved = Math.Min(sent, part.End - part.Start);
             part.Start += moved;
             sent -= moved;
@@ -193,7 +197,7 @@ internal sealed class OutputQueue(BufferPool pool)
     {
         for (int place = _count - 1; place >= 0; place--)
         {
-            ref Part last = ref _parts[Index(place)];
+            ref Part last = ref Parts[Index(place)];
             if (last.Buffer is not { } buffer) continue;
             int filled = last.End;
             if (filled == buffer.Length) break;
@@ -213,24 +217,23 @@ internal sealed class OutputQueue(BufferPool pool)
         return slab.Span;
     }
 
-    private int Index(int place) => (_first + place) % _parts.Length;
+    private int Index(int place) => (_first + place) % Parts.Length;
 
     private void Add(Part part)
     {
-        if (_count == _parts.Length)
+        if (_count == Parts.Length)
         {
-            var larger = new Part[_count * 2];
-            for (int i = 0; i < _count; i++) larger[i] = _parts[Index(i)];
-            _parts = larger;
-            _first = 0;
+            Part[] larger = ArrayPool<Part>.Shared.Rent(_count * 2);
+            for (int i = 0; i < _count; i++) (larger[i], Parts[Index(i)]) = (Parts[Index(i)], default);
+            UseParts(larger);
         }
 
-        _parts[Index(_count++)] = part;
+        Parts[Index(_count++)] = part;
     }
 
     private void RemoveFirst()
     {
-        ref Part part = ref _parts[_first];
+        ref Part part = ref Parts[_first];
         if (part.Buffer is null)
         {
             part.Region.File.Dispose();
@@ -242,8 +245,16 @@ internal sealed class OutputQueue(BufferPool pool)
         }
 
         part = default;
-        _first = (_first + 1) % _parts.Length;
-        _count--;
+        _first = (_first + 1) % Parts.Length;
+        if (--_count == 0) UseParts(null);
+    }
+
+    /// <summary>Changes to another array, or back to the small one. The present one must be cleared.</summary>
+    private void UseParts(Part[]? rented)
+    {
+        if (_manyParts is not null) ArrayPool<Part>.Shared.Return(_manyParts);
+        _manyParts = rented;
+        _first = 0;
     }
 
     /// <summary>The bytes from Start to End of a slab or of a file region.</summary>

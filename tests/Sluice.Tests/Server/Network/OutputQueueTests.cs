@@ -54,6 +54,23 @@ public sealed class OutputQueueTests
     }
 
     [Fact]
+    public void A_queue_that_has_sent_everything_leaves_its_list_of_parts_to_others()
+    {
+        var file = new ContentFile(descriptor: 7);
+        long allocated = 0;
+        foreach (OutputQueue queue in (OutputQueue[])[new(new BufferPool()), new(new BufferPool())])
+        {
+            FileRegion[] regions = [.. Enumerable.Range(0, 1000).Select(_ => file.Region(0, 1000))];
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            foreach (FileRegion region in regions) queue.Append(region);
+            allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+            queue.Clear();
+        }
+
+        Assert.InRange(allocated, 0, 30_000);
+    }
+
+    [Fact]
     public void Sendfile_is_used_only_for_whole_pages()
     {
         using var connection = new ChoppyConnection(canSendFile: true, 1) { IsGreedy = true };
