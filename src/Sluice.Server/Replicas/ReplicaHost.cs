@@ -237,7 +237,7 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
             return null;
         }
         if (!_missing.Contains(name)) return _logs.Create(name, topicId, state, _settings, isStart, lane.NowMs);
-        services.Log.ReplicaOffline(name);
+        services.Log.ReplicaOffline(name, topicId);
         return null;
     }
 

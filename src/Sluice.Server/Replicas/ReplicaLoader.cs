@@ -117,6 +117,7 @@ internal sealed class ReplicaLoader(
                 LogOpenState opening = state with { FlushesRecovered = isFlushPromised };
                 var log = PartitionLog.Open(directory, partition, ofTopic, opening, lane.NowMs);
                 foreach (RecoveryLoss loss in log.RecoveryLosses) services.Log.RecordsLost(partition, directory.Path, loss);
+                if (log.FirstOpenOffset is { } open) services.Log.TransactionOpen(partition, open);
                 if (services.Partitions.FlushBeforeAck) Flush(log);
                 Uuid? assigned = AssignedDirectory(partition);
                 if (services.Directories.FirstOrDefault(other => other != directory && other.Id == assigned) is { } origin)

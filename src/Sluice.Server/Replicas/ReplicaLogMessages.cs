@@ -23,9 +23,14 @@ internal static partial class ReplicaLogMessages
     [LoggerMessage(54, LogLevel.Warning,
         "The replica of {Partition} is offline, because the log directory that holds its records is missing, offline or incomplete. Repair "
         + "or restore the directory and restart the node. A folder whose name begins in the same way and ends with -stray or -delete may "
-        + "have the records: stop the node, and give the folder its old name. If the records are lost for good, delete the topic, or let "
-        + "only this partition begin again: create its folder with the file partition.metadata, as the operations guide says.")]
-    public static partial void ReplicaOffline(this ILogger log, TopicPartition partition);
+        + "have the records: stop the node, and give the folder its old name. If the records are lost for good, let the partition "
+        + "begin again with the topic id {TopicId}, and reset the offsets of its groups, as the operations guide says.")]
+    public static partial void ReplicaOffline(this ILogger log, TopicPartition partition, Uuid topicId);
+
+    [LoggerMessage(89, LogLevel.Warning,
+        "{Partition} has an open transaction, which Sluice cannot end. Until then, consumers with isolation.level=read_committed, the "
+        + "default of librdkafka, get no records from offset {Offset} on. Run Apache Kafka until it has ended the transaction.")]
+    public static partial void TransactionOpen(this ILogger log, TopicPartition partition, long offset);
 
     [LoggerMessage(74, LogLevel.Warning,
         "The folder of {Partition} is missing in {Directory}. The replica copies all records of its leader again.")]

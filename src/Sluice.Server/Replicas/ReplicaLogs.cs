@@ -43,7 +43,7 @@ internal sealed class ReplicaLogs(ReplicaServices services, ReplicaPlacement pla
             // The first choice has shown that no directory has a log of this replica, also while the node starts.
             directory = placement.ChooseDirectory(assigned, settings, isStart: false, othersHaveRecords);
         }
-        services.Log.ReplicaOffline(name);
+        services.Log.ReplicaOffline(name, topicId);
         return null;
     }
 

@@ -35,6 +35,7 @@ public sealed class BrokerSettings
         HttpListeners = ReadHttpListeners();
         HasClientTelemetry = _reader.Boolean(OwnSettings.ClientTelemetry);
         CheckAuthorizer();
+        CheckPlaceholders();
         WithoutEffect = SettingsWithoutEffect.In(properties);
         if (_reader.Problems.Count > 0) throw new SettingsException(_reader.Problems) { Warnings = Warnings };
     }
@@ -111,6 +112,19 @@ public sealed class BrokerSettings
         {
             _reader.Report(name, $"{name} is set, but this version of Sluice cannot check permissions and would allow everything to "
                 + "everybody. Remove the setting if that is what you want.");
+        }
+    }
+
+    /// <summary>Taken literally, such a value could name a new directory, and so start an empty cluster.</summary>
+    private void CheckPlaceholders()
+    {
+        foreach (string provider in _reader.List("config.providers"))
+        {
+            foreach (RawSetting setting in Properties.All.Where(one => one.Value.Contains($"${{{provider}:", StringComparison.Ordinal)))
+            {
+                _reader.Report(setting.Name, $"{setting.Name} needs the provider {provider} of config.providers, which Sluice cannot run. "
+                    + "Write the value itself, or set it by an environment variable such as KAFKA_LOG_DIRS.");
+            }
         }
     }
 

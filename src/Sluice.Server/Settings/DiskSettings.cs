@@ -93,6 +93,9 @@ public sealed record DiskSettings
     /// <summary>
     /// Returns the absolute path of a directory. Sluice separates its parts by '/' on every system; Windows accepts that too.
     /// </summary>
-    internal static string FullPath(string path) =>
-        OperatingSystem.IsWindows() ? Path.GetFullPath(path).Replace('\\', '/') : Path.GetFullPath(path);
+    internal static string FullPath(string path)
+    {
+        string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        return OperatingSystem.IsWindows() ? full.Replace('\\', '/') : full;
+    }
 }

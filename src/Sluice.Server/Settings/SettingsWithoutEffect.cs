@@ -19,7 +19,7 @@ internal static class SettingsWithoutEffect
     private static readonly string[] Names =
     [
         "add.partitions.to.txn.retry.backoff.max.ms", "add.partitions.to.txn.retry.backoff.ms", "background.threads",
-        "config.providers", "connection.failed.authentication.delay.ms", "connections.max.reauth.ms",
+        "connection.failed.authentication.delay.ms", "connections.max.reauth.ms",
         "controller.quorum.append.linger.ms", "controller.quorum.fetch.max.bytes",
         "controller.quorum.fetch.snapshot.max.bytes", "controller.socket.timeout.ms",
         "delete.records.purgatory.purge.interval.requests", "fetch.purgatory.purge.interval.requests",

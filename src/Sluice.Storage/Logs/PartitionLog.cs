@@ -104,6 +104,10 @@ public sealed class PartitionLog : IDisposable
     private bool CanBeCompacted =>
         _state.Settings.IsCompact && !_state.IsClosed && !_state.Directory.IsOffline && _state.Future is null;
 
+    /// <summary>The first offset of the oldest transaction that has not ended, or null. Looks at all producers.</summary>
+    public long? FirstOpenOffset =>
+        _state.Producers.Entries.Min(static entry => entry.Data.InTransaction ? entry.Data.TransactionFirstOffset : (long?)null);
+
     /// <summary>The producers with state here.</summary>
     public IEnumerable<ProducerEntrySummary> Producers
     {

@@ -124,6 +124,16 @@ public sealed class BrokerSettingsTests
     }
 
     [Fact]
+    public void A_value_that_needs_a_provider_is_refused()
+    {
+        var e = Assert.Throws<SettingsException>(() => Read("config.providers=env", "log.dirs=${env:DATA}"));
+        Assert.StartsWith("log.dirs needs the provider env", Assert.Single(e.Problems).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_slash_at_the_end_is_no_part_of_the_name_of_a_directory() => Assert.Equal(["/a"], Read("log.dirs=/a/").Disk.LogDirs);
+
+    [Fact]
     public void A_file_for_ZooKeeper_is_refused_with_the_way_out()
     {
         ServerProperties properties = Properties(["zookeeper.connect=localhost:2181", "broker.id=0", "listeners=PLAINTEXT://:9092"]);

@@ -1,0 +1,51 @@
+using Sluice.Metadata.Images;
+using Sluice.Metadata.Records;
+using Sluice.Storage.Disks;
+using Sluice.Storage.Logs;
+using Sluice.Storage.Segments;
+
+namespace Sluice.Server.Replicas;
+
+/// <summary>
+/// Finds logs whose older records Apache Kafka has moved to tiered storage. Sluice would take such a log to begin with its first local
+/// segment, and after the way back Kafka would delete everything before it.
+/// </summary>
+internal static class TieredLogs
+{
+    /// <summary>Throws if a directory has such a log. Must run before any log is opened.</summary>
+    public static void RequireNone(IEnumerable<LogDirectory> directories, MetadataImage image)
+    {
+        HashSet<string> tiered = [.. image.Configs.Resources.Keys.Where(IsTieredTopic).Select(static topic => topic.Name)];
+        if (tiered.Count == 0) return;
+        foreach (LogDirectory directory in directories.Where(static directory => !directory.IsOffline))
+        {
+            try
+            {
+                RequireNone(directory, tiered);
+            }
+            catch (DiskException failure)
+            {
+                directory.TakeOffline(failure);
+            }
+        }
+
+        bool IsTieredTopic(ConfigResource resource) => resource.Type == ConfigResourceType.Topic
+            && bool.TryParse(image.Configs.Value(resource, "remote.storage.enable"), out bool isTiered) && isTiered;
+    }
+
+    /// <summary>Kafka notes the start of each log of a tiered topic, also if that is before its first local segment.</summary>
+    private static void RequireNone(LogDirectory directory, HashSet<string> tiered)
+    {
+        foreach ((TopicPartition partition, long start) in directory.LogStartOffsets.ReadOrEmpty(out _))
+        {
+            string folder = $"{directory.Path}/{partition}";
+            if (!tiered.Contains(partition.Topic) || !directory.Disk.DirectoryExists(folder)) continue;
+            long? local = directory.Disk.List(folder)
+                .Min(static file => SegmentFiles.TryParse(file.Name, SegmentFiles.Log, out long offset) ? offset : (long?)null);
+            if (local is null || local <= start) continue;
+            throw new MetadataFaultException(
+                $"The records of {partition} before offset {local} are only in tiered storage, which Sluice cannot read. Keep this node on "
+                + $"Apache Kafka. To give these records up instead, change {start} to {local} in {directory.LogStartOffsets.Path}.");
+        }
+    }
+}
