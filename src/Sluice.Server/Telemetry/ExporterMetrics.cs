@@ -35,9 +35,9 @@ internal static class ExporterMetrics
         MetricDefinition.Gauge("kafka_consumergroup_lag_sum", "Records of the topic that the group has not read yet.",
             ["consumergroup", "topic"],
             static reading => from @group in reading.Groups
-                              from topic in (@group.Offsets ?? []).GroupBy(static offset => offset.Topic)
+                              from topic in (@group.Offsets ?? []).Where(static one => one.Offset >= 0).GroupBy(static one => one.Topic)
                               where topic.All(offset => LagOf(reading, offset) is not null) // a smaller sum would end an alert
-                              select new Sample(topic.Sum(offset => LagOf(reading, offset)!.Value), @group.Id, topic.Key)),
+                              select new Sample(topic.Sum(offset => (double)LagOf(reading, offset)!.Value), @group.Id, topic.Key)),
     ];
 
     private static MetricDefinition Partition(string name, string help, Func<PartitionReading, double?> read) => MetricDefinition.Gauge(
@@ -54,11 +54,14 @@ internal static class ExporterMetrics
     private static Sample Of((string Group, GroupOffset Offset) entry, double value) =>
         new(value, entry.Group, entry.Offset.Topic, entry.Offset.Partition.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Returns null if this node doesn't know where the partition ends, because it has no replica that is in sync.</summary>
+    /// <summary>
+    /// Returns null if the offset is negative, or if this node doesn't know where the partition ends because it has no replica that is in
+    /// sync.
+    /// </summary>
     private static long? LagOf(MetricsReading reading, in GroupOffset offset)
     {
         if (!reading.Node.Topics.TryGetValue(offset.Topic, out TopicReading? topic)) return null;
-        if (offset.Partition >= topic.Partitions.Length) return null;
+        if (offset.Offset < 0 || offset.Partition >= topic.Partitions.Length) return null;
         PartitionReading partition = topic.Partitions[offset.Partition];
         if (partition.Log is not { } log || !partition.State.Isr.Contains(reading.Node.View.NodeId)) return null;
         return Math.Max(0, log.HighWatermark - offset.Offset);

@@ -102,6 +102,18 @@ public sealed class MetricsTests
     }
 
     [Fact]
+    public void A_negative_offset_has_no_lag()
+    {
+        _client.CreateTopic("t", 3);
+        for (int i = 0; i < 3; i++) Commit("readers", "t", partition: i, offset: i == 0 ? 0 : long.MinValue / 2);
+
+        Dictionary<string, double> metrics = _node.Metrics();
+
+        Assert.Equal(0, metrics["kafka_consumergroup_lag_sum{consumergroup=\"readers\",topic=\"t\"}"]);
+        Assert.Single(metrics.Keys, static name => name.StartsWith("kafka_consumergroup_lag{", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_very_long_group_id_is_not_repeated_for_each_offset()
     {
         _client.CreateTopic("t");
