@@ -18,13 +18,8 @@ internal static class ManualAssignments
             if (broker < 0) return Refused($"The manual partition assignment includes an invalid broker id.");
             if (replicas.Count(other => other == broker) > 1)
                 return Refused($"The manual partition assignment includes the broker {Text(broker)} more than once.");
-            if (view.Image.Cluster.Broker(broker) is not { } registered)
+            if (view.Image.Cluster.Broker(broker) is null)
                 return Refused($"The manual partition assignment includes broker {Text(broker)}, but no such broker is registered.");
-            if (registered.AllDirectoriesCordoned)
-            {
-                return Refused(
-                    $"The manual partition assignment includes broker {Text(broker)}, but all its log directories are cordoned.");
-            }
         }
         return replicationFactor is { } wanted && wanted != replicas.Count
             ? Refused(

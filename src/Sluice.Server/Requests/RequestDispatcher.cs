@@ -43,9 +43,8 @@ internal sealed partial class RequestDispatcher(
             context.ClientId = context.Connection.ClientIds.Read(ref reader);
             if (entry.Serves(version) && HeaderVersions.Request(entry.Key, version) >= 2) reader.SkipTags();
             BrokerView current = view.Current;
-            if (!current.Quotas.LimitsClients || context.Listener.Kind == ListenerKind.Controller)
-                entry.Handler.Handle(context, current, Loop, ref reader);
-            else HandleWithQuota(context, current, entry, ref reader);
+            if (current.Quotas.LimitsClients && HasQuotas(context)) HandleWithQuota(context, current, entry, ref reader);
+            else entry.Handler.Handle(context, current, Loop, ref reader);
         }
         catch (WireFormatException)
         {
@@ -64,7 +63,11 @@ internal sealed partial class RequestDispatcher(
         if (Loop.Appends.HasWork) Loop.Appends.AppendAll(lane);
     }
 
-    /// <summary>Serves the request of a client that may have quotas. Requests to controllers don't come here.</summary>
+    /// <summary>Controllers never throttle what keeps the cluster together, only the requests that count as mutations.</summary>
+    private static bool HasQuotas(RequestContext context) => context.Listener.Kind != ListenerKind.Controller
+        || context.ApiKey is ApiKey.CreateTopics or ApiKey.CreatePartitions or ApiKey.DeleteTopics;
+
+    /// <summary>Serves the request of a client that may have quotas.</summary>
     private void HandleWithQuota(RequestContext context, BrokerView current, ApiEntry entry, ref WireReader reader)
     {
         ClientQuota quota = quotas.Of(context, current.Quotas);

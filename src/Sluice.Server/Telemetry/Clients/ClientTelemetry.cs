@@ -33,7 +33,7 @@ internal sealed class ClientTelemetry(int maxBytes, TimeProvider time, IRandomSo
         lock (_gate)
         {
             Instant now = Clock.Now(time);
-            if (!OnRequest(id, context.ClientId, subscriptionId, intervalMs, now).TryAsk(now))
+            if (!OnRequest(id, context, subscriptionId, intervalMs, now).TryAsk(now))
                 return new GetTelemetrySubscriptionsResponse { ErrorCode = (short)ErrorCode.ThrottlingQuotaExceeded };
         }
         return new GetTelemetrySubscriptionsResponse
@@ -58,7 +58,7 @@ internal sealed class ClientTelemetry(int maxBytes, TimeProvider time, IRandomSo
         lock (_gate)
         {
             Instant now = Clock.Now(time);
-            client = OnRequest(id, context.ClientId, subscriptionId, intervalMs, now);
+            client = OnRequest(id, context, subscriptionId, intervalMs, now);
             ErrorCode error = client.CheckPush(request, maxBytes, now);
             if (error != ErrorCode.None || request.Metrics.Length == 0) return error;
         }
@@ -115,11 +115,11 @@ internal sealed class ClientTelemetry(int maxBytes, TimeProvider time, IRandomSo
         return (metrics, intervalMs, (int)Crc32C.Compute(Encoding.UTF8.GetBytes(all)));
     }
 
-    private TelemetryClient OnRequest(Uuid id, string clientId, int subscriptionId, int intervalMs, Instant now)
+    private TelemetryClient OnRequest(Uuid id, RequestContext context, int subscriptionId, int intervalMs, Instant now)
     {
         bool isNew = !_clients.TryGetValue(id, out TelemetryClient? client);
-        if (client is null) _clients.Add(id, client = new TelemetryClient(id, clientId));
-        client.OnRequest(subscriptionId, intervalMs, now);
+        if (client is null) _clients.Add(id, client = new TelemetryClient(id, context.ClientId));
+        client.OnRequest(context.Connection.Remote, subscriptionId, intervalMs, now);
         if (isNew) MakeRoom();
         return client;
     }

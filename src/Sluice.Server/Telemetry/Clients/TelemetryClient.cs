@@ -1,3 +1,4 @@
+using System.Net;
 using Sluice.Base;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -15,6 +16,7 @@ internal sealed class TelemetryClient(Uuid id, string clientId)
     private const int BytesOfClient = 1000;
     private const int BytesOfSeries = 100;
 
+    private EndPoint? _remote;
     private int _subscriptionId;
     private int _intervalMs;
     private Instant _mayAskAt;
@@ -39,11 +41,15 @@ internal sealed class TelemetryClient(Uuid id, string clientId)
     /// <summary>The client has missed several pushes.</summary>
     public bool IsSilent(Instant now) => now > SeenAt.PlusMs((long)ForgottenAfterIntervals * _intervalMs);
 
-    /// <summary>The client sends a request. It may ask and push at once if its subscription has changed.</summary>
-    public void OnRequest(int subscriptionId, int intervalMs, Instant now)
+    /// <summary>
+    /// The client sends a request. It may ask and push at once if its subscription has changed, or if it has connected again, because a
+    /// response may have been lost.
+    /// </summary>
+    public void OnRequest(EndPoint remote, int subscriptionId, int intervalMs, Instant now)
     {
         SeenAt = now;
-        if (subscriptionId == _subscriptionId) return;
+        if (!remote.Equals(_remote)) (_remote, _isTerminating) = (remote, false);
+        else if (subscriptionId == _subscriptionId) return;
         (_subscriptionId, _intervalMs) = (subscriptionId, intervalMs);
         _mayAskAt = _mayPushAt = now;
     }

@@ -135,6 +135,17 @@ public sealed class QuotaRequestTests
     }
 
     [Fact]
+    public void Mutations_are_also_limited_on_the_listener_of_the_controller()
+    {
+        Limit("client-id", "app", "controller_mutation_rate", 1);
+        Create("a", 20, version: 7);
+        var topic = new CreateTopicsRequestTopic { Name = "b", NumPartitions = 1, ReplicationFactor = 1 };
+        var request = new CreateTopicsRequest { Topics = [topic], TimeoutMs = 1000 };
+        var response = _node.Connect("app", SteppedNode.ControllerPort).Call<CreateTopicsResponse>(ApiKey.CreateTopics, 7, request);
+        Assert.Equal((short)ErrorCode.ThrottlingQuotaExceeded, response.Topics[0].ErrorCode);
+    }
+
+    [Fact]
     public void A_version_that_does_not_know_the_error_is_served_and_throttled()
     {
         Limit("client-id", "app", "controller_mutation_rate", 1);

@@ -125,12 +125,13 @@ public sealed class TelemetryRequestTests
     [Fact]
     public void Subscriptions_that_would_take_too_long_to_match_have_no_effect()
     {
-        string patterns = string.Join(',', Enumerable.Range(0, 10).Select(static i => $@"client_id=([\pZ\pS\pL]?){{300}}|{i}"));
-        Subscribe("early", ("metrics", "early"), ("match", patterns));
-        Subscribe("late", ("metrics", "late"), ("match", patterns));
+        string[] selectors = ["client_id", "client_instance_id", "client_software_name", "client_source_address", "client_source_port"];
+        string patterns = string.Join(',', selectors.Select(static selector => $@"{selector}=([\pZ\pS\pL]?){{300}}|.*"));
+        foreach (string name in (string[])["early", "middle-1", "middle-2", "middle-3", "middle-last"])
+            Subscribe(name, ("metrics", name), ("match", patterns));
         Subscribe("small", ("metrics", "small"));
 
-        Assert.Equal(["early", "sent", "small"], Ask().RequestedMetrics);
+        Assert.Equal(["early", "small"], Ask().RequestedMetrics.Intersect(["early", "middle-last", "small"]));
     }
 
     [Fact]
@@ -142,6 +143,21 @@ public sealed class TelemetryRequestTests
         Assert.Equal(ErrorCode.PolicyViolation, TrySubscribe("more", ("metrics", metrics)));
         Subscribe("long-0", ("metrics", "m"));
         Subscribe("more", ("metrics", metrics));
+    }
+
+    [Fact]
+    public void A_client_that_has_connected_again_may_ask_at_once()
+    {
+        Uuid id = Ask().ClientInstanceId;
+        Assert.Equal((short)ErrorCode.ThrottlingQuotaExceeded, Ask(id).ErrorCode);
+        Assert.Equal(0, Ask(_node.Connect("app"), id).ErrorCode);
+    }
+
+    [Fact]
+    public void The_last_pattern_for_a_selector_counts()
+    {
+        Subscribe("more", ("metrics", "more"), ("match", "client_id=other,client_id=app"));
+        Assert.Contains("more", Ask().RequestedMetrics);
     }
 
     private GetTelemetrySubscriptionsResponse Ask(Uuid id = default) => Ask(_client, id);
