@@ -69,6 +69,9 @@ internal sealed class ChaosCluster : IDisposable
         if (kind == FaultKind.Kill) node.Kill();
         else if (kind == FaultKind.Restart) node.Stop();
         else if (kind == FaultKind.Pause) node.Signal("STOP");
+        else if (kind == FaultKind.FullDisk) node.Disk.Fill();
+        else if (kind == FaultKind.FailingDisk) node.Disk.Break();
+        else if (kind == FaultKind.RollingRestart) RestartAll();
         else Cut(kind, node, isLost: true);
     }
 
@@ -76,7 +79,9 @@ internal sealed class ChaosCluster : IDisposable
     {
         if (kind is FaultKind.Kill or FaultKind.Restart) node.Start();
         else if (kind == FaultKind.Pause) node.Signal("CONT");
-        else Cut(kind, node, isLost: false);
+        else if (kind == FaultKind.FullDisk) RestartAfter(node.Disk.Free, node);
+        else if (kind == FaultKind.FailingDisk) RestartAfter(node.Disk.Repair, node);
+        else if (kind != FaultKind.RollingRestart) Cut(kind, node, isLost: false);
     }
 
     public void CheckNodesRun() => Array.ForEach(_nodes, static node => node.CheckIsRunning());
@@ -97,7 +102,23 @@ internal sealed class ChaosCluster : IDisposable
         }
     }
 
-    public void Dispose() => NodeNetwork.Delete(NodeCount);
+    public void Dispose()
+    {
+        foreach (ChaosNode node in _nodes)
+        {
+            node.Kill();
+            node.Disk.Unmount();
+        }
+        NodeNetwork.Delete(NodeCount);
+    }
+
+    /// <summary>A node ends by itself when a write to its only disk fails, but it may not have written yet.</summary>
+    private static void RestartAfter(Action repair, ChaosNode node)
+    {
+        node.Kill();
+        repair();
+        node.Start();
+    }
 
     private static string DirectoryIdOf(int node) => Convert.ToBase64String([.. Enumerable.Repeat((byte)node, 16)])[..22];
 
@@ -150,6 +171,16 @@ internal sealed class ChaosCluster : IDisposable
             length += bytes.Length;
         }
         return $"{length} bytes {Convert.ToHexString(hash.GetHashAndReset())[..8]}";
+    }
+
+    private void RestartAll()
+    {
+        foreach (ChaosNode node in _nodes)
+        {
+            WaitUntilInSync();
+            node.Stop();
+            node.Start();
+        }
     }
 
     private void Cut(FaultKind kind, ChaosNode node, bool isLost)

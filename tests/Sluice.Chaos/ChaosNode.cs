@@ -15,14 +15,16 @@ internal sealed class ChaosNode(int id, string folder)
 
     public int Id => id;
 
-    public string DataPath => Path.Combine(folder, "data");
+    public NodeDisk Disk { get; } = new(folder);
+
+    public string DataPath => Path.Combine(Disk.Root, "data");
 
     private string SettingsFile => Path.Combine(folder, "server.properties");
 
     /// <summary>Writes the settings, and formats the directory for a quorum of all nodes.</summary>
     public void Format(IEnumerable<string> settings, string controllers)
     {
-        Directory.CreateDirectory(folder);
+        Disk.Create();
         string address = NodeNetwork.AddressOf(id);
         File.WriteAllLines(
             SettingsFile,
@@ -33,13 +35,16 @@ internal sealed class ChaosNode(int id, string folder)
         Shell.Run($"{Program} kafka-storage format -t 4L6g3nShT-eMCtK--X86sw -c {SettingsFile} --initial-controllers {controllers}");
     }
 
+    /// <summary>Starts the process. With <c>ip netns exec</c> it would get copies of all mounts, and keep a broken disk in use.</summary>
     public void Start() => _process = Process.Start(
-        "sh", ["-c", $"exec ip netns exec {NodeNetwork.NamespaceOf(id)} {Program} server {SettingsFile} >> {folder}/node.log 2>&1"]);
+        "sh",
+        ["-c", $"exec nsenter --net=/run/netns/{NodeNetwork.NamespaceOf(id)} {Program} server {SettingsFile} >> {folder}/node.log 2>&1"]);
 
+    /// <summary>Kills the process, if it runs.</summary>
     public void Kill()
     {
-        _process!.Kill();
-        _process.WaitForExit();
+        _process?.Kill();
+        _process?.WaitForExit();
     }
 
     /// <summary>Asks the node to end, and waits until it has.</summary>

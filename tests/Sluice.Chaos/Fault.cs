@@ -23,6 +23,15 @@ internal enum FaultKind
 
     /// <summary>What other nodes send to the node is lost.</summary>
     LoseReceived,
+
+    /// <summary>The disk of the node has no free space.</summary>
+    FullDisk,
+
+    /// <summary>Every use of the node's disk fails, and what was not flushed is lost.</summary>
+    FailingDisk,
+
+    /// <summary>All nodes are restarted, one after the other.</summary>
+    RollingRestart,
 }
 
 /// <summary>Which node a fault hits. Who leads is only known when the fault begins.</summary>
@@ -52,7 +61,11 @@ internal sealed record Fault(FaultKind Kind, Victim Victim, int LastsMs, bool Be
         for (int i = 0; i < rounds; i++)
         {
             Fault first = DrawOne(random), second = DrawOne(random);
-            faults[i] = random.Next(8) == 0 ? first with { Second = second } : first;
+
+            // Three replicas promise nothing if two of them lose what they have not flushed, and a rolling restart needs all nodes.
+            bool goTogether = first.Kind != FaultKind.RollingRestart
+                && second.Kind is not (FaultKind.FailingDisk or FaultKind.RollingRestart);
+            faults[i] = random.Next(8) == 0 && goTogether ? first with { Second = second } : first;
         }
         return faults;
     }
@@ -62,9 +75,10 @@ internal sealed record Fault(FaultKind Kind, Victim Victim, int LastsMs, bool Be
 
     private static Fault DrawOne(Random random)
     {
-        // Killing nodes finds most, so half of the faults do that.
-        FaultKind kind = random.Next(2) == 0 ? FaultKind.Kill : Pick<FaultKind>(random);
-        return new Fault(kind, Pick<Victim>(random), random.Next(LongestMs), BeginsInSync: random.Next(4) > 0);
+        // Killing nodes finds most, so more than a third of the faults do that.
+        FaultKind kind = random.Next(3) == 0 ? FaultKind.Kill : Pick<FaultKind>(random);
+        bool beginsInSync = random.Next(4) > 0 || kind == FaultKind.FailingDisk;
+        return new Fault(kind, Pick<Victim>(random), random.Next(LongestMs), beginsInSync);
     }
 
     private static T Pick<T>(Random random)

@@ -47,7 +47,7 @@ internal static class Program
         }
         catch (ViolationException violation)
         {
-            Console.WriteLine($"VIOLATION: {violation.Message}\nThe data and the logs of the nodes are in {folder}.");
+            Console.WriteLine($"VIOLATION: {violation.Message}\nThe logs of the nodes and the images of their disks are in {folder}.");
             return 1;
         }
         cluster.Dispose();
