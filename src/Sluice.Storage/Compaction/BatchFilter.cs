@@ -34,6 +34,12 @@ internal sealed class BatchFilter(
     /// <summary>The lowest offset of a tombstone that no compaction had met before.</summary>
     public long FirstNewTombstone { get; private set; } = long.MaxValue;
 
+    /// <summary>
+    /// The producers whose next marker must stay, because a snapshot has them in a transaction. A recovery that began with this snapshot
+    /// would never see the transaction end.
+    /// </summary>
+    public HashSet<long> OpenInSnapshots { get; } = [];
+
     /// <summary>Decides what stays of a batch.</summary>
     /// <param name="bytes">The batch, whose checksum is right.</param>
     /// <param name="mustStay">Leaves at least a header, because the batch holds the last offsets of its segment.</param>
@@ -43,7 +49,8 @@ internal sealed class BatchFilter(
         bool isRecent = IsRecentOfProducer(batch.Header);
         if (batch.Header.IsControl && batch.Header.RecordCount > 0)
         {
-            if (!IsEmptyTransaction(in batch) || isRecent) return BatchOutcome.Kept;
+            bool isNeeded = OpenInSnapshots.Remove(batch.Header.ProducerId) || isRecent;
+            if (!IsEmptyTransaction(in batch) || isNeeded) return BatchOutcome.Kept;
             if (!batch.Header.HasDeleteHorizon) return Rewrite(in batch, setHorizon: true);
             if (expiryNowMs < batch.Header.BaseTimestamp) return BatchOutcome.Kept;
             return mustStay ? Empty(in batch, keepsProducer: false) : BatchOutcome.Dropped;

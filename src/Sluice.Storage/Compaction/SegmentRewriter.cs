@@ -1,5 +1,6 @@
 using Sluice.Protocol.Records;
 using Sluice.Storage.Logs;
+using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Compaction;
@@ -14,6 +15,7 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
         newest, new TransactionScan(plan.Aborted), plan.Producers, plan.NowMs, plan.ExpiryNowMs, plan.State.Settings.DeleteRetentionMs);
 
     private readonly byte[] _buffer = new byte[Math.Clamp(bufferBytes, 1 << 12, 1 << 24)];
+    private readonly Queue<long> _unreadSnapshots = new();
     private CleanedSegment? _cleaned;
 
     /// <summary>The segments that the last one written is to replace.</summary>
@@ -85,8 +87,10 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
     private IEnumerable<CompactionStep> Rewrite(FileLease file, int index, bool isLast)
     {
         using var batches = new CheckedBatches(file, plan.Measures[index]);
+        _unreadSnapshots.Enqueue(plan.Measures[index].BaseOffset);
         while (batches.MoveNext())
         {
+            ReadSnapshotsIfMarker(batches.Bytes);
             BatchEntry batch = batches.Current;
             BatchOutcome outcome = _filter.Filter(batches.Bytes, mustStay: isLast && batch.End == plan.Measures[index].SizeBytes);
             if (outcome != BatchOutcome.Kept && _cleaned is null)
@@ -99,6 +103,14 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
             else if (outcome == BatchOutcome.Rewritten) Append(_filter.Rewritten);
             if (meter.AddRead(batch.Size)) yield return CompactionStep.Continue;
         }
+    }
+
+    /// <summary>Most logs have no transactions, and their snapshots may be large.</summary>
+    private void ReadSnapshotsIfMarker(ReadOnlySpan<byte> batch)
+    {
+        if (_unreadSnapshots.Count == 0 || !BatchFilter.Read(batch).Header.IsControl) return;
+        while (_unreadSnapshots.TryDequeue(out long offset))
+            _filter.OpenInSnapshots.UnionWith(ProducerSnapshots.ReadOpenTransactions(plan.State, offset));
     }
 
     /// <summary>Copies the batches before the first one that does not stay as it is.</summary>

@@ -81,6 +81,14 @@ internal static class ProducerSnapshots
         return logStartOffset;
     }
 
+    /// <summary>Returns the producers that are in a transaction according to a snapshot, if there is one. Needs no lock.</summary>
+    public static IEnumerable<long> ReadOpenTransactions(LogState state, long offset)
+    {
+        var entries = new List<ProducerEntry>();
+        TryRead(state, offset, entries);
+        return entries.Where(static entry => entry.Data.InTransaction).Select(static entry => entry.ProducerId);
+    }
+
     /// <summary>Returns the offset of the newest snapshot that can be read, or 0.</summary>
     public static long FindNewest(LogState state, List<long> offsets) =>
         offsets.FindLast(offset => offset <= LogState.MaxOffset && TryRead(state, offset, []));

@@ -139,6 +139,26 @@ public sealed class LogCompactionTests
     }
 
     [Fact]
+    public void A_marker_stays_while_a_snapshot_has_its_transaction_open()
+    {
+        using var log = new KeyedLog(static settings => settings with { ProducerIdExpirationMs = 1, DeleteRetentionMs = 0 });
+        log.WriteInTransaction(7, 0, "a=1");
+        log.Roll();
+        log.End(7, isCommit: true);
+        log.Write("a=2");
+        log.Log.AdvanceLogStart(1);
+        log.Log.DeleteOldSegments(KeyedLog.Now);
+        for (int round = 1; round <= 4; round++)
+        {
+            using (log.Log.Lock.EnterScope()) log.Log.ExpireProducers(KeyedLog.Now + Day);
+            log.Write($"x{round}=1");
+            log.Compact(KeyedLog.Now + round);
+        }
+
+        Assert.Null(log.Fixture.Recover(logStart: 1).FirstOpenOffset);
+    }
+
+    [Fact]
     public void The_last_batch_of_a_producer_stays_without_records_so_that_duplicates_are_found()
     {
         using var log = new KeyedLog();
