@@ -26,13 +26,15 @@ internal sealed class GroupCoordinator
     private readonly CoordinatorServices _services;
     private readonly Lane[] _loaders;
     private readonly Lane _background;
+    private readonly WaitingRequests _requestsToMany; // so that a tool which reads all groups does not disturb their members
     private LoopShards[] _loops = [];
     private TopicsImage? _topics;
 
     public GroupCoordinator(IScheduler scheduler, int loaders, CoordinatorServices services, Action<Lane, Exception> fault)
     {
         _services = services;
-        Requests = new WaitingRequests(services.MaxRequestBytes);
+        Requests = new WaitingRequests(services.MaxRequestBytes / 2);
+        _requestsToMany = new WaitingRequests(services.MaxRequestBytes / 2);
         _loaders = new Lane[loaders];
         for (int i = 0; i < loaders; i++) _loaders[i] = Create($"group-loader-{i}");
 
@@ -49,7 +51,7 @@ internal sealed class GroupCoordinator
     public void UseLoops(IReadOnlyList<ProcessorLoop> loops) => _loops =
         [.. loops.Select((loop, i) => new LoopShards(loop, _loaders[i % _loaders.Length], new ShardEncoder(_services.Buffers)))];
 
-    /// <summary>Requests that wait for their shards, and the parts of their responses. Small ones to a single group don't count.</summary>
+    /// <summary>Requests to a single group that wait for its shard, and their responses. Small ones don't count.</summary>
     public WaitingRequests Requests { get; }
 
     /// <summary>The number of lanes that have shards.</summary>
@@ -124,9 +126,10 @@ internal sealed class GroupCoordinator
         RequestContext context, IReadOnlyList<TItem> items, Func<TItem, int?> partitionOf,
         Func<TItem, Action<TPart>, GroupCall<TPart>> createCall, Action<TPart[]> onComplete)
     {
-        long calls = Math.Min(items.Count, Requests.LimitBytes / BytesOfCall);
+        WaitingRequests share = items.Count > 1 ? _requestsToMany : Requests;
+        long calls = Math.Min(items.Count, share.LimitBytes / BytesOfCall);
         long bytes = context.HeldBytes + (calls * BytesOfCall);
-        if (Requests.TryHold(bytes)) context.Held = new HeldMemory(Requests, bytes);
+        if (share.TryHold(bytes)) context.Held = new HeldMemory(share, bytes);
         else calls = 0;
         context.CloseIfFails(all => Gathering<TPart>.Run(all, Ask, onComplete), items);
 

@@ -1,7 +1,7 @@
 namespace Sluice.Server.Network;
 
 /// <summary>
-/// What one request holds of a share, if the parts of its response are made one after the other and wait for the rest. Its
+/// What one request holds of a share, while the parts of its response wait for a commit or for one another. Its
 /// <see cref="RequestContext"/> gives it back, however the request ends. Can be used from any lane.
 /// </summary>
 /// <param name="share">The share.</param>
@@ -9,6 +9,9 @@ namespace Sluice.Server.Network;
 internal sealed class HeldMemory(WaitingRequests share, long requestBytes)
 {
     private const long Released = long.MinValue / 2;
+
+    /// <summary>Smaller parts are not counted, because the request has paid for them, and all loops use the counter of the share.</summary>
+    private const int SmallBytes = 500;
 
     private readonly long _requestBytes = requestBytes;
     private long _bytes = requestBytes;
@@ -21,9 +24,13 @@ internal sealed class HeldMemory(WaitingRequests share, long requestBytes)
     /// <summary>Counts a part that was made, unless the request has ended meanwhile.</summary>
     public void Add(long bytes)
     {
+        if (bytes <= SmallBytes) return;
         share.Add(bytes);
         if (Interlocked.Add(ref _bytes, bytes) < 0) share.Release(bytes);
     }
 
-    public void Release() => share.Release(Interlocked.Exchange(ref _bytes, Released));
+    public void Release()
+    {
+        if (Interlocked.Exchange(ref _bytes, Released) is > 0 and long bytes) share.Release(bytes);
+    }
 }

@@ -14,10 +14,17 @@ internal abstract class GroupHandler<TRequest, TResponse>(GroupCoordinator coord
     /// <summary>Smaller requests are not counted: a connection has only one of them at a time.</summary>
     private const int LargeBytes = 4 * 1024;
 
+    /// <summary>Estimates the memory of a response. Null if responses are never much larger than their requests.</summary>
+    protected virtual Func<TResponse, long>? BytesOf => null;
+
     protected sealed override void Handle(RequestContext context, BrokerView view, TRequest request)
     {
+        if (BytesOf is not null) context.Held = new HeldMemory(coordinator.Requests, requestBytes: 0);
         var call = new GroupCall<TResponse>(
-            context, (shard, to, decision) => Decide(shard, to, request, decision), error => Refuse(request, error), context.Respond);
+            context, (shard, to, decision) => Decide(shard, to, request, decision), error => Refuse(request, error), context.Respond)
+        {
+            BytesOf = BytesOf,
+        };
         if (context.Frame.Length > LargeBytes)
         {
             long heldBytes = context.HeldBytes;

@@ -12,6 +12,9 @@ internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator coordinator
 {
     public override ApiKey Key => ApiKey.ConsumerGroupHeartbeat;
 
+    protected override Func<ConsumerGroupHeartbeatResponse, long> BytesOf => static response =>
+        response.Assignment?.TopicPartitions.Sum(static topic => 100 + (sizeof(int) * (long)topic.Partitions.Count)) ?? 0;
+
     protected override string GroupOf(ConsumerGroupHeartbeatRequest request) => request.GroupId;
 
     protected override void Decide(

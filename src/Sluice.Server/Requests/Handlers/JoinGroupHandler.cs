@@ -11,6 +11,8 @@ internal sealed class JoinGroupHandler(GroupCoordinator coordinator) : GroupHand
 {
     public override ApiKey Key => ApiKey.JoinGroup;
 
+    protected override Func<JoinGroupResponse, long> BytesOf => static response => 64L * response.Members.Count;
+
     protected override string GroupOf(JoinGroupRequest request) => request.GroupId;
 
     protected override void Decide(

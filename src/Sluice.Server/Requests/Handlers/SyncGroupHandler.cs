@@ -11,6 +11,8 @@ internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : GroupHand
 {
     public override ApiKey Key => ApiKey.SyncGroup;
 
+    protected override Func<SyncGroupResponse, long> BytesOf => static response => response.Assignment.Length;
+
     protected override string GroupOf(SyncGroupRequest request) => request.GroupId;
 
     protected override void Decide(
