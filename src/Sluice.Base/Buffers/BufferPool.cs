@@ -101,7 +101,8 @@ public sealed class BufferPool(long keepBytes = 16 << 20, long keepLargeBytes = 
         buffer.Free();
     }
 
-    internal void Count(int bytes)
+    /// <summary>Counts memory as rented, or with a negative number as released, although it is no buffer of its own.</summary>
+    public void Count(int bytes)
     {
         lock (_lock) CountLocked(bytes);
     }

@@ -21,13 +21,13 @@ internal sealed class BufferSweep(MemoryBudget memory)
     {
         if (!memory.IsOverdrawn || now < _next) return;
         _next = now.PlusMs(PauseMs);
-        ClientConnection[] holders = [.. connections.Where(static one => one.SlabBytes > 0).OrderBy(static one => one.LastActivity)];
+        ClientConnection[] holders = [.. connections.Where(static one => one.BufferBytes > 0).OrderBy(static one => one.LastActivity)];
         long excessBytes = Math.Min(
-            memory.ExcessBytes - (memory.OverdraftBytes / 2), holders.Sum(static one => one.SlabBytes) - (memory.OverdraftBytes / 8));
+            memory.ExcessBytes - (memory.OverdraftBytes / 2), holders.Sum(static one => one.BufferBytes) - (memory.OverdraftBytes / 8));
         foreach (ClientConnection connection in holders)
         {
             if (excessBytes <= 0) return;
-            excessBytes -= connection.SlabBytes;
+            excessBytes -= connection.BufferBytes;
             connection.Close(CloseReason.HoldsBuffers);
         }
     }

@@ -116,7 +116,7 @@ internal sealed class ClientConnection
     internal int? MissingBytes => _input.LargeMissingBytes;
 
     /// <summary>The memory for responses that were not sent yet, and for small requests that have not started yet.</summary>
-    internal long SlabBytes => (_output.Slabs + (_input.HoldsSlab ? 1L : 0)) * BufferPool.SlabBytes;
+    internal long BufferBytes => _output.HeldBytes + (_input.HoldsSlab ? BufferPool.SlabBytes : 0);
 
     /// <inheritdoc cref="ConnectionDeadline.LastActivity"/>
     internal Instant LastActivity => _deadline.LastActivity;

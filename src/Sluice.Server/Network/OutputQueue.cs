@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Sluice.Base.Buffers;
 using Sluice.Base.Transports;
 
@@ -32,8 +33,8 @@ internal sealed class OutputQueue(BufferPool pool)
     /// <summary>The number of bytes that were not sent yet.</summary>
     internal long PendingBytes { get; private set; }
 
-    /// <summary>The number of slabs that hold these bytes.</summary>
-    internal int Slabs { get; private set; }
+    /// <summary>The memory that holds these bytes: slabs, and the list of parts.</summary>
+    internal long HeldBytes { get; private set; }
 
     internal bool IsEmpty => _count == 0;
 
@@ -213,7 +214,7 @@ internal sealed class OutputQueue(BufferPool pool)
 
         NativeBuffer slab = pool.Rent();
         Add(new Part { Buffer = slab, OwnsBuffer = true });
-        Slabs++;
+        HeldBytes += BufferPool.SlabBytes;
         return slab.Span;
     }
 
@@ -241,7 +242,7 @@ internal sealed class OutputQueue(BufferPool pool)
         else if (part.OwnsBuffer)
         {
             part.Buffer.Release();
-            Slabs--;
+            HeldBytes -= BufferPool.SlabBytes;
         }
 
         part = default;
@@ -252,9 +253,13 @@ internal sealed class OutputQueue(BufferPool pool)
     /// <summary>Changes to another array, or back to the small one. The present one must be cleared.</summary>
     private void UseParts(Part[]? rented)
     {
+        _first = 0;
+        if (rented == _manyParts) return;
+        int change = ((rented?.Length ?? 0) - (_manyParts?.Length ?? 0)) * Unsafe.SizeOf<Part>();
+        HeldBytes += change;
+        pool.Count(change);
         if (_manyParts is not null) ArrayPool<Part>.Shared.Return(_manyParts);
         _manyParts = rented;
-        _first = 0;
     }
 
     /// <summary>The bytes from Start to End of a slab or of a file region.</summary>

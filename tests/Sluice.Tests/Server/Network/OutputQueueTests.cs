@@ -48,9 +48,10 @@ public sealed class OutputQueueTests
             queue.Append(file.Region(0, 1000));
         }
 
-        Assert.Equal((1, BufferPool.SlabBytes), (queue.Slabs, pool.RentedBytes));
+        Assert.Equal(queue.HeldBytes, pool.RentedBytes);
+        Assert.InRange(pool.RentedBytes, 2 * BufferPool.SlabBytes, 3 * BufferPool.SlabBytes); // the list of parts counts, too
         queue.Clear();
-        Assert.Equal((0, 0), (queue.Slabs, pool.RentedBytes));
+        Assert.Equal((0, 0), (queue.HeldBytes, pool.RentedBytes));
     }
 
     [Fact]
@@ -140,7 +141,7 @@ public sealed class OutputQueueTests
         var queue = new OutputQueue(pool);
         for (int i = 0; i < 1000; i++) queue.Append(file.Region(i, 40_000));
 
-        Assert.Equal(0, pool.RentedBytes);
+        Assert.InRange(pool.RentedBytes, 0, BufferPool.SlabBytes - 1); // only the list of parts
         Assert.Equal(1000, file.Held);
         queue.Clear();
         Assert.Equal(0, file.Held);
