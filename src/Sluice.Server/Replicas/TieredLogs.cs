@@ -1,3 +1,4 @@
+using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Storage.Disks;
@@ -12,9 +13,14 @@ namespace Sluice.Server.Replicas;
 /// </summary>
 internal static class TieredLogs
 {
+    private const string DefaultManager = ".TopicBasedRemoteLogMetadataManager";
+
     /// <summary>Throws if a directory has such a log. Must run before any log is opened.</summary>
-    public static void RequireNone(IEnumerable<LogDirectory> directories, MetadataImage image)
+    public static void RequireNone(IEnumerable<LogDirectory> directories, MetadataImage image, ConfigLayers settings)
     {
+        // Sluice's own checkpoint can be behind after a crash. So it is only looked at if Kafka may have kept track of tiered segments.
+        bool usesTopic = settings.String("remote.log.metadata.manager.class.name")!.EndsWith(DefaultManager, StringComparison.Ordinal);
+        if (usesTopic && image.Topics.Find("__remote_log_metadata") is null) return;
         HashSet<string> tiered = [.. image.Configs.Resources.Keys.Where(IsTieredTopic).Select(static topic => topic.Name)];
         if (tiered.Count == 0) return;
         foreach (LogDirectory directory in directories.Where(static directory => !directory.IsOffline))

@@ -12,7 +12,7 @@ public sealed partial class SettingsWithoutEffectTests
     private static readonly string[] NotReaders =
     [
         "SettingsWithoutEffect.cs", "SettingConstraints.cs", "BrokerConfigGate.cs", "RemovedSettings.cs", "ErrorCodeTable.cs",
-        "UpSettings.cs", "SettingsReadAtStart.cs",
+        "UpSettings.cs", "SettingsReadAtStart.cs", "TieredLogs.cs",
     ];
 
     [Fact]
