@@ -43,7 +43,12 @@ internal static class GroupConversion
         var topics =
             new SortedSet<string>(members.SelectMany(static member => member.Metadata.SubscribedTopicNames), StringComparer.Ordinal);
         foreach (var member in members) ConsumerGroupRecords.WriteMember(id, member.Id, member.Metadata, preview);
-        ConsumerGroupRecords.WriteEpoch(id, epoch, MetadataHash.Of(topics, decision.Cluster), preview);
+
+        // The classic group may have been about to rebalance. A static member that only takes its own place would not make up for that.
+        long assignedCount =
+            members.Sum(member => CountSubscribed(member.Assigned, [.. member.Metadata.SubscribedTopicNames], decision.Cluster));
+        bool isComplete = assignedCount == topics.Sum(topic => (long)(decision.Cluster.FindTopic(topic)?.PartitionCount ?? 0));
+        ConsumerGroupRecords.WriteEpoch(id, isComplete ? epoch : epoch + 1, MetadataHash.Of(topics, decision.Cluster), preview);
         foreach (var member in members) ConsumerGroupRecords.WriteTarget(id, member.Id, member.Assigned, preview);
         ConsumerGroupRecords.WriteAssignmentEpoch(id, epoch, timestampMs: 0, preview);
         foreach (var member in members)
@@ -65,6 +70,9 @@ internal static class GroupConversion
 
         bool Take(AssignedPartition partition) => taken.Add((partition.TopicId, partition.Partition));
     }
+
+    private static long CountSubscribed(PartitionSet partitions, HashSet<string> topics, IClusterView cluster) =>
+        partitions.Where(partition => cluster.FindTopic(partition.TopicId) is { } topic && topics.Contains(topic.Name)).Count;
 
     /// <summary>About what the records of the consumer group have for a member.</summary>
     private static long BytesOf(UpgradableMember member) => member.Assignment.Length

@@ -123,9 +123,14 @@ public sealed class OffsetStore
             Pending.Add(producerId, in key, offset);
             return;
         }
-        if (!Pending.IsEmpty) Pending.Supersede(in key);
-        if (offset is { } committed) Set(in key, in committed);
-        else Remove(in key);
+        if (offset is { } committed)
+        {
+            if (!Pending.IsEmpty) Pending.Supersede(in key);
+            Set(in key, in committed);
+            return;
+        }
+        Pending.Delete(in key);
+        Remove(in key);
     }
 
     internal void OnTransactionEnded(long producerId, bool isCommitted)

@@ -9,7 +9,7 @@ internal sealed class PendingOffsets
     /// <summary>What producers have written for each group and partition, in the order of the log.</summary>
     private readonly Dictionary<string, Dictionary<(string Topic, int Partition), List<PendingOffset>>> _groups = [];
 
-    private readonly Dictionary<long, List<OffsetKey>> _producers = [];
+    private readonly Dictionary<long, HashSet<OffsetKey>> _producers = [];
 
     public bool IsEmpty => _producers.Count == 0;
 
@@ -29,7 +29,7 @@ internal sealed class PendingOffsets
             partitions.Add((key.Topic, key.Partition), pending = []);
         if (pending.RemoveAll(other => other.ProducerId == producerId) == 0)
         {
-            if (!_producers.TryGetValue(producerId, out List<OffsetKey>? keys)) _producers.Add(producerId, keys = []);
+            if (!_producers.TryGetValue(producerId, out HashSet<OffsetKey>? keys)) _producers.Add(producerId, keys = []);
             keys.Add(key);
         }
         pending.Add(new PendingOffset(producerId, offset));
@@ -43,10 +43,18 @@ internal sealed class PendingOffsets
         if (Find(key.Group, key.Topic, key.Partition) is { } pending) Supersede(pending, pending.Count);
     }
 
+    /// <summary>The offset of the partition was deleted. Open transactions don't keep anybody from fetching it any more.</summary>
+    public void Delete(in OffsetKey key)
+    {
+        if (Find(key.Group, key.Topic, key.Partition) is not { } pending) return;
+        foreach (PendingOffset offset in pending) _producers[offset.ProducerId].Remove(key);
+        Remove(key);
+    }
+
     /// <summary>The transaction of a producer has ended. Returns the offsets that take effect now.</summary>
     public IReadOnlyList<(OffsetKey Key, CommittedOffset Offset)> End(long producerId, bool isCommitted)
     {
-        if (!_producers.Remove(producerId, out List<OffsetKey>? keys)) return [];
+        if (!_producers.Remove(producerId, out HashSet<OffsetKey>? keys)) return [];
         var effective = new List<(OffsetKey, CommittedOffset)>();
         foreach (OffsetKey key in keys)
         {

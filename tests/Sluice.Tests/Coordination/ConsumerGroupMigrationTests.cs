@@ -324,7 +324,7 @@ public sealed class ConsumerGroupMigrationTests
         SendJoin(Join("", FooSubscription).MemberId, FooSubscription);
         var x = new TestConsumer(_fixture, "group", "x");
         x.Join(new ConsumerGroupHeartbeatRequest { SubscribedTopicRegex = "fo.*" });
-        Assert.Equal((ErrorCode.None, 1), (x.Error, x.Epoch));
+        Assert.Equal((ErrorCode.None, 2), (x.Error, x.Epoch));
         _fixture.Advance(5_000);
         Assert.Equal(ErrorCode.None, x.Heartbeat().Error);
     }
@@ -478,6 +478,19 @@ public sealed class ConsumerGroupMigrationTests
         Join("c", FooSubscription, protocol: "range,range");
         a.Leave();
         Assert.Equal(0, Join("c", FooSubscription).ErrorCode);
+    }
+
+    [Fact]
+    public void An_upgrade_by_a_static_member_assigns_the_partitions_that_had_no_owner()
+    {
+        GroupFixture.Call<JoinGroupResponse> join = SendJoin("", FooSubscription, instance: "i");
+        _fixture.Advance(3_000);
+        Sync(join.Response.MemberId, 1, (join.Response.MemberId, AllOfFoo));
+        _fixture.SetTopic("foo", 8);
+
+        TestConsumer restarted = new TestConsumer(_fixture, "group", "a") { InstanceId = "i" }.Join("foo");
+
+        Assert.Equal(8, restarted.Assigned.Count);
     }
 
     private static string SubscriptionTo(List<string> topics)

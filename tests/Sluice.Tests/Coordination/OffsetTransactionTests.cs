@@ -68,6 +68,7 @@ public sealed class OffsetTransactionTests
         _shard.WriteInTransaction(Producer, "g", "orders", 3, 53);
 
         _shard.Run((shard, decision) => shard.Offsets.WriteDeletions("g", decision));
+        Assert.Equal([ErrorCode.None, ErrorCode.None], FetchStable(0, 3));
         _shard.Shard.OnTransactionEnded(Producer, isCommitted: true);
 
         Assert.Empty(_shard.Shard.Offsets.Groups);
