@@ -2,7 +2,7 @@ using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Partitions;
 
-/// <summary>Receives the result of a batch that was given to an <see cref="AppendStage"/>.</summary>
+/// <summary>Receives the result of a batch that was given to an <see cref="AppendCollector"/>.</summary>
 internal interface IStagedBatchOwner
 {
     /// <summary>

@@ -8,7 +8,7 @@ namespace Sluice.Server.Partitions;
 /// The batches that a processor loop has collected for one partition within a step, and their owners. The partition appends them together.
 /// Then the processor loop notifies the owners and reuses the object.
 /// </summary>
-internal sealed class StagedBatches(AppendStage stage) : PartitionWork, ILaneWork
+internal sealed class StagedBatches(AppendCollector collector) : PartitionWork, ILaneWork
 {
     /// <summary>
     /// The size of one append. More batches are divided, so that consumers can read the first ones early, and so that a write takes long
@@ -57,9 +57,9 @@ internal sealed class StagedBatches(AppendStage stage) : PartitionWork, ILaneWor
             while (done < _count)
             {
                 int end = EndOfAppend(done);
-                Instant began = stage.Clock();
+                Instant began = collector.Clock();
                 AppendOutcome outcome = _partition!.Append(_batches.AsSpan(done..end), AppendOrigin.Client, null, lane, began, _wake);
-                log.Directory.OnWrite(began, stage.Clock());
+                log.Directory.OnWrite(began, collector.Clock());
                 for (; done < end; done++) _owners[done].Outcome = outcome;
             }
         }
@@ -74,7 +74,7 @@ internal sealed class StagedBatches(AppendStage stage) : PartitionWork, ILaneWor
     public override void OnDoneLater() => _loop!.Post(this);
 
     /// <inheritdoc/>
-    void ILaneWork.Run(Lane lane) => stage.Finish(this);
+    void ILaneWork.Run(Lane lane) => collector.Finish(this);
 
     /// <summary>Passes its result to every owner, and clears the lists.</summary>
     public void NotifyOwners()

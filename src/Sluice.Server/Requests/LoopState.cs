@@ -11,7 +11,7 @@ namespace Sluice.Server.Requests;
 internal sealed class LoopState(Action<Partition> requestFlush, int maxPlainBytes, long maxWaitingFetchBytes, TimeProvider time)
 {
     /// <summary>Batches that are written at the end of the loop's step.</summary>
-    public AppendStage Appends { get; } = new(time);
+    public AppendCollector Appends { get; } = new(time);
 
     /// <summary>Produce operations that can be used again.</summary>
     public ProducePool Produces { get; } = new(requestFlush);

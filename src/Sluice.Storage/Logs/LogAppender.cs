@@ -103,7 +103,7 @@ internal sealed class LogAppender(LogState state)
         return batch.Error == ErrorCode.None;
     }
 
-    private bool MustRoll(in BatchAppend batch, long nowMs) => state.Segments.Active.MustRoll(new RollQuestion(state.Settings)
+    private bool MustRoll(in BatchAppend batch, long nowMs) => new RollPolicy(state.Settings)
     {
         BatchBytes = batch.Bytes.Length,
         PendingBytes = _groupBytes,
@@ -112,7 +112,7 @@ internal sealed class LogAppender(LogState state)
         NowMs = nowMs,
         JitterMs = state.SegmentJitterMs,
         FirstPendingTimestampMs = _firstPendingTimestampMs,
-    });
+    }.MustRoll(state.Segments.Active, state.Directory.IndexBudget);
 
     private void Stage(ref BatchAppend batch, AppendOrigin origin, long nowMs)
     {

@@ -14,9 +14,6 @@ namespace Sluice.Storage.Segments;
 /// </summary>
 internal sealed class LogSegment
 {
-    /// <summary>Smaller segments don't end early if there are too many segments.</summary>
-    private const int SmallBytes = 1 << 20;
-
     private readonly string _directory;
     private readonly IndexBudget _budget;
     private readonly SpareSpace _spare = new();
@@ -171,18 +168,6 @@ internal sealed class LogSegment
     public void CutSpare()
     {
         if (_spare.IsBehind(SizeBytes)) CutBack();
-    }
-
-    /// <summary>Returns true if a batch must go into a new segment.</summary>
-    public bool MustRoll(in RollQuestion question)
-    {
-        var settings = question.Settings;
-        if (question.LastOffset - BaseOffset > int.MaxValue) return true;
-        long used = SizeBytes + question.PendingBytes;
-        if (used == 0) return false;
-        if (used > (long)settings.SegmentBytes - question.BatchBytes) return true;
-        if (used < SmallBytes && _budget.IsExceeded) return false;
-        return HasAged(in question) || Offsets.IsFull(settings.SegmentIndexBytes) || Times.IsFull(settings.SegmentIndexBytes);
     }
 
     /// <summary>Returns true if <paramref name="batches"/> more index entries might fill an index.</summary>
@@ -449,13 +434,6 @@ internal sealed class LogSegment
         };
 
     private string PathOf(string suffix) => SegmentFiles.Path(_directory, BaseOffset, suffix);
-
-    private bool HasAged(in RollQuestion question)
-    {
-        long firstMs = SizeBytes > 0 ? FirstTimestampMs() : question.FirstPendingTimestampMs;
-        long waitedMs = firstMs >= 0 ? question.MaxTimestampMs - firstMs : question.NowMs - CreatedMs;
-        return waitedMs > question.Settings.MaxSegmentMs - question.JitterMs;
-    }
 
     private void LoadFirstTimestamp()
     {

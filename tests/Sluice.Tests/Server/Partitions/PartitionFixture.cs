@@ -25,7 +25,7 @@ internal sealed class PartitionFixture : IDirectoryLanes, IStagedBatchOwner, IDi
         Loop = Create("loop-0");
         OtherLoop = Create("loop-1");
         DirectoryLane = Create("append");
-        Stage = new AppendStage(_time);
+        Stage = new AppendCollector(_time);
         Partition = new Partition(LogFixture.Name, LogFixture.TopicId, _log.Log, new PartitionServices(this, flushBeforeAck)
         {
             LeaderThrottle = new ReplicationThrottle(samples: 11, windowSeconds: 1, _time),
@@ -46,7 +46,7 @@ internal sealed class PartitionFixture : IDirectoryLanes, IStagedBatchOwner, IDi
 
     public Lane DirectoryLane { get; }
 
-    public AppendStage Stage { get; }
+    public AppendCollector Stage { get; }
 
     public Partition Partition { get; }
 
@@ -62,7 +62,7 @@ internal sealed class PartitionFixture : IDirectoryLanes, IStagedBatchOwner, IDi
     public void Lead(int epoch) => Partition.Lead(1, new PartitionAssignment(epoch, epoch, [1], [1], IsRecovering: false), Loop);
 
     /// <summary>Stages a batch as a processor loop does.</summary>
-    public void Add(int slot, AppendStage? stage = null)
+    public void Add(int slot, AppendCollector? stage = null)
     {
         BatchAppend batch = new Batch().Append();
         (stage ?? Stage).Add(Partition, batch.Bytes, batch.Header, this, slot);

@@ -49,7 +49,7 @@ public sealed class WriterTokenTests : IDisposable
     public void Work_that_arrives_during_a_write_is_done_next()
     {
         List<string> done = [];
-        var other = new AppendStage(new ManualTimeProvider());
+        var other = new AppendCollector(new ManualTimeProvider());
         _fixture.Partition.Submit(new LogTask((log, _) =>
         {
             _fixture.Add(0, other);

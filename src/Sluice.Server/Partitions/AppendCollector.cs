@@ -10,7 +10,7 @@ namespace Sluice.Server.Partitions;
 /// Collects the batches that arrive within one step of a processor loop, and appends them at the end of the step. So there is one write for
 /// each partition instead of one for each request, which makes small produce requests much cheaper. Owned by the processor loop.
 /// </summary>
-internal sealed class AppendStage(TimeProvider time)
+internal sealed class AppendCollector(TimeProvider time)
 {
     private readonly Dictionary<Partition, StagedBatches> _byPartition = new(ReferenceEqualityComparer.Instance);
     private readonly Stack<StagedBatches> _spare = new();
