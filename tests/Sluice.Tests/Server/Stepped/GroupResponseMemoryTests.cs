@@ -11,10 +11,12 @@ public sealed class GroupResponseMemoryTests
     private const int ShareBytes = 4 << 20;
     private const int Offsets = 1000;
 
-    private readonly SteppedNode _node = SteppedNode.Running(
-        options: SteppedOptions.With(
-            ("offsets.topic.replication.factor", "1"), ("offsets.topic.num.partitions", "1"), ("sluice.log.flush.before.ack", "true"))
-            with { MemoryBytes = 64L * ShareBytes });
+    private readonly SteppedNode _node = SteppedNode.Running(options: new SteppedOptions
+    {
+        MemoryBytes = 64L * ShareBytes,
+        Properties =
+            [("offsets.topic.replication.factor", "1"), ("offsets.topic.num.partitions", "1"), ("sluice.log.flush.before.ack", "true")],
+    });
 
     private readonly SteppedClient _client;
 
