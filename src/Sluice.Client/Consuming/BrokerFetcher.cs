@@ -189,7 +189,7 @@ internal sealed class BrokerFetcher(
 
     /// <summary>
     /// Returns true if the consumer has read, or has committed, what a later leader wrote. After a while, the leader is believed all the
-    /// same, because the epochs of a topic that was deleted and created again begin again.
+    /// same, because the epochs of a topic that was deleted and created again begin at 0.
     /// </summary>
     private bool IsFormerLeader(PlannedFetch fetch)
     {

@@ -209,7 +209,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
     {
         List<MemberProtocol> protocols = ProtocolsOf(request);
 
-        // The response may have been lost. But the leader of a stable group joins again when it wants to assign the partitions again.
+        // The response may have been lost. But the leader of a stable group joins again when it wants to reassign the partitions.
         bool isUnchanged = member.Supports(protocols);
         bool isRepeated = isUnchanged && (group.State == ClassicGroupState.CompletingRebalance
             || (group.State == ClassicGroupState.Stable && member.Id != group.Leader));
@@ -269,7 +269,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         }
         else if (member.Id == group.Leader)
         {
-            // Older clients would assign the partitions again if they knew that they are the leader.
+            // Older clients would reassign the partitions if they knew that they are the leader.
             response.Leader = oldId;
             response.Members = [];
         }
