@@ -24,7 +24,11 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool)
         try
         {
             ProduceRequestParser.Parse(ref body, context.ApiVersion, operation);
-            if (ProduceChecks.Check(operation, view) && !TryCheckBatches(operation, loop)) return;
+            if (ProduceChecks.Check(operation, view))
+            {
+                loop.RefusedFirstBatches.Check(operation, context.Loop.Lane.Now);
+                if (!TryCheckBatches(operation, loop)) return;
+            }
         }
         catch
         {
