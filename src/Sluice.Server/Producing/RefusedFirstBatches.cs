@@ -26,10 +26,11 @@ internal sealed class RefusedFirstBatches
         if (now >= _keptUntil) _lastRefused = null;
         foreach (ref readonly ProduceTopic topic in operation.Topics)
         {
+            uint? nameHash = null;
             foreach (ref ProducePartition slot in operation.SlotsOf(topic))
             {
                 bool mayMatter = slot.Error == ErrorCode.None ? _lastRefused is not null : IsTemporary(slot.Error);
-                if (mayMatter) Check(operation, topic, ref slot, now);
+                if (mayMatter) Check(operation, topic.Id, nameHash ??= Crc32C.Compute(operation.NameOf(topic)), ref slot, now);
             }
         }
     }
@@ -37,12 +38,11 @@ internal sealed class RefusedFirstBatches
     private static bool IsTemporary(ErrorCode error) => error
         is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotLeaderOrFollower or ErrorCode.NotEnoughReplicas;
 
-    private void Check(ProduceOperation operation, in ProduceTopic topic, ref ProducePartition slot, Instant now)
+    private void Check(ProduceOperation operation, Uuid topicId, uint nameHash, ref ProducePartition slot, Instant now)
     {
         ReadOnlySpan<byte> records = operation.Context.Frame.Span.Slice(slot.RecordsStart, Math.Max(0, slot.RecordsLength));
         if (!RecordBatchHeader.TryRead(records, out RecordBatchHeader header) || !header.HasProducerId) return;
-        var sender = new ProducerAtPartition(
-            header.ProducerId, header.ProducerEpoch, topic.Id, Crc32C.Compute(operation.NameOf(topic)), slot.Index);
+        var sender = new ProducerAtPartition(header.ProducerId, header.ProducerEpoch, topicId, nameHash, slot.Index);
         if (_lastRefused is null || !_lastRefused.TryGetValue(sender, out int refused))
         {
             if (slot.Error == ErrorCode.None || header.BaseSequence != 0 || _lastRefused?.Count >= MaxEntries) return;
@@ -59,5 +59,10 @@ internal sealed class RefusedFirstBatches
     }
 
     /// <summary>A producer and a partition. A request names a topic by its id or by its name, and the topic may not exist yet.</summary>
-    private readonly record struct ProducerAtPartition(long ProducerId, short Epoch, Uuid TopicId, uint NameHash, int Partition);
+    private readonly record struct ProducerAtPartition(long ProducerId, short Epoch, Uuid TopicId, uint NameHash, int Partition)
+    {
+        /// <summary>Clients choose all of these values, so the default hash would let them make entries collide.</summary>
+        public override int GetHashCode() =>
+            HashCode.Combine(new Uuid((ulong)ProducerId, ((ulong)NameHash << 32) | (uint)Partition), TopicId, Epoch);
+    }
 }

@@ -85,7 +85,15 @@ internal static class ProducerSnapshots
     public static IEnumerable<long> ReadOpenTransactions(LogState state, long offset)
     {
         var entries = new List<ProducerEntry>();
-        TryRead(state, offset, entries);
+        try
+        {
+            TryRead(state, offset, entries);
+        }
+        catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
+        {
+            return []; // Its segment has just been deleted.
+        }
+
         return entries.Where(static entry => entry.Data.InTransaction).Select(static entry => entry.ProducerId);
     }
 

@@ -1,6 +1,7 @@
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Records;
 using Sluice.Storage.Compaction;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
@@ -156,6 +157,20 @@ public sealed class LogCompactionTests
         }
 
         Assert.Null(log.Fixture.Recover(logStart: 1).FirstOpenOffset);
+    }
+
+    [Fact]
+    public void A_snapshot_that_disappears_during_a_round_does_not_take_the_directory_offline()
+    {
+        using var log = new KeyedLog();
+        log.WriteInTransaction(7, 0, "a=1");
+        log.Roll();
+        log.End(7, isCommit: true);
+        log.Roll();
+        log.Fixture.Memory.Faults = new NthOperationFault(DiskOperationKind.Open, 1, new DiskFault(DiskFailure.NotFound), ".snapshot");
+
+        Assert.Equal(CompactionStep.Done, log.CompactOnly());
+        Assert.False(log.Fixture.Directory.IsOffline);
     }
 
     [Fact]
