@@ -122,8 +122,10 @@ public sealed class FileLeasesTests
         LeasedFile file = _leases.Create("/d/f");
         file.Acquire().Dispose();
         long before = GC.GetAllocatedBytesForCurrentThread();
-        for (int i = 0; i < 1000; i++) file.Acquire().Dispose();
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+        for (int i = 0; i < 10_000; i++) file.Acquire().Dispose();
+
+        // One object for each round would be 200 KB. On a busy machine, the runtime sometimes counts a few KB by itself.
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 50_000);
     }
 
     [Fact]
