@@ -108,16 +108,20 @@ public sealed class SerdeRegistryTests
     {
         ISerde<Order> serde = SerdeRegistry.Default.Get<Order>();
         var writer = new Sluice.Serialization.ScratchWriter();
-        long before = 0;
-        for (int i = 0; i < 10_000; i++)
+        long least = long.MaxValue;
+        for (int attempt = 1; attempt <= 5; attempt++) // on a busy machine, the runtime sometimes counts a few KB by itself
         {
-            if (i == 1000) before = GC.GetAllocatedBytesForCurrentThread();
-            writer.Reset();
-            serde.Serialize(Sample, writer, SerdeExtensions.Value);
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            for (int i = 0; i < 2_000; i++)
+            {
+                writer.Reset();
+                serde.Serialize(Sample, writer, SerdeExtensions.Value);
+            }
+
+            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
         }
 
-        // One object for each round would be 200 KB. On a busy machine, the runtime sometimes counts a few KB by itself.
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 50_000);
+        Assert.Equal(0, least);
     }
 
     private static string Text(byte[] bytes) => Encoding.UTF8.GetString(bytes);

@@ -227,12 +227,16 @@ public sealed class PartitionLeaderTests
     {
         PartitionLeader leader = Lead([1, 2, 3], [1, 2, 3]);
         Step(leader, 1);
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        for (int i = 2; i < 10_000; i++) Step(leader, i);
+        long least = long.MaxValue;
+        for (int attempt = 1; attempt <= 5; attempt++) // on a busy machine, the runtime sometimes counts a few KB by itself
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            for (int i = 0; i < 2_000; i++) Step(leader, (attempt * 2_000) + i);
+            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+        }
 
-        // One object for each round would be 200 KB. On a busy machine, the runtime sometimes counts a few KB by itself.
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 50_000);
-        Assert.Equal(9_999, leader.HighWatermark);
+        Assert.Equal(0, least);
+        Assert.Equal(11_999, leader.HighWatermark);
     }
 
     private static void Step(PartitionLeader leader, int i)

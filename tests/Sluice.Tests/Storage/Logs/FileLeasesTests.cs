@@ -121,11 +121,15 @@ public sealed class FileLeasesTests
     {
         LeasedFile file = _leases.Create("/d/f");
         file.Acquire().Dispose();
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        for (int i = 0; i < 10_000; i++) file.Acquire().Dispose();
+        long least = long.MaxValue;
+        for (int attempt = 1; attempt <= 5; attempt++) // on a busy machine, the runtime sometimes counts a few KB by itself
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            for (int i = 0; i < 1_000; i++) file.Acquire().Dispose();
+            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+        }
 
-        // One object for each round would be 200 KB. On a busy machine, the runtime sometimes counts a few KB by itself.
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 50_000);
+        Assert.Equal(0, least);
     }
 
     [Fact]
