@@ -46,7 +46,7 @@ public sealed class ClusterBalanceTests : IDisposable
         string nobody = $"127.0.0.1:{ServerProperties.FreePort()}";
         ProgramResult result = SluiceProgram.Run("cluster", "balance", "--bootstrap-server", nobody);
         Assert.Equal(1, result.ExitCode);
-        Assert.Equal($"No broker answers at {nobody}: Connection refused.\n", result.Error);
+        Assert.Equal($"Cannot connect to a broker at {nobody}: Connection refused.\n", result.Error);
     }
 
     private static ProgramResult Balance(RunningSluice node, params string[] more) =>

@@ -46,5 +46,5 @@ internal sealed class QuotaChange(string user, double value) : ControllerWork<Al
 
     public override void OnResponse(AlterClientQuotasResponse response, Lane lane) => Error = (ErrorCode)response.Entries[0].ErrorCode;
 
-    public override void Refuse(ErrorCode error, Lane lane) => Error = error;
+    public override void OnRefused(ErrorCode error, Lane lane) => Error = error;
 }

@@ -35,5 +35,5 @@ internal sealed class VoterChange(RaftMessage change) : ControllerWork<object>
 
     public override void OnResponse(object response, Lane lane) => Error = _decided;
 
-    public override void Refuse(ErrorCode error, Lane lane) => Error = error;
+    public override void OnRefused(ErrorCode error, Lane lane) => Error = error;
 }

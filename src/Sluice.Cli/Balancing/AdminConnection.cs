@@ -33,17 +33,17 @@ internal sealed class AdminConnection : IDisposable
         {
             _socket.Dispose();
             string reason = e is SocketException ? e.Message : "connecting took too long";
-            throw new IOException($"No broker answers at {_address}: {reason}.", e);
+            throw new IOException($"Cannot connect to a broker at {_address}: {reason}.", e);
         }
     }
 
     /// <summary>Sends a request and waits for its response.</summary>
-    public TResponse Ask<TResponse>(ApiKey key, short version, IMessage request)
+    public TResponse Send<TResponse>(ApiKey key, short version, IMessage request)
         where TResponse : class, IMessage, new()
     {
         try
         {
-            Send(key, version, request);
+            WriteRequest(key, version, request);
             byte[] frame = ReceiveFrame();
             var reader = new WireReader(frame, int.MaxValue);
             new ResponseHeader().Read(ref reader, HeaderVersions.Response(key, version));
@@ -53,17 +53,17 @@ internal sealed class AdminConnection : IDisposable
         }
         catch (SocketException e)
         {
-            throw new IOException($"The broker at {_address} did not answer {key}: {e.Message}.", e);
+            throw new IOException($"The broker at {_address} did not respond to {key}: {e.Message}.", e);
         }
         catch (WireFormatException e)
         {
-            throw new IOException($"The broker at {_address} answered {key} with something else: {e.Message}", e);
+            throw new IOException($"The broker at {_address} sent an invalid response to {key}: {e.Message}", e);
         }
     }
 
     public void Dispose() => _socket.Dispose();
 
-    private void Send(ApiKey key, short version, IMessage request)
+    private void WriteRequest(ApiKey key, short version, IMessage request)
     {
         _writer.Reset();
         _writer.ReserveInt32();

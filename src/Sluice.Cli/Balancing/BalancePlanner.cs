@@ -107,20 +107,20 @@ internal sealed class BalancePlanner
         {
             _blocked.Clear();
             hasMoved = false;
-            while (Step(fits)) hasMoved = true;
+            while (TryMoveOne(fits)) hasMoved = true;
         }
         while (hasMoved);
     }
 
     /// <summary>Moves the cheapest replica from one broker to another if their numbers fit, if necessary by way of a third.</summary>
-    private bool Step(Func<int, int, bool> fits)
+    private bool TryMoveOne(Func<int, int, bool> fits)
     {
         (long Cost, (int Partition, int From, int To)[] Moves) best = (long.MaxValue, []);
         (int From, int[] Targets)[] pairs =
             [.. _active.Select(from => (from, TargetsOf(from, fits))).Where(static pair => pair.Item2.Length > 0)];
         foreach ((int from, int[] targets) in pairs)
         {
-            if (Cheapest(from, targets) is { } move && move.Cost < best.Cost) best = (move.Cost, [(move.Partition, from, move.To)]);
+            if (FindCheapestMove(from, targets) is { } move && move.Cost < best.Cost) best = (move.Cost, [(move.Partition, from, move.To)]);
         }
         if (best.Moves.Length == 0)
         {
@@ -128,7 +128,7 @@ internal sealed class BalancePlanner
             {
                 foreach (int middle in _active.Except([from, .. targets]))
                 {
-                    if (Cheapest(from, [middle]) is not { } first || Cheapest(middle, targets) is not { } second) continue;
+                    if (FindCheapestMove(from, [middle]) is not { } first || FindCheapestMove(middle, targets) is not { } second) continue;
                     if (first.Cost + second.Cost < best.Cost)
                         best = (first.Cost + second.Cost, [(first.Partition, from, middle), (second.Partition, middle, second.To)]);
                 }
@@ -141,7 +141,7 @@ internal sealed class BalancePlanner
     private int[] TargetsOf(int from, Func<int, int, bool> fits) =>
         [.. _active.Where(to => fits(_held[from].Count, _held[to].Count)).OrderBy(to => _held[to].Count)];
 
-    private (long Cost, int Partition, int To)? Cheapest(int from, int[] targets)
+    private (long Cost, int Partition, int To)? FindCheapestMove(int from, int[] targets)
     {
         int[] open = [.. targets.Where(to => !_blocked.Contains((from, to)))];
         if (open.Length == 0) return null;

@@ -21,14 +21,14 @@ internal static class BalanceReport
             to.WriteLine(state.UnderWay.Length > 0 ? "Nothing else needs to move." : "The cluster is balanced: nothing needs to move.");
             return;
         }
-        foreach (string line in Brokers(state, moves)) to.WriteLine(line);
+        foreach (string line in FormatBrokers(state, moves)) to.WriteLine(line);
         if (isDetailed)
-            foreach (ReplicaMove move in moves) to.WriteLine(Line(move));
-        to.WriteLine(Cost(moves));
+            foreach (ReplicaMove move in moves) to.WriteLine(FormatLine(move));
+        to.WriteLine(FormatCost(moves));
     }
 
     /// <summary>A number of bytes with a unit, such as <c>1.5 GB</c>.</summary>
-    public static string Size(long bytes)
+    public static string FormatSize(long bytes)
     {
         double value = bytes;
         int unit = 0;
@@ -36,7 +36,7 @@ internal static class BalanceReport
         return value.ToString(unit == 0 ? "0 " : "0.0 ", CultureInfo.InvariantCulture) + Units[unit];
     }
 
-    private static IEnumerable<string> Brokers(ClusterState state, ReplicaMove[] moves)
+    private static IEnumerable<string> FormatBrokers(ClusterState state, ReplicaMove[] moves)
     {
         Dictionary<PlannedPartition, int[]> changed = moves.ToDictionary(static move => move.From, static move => move.To);
         int[][] before = [.. state.Partitions.Select(static partition => partition.Replicas)];
@@ -59,16 +59,16 @@ internal static class BalanceReport
             string.Create(CultureInfo.InvariantCulture, $"{before.Count(counts)} -> {after.Count(counts)}");
     }
 
-    private static string Line(ReplicaMove move) => string.Create(
+    private static string FormatLine(ReplicaMove move) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{move.Partition}: {string.Join(',', move.From.Replicas)} -> {string.Join(',', move.To)}  ({Size(move.Bytes)})");
+        $"{move.Partition}: {string.Join(',', move.From.Replicas)} -> {string.Join(',', move.To)}  ({FormatSize(move.Bytes)})");
 
-    private static string Cost(ReplicaMove[] moves)
+    private static string FormatCost(ReplicaMove[] moves)
     {
         int leaders = moves.Count(static move => move.From.Replicas[0] != move.To[0]);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"Replicas to copy: {moves.Sum(static move => move.Added.Length)} ({Size(moves.Sum(static move => move.Bytes))}). "
+            $"Replicas to copy: {moves.Sum(static move => move.Added.Length)} ({FormatSize(moves.Sum(static move => move.Bytes))}). "
             + $"Partitions with another preferred leader: {leaders}.");
     }
 }

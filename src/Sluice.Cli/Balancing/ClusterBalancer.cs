@@ -6,7 +6,7 @@ namespace Sluice.Cli.Balancing;
 /// Carries out a plan. The cluster copies the replicas by itself; this class only starts moves, a few at a time, and watches them. So
 /// whoever stops it or loses the connection can run the same command again, which makes a plan for what is left.
 /// </summary>
-internal sealed class ClusterBalancer(ClusterAdmin admin, ProgressBar progress, Output output, CancellationToken stop)
+internal sealed class ClusterBalancer(BalanceAdmin admin, ProgressBar progress, Output output, CancellationToken stop)
 {
     private const int MaxAtOnce = 50;
     private const int PollMs = 250;
@@ -67,7 +67,7 @@ internal sealed class ClusterBalancer(ClusterAdmin admin, ProgressBar progress, 
         int count = _started.Count + waiting.Count;
         while (!stop.IsCancellationRequested)
         {
-            HashSet<TopicPartition> underWay = [.. admin.Reassignments().Keys];
+            HashSet<TopicPartition> underWay = [.. admin.ListReassignments().Keys];
             int finished = _started.Keys.Count(partition => !underWay.Contains(partition));
             if (count > 0)
             {
@@ -77,7 +77,7 @@ internal sealed class ClusterBalancer(ClusterAdmin admin, ProgressBar progress, 
                     finished == count ? 1 : Math.Min(share, 0.99),
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{finished} of {count} partitions, {BalanceReport.Size(copied)} of {BalanceReport.Size(total)}"));
+                        $"{finished} of {count} partitions, {BalanceReport.FormatSize(copied)} of {BalanceReport.FormatSize(total)}"));
             }
             if (waiting.Count == 0 && finished == _started.Count) return true;
             Start(waiting, MaxAtOnce - underWay.Count);
@@ -110,7 +110,7 @@ internal sealed class ClusterBalancer(ClusterAdmin admin, ProgressBar progress, 
         {
             try
             {
-                Dictionary<TopicPartition, long> sizes = admin.Sizes(broker.Key, broker.Select(static one => one.Move.Partition));
+                Dictionary<TopicPartition, long> sizes = admin.ReadSizes(broker.Key, broker.Select(static one => one.Move.Partition));
                 copied += broker.Sum(one => Math.Min(one.Move.From.Bytes, sizes.GetValueOrDefault(one.Move.Partition)));
             }
             catch (IOException e)

@@ -11,7 +11,7 @@ internal abstract class ClusterConnections : IDisposable
 {
     private readonly Dictionary<int, AdminConnection> _connections = [];
 
-    /// <summary>Asks the first broker that answers which brokers there are.</summary>
+    /// <summary>Asks the first broker that responds which brokers there are.</summary>
     /// <param name="bootstrapServers">HOST:PORT, or several with commas.</param>
     protected ClusterConnections(string bootstrapServers)
     {
@@ -23,7 +23,7 @@ internal abstract class ClusterConnections : IDisposable
             try
             {
                 using var connection = new AdminConnection(host, port);
-                var described = connection.Ask<DescribeClusterResponse>(
+                var described = connection.Send<DescribeClusterResponse>(
                     ApiKey.DescribeCluster, 2, new DescribeClusterRequest { EndpointType = 1, IncludeFencedBrokers = true });
                 if ((ErrorCode)described.ErrorCode == ErrorCode.MismatchedEndpointType)
                     throw new CommandFailedException($"{host}:{port} is the port of a controller. Name one for clients.");
@@ -45,7 +45,7 @@ internal abstract class ClusterConnections : IDisposable
     /// <summary>All brokers, also those that are fenced.</summary>
     public IReadOnlyList<DescribeClusterResponseBroker> Brokers { get; }
 
-    /// <summary>The ids of the brokers that can answer.</summary>
+    /// <summary>The ids of the brokers that can respond.</summary>
     public IEnumerable<int> LiveBrokers => Brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.BrokerId);
 
     public void Dispose()
@@ -53,8 +53,8 @@ internal abstract class ClusterConnections : IDisposable
         foreach (AdminConnection connection in _connections.Values) connection.Dispose();
     }
 
-    /// <summary>Asks any broker that answers.</summary>
-    protected TResponse AskAny<TResponse>(ApiKey key, short version, IMessage request)
+    /// <summary>Asks any broker that responds.</summary>
+    protected TResponse SendToAny<TResponse>(ApiKey key, short version, IMessage request)
         where TResponse : class, IMessage, new()
     {
         IOException? failure = null;
@@ -62,7 +62,7 @@ internal abstract class ClusterConnections : IDisposable
         {
             try
             {
-                return Ask<TResponse>(broker, key, version, request);
+                return Send<TResponse>(broker, key, version, request);
             }
             catch (IOException e)
             {
@@ -73,7 +73,7 @@ internal abstract class ClusterConnections : IDisposable
     }
 
     /// <summary>Asks one broker. A connection that has ended meanwhile is replaced once.</summary>
-    protected TResponse Ask<TResponse>(int broker, ApiKey key, short version, IMessage request)
+    protected TResponse Send<TResponse>(int broker, ApiKey key, short version, IMessage request)
         where TResponse : class, IMessage, new()
     {
         bool isReused = _connections.Remove(broker, out AdminConnection? connection);
@@ -84,7 +84,7 @@ internal abstract class ClusterConnections : IDisposable
         }
         try
         {
-            var response = connection.Ask<TResponse>(key, version, request);
+            var response = connection.Send<TResponse>(key, version, request);
             _connections[broker] = connection;
             return response;
         }
@@ -93,7 +93,7 @@ internal abstract class ClusterConnections : IDisposable
             connection.Dispose();
             if (!isReused) throw;
         }
-        return Ask<TResponse>(broker, key, version, request);
+        return Send<TResponse>(broker, key, version, request);
     }
 
     protected static void Check(string what, short error, string? message)

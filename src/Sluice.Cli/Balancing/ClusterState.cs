@@ -10,10 +10,10 @@ internal sealed record ClusterState(PlannedBroker[] Brokers, PlannedPartition[] 
     /// <param name="admin">The cluster.</param>
     /// <param name="leaving">The brokers that are to be emptied.</param>
     /// <param name="output">Gets a warning for each broker that does not tell the sizes of its replicas.</param>
-    public static ClusterState Read(ClusterAdmin admin, int[] leaving, Output output)
+    public static ClusterState Read(BalanceAdmin admin, int[] leaving, Output output)
     {
-        Dictionary<TopicPartition, int[]> replicas = admin.Replicas();
-        Dictionary<TopicPartition, ListPartitionReassignmentsResponsePartition> reassignments = admin.Reassignments();
+        Dictionary<TopicPartition, int[]> replicas = admin.ReadReplicas();
+        Dictionary<TopicPartition, ListPartitionReassignmentsResponsePartition> reassignments = admin.ListReassignments();
         Dictionary<TopicPartition, long> sizes = ReadSizes(admin, output);
         List<PlannedBroker> brokers = [.. admin.Brokers.Select(broker => new PlannedBroker(
             broker.BrokerId, broker.Rack,
@@ -40,14 +40,14 @@ internal sealed record ClusterState(PlannedBroker[] Brokers, PlannedPartition[] 
     }
 
     /// <summary>The size of each partition's largest replica, because others may still grow to it.</summary>
-    private static Dictionary<TopicPartition, long> ReadSizes(ClusterAdmin admin, Output output)
+    private static Dictionary<TopicPartition, long> ReadSizes(BalanceAdmin admin, Output output)
     {
         var sizes = new Dictionary<TopicPartition, long>();
         foreach (int broker in admin.LiveBrokers)
         {
             try
             {
-                foreach ((TopicPartition partition, long bytes) in admin.Sizes(broker))
+                foreach ((TopicPartition partition, long bytes) in admin.ReadSizes(broker))
                     sizes[partition] = Math.Max(bytes, sizes.GetValueOrDefault(partition));
             }
             catch (IOException e)

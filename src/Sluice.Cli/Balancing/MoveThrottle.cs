@@ -7,7 +7,7 @@ namespace Sluice.Cli.Balancing;
 /// Limits how fast moving replicas are copied. The rates are configurations of all brokers, and each topic names the replicas that they
 /// hold for, so that other replicas are not slowed down.
 /// </summary>
-internal sealed class MoveThrottle(ClusterAdmin admin, Output output)
+internal sealed class MoveThrottle(BalanceAdmin admin, Output output)
 {
     private const string LeaderRate = "leader.replication.throttled.rate";
     private const string FollowerRate = "follower.replication.throttled.rate";

@@ -49,7 +49,7 @@ internal sealed class ClusterCommand(Output output)
     {
         long? throttle = parsed.GetValue(_throttle);
         if (throttle <= 0) throw CommandFailedException.Usage("--throttle must be at least 1 byte per second.");
-        using var admin = new ClusterAdmin(parsed.GetValue(_servers)!);
+        using var admin = new BalanceAdmin(parsed.GetValue(_servers)!);
         if (parsed.GetValue(_cancel)) return Cancel(admin);
         bool isDryRun = parsed.GetValue(_dryRun);
         ClusterState state = ClusterState.Read(admin, [.. (parsed.GetValue(_remove) ?? []).Distinct()], output);
@@ -72,7 +72,7 @@ internal sealed class ClusterCommand(Output output)
     }
 
     /// <summary>Cancels all moves that are under way. Their partitions keep the replicas that they had.</summary>
-    private int Cancel(ClusterAdmin admin)
+    private int Cancel(BalanceAdmin admin)
     {
         ReplicaMove[] underWay = ClusterState.Read(admin, [], output).UnderWay;
         var refused = admin.Reassign(underWay.Select(static move => (move.Partition, (int[]?)null)));

@@ -34,9 +34,9 @@ internal sealed class NodeProcess
 
     public ClusterNode Node { get; }
 
-    public int Id => _process.Id;
+    public int ProcessId => _process.Id;
 
-    /// <summary>Lets the node stop in order, if it still runs.</summary>
+    /// <summary>Asks the node to stop, if it still runs. On Windows, the process is killed.</summary>
     public void Stop()
     {
         if (_process.HasExited) return;

@@ -40,13 +40,14 @@ internal sealed class UpCluster(StopSignals signals, Output output)
         {
             foreach (NodeProcess process in processes) process.Stop();
         });
-        Explain(processes);
+        PrintHints(processes);
         Task.WaitAll([.. processes.Select(static process => process.WaitForEndAsync())]);
         return signals.Signal != 0 ? ExitCode.Ok : ExitCode.Failed;
     }
 
     /// <summary>Returns true if a folder has the data of a cluster, and not that of a single node.</summary>
-    public static bool IsIn(string folder) => Directory.Exists(new ClusterNode(1, Path.Combine(folder, "node-1"), 0).DataDirectory)
+    public static bool HasClusterData(string folder) =>
+        Directory.Exists(new ClusterNode(1, Path.Combine(folder, "node-1"), 0).DataDirectory)
         && !File.Exists(Path.Combine(folder, MetaProperties.FileName));
 
     /// <summary>A cluster that exists needs the controllers with which it was created, at their ports.</summary>
@@ -85,14 +86,15 @@ internal sealed class UpCluster(StopSignals signals, Output output)
         }
     }
 
-    private void Explain(NodeProcess[] processes)
+    private void PrintHints(NodeProcess[] processes)
     {
+        string kill = OperatingSystem.IsWindows() ? "taskkill /F /PID" : "kill -9";
         foreach (NodeProcess process in processes)
         {
             output.Out.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"  node {process.Node.Id}   localhost:{process.Node.ClientPort}   kill it:  kill -9 {process.Id}   start it again:  "
-                + $"sluice server {process.Node.File}"));
+                $"  node {process.Node.Id}   localhost:{process.Node.ClientPort}   kill it:  {kill} {process.ProcessId}   "
+                + $"start it again:  sluice server {process.Node.File}"));
         }
         string all = string.Join(',', processes.Select(static one =>
             string.Create(CultureInfo.InvariantCulture, $"localhost:{one.Node.ClientPort}")));

@@ -61,7 +61,7 @@ internal sealed class UpCommand(Output output)
         if (nodes is < 1 or > MaxNodes)
             throw CommandFailedException.Usage($"--nodes {nodes}: the number of nodes must be from 1 to {MaxNodes}.");
         if (nodes > 1) return RunCluster(nodes, data, isEphemeral, parsed);
-        if (data is not null && UpCluster.IsIn(data))
+        if (data is not null && UpCluster.HasClusterData(data))
         {
             throw new CommandFailedException(
                 $"{data} has the data of a cluster. Start that with --nodes and its number of nodes, or choose another with --data.");

@@ -23,21 +23,23 @@ internal static class BrokerHeartbeats
             return new([], new BrokerHeartbeatResponse { ErrorCode = (short)ErrorCode.StaleBrokerEpoch });
         bool caughtUp = request.CurrentMetadataOffset >= broker.Epoch;
         List<MetadataRecord> records = [];
-        BrokerState before = State(broker);
+        BrokerState before = GetState(broker);
 
-        // Both can change the same partitions, and neither sees what the other does. So the new state waits for the next heartbeat.
-        BrokerState next = AddLostDirectories(view, broker, request, records) ? before : Next(view, sessions, broker, request, caughtUp);
+        // A lost directory and a new state can affect the same partitions, and both are computed from the same image. So the state changes
+        // with the next heartbeat.
+        bool hasLostDirectory = AddLostDirectories(view, broker, request, records);
+        BrokerState next = hasLostDirectory ? before : GetNextState(view, sessions, broker, request, caughtUp);
         switch (next)
         {
             case BrokerState.Fenced when before == BrokerState.Unfenced:
                 Fence(view, broker, records);
                 break;
             case BrokerState.Unfenced when before == BrokerState.Fenced:
-                records.Add(Change(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = -1 }));
-                LeaderAndIsrChanges.AddBrokerCame(view, broker.Id, records);
+                records.Add(CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = -1 }));
+                LeaderAndIsrChanges.AddBrokerUnfenced(view, broker.Id, records);
                 break;
             case BrokerState.ControlledShutdown when before == BrokerState.Unfenced:
-                records.Add(Change(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, InControlledShutdown = 1 }));
+                records.Add(CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, InControlledShutdown = 1 }));
                 LeaderAndIsrChanges.AddBrokerLeft(view, broker.Id, uncleanly: false, records);
                 sessions.SetControlledShutdownOffset(broker.Id, nextOffset);
                 break;
@@ -49,7 +51,7 @@ internal static class BrokerHeartbeats
 
         // This was its last heartbeat. The next run of the broker may register at once.
         if (next == BrokerState.ShutdownNow) sessions.Forget(broker.Id);
-        else sessions.Touch(broker.Id, now, request.CurrentMetadataOffset);
+        else sessions.OnHeartbeat(broker.Id, now, request.CurrentMetadataOffset);
         return new(records, new BrokerHeartbeatResponse
         {
             IsCaughtUp = caughtUp,
@@ -80,17 +82,17 @@ internal static class BrokerHeartbeats
         return records;
     }
 
-    private static BrokerState State(BrokerImage broker) => broker switch
+    private static BrokerState GetState(BrokerImage broker) => broker switch
     {
         { Fenced: true } => BrokerState.Fenced,
         { InControlledShutdown: true } => BrokerState.ControlledShutdown,
         _ => BrokerState.Unfenced,
     };
 
-    private static BrokerState Next(
+    private static BrokerState GetNextState(
         ControllerView view, BrokerSessions sessions, BrokerImage broker, BrokerHeartbeatRequest request, bool caughtUp)
     {
-        switch (State(broker))
+        switch (GetState(broker))
         {
             case BrokerState.Fenced:
                 if (request.WantShutDown) return BrokerState.ShutdownNow;
@@ -111,7 +113,7 @@ internal static class BrokerHeartbeats
     private static void Fence(ControllerView view, BrokerImage broker, List<MetadataRecord> records)
     {
         LeaderAndIsrChanges.AddBrokerLeft(view, broker.Id, uncleanly: false, records);
-        records.Add(Change(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = 1 }));
+        records.Add(CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = 1 }));
     }
 
     /// <summary>
@@ -125,7 +127,7 @@ internal static class BrokerHeartbeats
         ImmutableArray<Uuid> online = [.. broker.Directories.Except(request.OfflineLogDirs)];
         if (online.IsEmpty || online.Length == broker.Directories.Length) return false;
         LeaderAndIsrChanges.AddDirectoriesLost(view, broker with { Directories = online }, records);
-        records.Add(Change(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, LogDirs = [.. online] }));
+        records.Add(CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, LogDirs = [.. online] }));
         return true;
     }
 
@@ -135,11 +137,11 @@ internal static class BrokerHeartbeats
         if (request.CordonedLogDirs is null || !MetadataVersions.HasCordonedDirectories(view.MetadataVersion)) return;
         List<Uuid> cordoned = [.. request.CordonedLogDirs.Intersect(broker.Directories)];
         bool same = !broker.CordonedDirectories.IsDefault && broker.CordonedDirectories.Order().SequenceEqual(cordoned.Order());
-        if (!same) records.Add(Change(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, CordonedLogDirs = cordoned }));
+        if (!same) records.Add(CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, CordonedLogDirs = cordoned }));
     }
 
     // As in Kafka, the record has the lowest version that has all fields in use.
-    private static MetadataRecord Change(BrokerRegistrationChangeRecord record) => new(
+    private static MetadataRecord CreateRecord(BrokerRegistrationChangeRecord record) => new(
         record,
         record.CordonedLogDirs is not null ? (short)3 : record.LogDirs is { Count: > 0 } ? (short)2
             : record.InControlledShutdown != 0 ? (short)1 : (short)0);

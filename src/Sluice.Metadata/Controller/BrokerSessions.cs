@@ -14,7 +14,7 @@ public sealed class BrokerSessions
     public required long TimeoutMs { get; init; }
 
     /// <summary>A heartbeat of the broker has arrived.</summary>
-    public void Touch(int brokerId, Instant now, long metadataOffset)
+    public void OnHeartbeat(int brokerId, Instant now, long metadataOffset)
     {
         Session session = Get(brokerId);
         session.LastContact = now;
@@ -27,14 +27,11 @@ public sealed class BrokerSessions
     /// <summary>The broker was unregistered, or stops.</summary>
     public void Forget(int brokerId) => _sessions.Remove(brokerId);
 
-    /// <summary>Ends all sessions.</summary>
-    public void Clear() => _sessions.Clear();
-
     /// <summary>
     /// Extends all sessions, because the controller itself was busy or paused for <paramref name="awayMs"/> and has not read yet what
     /// brokers sent meanwhile.
     /// </summary>
-    public void Excuse(long awayMs, Instant now)
+    public void Extend(long awayMs, Instant now)
     {
         foreach (Session session in _sessions.Values)
         {

@@ -66,9 +66,8 @@ public sealed class Controller
     /// Becomes active, and returns the first records to append: those of a new cluster, or one that ends a transaction of the last
     /// controller. Each unfenced broker gets a new session. A fenced one has none, so that it can register again at once.
     /// </summary>
-    public ControllerResult<bool> Activate(IReadOnlyList<MetadataRecord> bootstrap, bool openTransaction, Instant now)
+    public IReadOnlyList<MetadataRecord> Activate(IReadOnlyList<MetadataRecord> bootstrap, bool openTransaction, Instant now)
     {
-        _sessions.Clear();
         foreach (BrokerImage broker in Image.Cluster.Brokers.Values)
         {
             if (!broker.Fenced) _sessions.Reset(broker.Id, now);
@@ -76,12 +75,12 @@ public sealed class Controller
         List<MetadataRecord> records = [];
         if (openTransaction) records.Add(MetadataRecord.V0(new AbortTransactionRecord { Reason = "Controller failover" }));
         if (Image.Features.MetadataVersion < 0) records.AddRange(BootstrapMetadata.ForEmptyLog(View, bootstrap));
-        return new(records, true);
+        return records;
     }
 
     /// <summary>
     /// Returns a record that changes nothing. It is appended after <c>metadata.max.idle.interval.ms</c> without another one.
     /// </summary>
-    public IReadOnlyList<MetadataRecord> NoOp() =>
+    public IReadOnlyList<MetadataRecord> CreateNoOp() =>
         MetadataVersions.Minimum <= Image.Features.MetadataVersion ? [MetadataRecord.V0(new NoOpRecord())] : [];
 }

@@ -32,10 +32,10 @@ public sealed class ControllerView
     public int MinInSyncReplicas(string topic) => ResourceConfig.OfTopic(topic, Layers).Int("min.insync.replicas");
 
     /// <summary>Returns how the partitions of a topic get leaders when a broker comes or goes.</summary>
-    public ElectionKind ElectionFor(string topic) => UncleanElection(topic) ? ElectionKind.Unclean : ElectionKind.Online;
+    public ElectionKind ElectionFor(string topic) => AllowsUncleanElection(topic) ? ElectionKind.Unclean : ElectionKind.Online;
 
     /// <summary>Returns true if the partitions of a topic may lose records rather than have no leader.</summary>
-    public bool UncleanElection(string topic) => ResourceConfig.OfTopic(topic, Layers).Boolean("unclean.leader.election.enable");
+    public bool AllowsUncleanElection(string topic) => ResourceConfig.OfTopic(topic, Layers).Boolean("unclean.leader.election.enable");
 
     /// <summary>Returns the directory of a new replica on a broker, as far as the controller can know it.</summary>
     public Uuid DefaultDirectory(int brokerId) => Image.Cluster.Broker(brokerId)?.DefaultDirectory ?? ReplicaDirectories.Migrating;

@@ -46,7 +46,7 @@ internal static class IsrChanges
         {
             TargetIsr = isr.ConvertAll(replica => replica.Id),
             TargetRecoveryState = (LeaderRecoveryState)request.LeaderRecoveryState,
-            Election = view.UncleanElection(topic.Name) ? ElectionKind.Unclean : ElectionKind.Online,
+            Election = view.ElectionFor(topic.Name),
         };
         PartitionImage after = before!;
         if (change.Build() is { } record)

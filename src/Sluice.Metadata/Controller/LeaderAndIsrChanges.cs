@@ -27,7 +27,7 @@ internal static class LeaderAndIsrChanges
             && !ControllerView.HasDirectory(partition, after), records);
 
     /// <summary>A broker is being unfenced, so partitions without a leader may get one.</summary>
-    public static void AddBrokerCame(ControllerView view, int brokerId, List<MetadataRecord> records)
+    public static void AddBrokerUnfenced(ControllerView view, int brokerId, List<MetadataRecord> records)
     {
         BrokerImage? broker = view.Image.Cluster.Broker(brokerId);
         foreach (TopicImage topic in view.Image.Topics.ByName.Values)

@@ -50,7 +50,7 @@ internal static class LeaderElections
 
     /// <summary>Elects leaders for at most <paramref name="limit"/> partitions that have none and may lose data.</summary>
     public static List<MetadataRecord> ElectUnclean(ControllerView view, int limit) =>
-        ElectWhere(view, limit, ElectionKind.Unclean, (topic, partition) => !partition.HasLeader && view.UncleanElection(topic.Name));
+        ElectWhere(view, limit, ElectionKind.Unclean, (topic, partition) => !partition.HasLeader && view.AllowsUncleanElection(topic.Name));
 
     private static List<MetadataRecord> ElectWhere(
         ControllerView view, int limit, ElectionKind kind, Func<TopicImage, PartitionImage, bool> needed)
@@ -95,7 +95,9 @@ internal static class LeaderElections
             Election = kind == Preferred ? ElectionKind.Preferred : ElectionKind.Unclean,
         };
         MetadataRecord? record = change.Build();
-        int leader = record?.Message is PartitionChangeRecord { Leader: not -2 } changed ? changed.Leader : partition.Leader;
+        int leader = record?.Message is PartitionChangeRecord { Leader: not PartitionChange.Unchanged } changed
+            ? changed.Leader
+            : partition.Leader;
         if (kind == Preferred && leader != partition.PreferredReplica) return new(ErrorCode.PreferredLeaderNotAvailable);
         if (leader == PartitionImage.NoLeader) return new(ErrorCode.EligibleLeadersNotAvailable);
         if (record is { } accepted) records.Add(accepted);

@@ -11,7 +11,8 @@ namespace Sluice.Metadata.Controller;
 /// </summary>
 internal sealed class PartitionChange
 {
-    private const int Unchanged = -2;
+    /// <summary>The leader in a record that does not change it.</summary>
+    public const int Unchanged = -2;
 
     private readonly ControllerView _view;
     private readonly PartitionImage _before;
@@ -100,7 +101,7 @@ internal sealed class PartitionChange
             return;
         }
 
-        // A replica that was removed deletes its log. It would still be eligible, with an empty log, if it were added again. Kafka lets it.
+        // A removed replica deletes its log, so it must not stay eligible. Apache Kafka keeps it in the list.
         _elrTarget = [.. _before.EligibleLeaderReplicas.Concat(_before.Isr).Distinct()
             .Where(replica => !TargetIsr.Contains(replica) && TargetReplicas.Contains(replica) && replica != UncleanlyStopped)];
     }

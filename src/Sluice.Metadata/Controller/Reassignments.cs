@@ -94,7 +94,7 @@ internal static class Reassignments
         if (!partition.IsReassigning) return new(ErrorCode.NoReassignmentInProgress);
         ImmutableArray<int> original = Original(partition);
         if (!partition.Isr.Concat(partition.EligibleLeaderReplicas).Any(original.Contains))
-            return new(ErrorCode.InvalidReplicaAssignment, "The reassignment cannot be cancelled: no replica of before is in sync.");
+            return new(ErrorCode.InvalidReplicaAssignment, "The reassignment cannot be cancelled: no original replica is in sync.");
         change.TargetReplicas = [.. original];
         change.TargetIsr = [.. partition.Isr.Where(original.Contains)];
         change.TargetAdding = [];

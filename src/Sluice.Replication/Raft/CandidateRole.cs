@@ -10,7 +10,7 @@ internal sealed class CandidateRole(RaftNode node) : ElectionRole(node, isPreVot
     protected override void OnWon(in RaftStep step) => Node.BecomeLeader(Votes.Granted(), step);
 
     /// <summary>Waits until its election timeout is over, so that it does not disturb the others at once.</summary>
-    protected override void OnLost(in RaftStep step) => step.Effects.Note("Election lost");
+    protected override void OnLost(in RaftStep step) => step.Effects.Note("This node lost the election");
 
     protected override void OnTimedOut(in RaftStep step) => Node.BecomeProspective(step);
 }

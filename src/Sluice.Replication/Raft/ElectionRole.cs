@@ -11,7 +11,7 @@ internal abstract class ElectionRole(RaftNode node, bool isPreVote) : RaftRole(n
     private Instant _electionDue = Instant.Never;
     private Instant _askAgain = Instant.Never;
 
-    public override Instant Deadline => _askAgain < _electionDue ? _askAgain : _electionDue;
+    public override Instant Deadline => Instant.Min(_askAgain, _electionDue);
 
     protected VoteCount Votes => _votes;
 

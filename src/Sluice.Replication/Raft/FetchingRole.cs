@@ -12,38 +12,38 @@ internal abstract class FetchingRole(RaftNode node) : RaftRole(node)
     private const int MaxWaitMs = 500;
 
     private bool _underWay;
-    private Instant _again = Instant.Never;
-    private Instant _introduction = Instant.Never;
+    private Instant _nextFetchAt = Instant.Never;
+    private Instant _nextVoterRequestAt = Instant.Never;
     private long _leaderHighWatermark = -1;
 
-    public override Instant Deadline => Instant.Min(_again, _introduction);
+    public override Instant Deadline => Instant.Min(_nextFetchAt, _nextVoterRequestAt);
 
     /// <summary>Returns the node to fetch from, or −1 if there is none.</summary>
-    protected abstract int Target(Instant now);
+    protected abstract int ChooseFetchTarget(Instant now);
 
     /// <summary>The leader has responded without an error.</summary>
-    protected virtual void OnLeaderAnswered(in RaftStep step)
+    protected virtual void OnLeaderResponded(in RaftStep step)
     {
     }
 
     /// <summary>Called from time to time if this node is a controller: tells the leader what it does not know about this node.</summary>
-    protected abstract void Introduce(in RaftStep step);
+    protected abstract void SendVoterRequest(in RaftStep step);
 
     public override void Enter(in RaftStep step)
     {
-        PlanIntroduction(step);
+        ScheduleVoterRequest(step);
         Fetch(step);
     }
 
     public override void OnTimerDue(in RaftStep step)
     {
-        if (_introduction <= step.Now)
+        if (_nextVoterRequestAt <= step.Now)
         {
-            PlanIntroduction(step);
-            if (Node.LeaderId >= 0 && Node.LeaderId != Node.Local.Id) Introduce(step);
+            ScheduleVoterRequest(step);
+            if (Node.LeaderId >= 0 && Node.LeaderId != Node.Local.Id) SendVoterRequest(step);
         }
 
-        if (_again > step.Now) return;
+        if (_nextFetchAt > step.Now) return;
         _underWay = false;
         Fetch(step);
     }
@@ -62,34 +62,34 @@ internal abstract class FetchingRole(RaftNode node) : RaftRole(node)
         if (fetched.Error != RaftError.None || from != Node.LeaderId)
         {
             // The leader was asked by its address, because it had been silent. The next fetch goes to it under its id.
-            if (fetched.Error == RaftError.None) OnLeaderAnswered(step);
-            _again = step.Now.PlusMs(Node.Settings.RetryBackoffMs);
+            if (fetched.Error == RaftError.None) OnLeaderResponded(step);
+            _nextFetchAt = step.Now.PlusMs(Node.Settings.RetryBackoffMs);
             return;
         }
 
-        OnLeaderAnswered(step);
+        OnLeaderResponded(step);
         if (fetched.Diverging is { } diverging) TruncateTo(diverging, step);
         else if (fetched.SnapshotId is { } snapshot) FetchSnapshot(snapshot, from, step);
         else AppendFetched(fetched, step);
     }
 
-    private void PlanIntroduction(in RaftStep step)
+    private void ScheduleVoterRequest(in RaftStep step)
     {
         // The node should have the newest voters by then. Kafka waits as long.
-        if (Node.Settings.Endpoints.Count > 0) _introduction = step.Now.PlusMs(Node.Settings.FetchTimeoutMs * 2L);
+        if (Node.Settings.Endpoints.Count > 0) _nextVoterRequestAt = step.Now.PlusMs(Node.Settings.FetchTimeoutMs * 2L);
     }
 
     private void Fetch(in RaftStep step)
     {
-        int target = Target(step.Now);
+        int target = ChooseFetchTarget(step.Now);
         if (target == QuorumState.NoLeader || Node.Log.FlushedOffset < Node.Log.EndOffset)
         {
-            _again = step.Now.PlusMs(Node.Settings.RequestTimeoutMs);
+            _nextFetchAt = step.Now.PlusMs(Node.Settings.RequestTimeoutMs);
             return;
         }
 
         _underWay = true;
-        _again = step.Now.PlusMs(Node.Settings.RequestTimeoutMs);
+        _nextFetchAt = step.Now.PlusMs(Node.Settings.RequestTimeoutMs);
         Node.SendFetch(target, MaxWaitMs, step);
     }
 
@@ -99,8 +99,8 @@ internal abstract class FetchingRole(RaftNode node) : RaftRole(node)
         long cut = Math.Min(Node.Log.EndOffset, Math.Min(own.Offset, diverging.Offset));
         if (cut < Node.HighWatermark || cut < Node.Log.StartOffset)
         {
-            step.Effects.Note("The leader's log differs below our high watermark; refused");
-            _again = step.Now.PlusMs(Node.Settings.RequestTimeoutMs);
+            step.Effects.Note("The leader's log differs below this node's high watermark, so the log was not truncated");
+            _nextFetchAt = step.Now.PlusMs(Node.Settings.RequestTimeoutMs);
             return;
         }
 
@@ -110,7 +110,7 @@ internal abstract class FetchingRole(RaftNode node) : RaftRole(node)
 
     private void FetchSnapshot(OffsetAndEpoch snapshot, int from, in RaftStep step)
     {
-        _again = step.Now.PlusMs(Node.Settings.RequestTimeoutMs);
+        _nextFetchAt = step.Now.PlusMs(Node.Settings.RequestTimeoutMs);
         if (snapshot.Offset <= Node.Log.StartOffset || snapshot.Epoch < 0) return;
         step.Effects.Add(new RaftEffect(RaftEffectKind.FetchSnapshot) { Offset = snapshot.Offset, Epoch = snapshot.Epoch, NodeId = from });
     }

@@ -10,11 +10,11 @@ internal sealed class FollowerRole(RaftNode node) : FetchingRole(node)
 {
     private Instant _leaderGone = Instant.Never;
     private bool _hasFetched;
-    private bool _isKnown; // to the leader, with its address and all
+    private bool _isKnown; // True after the leader has accepted this node's UpdateRaftVoter request.
 
     public override RaftRoleKind Kind => RaftRoleKind.Follower;
 
-    public override Instant Deadline => base.Deadline < _leaderGone ? base.Deadline : _leaderGone;
+    public override Instant Deadline => Instant.Min(base.Deadline, _leaderGone);
 
     public override void Enter(in RaftStep step)
     {
@@ -69,17 +69,17 @@ internal sealed class FollowerRole(RaftNode node) : FetchingRole(node)
         else base.OnReplied(reply, from, step);
     }
 
-    protected override int Target(Instant now) => Node.LeaderId;
+    protected override int ChooseFetchTarget(Instant now) => Node.LeaderId;
 
     /// <summary>With kraft.version 0 the leader needs this before the version can be raised.</summary>
-    protected override void Introduce(in RaftStep step)
+    protected override void SendVoterRequest(in RaftStep step)
     {
         Voter self = Node.Settings.Self;
         bool isInLog = Node.Membership.KRaftVersion > 0 && Node.Voters.Find(self.Key.Id) == self;
         if (!_isKnown && !isInLog) Node.Send(new RaftMessage.UpdateVoter(Node.Epoch, self), Node.LeaderId, step);
     }
 
-    protected override void OnLeaderAnswered(in RaftStep step)
+    protected override void OnLeaderResponded(in RaftStep step)
     {
         _hasFetched = true;
         _leaderGone = step.Now.PlusMs(Node.Settings.FetchTimeoutMs);

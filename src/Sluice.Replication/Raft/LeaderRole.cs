@@ -15,7 +15,7 @@ internal sealed class LeaderRole : RaftRole
     private readonly VoterChanges _changes;
     private readonly int _epoch;
     private Instant _since;
-    private Instant _beat = Instant.Never;
+    private Instant _nextBeginEpochAt = Instant.Never;
     private long _epochStartOffset = -1;
 
     public LeaderRole(RaftNode node, int[] grantingVoters)
@@ -32,12 +32,12 @@ internal sealed class LeaderRole : RaftRole
     /// <summary>True once a record of this epoch is committed.</summary>
     public bool IsActive { get; private set; }
 
-    public override Instant Deadline => Instant.Min(_beat, Instant.Min(_parked.Deadline, _changes.Deadline));
+    public override Instant Deadline => Instant.Min(_nextBeginEpochAt, Instant.Min(_parked.Deadline, _changes.Deadline));
 
     public override void Enter(in RaftStep step)
     {
         _since = step.Now;
-        FollowVoters();
+        UpdateVoterProgress();
     }
 
     public override void OnDurable(in RaftStep step)
@@ -58,14 +58,14 @@ internal sealed class LeaderRole : RaftRole
                 new ControlRecords(change, membership.KRaftVersion, voters), membership with { Voters = voters, AreInLog = true }, step);
         }
 
-        Beat(step);
+        SendBeginEpoch(step);
     }
 
     public override void OnTimerDue(in RaftStep step)
     {
         _parked.Expire(step);
         _changes.Expire(step);
-        if (_beat <= step.Now && !ResignWithoutQuorum(step)) Beat(step);
+        if (_nextBeginEpochAt <= step.Now && !ResignWithoutQuorum(step)) SendBeginEpoch(step);
     }
 
     public override void OnAppended(in RaftStep step) => _parked.Wake(step);
@@ -85,19 +85,19 @@ internal sealed class LeaderRole : RaftRole
         {
             HighWatermark = Node.HighWatermark, LogStartOffset = log.StartOffset,
         };
-        if (NeedsSnapshot(log, fetch) is { } snapshot)
+        if (FindSnapshotToSend(log, fetch) is { } snapshot)
         {
             Node.Reply(reply with { SnapshotId = snapshot }, from, correlation, step);
             return;
         }
 
-        if (Diverging(log, fetch) is { } diverging)
+        if (FindDivergence(log, fetch) is { } diverging)
         {
             Node.Reply(reply with { Diverging = diverging }, from, correlation, step);
             return;
         }
 
-        Progress(fetch.Replica, step.Now)?.OnFetched(fetch.FetchOffset, log.EndOffset, step.Now);
+        FindProgress(fetch.Replica, step.Now)?.OnFetched(fetch.FetchOffset, log.EndOffset, step.Now);
         AdvanceHighWatermark(step);
         _parked.RespondOrPark(fetch, from, correlation, step);
         ResignIfRemoved(step);
@@ -105,7 +105,7 @@ internal sealed class LeaderRole : RaftRole
 
     public override RaftError OnSnapshotFetched(RaftMessage.FetchSnapshot fetch, in RaftStep step)
     {
-        Progress(fetch.Replica, step.Now)?.OnHeard(step.Now);
+        FindProgress(fetch.Replica, step.Now)?.OnHeard(step.Now);
         return RaftError.None;
     }
 
@@ -117,16 +117,16 @@ internal sealed class LeaderRole : RaftRole
         if (reply is RaftMessage.ProbeReply probe) _changes.OnProbed(probe, step);
     }
 
-    /// <summary>True if an observer has had everything that the log had at the time.</summary>
+    /// <summary>Returns true if the observer has reached the end of the log at least once.</summary>
     public bool IsCaughtUp(ReplicaKey observer, Instant now) => _observers.IsCaughtUp(observer, now);
 
-    /// <summary>True if <see cref="RaiseKRaftVersion"/> would do it.</summary>
-    public bool CanRaiseKRaftVersion(short version) => _changes.DescribeFor(version) is not null;
+    /// <summary>Returns true if kraft.version can be raised to this version now.</summary>
+    public bool CanRaiseKRaftVersion(short version) => _changes.TryCreateVoterSet(version) is not null;
 
     /// <summary>Writes the voters that the settings name to the log, as they have described themselves.</summary>
     public void RaiseKRaftVersion(short version, in RaftStep step)
     {
-        if (Node.IsStopping || version <= Node.Membership.KRaftVersion || _changes.DescribeFor(version) is not { } voters) return;
+        if (Node.IsStopping || version <= Node.Membership.KRaftVersion || _changes.TryCreateVoterSet(version) is not { } voters) return;
         AppendVoters(new QuorumMembership(voters, version, AreInLog: true), step);
     }
 
@@ -135,8 +135,8 @@ internal sealed class LeaderRole : RaftRole
     {
         short? raised = membership.KRaftVersion > Node.Membership.KRaftVersion ? membership.KRaftVersion : null;
         AppendControl(new ControlRecords(null, raised, membership.Voters), membership, step);
-        FollowVoters();
-        Beat(step);
+        UpdateVoterProgress();
+        SendBeginEpoch(step);
     }
 
     /// <summary>Steps down and names successors, the one with the longest log first.</summary>
@@ -168,7 +168,7 @@ internal sealed class LeaderRole : RaftRole
         return new QuorumDescription(Node.Local.Id, Node.Epoch, Node.HighWatermark, voters, _observers.Describe(now, nowMs));
     }
 
-    private static OffsetAndEpoch? NeedsSnapshot(RaftLog log, RaftMessage.Fetch fetch)
+    private static OffsetAndEpoch? FindSnapshotToSend(RaftLog log, RaftMessage.Fetch fetch)
     {
         if (log.LatestSnapshot is not { } latest || log.EarliestSnapshot is not { } earliest) return null;
         if (fetch.FetchOffset == 0 || fetch.FetchOffset < log.StartOffset) return latest;
@@ -176,7 +176,7 @@ internal sealed class LeaderRole : RaftRole
         return atStart || fetch.LastFetchedEpoch < earliest.Epoch ? latest : null;
     }
 
-    private static OffsetAndEpoch? Diverging(RaftLog log, RaftMessage.Fetch fetch)
+    private static OffsetAndEpoch? FindDivergence(RaftLog log, RaftMessage.Fetch fetch)
     {
         if (log.StartOffset == 0 && fetch.FetchOffset == 0) return null;
         var position = new OffsetAndEpoch(fetch.FetchOffset, fetch.LastFetchedEpoch);
@@ -185,11 +185,11 @@ internal sealed class LeaderRole : RaftRole
         return end.Epoch != fetch.LastFetchedEpoch || end.Offset < fetch.FetchOffset ? end : null;
     }
 
-    private ReplicaProgress? Progress(ReplicaKey key, Instant now)
+    private ReplicaProgress? FindProgress(ReplicaKey key, Instant now)
     {
         if (key.Id < 0) return null;
         if (_voters.TryGetValue(key.Id, out ReplicaProgress? voter) && voter.Key.Matches(key)) return voter;
-        return _observers.Find(key, now);
+        return _observers.GetOrAdd(key, now);
     }
 
     /// <summary>
@@ -228,7 +228,7 @@ internal sealed class LeaderRole : RaftRole
     }
 
     /// <summary>Keeps what is known about replicas that have become voters, or are none any more.</summary>
-    private void FollowVoters()
+    private void UpdateVoterProgress()
     {
         foreach (ReplicaProgress former in _voters.Values.Where(one => !Node.Voters.Contains(one.Key)).ToArray())
         {
@@ -244,9 +244,9 @@ internal sealed class LeaderRole : RaftRole
         }
     }
 
-    private void Beat(in RaftStep step)
+    private void SendBeginEpoch(in RaftStep step)
     {
-        _beat = Instant.Never;
+        _nextBeginEpochAt = Instant.Never;
         if (_voters.Count == 0) return;
         int period = Math.Max(1, Node.Settings.FetchTimeoutMs / 2);
         foreach (ReplicaProgress voter in _voters.Values)
@@ -257,7 +257,7 @@ internal sealed class LeaderRole : RaftRole
             Node.Send(begin, voter.Key.Id, step);
         }
 
-        _beat = step.Now.PlusMs(period);
+        _nextBeginEpochAt = step.Now.PlusMs(period);
     }
 
     private bool ResignWithoutQuorum(in RaftStep step)
@@ -266,7 +266,7 @@ internal sealed class LeaderRole : RaftRole
         long silenceMs = Node.Settings.FetchTimeoutMs * 3L / 2;
         foreach (ReplicaProgress voter in _voters.Values) heard += voter.HasFetchedWithin(silenceMs, step.Now, _since) ? 1 : 0;
         if (heard >= Node.Voters.Majority) return false;
-        step.Effects.Note("No majority of voters has fetched for a while; stepping down");
+        step.Effects.Note("This node resigns as the leader, because a majority of the voters has stopped fetching");
         Resign(step);
         return true;
     }

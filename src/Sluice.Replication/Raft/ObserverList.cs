@@ -29,7 +29,7 @@ internal sealed class ObserverList
     /// <summary>Adds a former voter.</summary>
     public void Add(ReplicaProgress former) => _list.Add(former);
 
-    /// <summary>True if the observer has had everything that the leader had at the time.</summary>
+    /// <summary>Returns true if the observer has reached the end of the leader's log at least once.</summary>
     public bool IsCaughtUp(ReplicaKey key, Instant now)
     {
         Forget(now);
@@ -37,7 +37,7 @@ internal sealed class ObserverList
     }
 
     /// <summary>Returns the progress of an observer, or null if there are too many. A new one is added.</summary>
-    public ReplicaProgress? Find(ReplicaKey key, Instant now)
+    public ReplicaProgress? GetOrAdd(ReplicaKey key, Instant now)
     {
         Forget(now);
         foreach (ReplicaProgress known in _list)

@@ -4,7 +4,7 @@ namespace Sluice.Replication.Raft;
 
 /// <summary>
 /// A node that does not vote. It copies the leader's log. While it does not know the leader, or the leader is silent, it asks any other
-/// member of the quorum. It still answers requests for votes, because it may not have heard yet that it became a voter.
+/// member of the quorum. It still responds to requests for votes, because it may not have heard yet that it became a voter.
 /// </summary>
 internal sealed class ObserverRole(RaftNode node) : FetchingRole(node)
 {
@@ -22,13 +22,13 @@ internal sealed class ObserverRole(RaftNode node) : FetchingRole(node)
 
     public override void OnReplied(RaftMessage.Reply reply, int from, in RaftStep step)
     {
-        if (reply is not RaftMessage.VoterReply answer) base.OnReplied(reply, from, step);
-        else if (answer.Error != RaftError.None) step.Effects.Note($"This node can't join the quorum yet: {answer.Error}. {answer.Reason}");
+        if (reply is not RaftMessage.VoterReply result) base.OnReplied(reply, from, step);
+        else if (result.Error != RaftError.None) step.Effects.Note($"This node can't join the quorum yet: {result.Error}. {result.Reason}");
     }
 
-    protected override void OnLeaderAnswered(in RaftStep step) => _leaderGone = step.Now.PlusMs(Node.Settings.FetchTimeoutMs);
+    protected override void OnLeaderResponded(in RaftStep step) => _leaderGone = step.Now.PlusMs(Node.Settings.FetchTimeoutMs);
 
-    protected override int Target(Instant now)
+    protected override int ChooseFetchTarget(Instant now)
     {
         if (Node.LeaderId >= 0 && Node.LeaderId != Node.Local.Id && now < _leaderGone) return Node.LeaderId;
         int voters = Node.Voters.Count;
@@ -39,7 +39,7 @@ internal sealed class ObserverRole(RaftNode node) : FetchingRole(node)
     }
 
     /// <summary>Joins the quorum, if the settings say so. A former disk of this node has to leave it first.</summary>
-    protected override void Introduce(in RaftStep step)
+    protected override void SendVoterRequest(in RaftStep step)
     {
         if (!Node.Settings.JoinsQuorum || Node.Membership.KRaftVersion == 0 || Node.Voters.Count == 0) return;
         Node.Send(

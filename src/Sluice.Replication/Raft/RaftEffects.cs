@@ -13,12 +13,6 @@ public sealed class RaftEffects
     /// <summary>All effects.</summary>
     public ReadOnlySpan<RaftEffect> All => CollectionsMarshal.AsSpan(_list);
 
-    /// <summary>The number of effects.</summary>
-    public int Count => _list.Count;
-
-    /// <summary>The effect with this number.</summary>
-    public RaftEffect this[int index] => _list[index];
-
     /// <summary>Empties the list.</summary>
     public void Clear() => _list.Clear();
 

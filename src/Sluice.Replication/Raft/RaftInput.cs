@@ -9,8 +9,11 @@ public readonly record struct RaftInput
     /// <summary>An offset, or the number of a quorum state.</summary>
     public long Offset { get; private init; }
 
-    /// <summary>An epoch, a kraft.version or a record count.</summary>
+    /// <summary>An epoch, or a kraft.version.</summary>
     public int Number { get; private init; }
+
+    /// <summary>The number of records that are proposed.</summary>
+    public int RecordCount { get; private init; }
 
     /// <summary>The node that sent the message, or −1 if it is not known.</summary>
     public int From { get; private init; }
@@ -18,7 +21,7 @@ public readonly record struct RaftInput
     /// <summary>The number of a request, which comes back with its reply.</summary>
     public long Correlation { get; private init; }
 
-    /// <summary>A message, an encoded batch or voters.</summary>
+    /// <summary>A message, an encoded batch, voters or the id of a snapshot.</summary>
     public object? Body { get; private init; }
 
     /// <summary>The first input.</summary>
@@ -38,7 +41,7 @@ public readonly record struct RaftInput
     /// <paramref name="baseOffset"/>. If this node does not lead in that epoch any more, there is no Append effect.
     /// </summary>
     public static RaftInput Propose(int epoch, long baseOffset, int recordCount, object? payload) =>
-        new() { Kind = RaftInputKind.Propose, Number = epoch, Offset = baseOffset, Correlation = recordCount, Body = payload };
+        new() { Kind = RaftInputKind.Propose, Number = epoch, Offset = baseOffset, RecordCount = recordCount, Body = payload };
 
     /// <summary>The log was written up to <paramref name="endOffset"/>.</summary>
     public static RaftInput Appended(long endOffset) => new() { Kind = RaftInputKind.Appended, Offset = endOffset };
@@ -63,15 +66,9 @@ public readonly record struct RaftInput
     public static RaftInput SnapshotInstalled(OffsetAndEpoch id, QuorumMembership? membership) =>
         new() { Kind = RaftInputKind.SnapshotInstalled, Offset = id.Offset, Number = id.Epoch, Body = membership };
 
-    /// <summary>The log starts at <paramref name="startOffset"/> now, where the oldest snapshot that is left ends.</summary>
+    /// <summary>The log now starts at <paramref name="startOffset"/>, because older snapshots were deleted.</summary>
     public static RaftInput LogStartAdvanced(long startOffset, OffsetAndEpoch earliestSnapshot) =>
-        new()
-        {
-            Kind = RaftInputKind.LogStartAdvanced,
-            Correlation = startOffset,
-            Offset = earliestSnapshot.Offset,
-            Number = earliestSnapshot.Epoch,
-        };
+        new() { Kind = RaftInputKind.LogStartAdvanced, Offset = startOffset, Body = earliestSnapshot };
 
     /// <summary>The leader must raise kraft.version, so that the log names the voters, and not the settings any more (KIP-853).</summary>
     public static RaftInput RaiseKRaftVersion(short version) => new() { Kind = RaftInputKind.RaiseKRaftVersion, Number = version };

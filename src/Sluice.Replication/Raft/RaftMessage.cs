@@ -1,7 +1,8 @@
 namespace Sluice.Replication.Raft;
 
 /// <summary>
-/// The requests and replies of the quorum. The driver knows their versions and encodings. Each has the epoch of its sender.
+/// The requests and replies of the quorum. Each has the epoch of its sender. A reply is what the raft node decides. The driver turns it
+/// into a response of Kafka's protocol, and back.
 /// </summary>
 public abstract record RaftMessage(int Epoch)
 {

@@ -98,7 +98,7 @@ public sealed class RaftNode
                 _armed = Instant.Never;
                 if (_role.Deadline <= now) _role.OnTimerDue(step);
                 break;
-            case RaftInputKind.QuorumStateDurable: StateDurable(input.Offset, step); break;
+            case RaftInputKind.QuorumStateDurable: OnStateDurable(input.Offset, step); break;
             case RaftInputKind.Propose: Propose(input, step); break;
             case RaftInputKind.Appended:
                 Log.OnAppended(input.Offset);
@@ -118,7 +118,7 @@ public sealed class RaftNode
                 InstallSnapshot(new OffsetAndEpoch(input.Offset, input.Number), input.Body as QuorumMembership, step);
                 break;
             case RaftInputKind.LogStartAdvanced:
-                Log.AdvanceStart(input.Correlation, new OffsetAndEpoch(input.Offset, input.Number));
+                Log.AdvanceStart(input.Offset, (OffsetAndEpoch)input.Body!);
                 break;
             case RaftInputKind.RaiseKRaftVersion: (_role as LeaderRole)?.RaiseKRaftVersion((short)input.Number, step); break;
             case RaftInputKind.Stop: Stop(step); break;
@@ -288,13 +288,13 @@ public sealed class RaftNode
 
     private void Propose(in RaftInput input, in RaftStep step)
     {
-        int count = (int)Math.Min(int.MaxValue, input.Correlation);
+        int count = input.RecordCount;
         if (!IsActiveLeader || input.Number != Epoch || input.Offset != Log.EndOffset || count <= 0 || IsStopping) return;
         Append(new RaftBatch(Epoch, input.Offset, count, input.Body), step);
         Flush(step);
     }
 
-    private void StateDurable(long number, in RaftStep step)
+    private void OnStateDurable(long number, in RaftStep step)
     {
         _persistDone = Math.Max(_persistDone, Math.Min(number, _persistWanted));
         if (_persistDone < _persistWanted) return;
@@ -328,7 +328,7 @@ public sealed class RaftNode
         (before as LeaderRole)?.OnLeft(step);
         if (IsStopping && role is not ResignedRole)
         {
-            Complete(step); // somebody else leads, so nobody waits for a word of this node
+            Complete(step); // Another node leads, so no voter waits for an EndQuorumEpoch request.
             return;
         }
 

@@ -16,19 +16,19 @@ internal static class RaftReception
 
         switch (message)
         {
-            case RaftMessage.Vote vote: Vote(node, vote, from, correlation, step); break;
-            case RaftMessage.BeginEpoch begin: Begin(node, begin, from, correlation, step); break;
-            case RaftMessage.EndEpoch end: End(node, end, from, correlation, step); break;
-            case RaftMessage.Fetch fetch: Fetch(node, fetch, from, correlation, step); break;
-            case RaftMessage.FetchSnapshot fetch: FetchSnapshot(node, fetch, from, correlation, step); break;
+            case RaftMessage.Vote vote: OnVote(node, vote, from, correlation, step); break;
+            case RaftMessage.BeginEpoch begin: OnBeginEpoch(node, begin, from, correlation, step); break;
+            case RaftMessage.EndEpoch end: OnEndEpoch(node, end, from, correlation, step); break;
+            case RaftMessage.Fetch fetch: OnFetch(node, fetch, from, correlation, step); break;
+            case RaftMessage.FetchSnapshot fetch: OnFetchSnapshot(node, fetch, from, correlation, step); break;
             case RaftMessage.AddVoter or RaftMessage.RemoveVoter: node.CurrentRole.OnVoterChange(message, from, correlation, step); break;
-            case RaftMessage.UpdateVoter update: Update(node, update, from, correlation, step); break;
-            case RaftMessage.Reply reply: Reply(node, reply, from, correlation, step); break;
+            case RaftMessage.UpdateVoter update: OnUpdateVoter(node, update, from, correlation, step); break;
+            case RaftMessage.Reply reply: OnReply(node, reply, from, correlation, step); break;
             default: break;
         }
     }
 
-    private static void Vote(RaftNode node, RaftMessage.Vote vote, int from, long correlation, in RaftStep step)
+    private static void OnVote(RaftNode node, RaftMessage.Vote vote, int from, long correlation, in RaftStep step)
     {
         bool epochOk = vote.IsPreVote ? vote.LogEnd.Epoch <= vote.Epoch : vote.LogEnd.Epoch < vote.Epoch;
         RaftError error =
@@ -48,21 +48,16 @@ internal static class RaftReception
         node.Reply(new RaftMessage.VoteReply(node.Epoch, error, node.LeaderId, granted, vote.IsPreVote), from, correlation, step);
     }
 
-    private static void Begin(RaftNode node, RaftMessage.BeginEpoch begin, int from, long correlation, in RaftStep step)
+    private static void OnBeginEpoch(RaftNode node, RaftMessage.BeginEpoch begin, int from, long correlation, in RaftStep step)
     {
         RaftError error =
             begin.Leader.Id < 0 || begin.Leader.Id == node.Local.Id ? RaftError.InvalidRequest
             : begin.Epoch < node.Epoch ? RaftError.FencedLeaderEpoch
             : !IsForUs(node, begin.Addressee) ? RaftError.InvalidVoterKey
             : RaftError.None;
-        if (error == RaftError.None && (begin.Epoch > node.Epoch || node.LeaderId == QuorumState.NoLeader || IsProspective(node)))
-        {
-            if (begin.Epoch > node.Epoch || node.LeaderId is QuorumState.NoLeader || node.LeaderId == begin.Leader.Id)
-            {
-                node.Follow(begin.Epoch, begin.Leader.Id, step);
-            }
-        }
-
+        bool isLeaderBack = node.Role is RaftRoleKind.Prospective or RaftRoleKind.Unattached && node.LeaderId == begin.Leader.Id;
+        bool isNews = begin.Epoch > node.Epoch || node.LeaderId == QuorumState.NoLeader || isLeaderBack;
+        if (error == RaftError.None && isNews) node.Follow(begin.Epoch, begin.Leader.Id, step);
         if (error == RaftError.None && node.Epoch == begin.Epoch && node.LeaderId != begin.Leader.Id)
         {
             step.Effects.Note("Two leaders claim one epoch, or an unknown one does; the second is ignored");
@@ -72,7 +67,7 @@ internal static class RaftReception
         node.Reply(new RaftMessage.BeginEpochReply(node.Epoch, error, node.LeaderId), from, correlation, step);
     }
 
-    private static void End(RaftNode node, RaftMessage.EndEpoch end, int from, long correlation, in RaftStep step)
+    private static void OnEndEpoch(RaftNode node, RaftMessage.EndEpoch end, int from, long correlation, in RaftStep step)
     {
         RaftError error = end.Epoch < node.Epoch ? RaftError.FencedLeaderEpoch : RaftError.None;
         if (error == RaftError.None && end.Epoch > node.Epoch) node.Follow(end.Epoch, end.LeaderId, step);
@@ -84,7 +79,7 @@ internal static class RaftReception
         node.Reply(new RaftMessage.EndEpochReply(node.Epoch, error, node.LeaderId), from, correlation, step);
     }
 
-    private static void Fetch(RaftNode node, RaftMessage.Fetch fetch, int from, long correlation, in RaftStep step)
+    private static void OnFetch(RaftNode node, RaftMessage.Fetch fetch, int from, long correlation, in RaftStep step)
     {
         bool isValid = fetch.FetchOffset >= 0 && fetch.LastFetchedEpoch >= 0 && fetch.LastFetchedEpoch <= fetch.Epoch
             && fetch.Replica.Id != node.Local.Id;
@@ -93,14 +88,14 @@ internal static class RaftReception
         else node.Reply(new RaftMessage.FetchReply(node.Epoch, error, node.LeaderId), from, correlation, step);
     }
 
-    private static void FetchSnapshot(RaftNode node, RaftMessage.FetchSnapshot fetch, int from, long correlation, in RaftStep step)
+    private static void OnFetchSnapshot(RaftNode node, RaftMessage.FetchSnapshot fetch, int from, long correlation, in RaftStep step)
     {
         RaftError error = CheckFetchEpoch(node, fetch.Epoch);
         if (error == RaftError.None) error = node.CurrentRole.OnSnapshotFetched(fetch, step);
         node.Reply(new RaftMessage.FetchSnapshotReply(node.Epoch, error, node.LeaderId), from, correlation, step);
     }
 
-    private static void Update(RaftNode node, RaftMessage.UpdateVoter update, int from, long correlation, in RaftStep step)
+    private static void OnUpdateVoter(RaftNode node, RaftMessage.UpdateVoter update, int from, long correlation, in RaftStep step)
     {
         RaftError error = CheckFetchEpoch(node, update.Epoch);
         if (error == RaftError.None) node.CurrentRole.OnVoterChange(update, from, correlation, step);
@@ -113,7 +108,7 @@ internal static class RaftReception
         : node.IsStopping ? RaftError.BrokerNotAvailable
         : RaftError.None;
 
-    private static void Reply(RaftNode node, RaftMessage.Reply reply, int from, long correlation, in RaftStep step)
+    private static void OnReply(RaftNode node, RaftMessage.Reply reply, int from, long correlation, in RaftStep step)
     {
         if (reply.Epoch < node.Epoch || reply.Error == RaftError.UnknownLeaderEpoch) return;
         if (reply.Epoch > node.Epoch)
@@ -129,6 +124,4 @@ internal static class RaftReception
     }
 
     private static bool IsForUs(RaftNode node, ReplicaKey? addressee) => addressee is not { } key || key.Matches(node.Local);
-
-    private static bool IsProspective(RaftNode node) => node.Role is RaftRoleKind.Prospective or RaftRoleKind.Unattached;
 }

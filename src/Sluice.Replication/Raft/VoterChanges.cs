@@ -10,7 +10,7 @@ namespace Sluice.Replication.Raft;
 /// </summary>
 internal sealed class VoterChanges(RaftNode node, LeaderRole leader)
 {
-    /// <summary>Every node reads the voters with the limits for requests, also when it starts.</summary>
+    /// <summary>The most listeners of a voter. A larger record could exceed the limits with which nodes read the log.</summary>
     private const int MaxEndpoints = 16;
 
     private readonly Dictionary<int, Voter> _described = []; // what the voters said about themselves, with kraft.version 0
@@ -71,7 +71,7 @@ internal sealed class VoterChanges(RaftNode node, LeaderRole leader)
     /// Returns the voters to write to the log when kraft.version is raised. Returns null if that isn't possible now, for example because a
     /// voter has not said yet which directory it uses.
     /// </summary>
-    public VoterSet? DescribeFor(short kraftVersion)
+    public VoterSet? TryCreateVoterSet(short kraftVersion)
     {
         if (!leader.IsActive || _pending is not null || !node.AreVotersCommitted) return null;
         var voters = new List<Voter>();
@@ -148,7 +148,7 @@ internal sealed class VoterChanges(RaftNode node, LeaderRole leader)
 
     private sealed record Pending(RaftMessage Change, int From, long Correlation, Instant Due)
     {
-        /// <summary>The node that says about itself, or about which an administrator says, where it listens.</summary>
+        /// <summary>The voter that is added or updated, or null for a removal.</summary>
         public Voter? Voter => (Change as RaftMessage.AddVoter)?.Voter ?? (Change as RaftMessage.UpdateVoter)?.Voter;
 
         /// <summary>True once the new voters are in the log.</summary>

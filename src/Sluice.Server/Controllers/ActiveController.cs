@@ -6,6 +6,7 @@ using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
 using Sluice.Server.Quorum;
+using Sluice.Server.Settings;
 
 namespace Sluice.Server.Controllers;
 
@@ -32,6 +33,14 @@ internal sealed class ActiveController(
     /// <summary>The time of the last append.</summary>
     public Instant LastAppend { get; private set; }
 
+    /// <summary>Creates the rules for an epoch that begins with this image.</summary>
+    public static Controller CreateController(MetadataServices services, MetadataImage image)
+    {
+        var settings = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (RawSetting setting in services.Settings.Properties.All) settings[setting.Name] = setting.Value;
+        return new Controller(new ControllerSettings(services.Settings.NodeId, services.ClusterId, settings), image);
+    }
+
     /// <summary>
     /// Writes the first records of the epoch. The controller cannot work without them, so an exception here ends the node. Returns false if
     /// this node does not lead the quorum any more.
@@ -40,8 +49,8 @@ internal sealed class ActiveController(
     {
         IReadOnlyList<MetadataRecord> bootstrap =
             controller.Image.Features.MetadataVersion < 0 ? BootstrapFile.Read(services.Directory) : [];
-        ControllerResult<bool> first = controller.Activate(bootstrap, isInTransaction, lane.Now);
-        return IsReady = TryAppend(Prepare(first.Records, first.IsAtomic, lane), lane);
+        IReadOnlyList<MetadataRecord> first = controller.Activate(bootstrap, isInTransaction, lane.Now);
+        return IsReady = TryAppend(Prepare(first, isAtomic: true, lane), lane);
     }
 
     /// <summary>

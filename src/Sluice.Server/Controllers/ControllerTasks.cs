@@ -64,7 +64,7 @@ internal sealed class ControllerTasks
     {
         long pausedMs = lane.Now.MsSince(_lastTurn) - SessionCheckMs;
         _lastTurn = lane.Now;
-        if (pausedMs > SessionCheckMs) _driver.Active?.Controller.Sessions.Excuse(pausedMs, lane.Now);
+        if (pausedMs > SessionCheckMs) _driver.Active?.Controller.Sessions.Extend(pausedMs, lane.Now);
     }
 
     /// <summary>The connection has ended over which a broker sent its heartbeats from <paramref name="machine"/>.</summary>
@@ -81,7 +81,8 @@ internal sealed class ControllerTasks
     /// <summary>Writes a record that changes nothing, so that observers can see that they are up to date (KIP-835).</summary>
     private void WriteNoOpWhenIdle(Lane lane)
     {
-        if (_driver.Active is { } active && lane.Now.MsSince(active.LastAppend) >= _idleMs) _driver.TryAppend(active.Controller.NoOp());
+        if (_driver.Active is { } active && lane.Now.MsSince(active.LastAppend) >= _idleMs)
+            _driver.TryAppend(active.Controller.CreateNoOp());
     }
 
     private void FenceSilentBrokers(Lane lane)

@@ -22,7 +22,7 @@ internal sealed class ControllerTurn
         NowMs = nowMs;
     }
 
-    /// <summary>The rules and the state of the controller. Its methods return records and change nothing.</summary>
+    /// <summary>The rules and the state of the controller. Its methods return records, and change only the sessions of brokers.</summary>
     public Controller Controller { get; }
 
     public IRandomSource Random { get; }

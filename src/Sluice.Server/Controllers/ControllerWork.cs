@@ -18,10 +18,13 @@ internal abstract class ControllerWork
     /// Called if the request failed: with NOT_CONTROLLER or REQUEST_TIMED_OUT if no controller has decided it, with POLICY_VIOLATION if the
     /// metadata would become too large, and with UNKNOWN_SERVER_ERROR if the decision failed or its records cannot be written.
     /// </summary>
-    public abstract void Refuse(ErrorCode error, Lane lane);
+    public abstract void OnRefused(ErrorCode error, Lane lane);
 
     /// <summary>About how much memory the request takes until it is finished.</summary>
     internal long HeldBytes { get; init; }
+
+    /// <summary>True unless a node has made the request for itself. Only the requests of clients are counted.</summary>
+    internal bool IsFromClient => HeldBytes > 0;
 
     /// <summary>Called when the request is finished.</summary>
     internal Action<ControllerWork>? OnFinished { get; set; }
@@ -36,7 +39,7 @@ internal abstract class ControllerWork
     internal virtual PeerRequest? CreateRequest(Action<ErrorCode> onDone) => null;
 
     /// <summary>Decides, and keeps the response for <see cref="Respond"/>.</summary>
-    internal abstract (IReadOnlyList<MetadataRecord> Records, bool IsAtomic, short? KRaftVersion) DecideNow(ControllerTurn turn);
+    internal abstract (IReadOnlyList<MetadataRecord> Records, bool IsAtomic, short? KRaftVersion) DecideAndKeep(ControllerTurn turn);
 
     internal abstract void Respond(Lane lane);
 
@@ -47,7 +50,7 @@ internal abstract class ControllerWork
         try
         {
             if (error == ErrorCode.None) Respond(lane);
-            else Refuse(error, lane);
+            else OnRefused(error, lane);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -62,13 +65,13 @@ internal abstract class ControllerWork<TResponse> : ControllerWork
 {
     private TResponse? _response;
 
-    /// <summary>Returns the response and the records to append, but changes nothing. Runs on the metadata lane.</summary>
+    /// <summary>Returns the response and the records to append. Changes only the sessions of brokers. Runs on the metadata lane.</summary>
     public abstract ControllerResult<TResponse> Decide(ControllerTurn turn);
 
     /// <summary>Called on the metadata lane after the records were committed and published.</summary>
     public abstract void OnResponse(TResponse response, Lane lane);
 
-    internal sealed override (IReadOnlyList<MetadataRecord> Records, bool IsAtomic, short? KRaftVersion) DecideNow(ControllerTurn turn)
+    internal sealed override (IReadOnlyList<MetadataRecord> Records, bool IsAtomic, short? KRaftVersion) DecideAndKeep(ControllerTurn turn)
     {
         ControllerResult<TResponse> result = Decide(turn);
         _response = result.Response;
@@ -78,5 +81,5 @@ internal abstract class ControllerWork<TResponse> : ControllerWork
     internal sealed override void Respond(Lane lane) => OnResponse(_response!, lane);
 
     /// <summary>Keeps the response of a controller in another process for <see cref="Respond"/>.</summary>
-    protected void Keep(TResponse response) => _response = response;
+    protected void SetResponse(TResponse response) => _response = response;
 }

@@ -1,6 +1,7 @@
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Protocol;
+using Sluice.Replication.Raft;
 using Sluice.Server.Background;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum;
@@ -21,7 +22,7 @@ internal sealed class RemoteController
 
     private readonly MetadataServices _services;
     private readonly Lane _lane;
-    private readonly RaftDriver _raft;
+    private readonly RaftNode _raft;
     private readonly Action<ControllerWork, Lane> _decide;
     private readonly QuorumAddresses _addresses;
     private readonly PeerSettings _ownSettings;
@@ -33,15 +34,17 @@ internal sealed class RemoteController
 
     /// <param name="services">The services of the metadata lane.</param>
     /// <param name="lane">The metadata lane.</param>
-    /// <param name="raft">Knows who leads the quorum, and also gets its connections here.</param>
+    /// <param name="raft">Knows who leads the quorum.</param>
+    /// <param name="addresses">Knows where the leader listens.</param>
     /// <param name="decide">Decides a request if this node leads the quorum, and otherwise passes it to <see cref="Pass"/> again.</param>
-    public RemoteController(MetadataServices services, Lane lane, RaftDriver raft, Action<ControllerWork, Lane> decide)
+    public RemoteController(
+        MetadataServices services, Lane lane, RaftNode raft, QuorumAddresses addresses, Action<ControllerWork, Lane> decide)
     {
         _services = services;
         _lane = lane;
         _raft = raft;
         _decide = decide;
-        _addresses = new QuorumAddresses(services.Settings, () => raft.Node.Membership.Voters);
+        _addresses = addresses;
         _clientSettings = new PeerSettings
         {
             ClientId = string.Create(System.Globalization.CultureInfo.InvariantCulture, $"broker-{services.Settings.NodeId}"),
@@ -52,11 +55,7 @@ internal sealed class RemoteController
         // If a heartbeat is lost on the way, there must be time for another one before the session ends.
         int timeoutMs = Math.Clamp(services.Settings.Cluster.SessionTimeoutMs / 2, 1, RequestTimeoutMs);
         _ownSettings = _clientSettings with { RequestTimeoutMs = timeoutMs };
-        if (services.Transport is { } transport) raft.Connect(new RaftPeers(services, transport, lane, _addresses));
     }
-
-    /// <summary>Passes an event of the lane to its connection.</summary>
-    public static void OnReady(in ReadyEvent ready) => ((ISocketOwner)ready.Token).OnReady(ready.Readiness);
 
     /// <summary>Lets another controller decide. If there is none, the request waits as long as it may.</summary>
     public void Pass(ControllerWork work)
@@ -73,7 +72,7 @@ internal sealed class RemoteController
         else _lane.Arm(new ActionTimer(lane => _decide(work, lane)), _lane.Now.PlusMs(RetryMs));
     }
 
-    /// <summary>Another node leads the quorum, so the former leader won't respond any more.</summary>
+    /// <summary>The leader of the quorum has changed, so the former one won't respond any more.</summary>
     public void OnLeaderChanged(int leader)
     {
         _addresses.OnLeaderChanged(leader);
@@ -95,7 +94,7 @@ internal sealed class RemoteController
 
     private bool TrySend(ControllerWork work)
     {
-        int leader = _raft.Node.LeaderId;
+        int leader = _raft.LeaderId;
         if (leader < 0 || leader == _services.Settings.NodeId || _services.Transport is not { } transport) return false;
         if (leader != _leader) OnLeaderChanged(leader);
         if (_addresses.Find(leader) is not { } address) return false;

@@ -15,8 +15,8 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     /// <summary>False if the replica does not follow this leader any more, or is gone.</summary>
     public bool IsCurrent { get; set; } = true;
 
-    /// <summary>True while records are appended, or the log is truncated.</summary>
-    public bool IsWriting { get; set; }
+    /// <summary>True while nothing may be fetched, because the log is changed or flushed, or the leader's log start is requested.</summary>
+    public bool IsBusy { get; set; }
 
     /// <summary>Nothing is fetched before this time, because the last fetch failed.</summary>
     public Instant RetryAt { get; set; }

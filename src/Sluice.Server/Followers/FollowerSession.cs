@@ -21,7 +21,7 @@ internal sealed class FollowerSession
     private readonly List<FollowedPartition> _forgotten = [];
     private int _id;
     private int _epoch;
-    private int _patience = 1;
+    private int _waitFactor = 1;
 
     /// <summary>The next request must contain the partition, because its log or its leader has changed.</summary>
     public void OnChanged(FollowedPartition partition) => _changed.Add(partition);
@@ -36,19 +36,19 @@ internal sealed class FollowerSession
     }
 
     /// <summary>True if the last request may wait for longer than the setting says.</summary>
-    public bool IsPatient => _patience > 1;
+    public bool HasLongWait => _waitFactor > 1;
 
     /// <summary>The leader has closed the session, or may have. The next request begins another one.</summary>
     public void Restart()
     {
         _id = _epoch = 0;
-        _patience = 1;
+        _waitFactor = 1;
     }
 
     /// <summary>The leader has responded. <paramref name="isIdle"/> is true if there was nothing new.</summary>
     public void OnResponse(int sessionId, bool isIdle)
     {
-        _patience = isIdle ? Math.Min(_patience * 2, MaxWaitFactor) : 1;
+        _waitFactor = isIdle ? Math.Min(_waitFactor * 2, MaxWaitFactor) : 1;
         _epoch = sessionId == 0 ? 0 : FetchSession.EpochAfter(_epoch);
         _id = sessionId;
     }
@@ -62,12 +62,12 @@ internal sealed class FollowerSession
             foreach (FollowedPartition partition in all)
             {
                 partition.IsInSession = false;
-                if (!partition.IsWriting && partition.RetryAt <= now) _changed.Add(partition);
+                if (!partition.IsBusy && partition.RetryAt <= now) _changed.Add(partition);
             }
         }
         var request = new FetchRequest
         {
-            MaxWaitMs = (int)Math.Min((long)settings.MaxWaitMs * _patience, Math.Max(settings.MaxWaitMs, settings.RequestTimeoutMs / 2)),
+            MaxWaitMs = (int)Math.Min((long)settings.MaxWaitMs * _waitFactor, Math.Max(settings.MaxWaitMs, settings.RequestTimeoutMs / 2)),
             MinBytes = settings.MinBytes,
             MaxBytes = settings.ResponseMaxBytes,
             SessionId = _id,

@@ -28,9 +28,9 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private PeerConnection? _connection;
     private ActionTimer? _timer;
     private bool _isFetching;
-    private int _appending; // what must end before the next fetch: appends, and flushes if followers wait for them
+    private int _pendingWrites; // what must end before the next fetch: appends, and flushes if followers wait for them
 
-    /// <summary>Where the leader listens now. An empty host means that it can't be reached.</summary>
+    /// <summary>Connects to the leader at this address. An empty host only closes the connection.</summary>
     public void Connect(string host, int port)
     {
         PeerConnection? former = _connection;
@@ -59,18 +59,18 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
             if (known.LeaderEpoch == leaderEpoch) return;
             known.LeaderEpoch = leaderEpoch;
             known.RetryAt = default;
-            if (known.IsWriting) return;
+            if (known.IsBusy) return;
         }
         else
         {
             if (known is not null) Leave(known);
             _partitions[key] = known = new FollowedPartition(partition, leaderEpoch);
         }
-        known.IsWriting = true;
-        _appending++;
+        known.IsBusy = true;
+        _pendingWrites++;
 
         // Producers can't wait until a long fetch for other partitions ends. The leader serves one fetch of a connection at a time.
-        if (_isFetching && _session.IsPatient && _connection is { } busy) Connect(busy.Host, busy.Port);
+        if (_isFetching && _session.HasLongWait && _connection is { } busy) Connect(busy.Host, busy.Port);
         FetchWhenFlushed(known);
     }
 
@@ -102,7 +102,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     /// <summary>Sends the next fetch, unless one is under way.</summary>
     private void Fetch()
     {
-        if (_isFetching || _appending > 0 || _connection is not { } connection) return;
+        if (_isFetching || _pendingWrites > 0 || _connection is not { } connection) return;
         if (services.Throttle.GetThrottleMs() is > 0 and var pauseMs) HoldBack(Math.Min(pauseMs, _settings.BackoffMs));
         if (_session.CreateRequest(_partitions.Values, _settings, lane.Now) is not { } request) return;
         int nodeId = services.Settings.NodeId;
@@ -124,7 +124,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         foreach (FollowedPartition followed in _partitions.Values)
         {
             Partition partition = followed.Partition;
-            bool isReady = !followed.IsWriting && followed.RetryAt <= lane.Now;
+            bool isReady = !followed.IsBusy && followed.RetryAt <= lane.Now;
             if (isReady && partition.FollowerThrottle is not null && partition.Lag > 0) RetryLater(followed, pauseMs);
         }
     }
@@ -142,7 +142,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
             else FetchLater(_settings.BackoffMs);
             return;
         }
-        _appending++; // no fetch before all partitions were looked at
+        _pendingWrites++; // no fetch before all partitions were looked at
         bool isIdle = true;
         try
         {
@@ -155,7 +155,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         }
         finally
         {
-            _appending--; // also if the leader has sent something else
+            _pendingWrites--; // This also runs if the response is malformed.
         }
         Fetch();
     }
@@ -171,7 +171,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private void OnFetched(in FetchedPartition fetched, in PeerResponse response)
     {
         if (!_partitions.TryGetValue((fetched.TopicId, fetched.Index), out FollowedPartition? followed)) return;
-        if (followed.IsWriting || followed.RequestedEpoch != followed.LeaderEpoch) return;
+        if (followed.IsBusy || followed.RequestedEpoch != followed.LeaderEpoch) return;
         switch (fetched.Error)
         {
             case ErrorCode.None when fetched.Diverging.Epoch >= 0:
@@ -183,10 +183,10 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
             case ErrorCode.None:
                 // The next fetch tells the leader that the deleted records are gone here, too.
                 if (followed.Partition.OnLeaderOffsets(followed.LeaderEpoch, fetched.HighWatermark, fetched.LogStartOffset))
-                    FetchNext(followed);
+                    IncludeInNextFetch(followed);
                 break;
             case ErrorCode.OffsetOutOfRange:
-                FindStart(followed);
+                RestartAtLeaderStart(followed);
                 break;
             case ErrorCode.FencedLeaderEpoch or ErrorCode.UnknownLeaderEpoch or ErrorCode.NotLeaderOrFollower
                 or ErrorCode.UnknownTopicId or ErrorCode.UnknownTopicOrPartition:
@@ -207,8 +207,8 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
             return;
         }
         followed.Partition.FollowerThrottle?.Add(fetched.RecordsLength);
-        followed.IsWriting = true;
-        _appending++;
+        followed.IsBusy = true;
+        _pendingWrites++;
         append.Submit();
     }
 
@@ -244,14 +244,14 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
 
     private void OnWritten(FollowedPartition followed, ErrorCode error)
     {
-        followed.IsWriting = false;
-        _appending--;
-        if (error == ErrorCode.None) FetchNext(followed);
+        followed.IsBusy = false;
+        _pendingWrites--;
+        if (error == ErrorCode.None) IncludeInNextFetch(followed);
         else RetryLater(followed, _settings.BackoffMs);
         Fetch();
     }
 
-    private void FetchNext(FollowedPartition followed)
+    private void IncludeInNextFetch(FollowedPartition followed)
     {
         if (followed.IsCurrent) _session.OnChanged(followed);
     }
@@ -260,34 +260,34 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private void Truncate(FollowedPartition followed, EpochEnd diverging)
     {
         int epoch = followed.LeaderEpoch;
-        Change(followed, nowMs => followed.Partition.TruncateToCommon(diverging, epoch, nowMs, services.Log));
+        TruncateAndCheckpoint(followed, nowMs => followed.Partition.TruncateToCommon(diverging, epoch, nowMs, services.Log));
     }
 
     /// <summary>
     /// The leader does not have the next records any more, because this replica is new or was away for long. So the log begins again where
     /// that of the leader begins.
     /// </summary>
-    private void FindStart(FollowedPartition followed)
+    private void RestartAtLeaderStart(FollowedPartition followed)
     {
-        followed.IsWriting = true;
+        followed.IsBusy = true;
         _session.OnLeft(followed);
         int epoch = followed.LeaderEpoch;
         TopicPartition name = followed.Partition.Name;
         _connection!.Send(LogStartMessages.CreateRequest(services.Settings.NodeId, name, epoch, offset =>
         {
-            followed.IsWriting = false;
-            if (offset is { } start) Change(followed, nowMs => followed.Partition.RestartAt(start, epoch, nowMs));
+            followed.IsBusy = false;
+            if (offset is { } start) TruncateAndCheckpoint(followed, nowMs => followed.Partition.RestartAt(start, epoch, nowMs));
             else RetryLater(followed, _settings.BackoffMs);
         }));
     }
 
     /// <summary>
-    /// Lets the log's writer remove records, and then fetches again. The checkpoints come first: they may still say that the removed
-    /// records were flushed. After a power cut, the next start would believe that of those that take their offsets.
+    /// Lets the log's writer remove records, writes the checkpoints, and then fetches again. Otherwise, after a power failure, an old
+    /// checkpoint would mark the new records at these offsets as flushed.
     /// </summary>
-    private void Change(FollowedPartition followed, Action<long> change)
+    private void TruncateAndCheckpoint(FollowedPartition followed, Action<long> change)
     {
-        followed.IsWriting = true;
+        followed.IsBusy = true;
         _session.OnLeft(followed);
         followed.Partition.RunAsWriter(
             lane,
@@ -298,16 +298,16 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
             },
             isDone =>
             {
-                if (isDone) services.WriteCheckpoints(() => lane.Post(_ => OnChanged(followed, isDone: true)));
-                else OnChanged(followed, isDone: false);
+                if (isDone) services.WriteCheckpoints(() => lane.Post(_ => OnTruncated(followed, isDone: true)));
+                else OnTruncated(followed, isDone: false);
             },
             isSlow: true);
     }
 
-    private void OnChanged(FollowedPartition followed, bool isDone)
+    private void OnTruncated(FollowedPartition followed, bool isDone)
     {
-        followed.IsWriting = false;
-        if (isDone) FetchNext(followed);
+        followed.IsBusy = false;
+        if (isDone) IncludeInNextFetch(followed);
         else RetryLater(followed, _settings.BackoffMs);
         Fetch();
     }
@@ -332,7 +332,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         Instant next = Instant.Never;
         foreach (FollowedPartition followed in _partitions.Values)
         {
-            if (followed.RetryAt == default || followed.IsWriting) continue;
+            if (followed.RetryAt == default || followed.IsBusy) continue;
             if (followed.RetryAt > lane.Now)
             {
                 if (followed.RetryAt < next) next = followed.RetryAt;

@@ -27,7 +27,7 @@ internal static class NodeMetadata
             Random = seams.Random,
             ClientResponses = clientResponses,
             Log = seams.Loggers.Metadata,
-            Failed = failure => fault(driver!.Lane, failure),
+            OnFailed = failure => fault(driver!.Lane, failure),
         }, Clock.NowMs(seams.Scheduler.Time));
         MetadataIdentityCheck.ThrowIfOther(
             driver.Node.Membership.Voters, new ReplicaKey(settings.NodeId, directories.Metadata.Id), directories.Metadata.Path);

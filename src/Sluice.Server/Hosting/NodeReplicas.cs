@@ -14,11 +14,11 @@ internal static class NodeReplicas
     public static PartitionServices CreateServices(BrokerSettings settings, NodeSeams seams, NodeParts parts) =>
         new(parts.DirectoryLanes, settings.Disk.FlushBeforeAck)
         {
-            LeadershipChanged = parts.Groups.OnLeadershipChanged,
+            OnLeadershipChanged = parts.Groups.OnLeadershipChanged,
             LagMaxMs = settings.Replication.LagMaxMs,
             LeaderThrottle = CreateThrottle(settings.Replication, seams.Scheduler.Time),
             FollowerThrottle = CreateThrottle(settings.Replication, seams.Scheduler.Time),
-            IsrProposed = (partition, proposal) => parts.IsrProposals.Add(partition, proposal),
+            OnIsrProposed = (partition, proposal) => parts.IsrProposals.Add(partition, proposal),
         };
 
     /// <summary>Creates the part that copies the logs of other brokers.</summary>

@@ -115,8 +115,8 @@ internal sealed partial class Partition
         bool startsInBatch = isAllDeleted
             && first.Header.BaseOffset < log.LogEndOffset && first.Header.LastOffset >= log.LogEndOffset;
 
-        // The log of the leader can start inside of a batch, after records were deleted. The whole batch is copied. What this replica has
-        // may end there with other batches, which the leader can't tell any more.
+        // After DeleteRecords, the leader's log can start inside a batch, and the leader sends that whole batch. The records before that
+        // point are deleted anyway, so this log restarts at the base offset of the batch.
         if (startsInBatch) log.TruncateFullyAndStartAt(first.Header.BaseOffset, lane.NowMs);
         int segments = log.SegmentCount;
         log.Append(batches, leaderEpoch, AppendOrigin.Replica, lane.NowMs);
@@ -207,6 +207,6 @@ internal sealed partial class Partition
 
     private void Propose(IsrProposal? proposal)
     {
-        if (proposal is not null) _services.IsrProposed?.Invoke(this, proposal);
+        if (proposal is not null) _services.OnIsrProposed?.Invoke(this, proposal);
     }
 }

@@ -146,7 +146,7 @@ internal sealed partial class Partition
             IsrProposal? proposal = BeginLeading(log, localId, assignment, roleChange, current.Now, wake);
             wake.PostAll();
             Propose(proposal);
-            _services.LeadershipChanged?.Invoke(this);
+            _services.OnLeadershipChanged?.Invoke(this);
         }, usesDisk: false), lane);
     }
 
@@ -360,7 +360,7 @@ internal sealed partial class Partition
             _leader = null;
             _waiters.EndAll(error, wake);
         }
-        if (wasLeader) _services.LeadershipChanged?.Invoke(this);
+        if (wasLeader) _services.OnLeadershipChanged?.Invoke(this);
     }
 
     /// <summary>Called after an append or a flush: advances the high watermark if possible, and ends the waits that are over.</summary>

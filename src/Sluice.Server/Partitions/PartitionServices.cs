@@ -16,7 +16,7 @@ internal sealed record PartitionServices(IDirectoryLanes DirectoryLanes, bool Fl
     /// Called after this node has started or stopped leading a partition, on any lane and without a lock. Two calls can arrive in the wrong
     /// order, so look at <see cref="Partition.Leader"/>. Coordinators load and unload their state when this is called.
     /// </summary>
-    public Action<Partition>? LeadershipChanged { get; init; }
+    public Action<Partition>? OnLeadershipChanged { get; init; }
 
     /// <summary>Limits how fast followers copy the throttled replicas that this node leads.</summary>
     public required ReplicationThrottle LeaderThrottle { get; init; }
@@ -31,5 +31,5 @@ internal sealed record PartitionServices(IDirectoryLanes DirectoryLanes, bool Fl
     public long LagMaxMs { get; init; } = 30_000;
 
     /// <summary>Called when the leader of a partition wants other in-sync replicas, on any lane and without a lock.</summary>
-    public Action<Partition, IsrProposal>? IsrProposed { get; init; }
+    public Action<Partition, IsrProposal>? OnIsrProposed { get; init; }
 }

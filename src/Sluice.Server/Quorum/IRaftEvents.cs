@@ -12,7 +12,7 @@ internal interface IRaftEvents
     /// <summary>A snapshot of the leader has replaced the log.</summary>
     void OnSnapshotInstalled(StoredSnapshot snapshot);
 
-    /// <summary>Another node leads the quorum, or nobody does as far as this node knows (−1).</summary>
+    /// <summary>The leader of the quorum has changed. It can be this node, and is −1 if it is unknown.</summary>
     void OnLeaderChanged(int leaderId);
 
     /// <summary>This node leads the quorum, and the first record of its epoch is committed.</summary>

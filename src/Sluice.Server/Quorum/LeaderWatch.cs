@@ -28,7 +28,7 @@ internal sealed class LeaderWatch
 
     private RaftNode Node => _raft.Node;
 
-    /// <summary>Another node leads the quorum now, or nobody.</summary>
+    /// <summary>The leader of the quorum has changed, or is unknown now.</summary>
     public void OnLeaderChanged(Lane lane)
     {
         bool wasWaiting = _isWaiting;
@@ -51,7 +51,7 @@ internal sealed class LeaderWatch
         VoterSet all = Node.Membership.Voters;
         int voters = all.Count;
         string majority = voters > 1 && all.Find(_services.Settings.NodeId) is not null
-            ? $"{(voters / 2) + 1} of the {voters} controllers must run, reach one another, and have the cluster id {_services.ClusterId}. "
+            ? $"{all.Majority} of the {voters} controllers must run, reach one another, and have the cluster id {_services.ClusterId}. "
             : "";
         string setting = _services.Settings.Quorum.Voters.Count > 0 ? "controller.quorum.voters" : "controller.quorum.bootstrap.servers";
         string others = _raft.DescribePeers();

@@ -26,7 +26,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     private readonly MetadataBatchWriter _writer = new();
     private readonly CommittedMetadata _committed;
     private readonly RaftDriver _raft;
-    private readonly SnapshotSchedule _snapshots;
+    private readonly SnapshotSchedule _snapshotSchedule;
     private readonly ControllerTasks _tasks;
     private readonly RemoteController _remote;
     private readonly LeaderWatch _watch;
@@ -44,10 +44,12 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
         if (latest is not null) _committed.Load(latest);
         RaftNode node = RaftNodeFactory.Create(services, log, latest);
         _raft = new RaftDriver(log, node, _writer, this, services.Log);
-        _snapshots = new SnapshotSchedule(services, log, _committed, OnLogStartAdvanced);
+        _snapshotSchedule = new SnapshotSchedule(services, log, _committed, OnLogStartAdvanced);
         Lane = services.Scheduler.Create(new LaneSettings("metadata"), this, services.Transport, OnFault);
         _tasks = new ControllerTasks(this, services);
-        _remote = new RemoteController(services, Lane, _raft, Decide);
+        var addresses = new QuorumAddresses(services.Settings, () => node.Membership.Voters);
+        if (services.Transport is { } transport) _raft.Connect(new RaftPeers(services, transport, Lane, addresses));
+        _remote = new RemoteController(services, Lane, node, addresses, Decide);
         _watch = new LeaderWatch(services, _raft);
         _requests = new WaitingRequests(services.MaxRequestBytes);
         _onFinished = work => _requests.Release(work.HeldBytes);
@@ -106,7 +108,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     /// <summary>Starts the raft node. Can be called once, from any lane.</summary>
     public void Start() => Lane.Post(lane =>
     {
-        _snapshots.Begin(lane);
+        _snapshotSchedule.Begin(lane);
         _watch.OnLeaderChanged(lane);
         _raft.Step(RaftInput.Start, lane);
     });
@@ -144,7 +146,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     });
 
     /// <inheritdoc/>
-    public void OnReady(Lane lane, in ReadyEvent ready) => RemoteController.OnReady(ready);
+    public void OnReady(Lane lane, in ReadyEvent ready) => ((ISocketOwner)ready.Token).OnReady(ready.Readiness);
 
     /// <inheritdoc/>
     public bool EndOfStep(Lane lane) => !_hasEnded && _raft.FlushAppended(lane);
@@ -161,7 +163,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     {
         _committed.ReplayTo(highWatermark, Lane);
         Active?.OnCommitted(highWatermark, Lane);
-        if (_snapshots.WriteIfDue(Node.CommittedMembership, Lane) is { } id) _raft.Step(RaftInput.SnapshotTaken(id), Lane);
+        if (_snapshotSchedule.WriteIfDue(Node.CommittedMembership, Lane) is { } id) _raft.Step(RaftInput.SnapshotTaken(id), Lane);
     }
 
     /// <inheritdoc/>
@@ -177,8 +179,8 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     /// <inheritdoc/>
     void IRaftEvents.OnBecameLeader(int epoch)
     {
-        Controller controller = RaftNodeFactory.CreateController(_services, _committed.LatestImage);
-        Active = new ActiveController(controller, epoch, _raft, _writer, _services.Log);
+        Active = new ActiveController(
+            ActiveController.CreateController(_services, _committed.LatestImage), epoch, _raft, _writer, _services.Log);
 
         // The raft node cannot append while it handles the input that made it leader. So the controller writes its first records next,
         // before it decides any request that comes later.
@@ -199,7 +201,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     {
         if (_hasEnded) return;
         _hasEnded = true;
-        _snapshots.End(Lane);
+        _snapshotSchedule.End(Lane);
         _watch.End(Lane);
         _raft.End(Lane);
         _remote.Close();
@@ -257,10 +259,10 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
         var turn = new ControllerTurn(active.Controller, Node, _services, lane.Now, lane.NowMs);
         try
         {
-            (IReadOnlyList<MetadataRecord> records, bool isAtomic, kraftVersion) = work.DecideNow(turn);
+            (IReadOnlyList<MetadataRecord> records, bool isAtomic, kraftVersion) = work.DecideAndKeep(turn);
 
-            // A small request of a client can lead to large records. Requests of brokers hold no bytes and have no limit.
-            prepared = active.Prepare(records, isAtomic, lane, work.HeldBytes > 0 ? _services.MaxImageBytes / 4 : long.MaxValue);
+            // A small request of a client can lead to large records. Requests of brokers have no limit.
+            prepared = active.Prepare(records, isAtomic, lane, work.IsFromClient ? _services.MaxImageBytes / 4 : long.MaxValue);
         }
         catch (Exception e)
         {
@@ -307,7 +309,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
 
         // Other controllers may still commit the records, so clients should ask again.
         foreach (ControllerWork work in active?.TakeWaiting() ?? []) work.Finish(ErrorCode.NotController, lane, _services.Log);
-        _services.Failed(failure);
+        _services.OnFailed(failure);
     }
 
     private sealed class Submission(MetadataDriver driver, ControllerWork work) : ILaneWork

@@ -14,7 +14,7 @@ internal sealed record MetadataServices
 {
     public required IScheduler Scheduler { get; init; }
 
-    /// <summary>The network through which the other members of the quorum are reached. Null if this node is the only one.</summary>
+    /// <summary>The network through which the other members of the quorum are reached. Only tests of a single node leave it out.</summary>
     public ITransport? Transport { get; init; }
 
     public required BrokerSettings Settings { get; init; }
@@ -46,5 +46,5 @@ internal sealed record MetadataServices
     public required ILogger Log { get; init; }
 
     /// <summary>Called when the lane has failed. The node must stop then.</summary>
-    public required Action<Exception> Failed { get; init; }
+    public required Action<Exception> OnFailed { get; init; }
 }

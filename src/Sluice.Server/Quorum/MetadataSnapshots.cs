@@ -48,7 +48,7 @@ internal sealed class MetadataSnapshots(IDisk disk, string directory)
     }
 
     /// <summary>Begins to copy a snapshot from the leader.</summary>
-    public SnapshotCopy BeginCopy(OffsetAndEpoch id) => new(disk, directory, id);
+    public PartialSnapshotFile BeginCopy(OffsetAndEpoch id) => new(disk, directory, id);
 
     /// <summary>Reads a piece of a snapshot. Returns null if there is no such snapshot, and an empty piece behind its end.</summary>
     public byte[]? ReadPiece(OffsetAndEpoch id, long position, int maxBytes, out long sizeBytes)

@@ -32,7 +32,7 @@ internal sealed class QuorumAddresses(BrokerSettings settings, Func<VoterSet> vo
         return _leader is { } leader && leader.Id == id ? (leader.Host, leader.Port) : Choose(voters().Find(id)?.Endpoints ?? []);
     }
 
-    /// <summary>Another node leads the quorum now. The former leader may come back with another address.</summary>
+    /// <summary>The leader of the quorum has changed. The former one may come back with another address.</summary>
     public void OnLeaderChanged(int id)
     {
         if (_leader?.Id != id) _leader = null;

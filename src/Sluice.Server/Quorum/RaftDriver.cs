@@ -7,9 +7,9 @@ using Sluice.Server.Background;
 namespace Sluice.Server.Quorum;
 
 /// <summary>
-/// Connects the raft node, which only decides, with the disk. It passes inputs to the node, carries out the effects that the node asks for,
-/// and reports finished writes back as further inputs. Appends are flushed together at the end of the lane's step. Owned by the metadata
-/// lane.
+/// Connects the raft node, which only decides, with the disk and the network. It passes inputs to the node, carries out the effects that
+/// the node asks for, and reports finished writes back as further inputs. Appends are flushed together at the end of the lane's step. Owned
+/// by the metadata lane.
 /// </summary>
 internal sealed class RaftDriver
 {
@@ -22,14 +22,14 @@ internal sealed class RaftDriver
     private readonly Queue<RaftInput> _inputs = new();
     private readonly ActionTimer _timer;
     private RaftPeers? _peers;
-    private SnapshotDownload? _snapshots;
+    private SnapshotDownload? _download;
     private long _lastCaller;
     private bool _isStepping;
     private bool _flushWanted;
 
     /// <param name="log">The metadata log.</param>
     /// <param name="node">The raft node.</param>
-    /// <param name="writer">Encodes the first batch of an epoch.</param>
+    /// <param name="writer">Encodes the control batches, which change the leader or the voters.</param>
     /// <param name="events">Learns what the raft node reports.</param>
     /// <param name="logger">Logs what the raft node notes.</param>
     public RaftDriver(
@@ -50,7 +50,7 @@ internal sealed class RaftDriver
     public void Connect(RaftPeers peers)
     {
         _peers = peers;
-        _snapshots = new SnapshotDownload(_log, _peers, _logger, Install);
+        _download = new SnapshotDownload(_log, _peers, _logger, Install);
     }
 
     /// <inheritdoc cref="RaftPeers.Describe"/>
@@ -79,7 +79,7 @@ internal sealed class RaftDriver
             {
                 _effects.Clear();
                 Node.Step(next, lane.Now, _effects);
-                for (int i = 0; i < _effects.Count; i++) CarryOut(_effects[i], lane);
+                foreach (ref readonly RaftEffect effect in _effects.All) CarryOut(effect, lane);
             }
         }
         finally
@@ -139,7 +139,7 @@ internal sealed class RaftDriver
                 Send((RaftMessage)effect.Body!, effect.NodeId, effect.Correlation, lane);
                 break;
             case RaftEffectKind.FetchSnapshot:
-                _snapshots?.Begin(new OffsetAndEpoch(effect.Offset, effect.Epoch), effect.NodeId, Node, lane);
+                _download?.Begin(new OffsetAndEpoch(effect.Offset, effect.Epoch), effect.NodeId, Node, lane);
                 break;
             case RaftEffectKind.HighWatermarkAdvanced:
                 _log.OnCommitted(effect.Offset);

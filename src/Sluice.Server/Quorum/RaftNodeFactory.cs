@@ -1,4 +1,3 @@
-using Sluice.Metadata.Controller;
 using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
@@ -37,13 +36,6 @@ internal static class RaftNodeFactory
         foreach ((string name, short level) in levels)
             FeatureCatalog.ThrowIfUnsupported(name, level, services.Settings.UnstableFeatures);
         return new RaftNode(settings, log.QuorumState.Read(), log.GetState(), voters);
-    }
-
-    public static Controller CreateController(MetadataServices services, MetadataImage image)
-    {
-        var settings = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (RawSetting setting in services.Settings.Properties.All) settings[setting.Name] = setting.Value;
-        return new Controller(new ControllerSettings(services.Settings.NodeId, services.ClusterId, settings), image);
     }
 
     /// <summary>Reads the log from the newest snapshot on, and adds the levels of the features to <paramref name="levels"/>.</summary>

@@ -12,7 +12,7 @@ namespace Sluice.Server.Quorum;
 /// </summary>
 internal sealed class SnapshotDownload(MetadataLog log, RaftPeers peers, ILogger logger, Action<StoredSnapshot, long, Lane> onCopied)
 {
-    private SnapshotCopy? _copy;
+    private PartialSnapshotFile? _copy;
     private long _lengthBefore; // when this node was last told to copy the snapshot
 
     /// <summary>Begins to copy, unless this snapshot is being copied and has become longer since the last call.</summary>
@@ -29,7 +29,7 @@ internal sealed class SnapshotDownload(MetadataLog log, RaftPeers peers, ILogger
         Continue(_copy, leader, node, lane);
     }
 
-    private void Continue(SnapshotCopy copy, int leader, RaftNode node, Lane lane)
+    private void Continue(PartialSnapshotFile copy, int leader, RaftNode node, Lane lane)
     {
         var request = new RaftMessage.FetchSnapshot(node.Epoch, node.Settings.Local, copy.Id, copy.Length);
         peers.FetchSnapshot(request, leader, piece =>
@@ -46,7 +46,7 @@ internal sealed class SnapshotDownload(MetadataLog log, RaftPeers peers, ILogger
         });
     }
 
-    private void Complete(SnapshotCopy copy, Lane lane)
+    private void Complete(PartialSnapshotFile copy, Lane lane)
     {
         StoredSnapshot snapshot;
         try
@@ -63,7 +63,7 @@ internal sealed class SnapshotDownload(MetadataLog log, RaftPeers peers, ILogger
         onCopied(snapshot, copy.Length, lane);
     }
 
-    private void Abandon(SnapshotCopy copy)
+    private void Abandon(PartialSnapshotFile copy)
     {
         copy.Delete();
         _copy = null;

@@ -149,8 +149,7 @@ internal sealed class BrokerLifecycle
     }
 
     /// <summary>
-    /// True if the controller has been silent for so long that it has taken this broker's partitions, or there is none. That is so for the
-    /// last nodes of a cluster that stops as a whole.
+    /// Returns true if no controller has responded for a whole session timeout. This happens to the last nodes when a whole cluster stops.
     /// </summary>
     private bool HasLostSession(Lane lane) => lane.Now.MsSince(_heardAt) >= _settings.Cluster.SessionTimeoutMs;
 
@@ -161,7 +160,7 @@ internal sealed class BrokerLifecycle
             && image.Cluster.Broker(_settings.NodeId) is { Directories.IsEmpty: true });
 
     /// <summary>
-    /// Returns the ids of the cordoned directories. If no other can take new replicas, a separate directory for the metadata is among them,
+    /// Returns the ids of the cordoned directories. If all data directories are cordoned, the metadata directory is included,
     /// so that the controller places no replicas on this broker.
     /// </summary>
     private List<Uuid> FindCordoned()
@@ -202,8 +201,8 @@ internal sealed class BrokerLifecycle
     }
 
     private string Reason(ErrorCode error) => error == ErrorCode.DuplicateBrokerRegistration
-        ? $"a broker with node.id={_settings.NodeId} still counts as running. That ends {_settings.Cluster.SessionTimeoutMs} ms "
-            + "(broker.session.timeout.ms) after the last sign of an earlier run. If it doesn't, another process has this node.id: stop "
+        ? $"a broker with node.id={_settings.NodeId} is still registered. Its session ends {_settings.Cluster.SessionTimeoutMs} ms "
+            + "(broker.session.timeout.ms) after its last heartbeat. If it doesn't, another process has this node.id: stop "
             + "that one, or give this one another node.id."
         : $"{error.KafkaName()}: {error.Message()}";
 
@@ -218,7 +217,7 @@ internal sealed class BrokerLifecycle
                 : "")));
 
     private sealed class BrokerRegistration(BrokerLifecycle owner)
-        : BrokerRequest<BrokerRegistrationRequest, BrokerRegistrationResponse>(ApiKey.BrokerRegistration)
+        : NodeRequest<BrokerRegistrationRequest, BrokerRegistrationResponse>(ApiKey.BrokerRegistration)
     {
         private const short Version = 4;
 
@@ -239,11 +238,11 @@ internal sealed class BrokerLifecycle
             owner.OnRegistration((ErrorCode)response.ErrorCode, "broker", lane);
         }
 
-        public override void Refuse(ErrorCode error, Lane lane) => owner.SendLater(lane);
+        public override void OnRefused(ErrorCode error, Lane lane) => owner.SendLater(lane);
     }
 
     private sealed class Heartbeat(BrokerLifecycle owner)
-        : BrokerRequest<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(ApiKey.BrokerHeartbeat)
+        : NodeRequest<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(ApiKey.BrokerHeartbeat)
     {
         protected override BrokerHeartbeatRequest Create() => new()
         {
@@ -272,6 +271,6 @@ internal sealed class BrokerLifecycle
             else owner.SendLater(lane);
         }
 
-        public override void Refuse(ErrorCode error, Lane lane) => owner.SendLater(lane);
+        public override void OnRefused(ErrorCode error, Lane lane) => owner.SendLater(lane);
     }
 }

@@ -13,7 +13,7 @@ namespace Sluice.Server.Registration;
 /// <param name="onRefused">Called if no controller has decided.</param>
 internal sealed class ControllerRegistration(
     NodeRegistration registration, Action<ErrorCode, Lane> onResponse, Action<Lane> onRefused)
-    : BrokerRequest<ControllerRegistrationRequest, ControllerRegistrationResponse>(ApiKey.ControllerRegistration)
+    : NodeRequest<ControllerRegistrationRequest, ControllerRegistrationResponse>(ApiKey.ControllerRegistration)
 {
     protected override ControllerRegistrationRequest Create() => registration.CreateControllerRequest();
 
@@ -22,5 +22,5 @@ internal sealed class ControllerRegistration(
 
     public override void OnResponse(ControllerRegistrationResponse response, Lane lane) => onResponse((ErrorCode)response.ErrorCode, lane);
 
-    public override void Refuse(ErrorCode error, Lane lane) => onRefused(lane);
+    public override void OnRefused(ErrorCode error, Lane lane) => onRefused(lane);
 }

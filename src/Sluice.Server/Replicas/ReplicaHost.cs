@@ -182,7 +182,7 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
             }
             var name = new TopicPartition(topic.Name, i);
             bool wasPostponed = !_beingDeleted.ContainsKey(name) && _postponed.Remove(name);
-            bool isLate = partition is { Log: null } && !wasPostponed && CanBeCopied(name, state);
+            bool isLate = partition is { Log: null } && !wasPostponed && CanStartEmpty(name, state);
             if (partition is null || wasPostponed || isLate)
             {
                 PartitionLog? log = found.Logs.GetValueOrDefault(name) ?? CreateLog(name, topic.Id, state, isStart || isLate, lane);
@@ -219,7 +219,7 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
     /// True if a replica that could not get a log before can have an empty one now, because others have its records. That is so when they
     /// start after this node.
     /// </summary>
-    private bool CanBeCopied(TopicPartition name, PartitionImage state)
+    private bool CanStartEmpty(TopicPartition name, PartitionImage state)
     {
         if (!state.HasLeader || _missing.Contains(name) || !ReplicaPlacement.OthersHaveRecords(state, services.NodeId)) return false;
         Uuid assigned = state.DirectoryOf(services.NodeId)!.Value;

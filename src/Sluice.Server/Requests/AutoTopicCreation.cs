@@ -63,7 +63,7 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
     private static partial void NotCreated(ILogger log, string topic, string reason);
 
     private sealed class Creation(AutoTopicCreation owner, string topic)
-        : BrokerRequest<CreateTopicsRequest, CreateTopicsResponse>(ApiKey.CreateTopics)
+        : NodeRequest<CreateTopicsRequest, CreateTopicsResponse>(ApiKey.CreateTopics)
     {
         protected override CreateTopicsRequest Create()
         {
@@ -84,6 +84,6 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
 
         public override void OnResponse(CreateTopicsResponse response, Lane lane) => owner.OnResponse(response.Topics[0]);
 
-        public override void Refuse(ErrorCode error, Lane lane) => owner.OnEnded(topic);
+        public override void OnRefused(ErrorCode error, Lane lane) => owner.OnEnded(topic);
     }
 }

@@ -47,7 +47,7 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
                 : context.HeldBytes,
         };
         // A timeout of 0 is checked here, because the clock of the metadata lane may be behind the one of this loop.
-        if (timeoutMs <= 0 || !driver.TrySubmit(work)) work.Refuse(ErrorCode.RequestTimedOut, context.Loop.Lane);
+        if (timeoutMs <= 0 || !driver.TrySubmit(work)) work.OnRefused(ErrorCode.RequestTimedOut, context.Loop.Lane);
     }
 
     /// <inheritdoc/>
@@ -91,12 +91,12 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
 
         public override void OnResponse(TResponse response, Lane lane) => Send(() => response);
 
-        public override void Refuse(ErrorCode error, Lane lane) => Send(() => handler.Refuse(request, error));
+        public override void OnRefused(ErrorCode error, Lane lane) => Send(() => handler.Refuse(request, error));
 
         internal override PeerRequest? CreateRequest(Action<ErrorCode> onDone) => !IsForwarding ? null
             : Envelopes.CreateRequest<TResponse>(context, request, (response, error) =>
             {
-                if (response is not null) Keep(response);
+                if (response is not null) SetResponse(response);
                 onDone(error);
             });
 
@@ -129,7 +129,7 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
 
         public override void OnResponse(TResponse response, Lane lane) => forwarded.Respond(response);
 
-        public override void Refuse(ErrorCode error, Lane lane)
+        public override void OnRefused(ErrorCode error, Lane lane)
         {
             if (error == ErrorCode.NotController) forwarded.Refuse(error);
             else forwarded.Respond(handler.Refuse(request, error));

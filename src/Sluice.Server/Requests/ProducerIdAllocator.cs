@@ -119,7 +119,7 @@ internal sealed class ProducerIdAllocator(MetadataDriver driver, PublishedView v
     }
 
     private sealed class BlockRequest(ProducerIdAllocator owner, int nodeId)
-        : BrokerRequest<AllocateProducerIdsRequest, AllocateProducerIdsResponse>(ApiKey.AllocateProducerIds)
+        : NodeRequest<AllocateProducerIdsRequest, AllocateProducerIdsResponse>(ApiKey.AllocateProducerIds)
     {
         protected override AllocateProducerIdsRequest Create() =>
             new() { BrokerId = nodeId, BrokerEpoch = owner._driver.Image.Cluster.Broker(nodeId)?.Epoch ?? -1 };
@@ -133,6 +133,6 @@ internal sealed class ProducerIdAllocator(MetadataDriver driver, PublishedView v
             else owner.OnBlock(response.ProducerIdStart, response.ProducerIdLen);
         }
 
-        public override void Refuse(ErrorCode error, Lane lane) => owner.OnFailure();
+        public override void OnRefused(ErrorCode error, Lane lane) => owner.OnFailure();
     }
 }

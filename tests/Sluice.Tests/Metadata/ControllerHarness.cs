@@ -16,7 +16,7 @@ internal sealed class ControllerHarness
         Controller = new Controller(
             new ControllerSettings(1, Cluster, settings ?? new Dictionary<string, string>()), MetadataImage.Empty);
         var levels = new Dictionary<string, short> { [FeaturesImage.EligibleLeaderReplicasName] = elr ? (short)1 : (short)0 };
-        Append(Controller.Activate(BootstrapMetadata.Records(metadataVersion, levels), openTransaction: false, Now).Records);
+        Append(Controller.Activate(BootstrapMetadata.Records(metadataVersion, levels), openTransaction: false, Now));
     }
 
     public Controller Controller { get; }

@@ -158,7 +158,7 @@ public sealed class BrokerTests
     {
         ControllerHarness harness = new ControllerHarness().WithBrokers(1);
         harness.Now = harness.Now.PlusMs(20_000);
-        harness.Controller.Sessions.Excuse(19_000, harness.Now);
+        harness.Controller.Sessions.Extend(19_000, harness.Now);
         Assert.Empty(harness.Controller.Brokers.FenceStale(harness.Now));
         harness.Now = harness.Now.PlusMs(8_001);
         Assert.NotEmpty(harness.Controller.Brokers.FenceStale(harness.Now));

@@ -89,7 +89,7 @@ public sealed class ControllerForwardingTests
 
         public override void OnResponse(CreateTopicsResponse response, Lane lane) => Error = ErrorCode.None;
 
-        public override void Refuse(ErrorCode error, Lane lane) => Error = error;
+        public override void OnRefused(ErrorCode error, Lane lane) => Error = error;
 
         internal override PeerRequest CreateRequest(Action<ErrorCode> onDone) => throw new InvalidOperationException("a mistake");
     }

@@ -30,7 +30,7 @@ internal sealed class PartitionFixture : IDirectoryLanes, IStagedBatchOwner, IDi
         {
             LeaderThrottle = new ReplicationThrottle(samples: 11, windowSeconds: 1, _time),
             FollowerThrottle = new ReplicationThrottle(samples: 11, windowSeconds: 1, _time),
-            LeadershipChanged = partition => LeaderEpochs.Add(partition.LeaderEpoch),
+            OnLeadershipChanged = partition => LeaderEpochs.Add(partition.LeaderEpoch),
         });
         Lead(epoch: 0);
     }

@@ -130,6 +130,6 @@ public sealed class FailingDecisionTests
 
         public override void OnResponse(string response, Sluice.Base.Lanes.Lane lane) => throw new InvalidOperationException("a mistake");
 
-        public override void Refuse(ErrorCode error, Sluice.Base.Lanes.Lane lane) => throw new InvalidOperationException("a mistake");
+        public override void OnRefused(ErrorCode error, Sluice.Base.Lanes.Lane lane) => throw new InvalidOperationException("a mistake");
     }
 }

@@ -191,7 +191,7 @@ internal sealed class MetadataFixture : IMetadataPublisher, IDisposable
                 MaxImageBytes = 1 << 30,
                 Buffers = new BufferPool(),
                 Random = new Prng(9 + (ulong)++_opened),
-                Failed = e => Failure = e,
+                OnFailed = e => Failure = e,
                 Log = Log,
             },
             nowMs: 0);
@@ -215,7 +215,7 @@ internal sealed class MetadataFixture : IMetadataPublisher, IDisposable
             Response = response;
         }
 
-        public override void Refuse(ErrorCode error, Lane lane)
+        public override void OnRefused(ErrorCode error, Lane lane)
         {
             Assert.True(IsOpen);
             Refused = error;

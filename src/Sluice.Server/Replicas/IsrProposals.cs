@@ -9,8 +9,9 @@ using Sluice.Server.Background;
 using Sluice.Server.Controllers;
 using Sluice.Server.Partitions;
 using Sluice.Server.Quorum;
+using Sluice.Server.Registration;
 
-namespace Sluice.Server.Registration;
+namespace Sluice.Server.Replicas;
 
 /// <summary>
 /// Asks the controller for other in-sync replicas of the partitions that this broker leads (KIP-497), and tells the partitions what it has
@@ -94,7 +95,7 @@ internal sealed class IsrProposals
         IsRecovering: decision.LeaderRecoveryState != 0);
 
     private sealed class Request(IsrProposals owner, IReadOnlyList<KeyValuePair<Partition, IsrProposal>> proposals)
-        : BrokerRequest<AlterPartitionRequest, AlterPartitionResponse>(ApiKey.AlterPartition)
+        : NodeRequest<AlterPartitionRequest, AlterPartitionResponse>(ApiKey.AlterPartition)
     {
         private const short Version = 3;
 
@@ -129,6 +130,6 @@ internal sealed class IsrProposals
 
         public override void OnResponse(AlterPartitionResponse response, Lane lane) => owner.OnResponse(proposals, response, lane);
 
-        public override void Refuse(ErrorCode error, Lane lane) => owner.OnResponse(proposals, null, lane);
+        public override void OnRefused(ErrorCode error, Lane lane) => owner.OnResponse(proposals, null, lane);
     }
 }

@@ -7,23 +7,24 @@ namespace Sluice.Cli.Balancing;
 
 /// <summary>The requests that balancing needs. Any cluster of Kafka 4.0 or newer understands them.</summary>
 /// <param name="bootstrapServers">HOST:PORT, or several with commas.</param>
-internal sealed class ClusterAdmin(string bootstrapServers) : ClusterConnections(bootstrapServers)
+internal sealed class BalanceAdmin(string bootstrapServers) : ClusterConnections(bootstrapServers)
 {
     private const sbyte PreferredLeader = 0;
 
     /// <summary>The brokers of each partition's replicas.</summary>
-    public Dictionary<TopicPartition, int[]> Replicas()
+    public Dictionary<TopicPartition, int[]> ReadReplicas()
     {
-        var metadata = AskAny<MetadataResponse>(ApiKey.Metadata, 12, new MetadataRequest { Topics = null, AllowAutoTopicCreation = false });
+        var metadata = SendToAny<MetadataResponse>(
+            ApiKey.Metadata, 12, new MetadataRequest { Topics = null, AllowAutoTopicCreation = false });
         return metadata.Topics.SelectMany(static topic => topic.Partitions.Select(partition =>
             (Key: new TopicPartition(topic.Name!, partition.PartitionIndex), Value: partition.ReplicaNodes.ToArray())))
             .ToDictionary(static pair => pair.Key, static pair => pair.Value);
     }
 
     /// <summary>The partitions that are being reassigned.</summary>
-    public Dictionary<TopicPartition, ListPartitionReassignmentsResponsePartition> Reassignments()
+    public Dictionary<TopicPartition, ListPartitionReassignmentsResponsePartition> ListReassignments()
     {
-        var listed = AskAny<ListPartitionReassignmentsResponse>(
+        var listed = SendToAny<ListPartitionReassignmentsResponse>(
             ApiKey.ListPartitionReassignments, 0, new ListPartitionReassignmentsRequest { Topics = null });
         Check("list the reassignments", listed.ErrorCode, listed.ErrorMessage);
         return listed.Topics.SelectMany(static topic => topic.Partitions.Select(partition =>
@@ -34,9 +35,9 @@ internal sealed class ClusterAdmin(string bootstrapServers) : ClusterConnections
     /// <summary>The sizes of replicas on a broker.</summary>
     /// <param name="broker">The broker's id.</param>
     /// <param name="partitions">The partitions to ask for, or null for all.</param>
-    public Dictionary<TopicPartition, long> Sizes(int broker, IEnumerable<TopicPartition>? partitions = null)
+    public Dictionary<TopicPartition, long> ReadSizes(int broker, IEnumerable<TopicPartition>? partitions = null)
     {
-        var described = Ask<DescribeLogDirsResponse>(broker, ApiKey.DescribeLogDirs, 2, new DescribeLogDirsRequest
+        var described = Send<DescribeLogDirsResponse>(broker, ApiKey.DescribeLogDirs, 2, new DescribeLogDirsRequest
         {
             Topics = partitions?.GroupBy(static partition => partition.Topic).Select(static topic => new DescribeLogDirsRequestTopic
             {
@@ -68,7 +69,7 @@ internal sealed class ClusterAdmin(string bootstrapServers) : ClusterConnections
                 })],
             });
         }
-        var altered = AskAny<AlterPartitionReassignmentsResponse>(ApiKey.AlterPartitionReassignments, 0, request);
+        var altered = SendToAny<AlterPartitionReassignmentsResponse>(ApiKey.AlterPartitionReassignments, 0, request);
         Check("reassign partitions", altered.ErrorCode, altered.ErrorMessage);
         return
         [
@@ -93,8 +94,8 @@ internal sealed class ClusterAdmin(string bootstrapServers) : ClusterConnections
         // Only the broker itself accepts changes of its configuration.
         const ApiKey Key = ApiKey.IncrementalAlterConfigs;
         var altered = type == ConfigResourceType.Broker
-            ? Ask<IncrementalAlterConfigsResponse>(int.Parse(name, CultureInfo.InvariantCulture), Key, 1, request)
-            : AskAny<IncrementalAlterConfigsResponse>(Key, 1, request);
+            ? Send<IncrementalAlterConfigsResponse>(int.Parse(name, CultureInfo.InvariantCulture), Key, 1, request)
+            : SendToAny<IncrementalAlterConfigsResponse>(Key, 1, request);
         foreach (IncrementalAlterConfigsResponseResult result in altered.Responses)
         {
             // A topic that was deleted meanwhile needs no configuration.
@@ -106,7 +107,7 @@ internal sealed class ClusterAdmin(string bootstrapServers) : ClusterConnections
     /// <summary>Lets the preferred replica of each partition lead, if it is in sync.</summary>
     public void ElectPreferredLeaders()
     {
-        var elected = AskAny<ElectLeadersResponse>(
+        var elected = SendToAny<ElectLeadersResponse>(
             ApiKey.ElectLeaders, 2, new ElectLeadersRequest { ElectionType = PreferredLeader, TopicPartitions = null });
         Check("elect the preferred leaders", elected.ErrorCode, null);
     }

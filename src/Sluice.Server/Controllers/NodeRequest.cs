@@ -8,7 +8,7 @@ namespace Sluice.Server.Controllers;
 /// <summary>
 /// A request of this broker to the controller. It is decided here if the active controller runs in this process, and sent to it otherwise.
 /// </summary>
-internal abstract class BrokerRequest<TRequest, TResponse>(ApiKey key) : ControllerWork<TResponse>
+internal abstract class NodeRequest<TRequest, TResponse>(ApiKey key) : ControllerWork<TResponse>
     where TRequest : class, IMessage
     where TResponse : class, IMessage, new()
 {
@@ -25,7 +25,7 @@ internal abstract class BrokerRequest<TRequest, TResponse>(ApiKey key) : Control
         TRequest request = Create();
         return new PeerRequest<TResponse>(key, _ => request, response =>
         {
-            if (response is not null) Keep(response);
+            if (response is not null) SetResponse(response);
             onDone(response is null ? ErrorCode.NotController : ErrorCode.None);
         });
     }

@@ -6,13 +6,13 @@ namespace Sluice.Server.Quorum;
 /// <summary>
 /// A snapshot that is being copied from the leader into a <c>.part</c> file. The next start deletes the file if it was not completed.
 /// </summary>
-internal sealed class SnapshotCopy
+internal sealed class PartialSnapshotFile
 {
     private readonly IDisk _disk;
     private readonly string _directory;
     private readonly string _path;
 
-    public SnapshotCopy(IDisk disk, string directory, OffsetAndEpoch id)
+    public PartialSnapshotFile(IDisk disk, string directory, OffsetAndEpoch id)
     {
         _disk = disk;
         _directory = directory;

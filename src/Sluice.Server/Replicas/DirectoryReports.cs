@@ -6,8 +6,9 @@ using Sluice.Protocol.Messages;
 using Sluice.Server.Background;
 using Sluice.Server.Controllers;
 using Sluice.Server.Quorum;
+using Sluice.Server.Registration;
 
-namespace Sluice.Server.Registration;
+namespace Sluice.Server.Replicas;
 
 /// <summary>
 /// Reports to the controller in which log directory each replica of this broker is, if the metadata does not have it yet (KIP-858). If a
@@ -59,7 +60,7 @@ internal sealed class DirectoryReports
     }
 
     private sealed class Report(DirectoryReports owner, IReadOnlyList<KeyValuePair<(Uuid TopicId, int Partition), Uuid>> replicas)
-        : BrokerRequest<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse>(ApiKey.AssignReplicasToDirs)
+        : NodeRequest<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse>(ApiKey.AssignReplicasToDirs)
     {
         protected override AssignReplicasToDirsRequest Create()
         {
@@ -92,6 +93,6 @@ internal sealed class DirectoryReports
             owner.OnResponse(replicas, isDecided: error is ErrorCode.None or ErrorCode.UnsupportedVersion, lane);
         }
 
-        public override void Refuse(ErrorCode error, Lane lane) => owner.OnResponse(replicas, isDecided: false, lane);
+        public override void OnRefused(ErrorCode error, Lane lane) => owner.OnResponse(replicas, isDecided: false, lane);
     }
 }
