@@ -45,7 +45,7 @@ internal sealed class Housekeeping
         _checkpoints = new CheckpointWriter(directories);
         _deletions = new DelayedDeletions(directories, log);
         _deletionTimer = new ActionTimer(DeleteNext);
-        _retention = new RetentionTask(ExpiryClock, Delete, log);
+        _retention = new RetentionTask(ExpiryClock, Delete, OnSegmentsDeleted, log);
         _producers = directories[0].ProducerBudget; // the same in all directories
         _requestFlush = requestFlush;
         var lane = new LaneSettings("housekeeping", MailboxCapacity: 65_536);
@@ -148,6 +148,12 @@ internal sealed class Housekeeping
             Repeat(_settings.FlushSchedulerIntervalMs, _settings.FlushSchedulerIntervalMs, FlushByAge);
         }
     }
+
+    /// <summary>
+    /// The recovery point must not stay in a deleted segment. If an operator put back a shorter copy of that segment after a crash, the
+    /// start would take the gap behind it for a power cut, and remove all newer records.
+    /// </summary>
+    private void OnSegmentsDeleted() => WriteCheckpoints(static () => { });
 
     private void Repeat(long firstMs, long everyMs, Action<Lane> task) =>
         Lane.Arm(new TaskTimer(this, everyMs, task), Lane.Now.PlusMs(firstMs));

@@ -69,7 +69,7 @@ internal sealed class ReplicaMover
         if (log.Directory == target) return ErrorCode.None;
         try
         {
-            if (target.HasOtherSpellingOf(partition.Name)) return ErrorCode.KafkaStorageError;
+            if (target.IsNameTaken(partition.Name)) return ErrorCode.KafkaStorageError;
             if (target.ClearPlaceOf(partition.Name) is { } stray) _services.Log.StrayRenamed($"{target.Path}/{partition.Name}", stray);
             _moves.Add((partition, log.BeginMove(target)));
         }

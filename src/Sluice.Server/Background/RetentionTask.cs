@@ -12,7 +12,7 @@ namespace Sluice.Server.Background;
 /// Removes from all logs what is too old: segments (<c>retention.ms</c>, <c>retention.bytes</c>) and the state of idle producers. Owned by
 /// the housekeeping lane.
 /// </summary>
-internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> delete, ILogger logger)
+internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> delete, Action onDeleted, ILogger logger)
 {
     private const long MaxIdleMs = 24 * 3600 * 1000;
     private const long ShortestIdleMs = 5 * 60 * 1000; // producers repeat a batch for two minutes by default
@@ -31,7 +31,10 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
         {
             RetentionCounts deleted = log.DeleteOldSegments(nowMs);
             if (deleted.Total > 0)
+            {
                 logger.SegmentsDeleted(log.Partition, deleted.Expired, deleted.Oversized, deleted.BelowLogStart, log.LogStartOffset);
+                onDeleted();
+            }
             foreach (long baseOffset in log.TakeWrongTimeIndexes()) logger.TimeIndexDamaged(baseOffset, log.Partition);
             foreach (long baseOffset in log.FindMissingSegments()) logger.SegmentMissing(baseOffset, log.Partition, log.Path);
             List<PendingDeletion> renamed = []; // includes files that recovery and truncation have replaced

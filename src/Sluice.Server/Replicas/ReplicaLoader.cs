@@ -58,6 +58,7 @@ internal sealed class ReplicaLoader(
         foreach (Lane lane in _lanes) services.Scheduler.Stop(lane);
         foreach (TopicPartition moved in _logs.Keys) _missing.Remove(moved); // the checkpoints of its old directory may still contain it
         foreach ((TopicPartition partition, string path, LogDirectory directory) in _leftBehind) RemoveOld(partition, path, directory);
+        foreach ((PartitionDirectoryEntry copy, LogDirectory directory) in _unfinishedMoves) KeepIfNewer(copy, directory);
         caller.Post(_ => onLoaded(new LoadedReplicas(image.Topics, _logs, _missing, _unfinishedMoves)));
     }
 
@@ -67,7 +68,8 @@ internal sealed class ReplicaLoader(
         if (directory.IsOffline || _logs.GetValueOrDefault(partition) is not { Directory.IsOffline: false } log) return;
         try
         {
-            if (log.RecoveryLosses.All(static loss => loss.Kind == RecoveryLossKind.Removed))
+            bool isSound = log.RecoveryLosses.All(static loss => loss.Kind == RecoveryLossKind.Removed);
+            if (isSound && directory.ReadEndOffset(path) <= log.LogEndOffset)
                 services.Delete(new PendingDeletion(path, IsDirectory: true, DelayMs: 0) { MovedLog = log });
             else services.Log.DuplicateRenamed(path, directory.RenameToStray(path, partition));
         }
@@ -76,6 +78,27 @@ internal sealed class ReplicaLoader(
             directory.TakeOffline(failure);
         }
     }
+
+    /// <summary>
+    /// Keeps the copy of an unfinished move from being deleted if it goes further than the only replica, which may come from a backup.
+    /// </summary>
+    private void KeepIfNewer(PartitionDirectoryEntry copy, LogDirectory directory)
+    {
+        TopicPartition partition = copy.Name.Partition;
+        if (directory.IsOffline || !IsOnlyReplica(partition) || _logs.GetValueOrDefault(partition) is not { } log) return;
+        try
+        {
+            if (directory.ReadEndOffset(copy.Path) > log.LogEndOffset)
+                services.Log.DuplicateRenamed(copy.Path, directory.RenameToStray(copy.Path, partition));
+        }
+        catch (DiskException failure)
+        {
+            directory.TakeOffline(failure);
+        }
+    }
+
+    private bool IsOnlyReplica(TopicPartition partition) =>
+        image.Topics.Partition(partition.Topic, partition.Partition) is { Replicas.Length: 1 };
 
     private void LoadDirectory(LogDirectory directory, Lane[] lanes)
     {
@@ -158,7 +181,7 @@ internal sealed class ReplicaLoader(
     {
         // Without other replicas nothing is ever truncated, so the shorter log is an old copy. If it comes from a backup, the metadata can
         // be as old.
-        bool isOnlyReplica = image.Topics.Partition(log.Partition.Topic, log.Partition.Partition) is { Replicas.Length: 1 };
+        bool isOnlyReplica = IsOnlyReplica(log.Partition);
         if (isOnlyReplica && log.LogEndOffset != other.LogEndOffset) return log.LogEndOffset > other.LogEndOffset;
 
         // A copy that was interrupted may end at the same offset, and lack records before it.

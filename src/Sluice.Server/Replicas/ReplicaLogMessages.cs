@@ -46,8 +46,8 @@ internal static partial class ReplicaLogMessages
     public static partial void NameTooLong(this ILogger log, TopicPartition partition, string reason);
 
     [LoggerMessage(79, LogLevel.Warning,
-        "The replica of {Partition} is offline, because the file system of {Directory} ignores case, and another topic has nearly the same "
-        + "name. Delete the new topic, and choose another name.")]
+        "The replica of {Partition} is offline, because its name is taken in {Directory}: by another log directory, or by a topic "
+        + "that differs only in case. Delete the new topic, and choose another name.")]
     public static partial void NameTaken(this ILogger log, TopicPartition partition, string directory);
 
     [LoggerMessage(56, LogLevel.Warning,

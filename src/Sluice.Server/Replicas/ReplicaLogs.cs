@@ -21,7 +21,7 @@ internal sealed class ReplicaLogs(ReplicaServices services, ReplicaPlacement pla
         {
             try
             {
-                if (directory.HasOtherSpellingOf(name))
+                if (directory.IsNameTaken(name))
                 {
                     services.Log.NameTaken(name, directory.Path);
                     return null;

@@ -155,7 +155,7 @@ public sealed class RestoredFolderTests
         _node.RunUntil(() => _node.Node!.View.Topics.Find("t")![0]!.Log!.LogStartOffset == 2);
         _node.Connect().AlterTopic("t", ("retention.ms", "-1"));
         _node.Connect().Produce("t", 0, Batches.Of("new"));
-        _node.RunFor(CheckpointsWrittenMs);
+        _node.RunUntilIdle();
         _node.Kill();
 
         AtomicFile.Write(_node.Disk, SegmentFiles.Path(path, 0, SegmentFiles.Log), backup);
@@ -212,6 +212,59 @@ public sealed class RestoredFolderTests
         _node.Connect().Fetch("t", 0, 1);
 
         _node.RunUntil(() => _node.Log.Lines.Any(static line => line.Contains("offset 1 of t-0 is missing", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_folder_whose_topic_id_is_misspelt_is_not_replaced_by_an_empty_log()
+    {
+        string file = $"{WriteSegments("a")}/{PartitionMetadataFile.Name}";
+        byte[] content = Read(file);
+        int at = content.Length - 10;
+        content[at] = content[at] == 'B' ? (byte)'C' : (byte)'B';
+        AtomicFile.Write(_node.Disk, file, content);
+
+        _node.Start();
+
+        Assert.Equal(PartitionRole.Offline, _node.Node!.View.Topics.Find("t")![0]!.Role);
+        Assert.Equal(content, Read(file));
+    }
+
+    [Fact]
+    public void The_log_directory_of_another_node_is_not_renamed_for_a_new_topic()
+    {
+        string[] others = ["/data/a/node-0", "/data/b/node-0"];
+        foreach (string other in others)
+        {
+            _node.Disk.CreateDirectory(other);
+            AtomicFile.Write(_node.Disk, $"{other}/meta.properties", "node.id=2"u8);
+        }
+
+        _node.Connect().CreateTopic("node");
+
+        Assert.All(others, other => Assert.True(_node.Disk.FileExists($"{other}/meta.properties")));
+    }
+
+    [Theory]
+    [InlineData("delete")]
+    [InlineData("future")]
+    public void What_a_move_has_left_is_kept_if_the_replica_comes_from_an_older_backup(string ending)
+    {
+        string path = WriteSegments("a", "b");
+        string left = $"/data/b/t-0.0123456789abcdef0123456789abcdef-{ending}";
+        _node.Disk.CreateDirectory(left);
+        foreach (DiskEntry file in _node.Disk.List(path))
+        {
+            string suffix = ending == "future" && file.Name == SegmentFiles.Name(1, SegmentFiles.Log) ? SegmentFiles.Cleaned : "";
+            AtomicFile.Write(_node.Disk, $"{left}/{file.Name}{suffix}", Read($"{path}/{file.Name}"));
+            if (SegmentFiles.TryParseOffset(file.Name, out long offset) && offset > 0) _node.Disk.DeleteFile($"{path}/{file.Name}");
+        }
+        _node.Disk.DeleteFile($"/data/a/{OffsetCheckpointFile.RecoveryPointName}");
+        _node.Disk.DeleteFile($"/data/a/{OffsetCheckpointFile.HighWatermarkName}");
+
+        _node.Start();
+        _node.RunFor(CheckpointsWrittenMs);
+
+        Assert.Contains(_node.Disk.List("/data/b"), static entry => entry.Name.EndsWith("-stray", StringComparison.Ordinal));
     }
 
     /// <summary>Writes each value into a segment of its own, stops the node, and returns the folder of the partition.</summary>

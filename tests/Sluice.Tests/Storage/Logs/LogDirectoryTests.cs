@@ -211,9 +211,9 @@ public sealed class LogDirectoryTests
     {
         using var fixture = new LogFixture(disk: DispatchProxy.Create<IDisk, CaseBlindDisk>());
         fixture.Open();
-        Assert.True(fixture.Directory.HasOtherSpellingOf(new TopicPartition("T", 0)));
-        Assert.False(fixture.Directory.HasOtherSpellingOf(new TopicPartition("t", 0)));
-        Assert.False(fixture.Directory.HasOtherSpellingOf(new TopicPartition("u", 0)));
+        Assert.True(fixture.Directory.IsNameTaken(new TopicPartition("T", 0)));
+        Assert.False(fixture.Directory.IsNameTaken(new TopicPartition("t", 0)));
+        Assert.False(fixture.Directory.IsNameTaken(new TopicPartition("u", 0)));
     }
 
 #pragma warning disable CA1812, CA1852 // DispatchProxy derives a class from it.
