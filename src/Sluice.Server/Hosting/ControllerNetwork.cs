@@ -27,7 +27,7 @@ internal sealed class ControllerNetwork
     {
         _seams = seams;
         _fault = fault;
-        var limits = new NetworkLimits(settings.Network);
+        var limits = new NetworkLimits(settings.Network).WithResponsesUpTo(seams.Memory.Response);
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), seams.Memory.Overdraft);
         var log = new NetworkLog(seams.Loggers.Network);
         var state = new LoopState(static _ => { }, maxPlainBytes: 0, maxWaitingFetchBytes: 0, seams.Scheduler.Time);

@@ -63,7 +63,8 @@ internal sealed partial class NetworkLog(ILogger log) : INetworkLog
     private static partial void OutOfDescriptors(ILogger log, string listener);
 
     [LoggerMessage(24, LogLevel.Warning,
-        "Listener {Listener} accepts no connections for now, because there are as many as max.connections allows.")]
+        "Listener {Listener} accepts no connections for now, because max.connections or "
+        + "max.connection.creation.rate is reached.")]
     private static partial void TooManyConnections(ILogger log, string listener);
 
     [LoggerMessage(25, LogLevel.Warning,

@@ -27,8 +27,7 @@ internal sealed class NodeNetwork
     {
         _seams = seams;
         _fault = fault;
-        var limits = new NetworkLimits(settings.Network);
-        limits = limits with { ResponseBytes = (int)Math.Min(limits.ResponseBytes, seams.Memory.Response) };
+        var limits = new NetworkLimits(settings.Network).WithResponsesUpTo(seams.Memory.Response);
         Connections = new ConnectionCounter(seams.Descriptors.Connections);
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), seams.Memory.Overdraft);
         var log = new NetworkLog(seams.Loggers.Network);

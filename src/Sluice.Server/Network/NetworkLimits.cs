@@ -46,6 +46,9 @@ internal sealed record NetworkLimits(NetworkSettings Settings)
     /// </summary>
     public int ResponseBytes { get; init; } = 256 << 20;
 
+    /// <summary>Returns the limits for a node whose memory may allow only smaller responses.</summary>
+    public NetworkLimits WithResponsesUpTo(long bytes) => this with { ResponseBytes = (int)Math.Min(ResponseBytes, bytes) };
+
     /// <summary>
     /// Returns the size of the largest request that a listener accepts. That of the controller must take everything that a broker accepts
     /// and forwards. Otherwise, the controller would close the connection, and the broker would send the request again and again.

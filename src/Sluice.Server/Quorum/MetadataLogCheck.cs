@@ -18,6 +18,9 @@ internal sealed class MetadataLogCheck
     private const string SegmentSuffix = ".log";
     private const string ProducerSnapshotSuffix = ".snapshot";
 
+    /// <summary>Twice as much as a batch of Kafka or Sluice can have. A higher length is damaged.</summary>
+    private const int MaxBatchBytes = 16 << 20;
+
     private readonly IDisk _disk;
     private readonly string _directory;
     private readonly long _snapshotOffset;
@@ -113,7 +116,7 @@ internal sealed class MetadataLogCheck
             position += used;
             if (used > 0) continue;
             bool isCutByBuffer = RecordBatchHeader.TryRead(buffer.AsSpan(0, read), out RecordBatchHeader header)
-                && header.TotalSize > read && header.TotalSize <= file.Length - position;
+                && header.TotalSize > read && header.TotalSize <= Math.Min(MaxBatchBytes, file.Length - position);
             if (!isCutByBuffer) break;
             buffer = new byte[header.TotalSize];
         }
@@ -127,27 +130,29 @@ internal sealed class MetadataLogCheck
     /// <summary>Looks for intact batches after the damage, at every byte, because the length of the damaged batch may be wrong.</summary>
     private void FindIntactBatches(IDiskFile file, long position)
     {
-        byte[] rest = new byte[Math.Min(file.Length - position, Array.MaxLength)];
-        int length = file.ReadAt(position, rest);
+        byte[] window = new byte[Math.Min(file.Length - position, 2 * MaxBatchBytes)];
 
         // Bytes rarely look like a batch by chance. The limit keeps a file that was made to contain many from taking for ever.
-        long hashesLeft = 16L * length;
-        for (int at = 0; at + RecordBatchHeader.Size <= length && hashesLeft > 0;)
+        long hashesLeft = 16L * (file.Length - position);
+        while (hashesLeft > 0 && file.ReadAt(position, window) is >= RecordBatchHeader.Size and var length)
         {
-            if (RecordBatchView.TryRead(rest.AsSpan(at, length - at), out RecordBatchView batch)
-                && batch.Header.BaseOffset >= _damage!.Value.Offset && batch.Header.LastOffsetDelta >= 0)
-            {
-                hashesLeft -= batch.Header.TotalSize;
-                if (batch.ChecksumIsValid)
-                {
-                    AddIntact(batch.Header);
-                    at += batch.Header.TotalSize;
-                    continue;
-                }
-            }
-
-            at++;
+            // A batch that begins in the second half of the window may end behind it.
+            int places = position + length < file.Length ? length / 2 : length;
+            int at = 0;
+            while (at < places && hashesLeft > 0) at += Skip(window.AsSpan(at, length - at), ref hashesLeft);
+            position += at;
         }
+    }
+
+    /// <summary>Returns the size of the intact batch at the start of these bytes, or 1 if there is none.</summary>
+    private int Skip(ReadOnlySpan<byte> bytes, ref long hashesLeft)
+    {
+        if (!RecordBatchView.TryRead(bytes, out RecordBatchView batch)) return 1;
+        if (batch.Header.BaseOffset < _damage!.Value.Offset || batch.Header.LastOffsetDelta < 0) return 1;
+        hashesLeft -= batch.Header.TotalSize;
+        if (!batch.ChecksumIsValid) return 1;
+        AddIntact(batch.Header);
+        return batch.Header.TotalSize;
     }
 
     private void AddIntact(in RecordBatchHeader header)

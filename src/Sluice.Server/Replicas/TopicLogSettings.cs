@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Server.Partitions;
@@ -12,6 +13,9 @@ namespace Sluice.Server.Replicas;
 /// </summary>
 internal sealed class TopicLogSettings(ConfigLayers layers)
 {
+    /// <summary>The logs of a topic share its lists of throttled replicas. A copy for each of thousands would fill the memory.</summary>
+    private static readonly ConditionalWeakTable<string, (int Broker, int Partition)[]> Parsed = [];
+
     /// <summary>All settings with their origins, for responses that describe them.</summary>
     public ConfigLayers Layers => layers;
 
@@ -47,8 +51,8 @@ internal sealed class TopicLogSettings(ConfigLayers layers)
             Lz4Level = config.Int("compression.lz4.level"),
             ZstdLevel = config.Int("compression.zstd.level"),
             MinInSyncReplicas = config.Int("min.insync.replicas"),
-            IsLeaderThrottled = ThrottledHere(config.List("leader.replication.throttled.replicas")),
-            IsFollowerThrottled = ThrottledHere(config.List("follower.replication.throttled.replicas")),
+            IsLeaderThrottled = ThrottledHere(config.String("leader.replication.throttled.replicas")),
+            IsFollowerThrottled = ThrottledHere(config.String("follower.replication.throttled.replicas")),
             ProducerIdExpirationMs = config.Long("producer.id.expiration.ms"),
             VerifyTransactions = config.Boolean("transaction.partition.verification.enable"),
         };
@@ -65,18 +69,23 @@ internal sealed class TopicLogSettings(ConfigLayers layers)
     public TopicLogSettings With(MetadataImage image) => new(layers.With(image.Configs));
 
     /// <summary>Reads a list of throttled replicas: <c>*</c>, or each as <c>partition:broker</c>.</summary>
-    private Predicate<int>? ThrottledHere(IReadOnlyList<string> replicas)
+    private Predicate<int>? ThrottledHere(string? replicas)
     {
-        if (replicas.Count == 0) return null;
-        if (replicas is ["*"]) return static _ => true;
-        string ofThisNode = string.Create(CultureInfo.InvariantCulture, $":{layers.NodeId}");
-        var here = new HashSet<int>();
-        foreach (string replica in replicas)
+        if (string.IsNullOrEmpty(replicas)) return null;
+        if (replicas == "*") return static _ => true;
+        (int, int)[] sorted = Parsed.GetValue(replicas, ParseReplicas);
+        int nodeId = layers.NodeId;
+        return partition => Array.BinarySearch(sorted, (nodeId, partition)) >= 0;
+    }
+
+    private static (int Broker, int Partition)[] ParseReplicas(string replicas)
+    {
+        List<(int, int)> parsed = [];
+        foreach (string replica in replicas.Split(','))
         {
-            if (!replica.EndsWith(ofThisNode, StringComparison.Ordinal)) continue;
-            if (int.TryParse(replica.AsSpan(0, replica.Length - ofThisNode.Length), CultureInfo.InvariantCulture, out int partition))
-                here.Add(partition);
+            if (replica.Split(':') is [var first, var second] && int.TryParse(first, CultureInfo.InvariantCulture, out int partition)
+                && int.TryParse(second, CultureInfo.InvariantCulture, out int broker)) parsed.Add((broker, partition));
         }
-        return here.Count == 0 ? null : here.Contains;
+        return [.. parsed.Order()];
     }
 }

@@ -14,15 +14,17 @@ internal abstract class SlowHandler<TRequest>(BlockingPool? pool) : RequestHandl
 {
     protected sealed override void Handle(RequestContext context, BrokerView view, TRequest request)
     {
-        if (pool is null) context.Respond(Respond(view, request));
-        else if (!new PooledSteps(context, pool, OneStep(view, request)).TryBegin())
+        int maxBytes = context.Loop.Limits.ResponseBytes;
+        if (pool is null) context.Respond(Respond(view, request, maxBytes));
+        else if (!new PooledSteps(context, pool, OneStep(view, request, maxBytes)).TryBegin())
             context.Close(CloseReason.OutOfMemory); // too many wait, and the client connects again later
     }
 
-    private IEnumerable<IMessage?> OneStep(BrokerView view, TRequest request)
+    private IEnumerable<IMessage?> OneStep(BrokerView view, TRequest request, int maxBytes)
     {
-        yield return Respond(view, request);
+        yield return Respond(view, request, maxBytes);
     }
 
-    protected abstract IMessage Respond(BrokerView view, TRequest request);
+    /// <summary>Creates the response. One with more than <paramref name="maxBytes"/> would not be sent.</summary>
+    protected abstract IMessage Respond(BrokerView view, TRequest request, int maxBytes);
 }

@@ -29,12 +29,13 @@ internal sealed class DescribeConfigsHandler(BlockingPool? pool) : SlowHandler<D
 
     public override ApiKey Key => ApiKey.DescribeConfigs;
 
-    protected override IMessage Respond(BrokerView view, DescribeConfigsRequest request) => Describe(view, request);
+    protected override IMessage Respond(BrokerView view, DescribeConfigsRequest request, int maxBytes) =>
+        Describe(view, request, Math.Min(MaxBytes, maxBytes / 2));
 
     /// <summary>
     /// Describes the resources in order, each of them once. When the response has too many bytes, the others are refused.
     /// </summary>
-    internal static DescribeConfigsResponse Describe(BrokerView view, DescribeConfigsRequest request)
+    internal static DescribeConfigsResponse Describe(BrokerView view, DescribeConfigsRequest request, int maxBytes = MaxBytes)
     {
         long bytes = 0;
         HashSet<(sbyte Type, string Name)> described = [];
@@ -44,8 +45,8 @@ internal sealed class DescribeConfigsHandler(BlockingPool? pool) : SlowHandler<D
             ApiError error = Check((ConfigResourceType)resource.ResourceType, resource.ResourceName, view);
             if (!error.IsFailure && !described.Add((resource.ResourceType, CanonicalName(resource, view))))
                 error = Invalid("The request names this resource more than once.");
-            if (!error.IsFailure && bytes > MaxBytes)
-                error = new ApiError(ErrorCode.PolicyViolation, $"The response already has {MaxBytes} bytes. Ask for fewer resources.");
+            if (!error.IsFailure && bytes > maxBytes)
+                error = new ApiError(ErrorCode.PolicyViolation, $"The response already has {maxBytes} bytes. Ask for fewer resources.");
             List<DescribeConfigsResponseConfig> configs =
                 error.IsFailure ? [] : [.. Describe(resource, view).Select(entry => ToWire(entry, request.IncludeSynonyms))];
             bytes += configs.Sum(BytesOf);

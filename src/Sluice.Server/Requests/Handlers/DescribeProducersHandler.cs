@@ -17,15 +17,18 @@ internal sealed class DescribeProducersHandler(BlockingPool pool) : SlowHandler<
 
     private const string NamedTwice = "The request names this partition more than once.";
 
-    private static readonly string TooMany = $"A response has at most {MaxProducers} producers. Ask for fewer partitions.";
+    /// <summary>What the object of a producer and its part of the response take together.</summary>
+    private const int BytesPerProducer = 100;
 
     public override ApiKey Key => ApiKey.DescribeProducers;
 
     /// <summary>
     /// Describes the partitions in order, each of them once. When the response has too many producers, the others are refused.
     /// </summary>
-    protected override IMessage Respond(BrokerView view, DescribeProducersRequest request)
+    protected override IMessage Respond(BrokerView view, DescribeProducersRequest request, int maxBytes)
     {
+        int most = Math.Min(MaxProducers, maxBytes / BytesPerProducer);
+        string tooMany = $"A response has at most {most} producers. Ask for fewer partitions.";
         int described = 0;
         var named = new NamedPartitions();
         var response = new DescribeProducersResponse();
@@ -38,7 +41,7 @@ internal sealed class DescribeProducersHandler(BlockingPool pool) : SlowHandler<
             {
                 DescribeProducersResponsePartition partition =
                     !indexes.Add(index) ? Refuse(index, ErrorCode.InvalidRequest, NamedTwice)
-                    : described >= MaxProducers ? Refuse(index, ErrorCode.PolicyViolation, TooMany)
+                    : described >= most ? Refuse(index, ErrorCode.PolicyViolation, tooMany)
                     : Describe(view, topic.Name, name, index);
                 described += partition.ActiveProducers.Count;
                 result.Partitions.Add(partition);
