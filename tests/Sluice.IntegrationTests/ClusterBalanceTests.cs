@@ -33,6 +33,8 @@ public sealed class ClusterBalanceTests : IDisposable
         Assert.DoesNotContain('\r', added.Out);
         Assert.Contains("nothing needs to move", Balance(first, "--dry-run").Out, StringComparison.Ordinal);
 
+        Assert.Equal("Moves that would be cancelled: 0.\n", Balance(first, "--cancel", "--dry-run").Out);
+
         ProgramResult removed = Balance(first, "--yes", "--remove", "2");
         Assert.True(removed.ExitCode == 0 && removed.Out.Contains("Replicas to copy: 2 ", StringComparison.Ordinal), removed.ToString());
         ProgramResult described = ApacheKafka.Run("kafka-topics", "--bootstrap-server", first.Bootstrap, "--describe");

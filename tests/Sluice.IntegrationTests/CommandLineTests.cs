@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Xunit;
 
 namespace Sluice.IntegrationTests;
@@ -67,6 +69,27 @@ public sealed class CommandLineTests : IDisposable
         result = SluiceProgram.Run("up", "--data", _directory.Path);
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("has the data of a cluster", result.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--override", "node.id=5", "--override node.id can't be used with --nodes")]
+    [InlineData("--log-level", "LOUD", "LOUD")]
+    public void A_cluster_with_a_wrong_flag_writes_nothing(string flag, string value, string expected)
+    {
+        ProgramResult result = SluiceProgram.Run("up", "--nodes", "3", "--data", _directory.Path, flag, value);
+        Assert.Contains(expected, result.Error, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFileSystemEntries(_directory.Path));
+    }
+
+    [Fact]
+    public void A_cluster_whose_port_is_taken_writes_nothing()
+    {
+        using var taken = new TcpListener(IPAddress.Loopback, 0);
+        taken.Start();
+        string port = $"{((IPEndPoint)taken.LocalEndpoint).Port}";
+        ProgramResult result = SluiceProgram.Run("up", "--nodes", "2", "--data", _directory.Path, "--port", port);
+        Assert.Contains($"Cannot listen on port {port}", result.Error, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFileSystemEntries(_directory.Path));
     }
 
     [Fact]

@@ -80,6 +80,24 @@ internal sealed class BalanceAdmin(string bootstrapServers) : ClusterConnections
         ];
     }
 
+    /// <summary>Returns the topics in which one of these lists is not empty.</summary>
+    public string[] FindTopicsWith(params string[] configs)
+    {
+        var request = new DescribeConfigsRequest
+        {
+            Resources = [.. ReadReplicas().Keys.DistinctBy(static one => one.Topic).Select(one => new DescribeConfigsRequestResource
+            {
+                ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = one.Topic, ConfigurationKeys = [.. configs],
+            })],
+        };
+        return
+        [
+            .. from topic in SendToAny<DescribeConfigsResponse>(ApiKey.DescribeConfigs, 4, request).Results
+            where topic.Configs.Exists(static config => config.Value is { Length: > 0 })
+            select topic.ResourceName,
+        ];
+    }
+
     /// <summary>Sets configurations of a topic or a broker, or removes those whose value is null.</summary>
     public void Configure(ConfigResourceType type, string name, params ReadOnlySpan<(string Name, string? Value)> configs)
     {

@@ -18,7 +18,10 @@ internal static class BalanceReport
             to.WriteLine(string.Create(CultureInfo.InvariantCulture, $"Partitions that are already being moved: {state.UnderWay.Length}."));
         if (moves.Length == 0)
         {
-            to.WriteLine(state.UnderWay.Length > 0 ? "Nothing else needs to move." : "The cluster is balanced: nothing needs to move.");
+            to.WriteLine(state.UnderWay.Length > 0 ? "Nothing else needs to move."
+                : state.Brokers.Any(static broker => broker.Role == PlannedBrokerRole.Leaving)
+                    ? "The brokers that are to be removed have no replicas, so they can be stopped."
+                : "The cluster is balanced: nothing needs to move.");
             return;
         }
         foreach (string line in FormatBrokers(state, moves)) to.WriteLine(line);
@@ -59,7 +62,7 @@ internal static class BalanceReport
             string.Create(CultureInfo.InvariantCulture, $"{before.Count(counts)} -> {after.Count(counts)}");
     }
 
-    private static string FormatLine(ReplicaMove move) => string.Create(
+    public static string FormatLine(ReplicaMove move) => string.Create(
         CultureInfo.InvariantCulture,
         $"{move.Partition}: {string.Join(',', move.From.Replicas)} -> {string.Join(',', move.To)}  ({FormatSize(move.Bytes)})");
 

@@ -34,7 +34,7 @@ internal sealed class ClusterBalancer(BalanceAdmin admin, ProgressBar progress, 
         }
         finally
         {
-            limit.Remove(copying);
+            limit.Remove();
         }
     }
 
@@ -63,10 +63,11 @@ internal sealed class ClusterBalancer(BalanceAdmin admin, ProgressBar progress, 
     /// <returns>False if the user stopped it.</returns>
     private bool Watch(Queue<ReplicaMove> waiting)
     {
-        long total = _started.Values.Concat(waiting).Sum(static move => move.Bytes);
-        int count = _started.Count + waiting.Count;
         while (!stop.IsCancellationRequested)
         {
+            // A partition that is being moved can be in the plan again.
+            ReplicaMove[] all = [.. waiting.Concat(_started.Values).DistinctBy(static move => move.Partition)];
+            (int count, long total) = (all.Length, all.Sum(static move => move.Bytes));
             HashSet<TopicPartition> underWay = [.. admin.ListReassignments().Keys];
             int finished = _started.Keys.Count(partition => !underWay.Contains(partition));
             if (count > 0)
@@ -95,6 +96,7 @@ internal sealed class ClusterBalancer(BalanceAdmin admin, ProgressBar progress, 
         foreach ((TopicPartition partition, string reason) in admin.Reassign(next.Select(static move => (move.Partition, (int[]?)move.To))))
         {
             output.Warn($"{partition} was not moved: {reason}");
+            _started.Remove(partition);
             _refused++;
         }
     }
@@ -127,8 +129,8 @@ internal sealed class ClusterBalancer(BalanceAdmin admin, ProgressBar progress, 
     private string Advice(int waiting) => string.Create(
         CultureInfo.InvariantCulture,
         $"""
-        The cluster finishes by itself what has begun, without a throttle. Partitions that have not begun to move: {waiting}.
-          to go on            run the same command again
-          to undo what moves  sluice cluster balance --cancel --bootstrap-server {admin.BootstrapServers}
+        The moves that have started continue. Partitions that have not started: {waiting}.
+          to continue  run the same command again
+          to cancel    sluice cluster balance --cancel --bootstrap-server {admin.BootstrapServers}
         """);
 }

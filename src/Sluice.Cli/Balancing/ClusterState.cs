@@ -12,8 +12,11 @@ internal sealed record ClusterState(PlannedBroker[] Brokers, PlannedPartition[] 
     /// <param name="output">Gets a warning for each broker that does not tell the sizes of its replicas.</param>
     public static ClusterState Read(BalanceAdmin admin, int[] leaving, Output output)
     {
-        Dictionary<TopicPartition, int[]> replicas = admin.ReadReplicas();
+        // A move that ends between the two requests must still count as under way. Otherwise its partition would seem to have the old
+        // and the new replicas for good, and a plan could keep all of them.
         Dictionary<TopicPartition, ListPartitionReassignmentsResponsePartition> reassignments = admin.ListReassignments();
+        Dictionary<TopicPartition, int[]> replicas = admin.ReadReplicas();
+        foreach (var (partition, begun) in admin.ListReassignments()) reassignments[partition] = begun;
         Dictionary<TopicPartition, long> sizes = ReadSizes(admin, output);
         List<PlannedBroker> brokers = [.. admin.Brokers.Select(broker => new PlannedBroker(
             broker.BrokerId, broker.Rack,

@@ -29,12 +29,22 @@ internal sealed class MoveThrottle(BalanceAdmin admin, Output output)
             admin.Configure(ConfigResourceType.Broker, Name(broker), (LeaderRate, rate), (FollowerRate, rate));
     }
 
-    /// <summary>Removes the throttle. What can't be removed is a warning, with the command that does it later.</summary>
-    public void Remove(IEnumerable<ReplicaMove> moves)
+    /// <summary>
+    /// Removes all throttles, also those that an earlier run has left. What can't be removed is a warning, with the command that does it
+    /// later.
+    /// </summary>
+    public void Remove()
     {
         foreach (int broker in admin.LiveBrokers) TryRemove(ConfigResourceType.Broker, "brokers", Name(broker), LeaderRate, FollowerRate);
-        foreach (string topic in moves.Select(static move => move.Partition.Topic).Distinct())
-            TryRemove(ConfigResourceType.Topic, "topics", topic, LeaderReplicas, FollowerReplicas);
+        try
+        {
+            foreach (string topic in admin.FindTopicsWith(LeaderReplicas, FollowerReplicas))
+                TryRemove(ConfigResourceType.Topic, "topics", topic, LeaderReplicas, FollowerReplicas);
+        }
+        catch (IOException e)
+        {
+            output.Warn($"Topics may still have {LeaderReplicas} and {FollowerReplicas}. {e.Message} Remove them with --cancel.");
+        }
     }
 
     private void TryRemove(ConfigResourceType type, string entityType, string name, string first, string second)

@@ -13,12 +13,12 @@ internal sealed class ClusterCommand(Output output)
         Description = "HOST:PORT of a broker, or of several, separated by commas.", Required = true,
     };
 
-    private readonly Option<int[]> _remove = new("--remove")
+    private readonly Option<string[]> _remove = new("--remove")
     {
-        Description = "The id of a broker that is to lose all its replicas. May be repeated.",
+        Description = "The id of a broker that is to lose all its replicas. May be repeated, or have several ids with commas.",
     };
 
-    private readonly Option<long?> _throttle = new("--throttle")
+    private readonly Option<string?> _throttle = new("--throttle")
     {
         Description = "The most bytes per second that each broker sends and receives for the moves.",
     };
@@ -47,12 +47,14 @@ internal sealed class ClusterCommand(Output output)
 
     private int Run(ParseResult parsed)
     {
-        long? throttle = parsed.GetValue(_throttle);
-        if (throttle <= 0) throw CommandFailedException.Usage("--throttle must be at least 1 byte per second.");
-        using var admin = new BalanceAdmin(parsed.GetValue(_servers)!);
-        if (parsed.GetValue(_cancel)) return Cancel(admin);
+        long? throttle = parsed.GetValue(_throttle) is { } rate ? ParseThrottle(rate) : null;
+        int[] leaving = [.. (parsed.GetValue(_remove) ?? []).SelectMany(static ids => ids.Split(',')).Select(ParseBroker).Distinct()];
         bool isDryRun = parsed.GetValue(_dryRun);
-        ClusterState state = ClusterState.Read(admin, [.. (parsed.GetValue(_remove) ?? []).Distinct()], output);
+        if (parsed.GetValue(_cancel) && (throttle is not null || leaving.Length > 0))
+            throw CommandFailedException.Usage("--cancel cancels all moves, so it can't be used with --remove or --throttle.");
+        using var admin = new BalanceAdmin(parsed.GetValue(_servers)!);
+        if (parsed.GetValue(_cancel)) return Cancel(admin, isDryRun);
+        ClusterState state = ClusterState.Read(admin, leaving, output);
         ReplicaMove[] moves = BalancePlanner.Plan(state.Brokers, state.Partitions);
         BalanceReport.Write(output.Out, state, moves, isDryRun);
         if (isDryRun) return ExitCode.Ok;
@@ -65,6 +67,15 @@ internal sealed class ClusterCommand(Output output)
             .Run(state.UnderWay, moves, throttle);
     }
 
+    private static long ParseThrottle(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long rate) && rate > 0
+            ? rate
+            : throw CommandFailedException.Usage($"--throttle {text}: write a number of bytes per second, such as 50000000.");
+
+    private static int ParseBroker(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out int id)
+        ? id
+        : throw CommandFailedException.Usage($"--remove {text}: write the id of a broker, such as 4.");
+
     private bool IsConfirmed()
     {
         output.Out.Write("Move them? [y/N] ");
@@ -72,12 +83,18 @@ internal sealed class ClusterCommand(Output output)
     }
 
     /// <summary>Cancels all moves that are under way. Their partitions keep the replicas that they had.</summary>
-    private int Cancel(BalanceAdmin admin)
+    private int Cancel(BalanceAdmin admin, bool isDryRun)
     {
         ReplicaMove[] underWay = ClusterState.Read(admin, [], output).UnderWay;
+        if (isDryRun)
+        {
+            foreach (ReplicaMove move in underWay) output.Out.WriteLine(BalanceReport.FormatLine(move));
+            output.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"Moves that would be cancelled: {underWay.Length}."));
+            return ExitCode.Ok;
+        }
         var refused = admin.Reassign(underWay.Select(static move => (move.Partition, (int[]?)null)));
         foreach ((TopicPartition partition, string reason) in refused) output.Warn($"{partition} is still being moved: {reason}");
-        new MoveThrottle(admin, output).Remove(underWay);
+        new MoveThrottle(admin, output).Remove();
         output.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"Moves cancelled: {underWay.Length - refused.Count}."));
         return refused.Count > 0 ? ExitCode.Failed : ExitCode.Ok;
     }

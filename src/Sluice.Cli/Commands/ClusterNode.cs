@@ -9,12 +9,14 @@ namespace Sluice.Cli.Commands;
 /// <param name="FirstPort">The port of the first node. Each node has one for clients and the next one for controllers.</param>
 internal sealed record ClusterNode(int Id, string Folder, int FirstPort)
 {
-    private const int DefaultHttpPort = 9404;
     private const string Controllers = "controller.quorum.bootstrap.servers=";
 
     public int ClientPort => FirstPort + (2 * (Id - 1));
 
     public int ControllerPort => ClientPort + 1;
+
+    /// <summary>With other ports than the usual ones, the system chooses it, because another cluster may have the usual one.</summary>
+    public int HttpPort => FirstPort == UpSettings.DefaultPort ? UpSettings.DefaultHttpPort + Id - 1 : 0;
 
     /// <summary>The settings file. With it, <c>sluice server</c> starts the node again.</summary>
     public string File => Path.Combine(Folder, "server.properties");
@@ -28,12 +30,16 @@ internal sealed record ClusterNode(int Id, string Folder, int FirstPort)
     /// Returns the ports of the controllers when the node was last started, or null if it is new. They are in the metadata of the cluster,
     /// so they can't be changed any more.
     /// </summary>
-    public int[]? FindControllerPorts() => !Directory.Exists(DataDirectory) ? null
-        : [
-            .. System.IO.File.ReadLines(File)
-                .First(static line => line.StartsWith(Controllers, StringComparison.Ordinal)).Split(',')
-                .Select(static address => int.Parse(address.AsSpan(address.LastIndexOf(':') + 1), CultureInfo.InvariantCulture)),
-        ];
+    public int[]? FindControllerPorts()
+    {
+        if (!Directory.Exists(DataDirectory)) return null;
+        string[] lines = System.IO.File.Exists(File) ? System.IO.File.ReadAllLines(File) : [];
+        string listed = Array.Find(lines, static line => line.StartsWith(Controllers, StringComparison.Ordinal)) ?? "";
+        return Array.ConvertAll(listed.Split(','), address =>
+            int.TryParse(address.AsSpan(address.LastIndexOf(':') + 1), CultureInfo.InvariantCulture, out int port)
+                ? port
+                : throw new CommandFailedException($"{File} does not list the controllers. Restore it, or delete the cluster's folder."));
+    }
 
     /// <summary>Writes the settings file.</summary>
     public void WriteSettings(IReadOnlyList<ClusterNode> all, IEnumerable<RawSetting> overrides)
@@ -53,8 +59,8 @@ internal sealed record ClusterNode(int Id, string Folder, int FirstPort)
             Line("min.insync.replicas", $"{Math.Max(1, replicas - 1)}"),
             Line("offsets.topic.replication.factor", $"{replicas}"),
             "group.initial.rebalance.delay.ms=0",
-            Line(OwnSettings.HttpListeners, $"http://localhost:{DefaultHttpPort + Id - 1}"),
-            .. overrides.Select(static one => $"{one.Name}={one.Value}"),
+            Line(OwnSettings.HttpListeners, $"http://localhost:{HttpPort}"),
+            .. overrides.Select(static one => $"{one.Name}={one.Value.Replace(@"\", @"\\", StringComparison.Ordinal)}"),
         ];
         Directory.CreateDirectory(Folder);
         System.IO.File.WriteAllLines(File, lines);

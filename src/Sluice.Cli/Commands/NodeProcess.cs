@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Sluice.Base.Linux;
+using Sluice.Cli.Hosting;
 
 namespace Sluice.Cli.Commands;
 
@@ -10,7 +11,7 @@ internal sealed class NodeProcess
     private readonly Process _process;
     private readonly Output _output;
 
-    public NodeProcess(ClusterNode node, Output output)
+    public NodeProcess(ClusterNode node, string? logLevel, Output output)
     {
         Node = node;
         _output = output;
@@ -21,10 +22,7 @@ internal sealed class NodeProcess
         if (isHosted) start.ArgumentList.Add(Environment.GetCommandLineArgs()[0]);
         start.ArgumentList.Add("server");
         start.ArgumentList.Add(node.File);
-
-        // These variables would win over the file, and the nodes must not be equal.
-        foreach (string name in start.Environment.Keys.Where(static key => key.StartsWith("KAFKA_", StringComparison.Ordinal)).ToArray())
-            start.Environment.Remove(name);
+        if (logLevel is not null) start.ArgumentList.Add($"{LogLevels.Flag}={logLevel}");
         _process = Process.Start(start)!;
         _process.OutputDataReceived += (_, line) => Print(output.Out, line.Data);
         _process.ErrorDataReceived += (_, line) => Print(output.Error, line.Data);

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 using Sluice.Base;
 using Sluice.Base.Linux;
 using Sluice.Cli.Hosting;
@@ -14,8 +16,15 @@ namespace Sluice.Cli.Commands;
 /// <c>sluice up --nodes N</c>: runs a cluster for development. Each node is a process of its own, so that one of them can be killed and
 /// started again while the others go on.
 /// </summary>
-internal sealed class UpCluster(StopSignals signals, Output output)
+internal sealed class UpCluster(StopSignals signals, string? logLevel, Output output)
 {
+    /// <summary>The settings that this command chooses for each node.</summary>
+    private static readonly string[] OfEachNode =
+    [
+        "node.id", "broker.id", "process.roles", "listeners", "advertised.listeners", "controller.listener.names",
+        "controller.quorum.voters", "controller.quorum.bootstrap.servers", "log.dir", "log.dirs", "metadata.log.dir",
+    ];
+
     /// <summary>Runs the nodes until all of them have ended.</summary>
     /// <param name="count">The number of nodes.</param>
     /// <param name="folder">The folder for all of them.</param>
@@ -32,10 +41,12 @@ internal sealed class UpCluster(StopSignals signals, Output output)
                 DirectoryId = LogDirectoryIdentity.NewDirectoryId(new SystemRandom()),
             }),
         ];
+        CheckSettings(overrides);
         CheckControllers(nodes, folder);
+        CheckPorts(nodes);
         foreach (ClusterNode node in nodes) node.WriteSettings(nodes, overrides);
         Format(nodes, folder);
-        NodeProcess[] processes = [.. nodes.Select(node => new NodeProcess(node, output))];
+        NodeProcess[] processes = [.. nodes.Select(node => new NodeProcess(node, logLevel, output))];
         signals.OnStop(() =>
         {
             foreach (NodeProcess process in processes) process.Stop();
@@ -49,6 +60,42 @@ internal sealed class UpCluster(StopSignals signals, Output output)
     public static bool HasClusterData(string folder) =>
         Directory.Exists(new ClusterNode(1, Path.Combine(folder, "node-1"), 0).DataDirectory)
         && !File.Exists(Path.Combine(folder, MetaProperties.FileName));
+
+    /// <summary>
+    /// Refuses overrides that would be the same for all nodes although they must differ. The nodes inherit the environment variables of
+    /// this process, which win over their files. So it removes those that must not win.
+    /// </summary>
+    private void CheckSettings(IReadOnlyList<RawSetting> overrides)
+    {
+        foreach (RawSetting setting in overrides.Where(static setting => OfEachNode.Contains(setting.Name)))
+            throw CommandFailedException.Usage($"--override {setting.Name} can't be used with --nodes, which sets it for each node.");
+        foreach (string variable in Environment.GetEnvironmentVariables().Keys)
+        {
+            string? name = EnvironmentSettings.SettingName(variable);
+            bool isOfEachNode = OfEachNode.Contains(name);
+            if (isOfEachNode) output.Warn($"{variable} is ignored, because --nodes sets {name} for each node.");
+            if (isOfEachNode || overrides.Any(setting => setting.Name == name)) Environment.SetEnvironmentVariable(variable, null);
+        }
+    }
+
+    /// <summary>The ports can't be changed after the directories are formatted, and the files of a running cluster must stay.</summary>
+    private static void CheckPorts(ClusterNode[] nodes)
+    {
+        foreach (int port in nodes.SelectMany(static node => (int[])[node.ClientPort, node.ControllerPort]))
+        {
+            using var listener = new TcpListener(IPAddress.Loopback, port);
+            try
+            {
+                listener.Start();
+            }
+            catch (SocketException e)
+            {
+                throw new CommandFailedException(string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"Cannot listen on port {port}: {e.Message}. Stop the process that uses it, or start a new cluster with --port."));
+            }
+        }
+    }
 
     /// <summary>A cluster that exists needs the controllers with which it was created, at their ports.</summary>
     private static void CheckControllers(ClusterNode[] nodes, string folder)

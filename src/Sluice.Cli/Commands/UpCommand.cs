@@ -60,13 +60,13 @@ internal sealed class UpCommand(Output output)
         int nodes = parsed.GetValue(_nodes);
         if (nodes is < 1 or > MaxNodes)
             throw CommandFailedException.Usage($"--nodes {nodes}: the number of nodes must be from 1 to {MaxNodes}.");
+        LogLevel logLevel = LogLevels.Choose(parsed.GetValue(_logLevel), Environment.GetEnvironmentVariable);
         if (nodes > 1) return RunCluster(nodes, data, isEphemeral, parsed);
         if (data is not null && UpCluster.HasClusterData(data))
         {
             throw new CommandFailedException(
                 $"{data} has the data of a cluster. Start that with --nodes and its number of nodes, or choose another with --data.");
         }
-        LogLevel logLevel = LogLevels.Choose(parsed.GetValue(_logLevel), Environment.GetEnvironmentVariable);
         var flags = new List<RawSetting>();
         if (parsed.GetValue(_port) is { } port) flags.AddRange(UpSettings.ForPort(port));
         if (data is not null) flags.AddRange(UpSettings.ForDirectory(Path.GetFullPath(data), "--data"));
@@ -101,7 +101,7 @@ internal sealed class UpCommand(Output output)
         StopSignals signals = StopSignals.Listen();
         using EphemeralDirectory? temporary = isEphemeral ? new EphemeralDirectory() : null;
         string folder = temporary?.Path ?? (data is null ? UpSettings.DefaultClusterDirectory() : Path.GetFullPath(data));
-        return new UpCluster(signals, output).Run(
+        return new UpCluster(signals, parsed.GetValue(_logLevel), output).Run(
             nodes, folder, UpSettings.FirstPort(parsed.GetValue(_port), nodes),
             [.. SettingsLoader.ParseOverrides(parsed.GetValue(_overrides) ?? [])]);
     }

@@ -11,8 +11,9 @@ namespace Sluice.Cli.Commands;
 /// </summary>
 internal static class UpSettings
 {
-    private const int DefaultPort = 9092;
-    private const string DefaultHttp = "http://localhost:9404";
+    public const int DefaultPort = 9092;
+    public const int DefaultHttpPort = 9404;
+
     private const string Assumed = "sluice up";
     private const string PortFlag = "--port";
 
@@ -31,7 +32,7 @@ internal static class UpSettings
         Set("log.dir", DefaultDirectory());
         foreach (string name in OneReplica) Set(name, "1");
         Set("group.initial.rebalance.delay.ms", "0");
-        Set(OwnSettings.HttpListeners, DefaultHttp);
+        Set(OwnSettings.HttpListeners, string.Create(CultureInfo.InvariantCulture, $"http://localhost:{DefaultHttpPort}"));
         foreach (RawSetting setting in Listeners(DefaultPort, DefaultPort + 1, Assumed)) Set(setting.Name, setting.Value);
         return properties;
 
