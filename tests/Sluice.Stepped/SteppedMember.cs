@@ -51,6 +51,9 @@ internal sealed class SteppedMember : ISteppedHost
     /// <summary>The running process, or null.</summary>
     public SteppingProcess? Process { get; private set; }
 
+    /// <summary>The running node, or null.</summary>
+    public INode? Node => _node;
+
     /// <summary>The running broker, or null.</summary>
     public Node? Broker => _node as Node;
 

@@ -15,10 +15,10 @@ internal static class SteppedMetrics
     /// <summary>Returns all values. The keys are names with labels, such as <c>kafka_log_log_size{topic="t",partition="0"}</c>.</summary>
     public static Dictionary<string, double> Metrics(this SteppedNode node) => Parse(node.MetricsPage());
 
-    /// <summary>Returns all values of a broker in a cluster.</summary>
-    public static Dictionary<string, double> Metrics(this SteppedMember member) => Parse(Read(member.Broker!, member.RunUntil));
+    /// <summary>Returns all values of a node in a cluster.</summary>
+    public static Dictionary<string, double> Metrics(this SteppedMember member) => Parse(Read(member.Node!, member.RunUntil));
 
-    private static string Read(Node node, Action<Func<bool>> runUntil)
+    private static string Read(INode node, Action<Func<bool>> runUntil)
     {
         bool isComplete = false;
         MetricsReading reading = node.Telemetry.Read(() => isComplete = true);

@@ -54,8 +54,8 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
             overdue.Change(settings.Cluster.StopTimeoutMs, Timeout.Infinite);
             node.Stop(ended.Set);
         });
-        using NodeMeter? meter = node.Telemetry is { } telemetry ? new NodeMeter(telemetry, settings.NodeId) : null;
-        using (http = node.Telemetry is null ? null : HttpServer.TryStart(settings.HttpListeners, node.Telemetry, seams.Log))
+        using var meter = new NodeMeter(node.Telemetry, settings.NodeId);
+        using (http = HttpServer.TryStart(settings.HttpListeners, node.Telemetry, seams.Log))
         {
             PrintHttp();
             ended.Wait();

@@ -42,7 +42,7 @@ internal sealed partial class TelemetryPages(NodeTelemetry telemetry, ILogger lo
             "/health/live" => WriteLive(context),
             "/health/ready" => telemetry.NotReadyReason is { } reason
                 ? Respond(context, StatusCodes.Status503ServiceUnavailable, reason)
-                : Respond(context, StatusCodes.Status200OK, "The broker serves clients."),
+                : Respond(context, StatusCodes.Status200OK, "The node is ready."),
             "/" => Respond(context, StatusCodes.Status200OK, "/metrics\n/health/live\n/health/ready"),
             _ => Respond(context, StatusCodes.Status404NotFound, "There is /metrics, /health/live and /health/ready."),
         };

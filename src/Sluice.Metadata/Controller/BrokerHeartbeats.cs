@@ -41,7 +41,7 @@ internal static class BrokerHeartbeats
             case BrokerState.ControlledShutdown when before == BrokerState.Unfenced:
                 records.Add(CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, InControlledShutdown = 1 }));
                 LeaderAndIsrChanges.AddBrokerLeft(view, broker.Id, uncleanly: false, records);
-                sessions.SetControlledShutdownOffset(broker.Id, nextOffset);
+                sessions.SetControlledShutdownOffset(broker.Id, nextOffset + records.Count - 1);
                 break;
             case BrokerState.ShutdownNow when before != BrokerState.Fenced:
                 Fence(view, broker, records);

@@ -37,10 +37,11 @@ internal static class BrokerRegistrations
         BrokerImage? old = view.Image.Cluster.Broker(request.BrokerId);
         bool sameIncarnation = old is not null && old.IncarnationId == request.IncarnationId;
         List<MetadataRecord> records = [];
-        if (old is not null && !sameIncarnation)
+        if (!sameIncarnation)
         {
-            bool uncleanly = view.EligibleLeaderReplicas && version >= 3 && request.PreviousBrokerEpoch != old.Epoch;
-            LeaderAndIsrChanges.AddBrokerLeft(view, old.Id, uncleanly, records);
+            // A broker that was unregistered may still be an eligible leader replica, and nobody knows how it has stopped.
+            bool uncleanly = view.EligibleLeaderReplicas && version >= 3 && request.PreviousBrokerEpoch != old?.Epoch;
+            LeaderAndIsrChanges.AddBrokerLeft(view, request.BrokerId, uncleanly, records);
         }
         var broker = new BrokerImage
         {

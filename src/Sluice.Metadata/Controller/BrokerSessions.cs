@@ -48,8 +48,8 @@ public sealed class BrokerSessions
     public long MetadataOffset(int brokerId) => _sessions.TryGetValue(brokerId, out Session? session) ? session.MetadataOffset : -1;
 
     /// <summary>
-    /// The offset that all other brokers must have reached before this broker may stop. Below it, the metadata gives other leaders to its
-    /// partitions.
+    /// The offset that all other brokers must have reached before this broker may stop. Up to this offset, the metadata gives its
+    /// partitions other leaders.
     /// </summary>
     public long ControlledShutdownOffset(int brokerId) =>
         _sessions.TryGetValue(brokerId, out Session? session) ? session.ControlledShutdownOffset : -1;

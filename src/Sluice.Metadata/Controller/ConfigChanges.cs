@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Sluice.Metadata.Configs;
+using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
@@ -14,6 +15,7 @@ namespace Sluice.Metadata.Controller;
 internal static class ConfigChanges
 {
     private const string MinInSyncReplicas = "min.insync.replicas";
+    private const string Cordoned = "cordoned.log.dirs";
 
     /// <summary>
     /// The most settings of one resource. Brokers accept names that Kafka doesn't know, and whoever describes a broker gets all of them.
@@ -238,6 +240,8 @@ internal static class ConfigChanges
     {
         int? nodeId = resource.TryGetNodeId(out int id) ? id : null;
         if (ConfigRules.CheckBroker(nodeId, changes, after, view.Layers) is { IsFailure: true } refused) return refused;
+        if (changes.GetValueOrDefault(Cordoned) is { Length: > 0 } && !MetadataVersions.HasCordonedDirectories(view.MetadataVersion))
+            return new(ErrorCode.InvalidConfig, $"The setting {Cordoned} requires metadata.version 4.3-IV0 or newer.");
         if (!view.EligibleLeaderReplicas || !changes.TryGetValue(MinInSyncReplicas, out string? minIsr)) return ApiError.None;
         if (nodeId is not null)
             return new(ErrorCode.InvalidConfig, $"Broker-level {MinInSyncReplicas} cannot be altered while ELR is enabled.");

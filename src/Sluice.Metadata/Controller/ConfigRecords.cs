@@ -29,10 +29,10 @@ internal static class ConfigRecords
         if (topicName.Length > 0)
         {
             // A topic that is being created is not in the image yet.
-            if (view.Image.Topics.Find(topicName) is { } topic) KeepLastLeaders(view, topic, into);
+            if (view.Image.Topics.Find(topicName) is { } topic) KeepCandidates(view, topic, into);
             return;
         }
-        foreach (TopicImage topic in view.Image.Topics.ByName.Values) KeepLastLeaders(view, topic, into);
+        foreach (TopicImage topic in view.Image.Topics.ByName.Values) KeepCandidates(view, topic, into);
     }
 
     /// <summary>
@@ -60,18 +60,23 @@ internal static class ConfigRecords
     });
 
     /// <summary>
-    /// A ClearElr record also clears the last leaders. A partition without a leader would then never get one again, though its only replica
-    /// may just be waiting for the repair of a disk. So the last leaders are written again, which Kafka does not do.
+    /// A ClearElr record also clears the last leaders. A partition without a leader would then never get one again. So both lists are
+    /// written again, which Kafka does not do. They are still right, because nothing is committed without a leader.
     /// </summary>
-    private static void KeepLastLeaders(ControllerView view, TopicImage topic, List<MetadataRecord> into)
+    private static void KeepCandidates(ControllerView view, TopicImage topic, List<MetadataRecord> into)
     {
         for (int i = 0; i < topic.Partitions.Length; i++)
         {
             PartitionImage partition = topic.Partitions[i];
-            if (partition.HasLeader || partition.LastKnownElr.IsEmpty) continue;
-            into.Add(new MetadataRecord(
-                new PartitionChangeRecord { TopicId = topic.Id, PartitionId = i, LastKnownElr = [.. partition.LastKnownElr] },
-                view.PartitionVersion));
+            if (partition.HasLeader || (partition.LastKnownElr.IsEmpty && partition.EligibleLeaderReplicas.IsEmpty)) continue;
+            var kept = new PartitionChangeRecord
+            {
+                TopicId = topic.Id,
+                PartitionId = i,
+                EligibleLeaderReplicas = [.. partition.EligibleLeaderReplicas],
+                LastKnownElr = [.. partition.LastKnownElr],
+            };
+            into.Add(new MetadataRecord(kept, view.PartitionVersion));
         }
     }
 }

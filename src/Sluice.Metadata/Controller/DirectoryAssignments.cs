@@ -7,7 +7,8 @@ namespace Sluice.Metadata.Controller;
 
 /// <summary>
 /// Decides on AssignReplicasToDirs (KIP-858): a broker says in which of its log directories its replicas are. A replica in a directory that
-/// is not online leaves the ISR and the leadership of its partition.
+/// is not online leaves the ISR and the leadership of its partition. One that is reported as lost is no eligible leader replica
+/// any more.
 /// </summary>
 internal static class DirectoryAssignments
 {
@@ -18,6 +19,7 @@ internal static class DirectoryAssignments
             return Refused(ErrorCode.StaleBrokerEpoch);
         var response = new AssignReplicasToDirsResponse { Directories = [] };
         List<MetadataRecord> records = [];
+        HashSet<(Uuid, int)> named = [];
         foreach (AssignReplicasToDirsRequestDirectory directory in request.Directories)
         {
             var assigned = new AssignReplicasToDirsResponseDirectory { Id = directory.Id, Topics = [] };
@@ -26,7 +28,9 @@ internal static class DirectoryAssignments
                 var result = new AssignReplicasToDirsResponseTopic { TopicId = topic.TopicId, Partitions = [] };
                 foreach (AssignReplicasToDirsRequestPartition partition in topic.Partitions)
                 {
-                    ErrorCode error = Assign(view, broker, directory.Id, topic.TopicId, partition.PartitionIndex, records);
+                    ErrorCode error = named.Add((topic.TopicId, partition.PartitionIndex))
+                        ? Assign(view, broker, directory.Id, topic.TopicId, partition.PartitionIndex, records)
+                        : ErrorCode.InvalidRequest;
                     result.Partitions.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = (short)error });
                 }
                 assigned.Topics.Add(result);
@@ -50,6 +54,7 @@ internal static class DirectoryAssignments
         };
         change.NewDirectories[broker.Id] = directory;
         if (!isOnline) change.TargetIsr.Remove(broker.Id);
+        if (directory == ReplicaDirectories.Lost) change.Distrust(broker.Id);
         if (change.Build() is { } record) records.Add(record);
         return ErrorCode.None;
     }

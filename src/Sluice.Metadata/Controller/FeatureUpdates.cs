@@ -102,10 +102,9 @@ internal static class FeatureUpdates
     private static string? CheckDowngrade(short from, short to, sbyte kind)
     {
         string unsupported = string.Create(CultureInfo.InvariantCulture, $"Unsupported metadata.version downgrade from {from} to {to}. ");
-        if (kind == UnsafeDowngrade) return unsupported + "Unsafe metadata downgrade is not supported in this version.";
-        return MetadataVersions.LosesMetadata(from, to)
-            ? unsupported + "Refusing to perform the requested downgrade because it might delete metadata information."
-            : null;
+        return !MetadataVersions.LosesMetadata(from, to) ? null
+            : kind == UnsafeDowngrade ? unsupported + "Unsafe metadata downgrade is not supported in this version."
+            : unsupported + "Refusing to perform the requested downgrade because it might delete metadata information.";
     }
 
     private static short FinalMetadataVersion(ControllerView view, UpdateFeaturesRequest request) =>

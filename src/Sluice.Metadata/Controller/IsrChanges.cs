@@ -1,5 +1,6 @@
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
+using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 
@@ -15,6 +16,7 @@ internal static class IsrChanges
     {
         var response = new AlterPartitionResponse { Topics = [] };
         List<MetadataRecord> records = [];
+        HashSet<(Uuid, int)> named = [];
         if (request.Topics.Count == 0) return new([], response);
         if (view.Image.Cluster.Broker(request.BrokerId) is not { } broker || broker.Epoch != request.BrokerEpoch)
             return new([], new AlterPartitionResponse { ErrorCode = (short)ErrorCode.StaleBrokerEpoch, Topics = [] });
@@ -22,7 +24,11 @@ internal static class IsrChanges
         {
             var result = new AlterPartitionResponseTopic { TopicId = topic.TopicId, Partitions = [] };
             foreach (AlterPartitionRequestPartition partition in topic.Partitions)
-                result.Partitions.Add(Alter(view, request.BrokerId, view.Image.Topics.Find(topic.TopicId), partition, version, records));
+            {
+                result.Partitions.Add(named.Add((topic.TopicId, partition.PartitionIndex))
+                    ? Alter(view, request.BrokerId, view.Image.Topics.Find(topic.TopicId), partition, version, records)
+                    : new() { PartitionIndex = partition.PartitionIndex, ErrorCode = (short)ErrorCode.InvalidRequest, Isr = [] });
+            }
             response.Topics.Add(result);
         }
         return new(records, response, IsAtomic: false);

@@ -59,6 +59,14 @@ internal sealed class PartitionChange
     /// <summary>The broker that has not stopped in order, and so may have lost records. Null if there is none.</summary>
     public int? UncleanlyStopped { get; set; }
 
+    /// <summary>Keeps a replica that has lost records from being elected, unless no other replica has all committed records.</summary>
+    public void Distrust(int replica)
+    {
+        if (_before.Isr.Concat(_before.EligibleLeaderReplicas).All(other => other == replica)) return;
+        UncleanlyStopped = replica;
+        _lastKnownElr.Remove(replica);
+    }
+
     /// <summary>Returns the record, or null if nothing changes.</summary>
     public MetadataRecord? Build()
     {

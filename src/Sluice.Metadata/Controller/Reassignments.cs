@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
+using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 
@@ -13,6 +14,9 @@ namespace Sluice.Metadata.Controller;
 /// </summary>
 internal static class Reassignments
 {
+    /// <summary>Each change is computed from the same image, so two of one partition would not fit together.</summary>
+    private static readonly ApiError NamedTwice = new(ErrorCode.InvalidRequest, "The request names this partition more than once.");
+
     public static ControllerResult<AlterPartitionReassignmentsResponse> Alter(
         ControllerView view, AlterPartitionReassignmentsRequest request)
     {
@@ -22,6 +26,7 @@ internal static class Reassignments
             AllowReplicationFactorChange = request.AllowReplicationFactorChange, Responses = [],
         };
         List<MetadataRecord> records = [];
+        HashSet<(Uuid, int)> named = [];
         var texts = new ErrorTexts();
         foreach (AlterPartitionReassignmentsRequestTopic topic in request.Topics)
         {
@@ -30,7 +35,9 @@ internal static class Reassignments
             ApiError unknown = new(ErrorCode.UnknownTopicOrPartition, $"Unable to find a topic named {topic.Name}.");
             foreach (AlterPartitionReassignmentsRequestPartition partition in topic.Partitions)
             {
-                ApiError error = image is null ? unknown : Alter(view, image, partition, request.AllowReplicationFactorChange, records);
+                ApiError error = image is null ? unknown
+                    : !named.Add((image.Id, partition.PartitionIndex)) ? NamedTwice
+                    : Alter(view, image, partition, request.AllowReplicationFactorChange, records);
                 result.Partitions.Add(new()
                 {
                     PartitionIndex = partition.PartitionIndex, ErrorCode = (short)error.Code,

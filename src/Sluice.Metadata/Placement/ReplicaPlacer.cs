@@ -5,8 +5,8 @@ namespace Sluice.Metadata.Placement;
 
 /// <summary>
 /// Chooses the brokers of new replicas. The leaders of successive partitions take turns over all racks and their brokers. The other
-/// replicas of a partition go to the racks that follow, and to fenced brokers only if no others are left. The first broker is chosen at
-/// random, and the same random numbers always place replicas the same way. An instance is used once.
+/// replicas of a partition go to the racks that follow, and to a fenced broker if a rack has no other one left. The first broker is chosen
+/// at random, and the same random numbers always place replicas the same way. An instance is used once.
 /// </summary>
 public sealed class ReplicaPlacer
 {
@@ -78,30 +78,30 @@ public sealed class ReplicaPlacer
             rack.Turn++;
             _rackStart = (_rackStart + i) % _racks.Count;
         }
-        foreach (bool fenced in (ReadOnlySpan<bool>)[false, true])
-            while (replicas.Count < replicationFactor)
-                if (!PlaceRound(replicas, replicationFactor, fenced)) break;
+        while (replicas.Count < replicationFactor) PlaceRound(replicas, replicationFactor);
         return replicas;
     }
 
     // One replica from each rack after the leader's, as far as racks have an unused broker.
-    private bool PlaceRound(List<int> replicas, int replicationFactor, bool fenced)
+    private void PlaceRound(List<int> replicas, int replicationFactor)
     {
-        bool found = false;
         for (int i = 1; i <= _racks.Count && replicas.Count < replicationFactor; i++)
         {
             Rack rack = _racks[(_rackStart + i) % _racks.Count];
-            List<int> candidates = fenced ? rack.Fenced : rack.Unfenced;
-            for (int j = 0; j < candidates.Count; j++)
-            {
-                int broker = candidates[(rack.Turn + j) % candidates.Count];
-                if (replicas.Contains(broker)) continue;
-                replicas.Add(broker);
-                found = true;
-                break;
-            }
+            if (!TryAdd(rack.Unfenced, rack.Turn, replicas)) TryAdd(rack.Fenced, rack.Turn, replicas);
         }
-        return found;
+    }
+
+    private static bool TryAdd(List<int> candidates, int turn, List<int> replicas)
+    {
+        for (int i = 0; i < candidates.Count; i++)
+        {
+            int broker = candidates[(turn + i) % candidates.Count];
+            if (replicas.Contains(broker)) continue;
+            replicas.Add(broker);
+            return true;
+        }
+        return false;
     }
 
     private void ShuffleBrokers()

@@ -110,7 +110,6 @@ public sealed class PartitionLeader
         advanced = false;
         FollowerState? follower = Find(fetch.ReplicaId);
         if (follower is null) return ReplicaFetchOutcome.NotAReplica;
-        if (fetch.BrokerEpoch != -1 && fetch.BrokerEpoch < follower.BrokerEpoch) return ReplicaFetchOutcome.StaleBrokerEpoch;
         if (fetch.FetchOffset > LogEndOffset) return ReplicaFetchOutcome.OutOfRange;
         follower.OnFetch(fetch, LogEndOffset, now);
         advanced = TryAdvanceHighWatermark(now);

@@ -11,9 +11,6 @@ public enum ReplicaFetchOutcome
     /// </summary>
     NotAReplica,
 
-    /// <summary>The request comes from an earlier run of the broker. The response is NOT_LEADER_OR_FOLLOWER.</summary>
-    StaleBrokerEpoch,
-
     /// <summary>The offset is after the end of the leader's log. The response is OFFSET_OUT_OF_RANGE.</summary>
     OutOfRange,
 }

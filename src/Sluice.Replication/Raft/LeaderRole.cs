@@ -233,7 +233,7 @@ internal sealed class LeaderRole : RaftRole
         foreach (ReplicaProgress former in _voters.Values.Where(one => !Node.Voters.Contains(one.Key)).ToArray())
         {
             _voters.Remove(former.Key.Id);
-            _observers.Add(former);
+            if (former.LastFetch is not null) _observers.Add(former);
         }
 
         foreach (Voter voter in Node.Voters.All)

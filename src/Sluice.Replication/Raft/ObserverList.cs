@@ -26,7 +26,7 @@ internal sealed class ObserverList
         return taken;
     }
 
-    /// <summary>Adds a former voter.</summary>
+    /// <summary>Adds a former voter. It must have fetched, or it would never be forgotten.</summary>
     public void Add(ReplicaProgress former) => _list.Add(former);
 
     /// <summary>Returns true if the observer has reached the end of the leader's log at least once.</summary>

@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Protocol.Errors;
 
 namespace Sluice.Replication.Raft;
 
@@ -22,8 +23,9 @@ internal sealed class ObserverRole(RaftNode node) : FetchingRole(node)
 
     public override void OnReplied(RaftMessage.Reply reply, int from, in RaftStep step)
     {
-        if (reply is not RaftMessage.VoterReply result) base.OnReplied(reply, from, step);
-        else if (result.Error != RaftError.None) step.Effects.Note($"This node can't join the quorum yet: {result.Error}. {result.Reason}");
+        if (reply is not RaftMessage.VoterReply { Error: var error, Reason: var reason }) base.OnReplied(reply, from, step);
+        else if (error != RaftError.None)
+            step.Effects.Note($"This node can't join the quorum yet: {(reason ?? ((ErrorCode)error).Message()).TrimEnd('.')}");
     }
 
     protected override void OnLeaderResponded(in RaftStep step) => _leaderGone = step.Now.PlusMs(Node.Settings.FetchTimeoutMs);

@@ -79,7 +79,7 @@ public sealed class RaftNode
 
     internal ReplicaKey Local => Settings.Local;
 
-    internal bool IsVoter => _voters.MayBeVoter(Local);
+    internal bool IsVoter => Settings.IsController && _voters.MayBeVoter(Local);
 
     internal bool IsOnlyVoter => Voters.Count == 1 && Voters.Contains(Local);
 

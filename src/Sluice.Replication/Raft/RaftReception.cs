@@ -8,7 +8,7 @@ internal static class RaftReception
 {
     public static void Receive(RaftNode node, RaftMessage message, int from, long correlation, in RaftStep step)
     {
-        if (message.Epoch is < 0 or > QuorumState.MaxEpoch)
+        if (message.Epoch < 0 || (message is RaftMessage.Reply && message.Epoch > QuorumState.MaxStoredEpoch))
         {
             step.Effects.Note("A message with an impossible epoch was ignored");
             return;
@@ -32,7 +32,7 @@ internal static class RaftReception
     {
         bool epochOk = vote.IsPreVote ? vote.LogEnd.Epoch <= vote.Epoch : vote.LogEnd.Epoch < vote.Epoch;
         RaftError error =
-            vote.LogEnd.Offset < 0 || vote.LogEnd.Epoch < 0 || !epochOk ? RaftError.InvalidRequest
+            vote.LogEnd.Offset < 0 || vote.LogEnd.Epoch < 0 || !epochOk || IsTooHigh(node, vote.Epoch) ? RaftError.InvalidRequest
             : vote.Epoch < node.Epoch ? RaftError.FencedLeaderEpoch
             : vote.Candidate.Id < 0 || vote.Candidate.Id == node.Local.Id ? RaftError.InvalidRequest
             : RaftError.None;
@@ -51,7 +51,7 @@ internal static class RaftReception
     private static void OnBeginEpoch(RaftNode node, RaftMessage.BeginEpoch begin, int from, long correlation, in RaftStep step)
     {
         RaftError error =
-            begin.Leader.Id < 0 || begin.Leader.Id == node.Local.Id ? RaftError.InvalidRequest
+            begin.Leader.Id < 0 || begin.Leader.Id == node.Local.Id || IsTooHigh(node, begin.Epoch) ? RaftError.InvalidRequest
             : begin.Epoch < node.Epoch ? RaftError.FencedLeaderEpoch
             : !IsForUs(node, begin.Addressee) ? RaftError.InvalidVoterKey
             : RaftError.None;
@@ -69,7 +69,10 @@ internal static class RaftReception
 
     private static void OnEndEpoch(RaftNode node, RaftMessage.EndEpoch end, int from, long correlation, in RaftStep step)
     {
-        RaftError error = end.Epoch < node.Epoch ? RaftError.FencedLeaderEpoch : RaftError.None;
+        RaftError error =
+            IsTooHigh(node, end.Epoch) ? RaftError.InvalidRequest
+            : end.Epoch < node.Epoch ? RaftError.FencedLeaderEpoch
+            : RaftError.None;
         if (error == RaftError.None && end.Epoch > node.Epoch) node.Follow(end.Epoch, end.LeaderId, step);
         if (error == RaftError.None && node.LeaderId == end.LeaderId && end.LeaderId != node.Local.Id)
         {
@@ -122,6 +125,12 @@ internal static class RaftReception
         else if (reply.LeaderId >= 0 && node.LeaderId != reply.LeaderId) step.Effects.Note("A reply names a second leader in one epoch");
         else if (reply is not RaftMessage.FetchReply || correlation == node.LastFetch) node.CurrentRole.OnReplied(reply, from, step);
     }
+
+    /// <summary>
+    /// Above <see cref="QuorumState.MaxEpoch"/>, a request can raise the epoch only by one, so that nobody can use up the epochs. A node
+    /// that is further behind learns the epoch from the replies to its own requests.
+    /// </summary>
+    private static bool IsTooHigh(RaftNode node, int epoch) => epoch > QuorumState.MaxEpoch && epoch > node.Epoch + 1;
 
     private static bool IsForUs(RaftNode node, ReplicaKey? addressee) => addressee is not { } key || key.Matches(node.Local);
 }

@@ -16,6 +16,9 @@ public sealed record RaftSettings(ReplicaKey Local, ulong Seed)
     /// <summary>Where this node listens as a controller, the main address first. Empty if it is a broker only.</summary>
     public IReadOnlyList<VoterEndpoint> Endpoints { get; init; } = [];
 
+    /// <summary>False for a node that is only a broker. It never votes or leads, even if the voters name it.</summary>
+    public bool IsController { get; init; } = true;
+
     /// <summary><c>controller.quorum.auto.join.enable</c>: if this node is no voter, it asks the leader to make it one.</summary>
     public bool JoinsQuorum { get; init; }
 

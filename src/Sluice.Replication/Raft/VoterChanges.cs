@@ -41,7 +41,9 @@ internal sealed class VoterChanges(RaftNode node, LeaderRole leader)
         if (_pending is not { IsAppended: false, Voter: { } asked } pending || asked.Key != reply.Voter) return;
         Voter voter = asked with { MinKRaftVersion = reply.MinKRaftVersion, MaxKRaftVersion = reply.MaxKRaftVersion };
         bool isUpdate = pending.Change is RaftMessage.UpdateVoter;
-        if (reply.Error != RaftError.None)
+        if (reply.Error == RaftError.InvalidRequest)
+            Complete(reply.Error, Text($"The address of node {voter.Key.Id} is not that of a listener for controllers."), step);
+        else if (reply.Error != RaftError.None)
             Complete(RaftError.RequestTimedOut, Text($"Node {voter.Key.Id} does not respond at its address."), step);
         else if (!voter.Supports(node.Membership.KRaftVersion) || (isUpdate && voter != asked))
             Complete(RaftError.InvalidRequest, Text($"Node {voter.Key.Id} does not support the kraft.version of the quorum."), step);
@@ -92,6 +94,7 @@ internal sealed class VoterChanges(RaftNode node, LeaderRole leader)
         QuorumMembership now = node.Membership;
         if (change is RaftMessage.AddVoter { Voter: var added } && !IsComplete(added)) return Incomplete;
         if (change is RaftMessage.UpdateVoter { Voter: var updated } && !IsComplete(updated)) return Incomplete;
+        if (change is RaftMessage.RemoveVoter { Voter: { Id: < 0 } or { DirectoryId.IsZero: true } }) return Incomplete;
         if (_pending is not null) return (RaftError.RequestTimedOut, "Another change of the voters is in progress.");
         if (!leader.IsActive) return (RaftError.RequestTimedOut, "The leader has not committed a record of its epoch yet.");
         if (now.KRaftVersion == 0 && change is not RaftMessage.UpdateVoter)

@@ -89,9 +89,9 @@ internal sealed class ActiveController(
     /// <summary>
     /// Sends the response of <paramref name="work"/> when all records below <paramref name="endOffset"/> are committed. A request that led
     /// to no records waits too, because its response may depend on records of earlier requests. The changes are logged only
-    /// then, because they can still be lost before.
+    /// then, because they can still be lost before. What the controller decides by itself has no work.
     /// </summary>
-    public void RespondWhenCommitted(ControllerWork work, IReadOnlyList<string> changes, long endOffset, long committedOffset, Lane lane)
+    public void RespondWhenCommitted(ControllerWork? work, IReadOnlyList<string> changes, long endOffset, long committedOffset, Lane lane)
     {
         var request = new Waiting(work, changes, endOffset);
         if (endOffset <= committedOffset && _waiting.Count == 0) Finish(request, lane);
@@ -113,7 +113,7 @@ internal sealed class ActiveController(
     /// </summary>
     public IReadOnlyList<ControllerWork> TakeWaiting()
     {
-        ControllerWork[] waiting = [.. _waiting.Select(static one => one.Work)];
+        ControllerWork[] waiting = [.. _waiting.Select(static one => one.Work).OfType<ControllerWork>()];
         _waiting.Clear();
         return waiting;
     }
@@ -121,8 +121,8 @@ internal sealed class ActiveController(
     private void Finish(Waiting committed, Lane lane)
     {
         foreach (string change in committed.Changes) log.MetadataChanged(change);
-        committed.Work.Finish(ErrorCode.None, lane, log);
+        committed.Work?.Finish(ErrorCode.None, lane, log);
     }
 
-    private readonly record struct Waiting(ControllerWork Work, IReadOnlyList<string> Changes, long EndOffset);
+    private readonly record struct Waiting(ControllerWork? Work, IReadOnlyList<string> Changes, long EndOffset);
 }

@@ -40,9 +40,6 @@ internal sealed class ControllerTasks
         ];
     }
 
-    /// <summary>The number of unclean elections since the start of the node.</summary>
-    public long UncleanElections { get; private set; }
-
     public void Begin(Lane lane)
     {
         _lastTurn = lane.Now;
@@ -100,8 +97,6 @@ internal sealed class ControllerTasks
 
     private void ElectUncleanLeaders(Lane lane)
     {
-        if (_driver.Active is not { } active) return;
-        IReadOnlyList<MetadataRecord> elections = active.Controller.Topics.ElectUncleanLeaders();
-        if (_driver.TryAppend(elections)) UncleanElections += elections.Count;
+        if (_driver.Active is { } active) _driver.TryAppend(active.Controller.Topics.ElectUncleanLeaders());
     }
 }

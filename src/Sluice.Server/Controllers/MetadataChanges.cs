@@ -28,6 +28,7 @@ internal static class MetadataChanges
         }
 
         if (leftOut > 0) lines.Add($"The same request made {leftOut} more changes, which are not listed.");
+        ClusterChanges.Describe(records, before, after, lines);
         return lines;
     }
 

@@ -1,4 +1,5 @@
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Replication.Isr;
@@ -207,14 +208,17 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
     {
         _isReported = true;
         var wake = new WakeList();
-        bool isActive = _view.Current.Image.Cluster.Broker(Parameters.ReplicaId) is { IsActive: true } broker
-            && broker.Epoch == Parameters.ReplicaEpoch;
+        BrokerImage? broker = _view.Current.Image.Cluster.Broker(Parameters.ReplicaId);
+        bool isActive = broker is { IsActive: true } && broker.Epoch == Parameters.ReplicaEpoch;
+        bool isOfEarlierRun = Parameters.ReplicaEpoch != -1 && Parameters.ReplicaEpoch < broker?.Epoch;
         foreach (ref FetchPartition target in Targets)
         {
             if (target.Partition is not { } partition || target.Error != ErrorCode.None || target.Diverging.Epoch >= 0) continue;
             var fetch = new ReplicaFetch(
                 Parameters.ReplicaId, Parameters.ReplicaEpoch, target.FetchOffset, target.FollowerStart, isActive);
-            ErrorCode error = partition.OnFollowerFetch(fetch, target.CurrentLeaderEpoch, Context.Loop.Lane.Now, wake);
+            ErrorCode error = isOfEarlierRun
+                ? ErrorCode.NotLeaderOrFollower
+                : partition.OnFollowerFetch(fetch, target.CurrentLeaderEpoch, Context.Loop.Lane.Now, wake);
             if (error != ErrorCode.None) target.Fail(error);
         }
         wake.PostAll();

@@ -23,4 +23,7 @@ internal readonly record struct FetchedPartition
     public int RecordsStart { get; init; }
 
     public int RecordsLength { get; init; }
+
+    /// <summary>Returns false for an offset that no log can have, and that only a faulty leader sends.</summary>
+    public static bool IsPlausible(long offset) => offset is >= 0 and <= long.MaxValue / 2;
 }

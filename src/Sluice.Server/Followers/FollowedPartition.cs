@@ -33,6 +33,7 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     /// <summary>Creates the entry for a fetch request. Returns null if the replica can't follow now.</summary>
     public FetchRequestPartition? CreateRequest(int maxBytes)
     {
+        if (partition.HasLostRecords) return null;
         var end = new LogEnd();
         partition.UseLog(ref end, static (log, _, ref found) =>
             found = new LogEnd(log.LogEndOffset, log.LogStartOffset, log.LatestEpoch, IsKnown: true));

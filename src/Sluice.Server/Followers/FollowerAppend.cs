@@ -55,6 +55,7 @@ internal sealed class FollowerAppend : PartitionWork, ILaneWork
         for (int at = fetched.RecordsStart; at < end;)
         {
             if (!RecordBatchView.TryRead(response.Frame.Span[at..end], out RecordBatchView batch) || !batch.ChecksumIsValid) break;
+            if (!FetchedPartition.IsPlausible(batch.Header.BaseOffset)) break;
             batches.Add(new BatchAppend { Bytes = response.Frame.Slice(at, batch.Bytes.Length), Header = batch.Header });
             at += batch.Bytes.Length;
         }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Base.Transports;
+using Sluice.Metadata.Images;
 using Sluice.Server.Partitions;
 using Sluice.Server.Quotas;
 using Sluice.Server.Requests;
@@ -16,6 +17,9 @@ internal sealed record FollowerServices
 
     /// <summary>What request handlers know about the node.</summary>
     public required PublishedView View { get; init; }
+
+    /// <inheritdoc cref="Replicas.ReplicaServices.IsRegistered"/>
+    public required Func<MetadataImage, bool> IsRegistered { get; init; }
 
     /// <summary>Limits how fast throttled replicas are copied.</summary>
     public required ReplicationThrottle Throttle { get; init; }

@@ -26,5 +26,8 @@ internal static class LogStartMessages
                     },
                 ],
             },
-            response => onFound(response?.Topics is [{ Partitions: [{ ErrorCode: 0 } found] }] ? found.Offset : null));
+            response => onFound(
+                response?.Topics is [{ Partitions: [{ ErrorCode: 0, Offset: var found }] }] && FetchedPartition.IsPlausible(found)
+                    ? found
+                    : null));
 }

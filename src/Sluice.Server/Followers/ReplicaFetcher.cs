@@ -1,6 +1,7 @@
 using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -25,8 +26,10 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private readonly Dictionary<(Uuid TopicId, int Partition), FollowedPartition> _partitions = [];
     private readonly FollowerSession _session = new();
     private readonly ReplicationSettings _settings = services.Settings.Replication;
+    private readonly FetchFailures _failures = new(services.Log, leaderId);
     private PeerConnection? _connection;
     private ActionTimer? _timer;
+    private long _brokerEpoch; // of this process, also if another one has registered with its id since
     private bool _isFetching;
     private int _pendingWrites; // what must end before the next fetch: appends, and flushes if followers wait for them
 
@@ -107,10 +110,9 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         if (_session.CreateRequest(_partitions.Values, _settings, lane.Now) is not { } request) return;
         int nodeId = services.Settings.NodeId;
         request.ReplicaId = nodeId;
-        request.ReplicaState = new()
-        {
-            ReplicaId = nodeId, ReplicaEpoch = services.View.Current.Image.Cluster.Broker(nodeId)?.Epoch ?? -1,
-        };
+        MetadataImage image = services.View.Current.Image;
+        if (services.IsRegistered(image)) _brokerEpoch = image.Cluster.Broker(nodeId)!.Epoch;
+        request.ReplicaState = new() { ReplicaId = nodeId, ReplicaEpoch = _brokerEpoch };
         _isFetching = true;
         connection.Send(new FetchCall(this, connection, request) { LowestVersion = FetchedPartitions.LowestVersion });
     }
@@ -138,10 +140,12 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
             _session.Restart();
             bool isSessionGone = fetched.Error is ErrorCode.FetchSessionIdNotFound or ErrorCode.InvalidFetchSessionEpoch
                 or ErrorCode.FetchSessionTopicIdError;
+            _failures.OnFetchFailed(_connection!, fetched.Error, lane.Now);
             if (isSessionGone) Fetch();
             else FetchLater(_settings.BackoffMs);
             return;
         }
+        _failures.OnFetched();
         _pendingWrites++; // no fetch before all partitions were looked at
         bool isIdle = true;
         try
@@ -165,6 +169,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     {
         _isFetching = false;
         _session.Restart();
+        _failures.OnFetchFailed(_connection!, error: null, lane.Now);
         FetchLater(MetadataRetryMs);
     }
 
@@ -174,6 +179,10 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         if (followed.IsBusy || followed.RequestedEpoch != followed.LeaderEpoch) return;
         switch (fetched.Error)
         {
+            case ErrorCode.None when fetched.Diverging is { Epoch: >= 0, EndOffset: < 0 }:
+                _failures.OnPartitionFailed(followed.Partition.Name, ErrorCode.CorruptMessage, lane.Now);
+                RetryLater(followed, _settings.BackoffMs);
+                break;
             case ErrorCode.None when fetched.Diverging.Epoch >= 0:
                 Truncate(followed, fetched.Diverging);
                 break;
@@ -193,6 +202,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
                 RetryLater(followed, MetadataRetryMs);
                 break;
             default:
+                _failures.OnPartitionFailed(followed.Partition.Name, fetched.Error, lane.Now);
                 RetryLater(followed, _settings.BackoffMs);
                 break;
         }
@@ -216,6 +226,8 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     {
         Partition partition = append.Followed.Partition;
         if (append.HasRolled) services.RequestFlush(partition);
+        bool isExpected = append.Error is ErrorCode.None or ErrorCode.NotLeaderOrFollower or ErrorCode.OffsetOutOfRange;
+        if (!isExpected) _failures.OnPartitionFailed(partition.Name, append.Error, lane.Now);
         if (append.Error == ErrorCode.None) FetchWhenFlushed(append.Followed);
         else OnWritten(append.Followed, append.Error);
     }
@@ -253,7 +265,15 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
 
     private void IncludeInNextFetch(FollowedPartition followed)
     {
-        if (followed.IsCurrent) _session.OnChanged(followed);
+        if (!followed.IsCurrent) return;
+        if (followed.Partition.HasLostRecords) TruncateAtLoss(followed);
+        else _session.OnChanged(followed);
+    }
+
+    private void TruncateAtLoss(FollowedPartition followed)
+    {
+        int epoch = followed.LeaderEpoch;
+        TruncateAndCheckpoint(followed, nowMs => followed.Partition.TruncateAtLoss(epoch, nowMs, services.Log));
     }
 
     /// <summary>Removes the end of the log, where the leader has other records.</summary>
@@ -307,7 +327,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private void OnTruncated(FollowedPartition followed, bool isDone)
     {
         followed.IsBusy = false;
-        if (isDone) IncludeInNextFetch(followed);
+        if (isDone && !followed.Partition.HasLostRecords) IncludeInNextFetch(followed);
         else RetryLater(followed, _settings.BackoffMs);
         Fetch();
     }
@@ -339,7 +359,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
                 continue;
             }
             followed.RetryAt = default;
-            _session.OnChanged(followed);
+            IncludeInNextFetch(followed);
         }
         if (next != Instant.Never) lane.Arm(_timer!, next);
         Fetch();

@@ -2,6 +2,7 @@ using System.Net;
 using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Server.Network;
 using Sluice.Server.Partitions;
@@ -25,10 +26,10 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
     private readonly LogDirectories _directories;
     private readonly PublishedView _view;
     private readonly ControllerNetwork _network;
-    private readonly ControllerLifecycle _lifecycle;
     private Action? _onRunning;
     private Action<Exception>? _onFailed;
     private int _hasFailed;
+    private volatile bool _isStopping;
 
     private ControllerNode(BrokerSettings settings, NodeSeams seams, LogDirectories directories)
     {
@@ -38,18 +39,18 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         _view = new PublishedView(BrokerView.AtStart(settings, seams.Loggers, directories.ClusterId));
         Metadata = NodeMetadata.Open(settings, seams, directories, clientResponses: null, OnFault);
         Metadata.AddPublisher(this);
-        _lifecycle = new ControllerLifecycle(Metadata, settings, seams.Random);
         _network = new ControllerNetwork(
             settings, seams, _view, Metadata, new QuotaMeters(settings.Quotas, seams.Scheduler.Time),
             new ConnectionCounter(seams.Descriptors.Connections), OnFault);
         _network.Listen(settings);
+        Telemetry = new NodeTelemetry(_view, Metadata, [_network.Loop], seams.Scheduler.Time, ReadState);
     }
 
     /// <inheritdoc/>
     public IReadOnlyDictionary<string, IPEndPoint> Endpoints => _network.Endpoints;
 
     /// <inheritdoc/>
-    public NodeTelemetry? Telemetry => null;
+    public NodeTelemetry Telemetry { get; }
 
     /// <summary>The metadata of the cluster. For tests.</summary>
     internal MetadataDriver Metadata { get; }
@@ -77,20 +78,24 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         _onFailed = onFailed;
         Metadata.Start();
         _network.Start();
-        _lifecycle.Start(Endpoints);
+        ControllerLifecycle.Start(Metadata, _settings, RandomIds.Next(_seams.Random), Endpoints, _seams.Log);
     }
 
     /// <summary>
     /// Gives up leadership, so that another controller takes over at once, and then closes everything. Calls
     /// <paramref name="onStopped"/> on a lane.
     /// </summary>
-    public void Stop(Action onStopped) => Metadata.Stop(() => _network.Stop(() =>
+    public void Stop(Action onStopped)
     {
-        _seams.Scheduler.Stop(Metadata.Lane);
-        _directories.Dispose();
-        _seams.Log.NodeStopped(_settings.NodeId);
-        onStopped();
-    }));
+        _isStopping = true;
+        Metadata.Stop(() => _network.Stop(() =>
+        {
+            _seams.Scheduler.Stop(Metadata.Lane);
+            _directories.Dispose();
+            _seams.Log.NodeStopped(_settings.NodeId);
+            onStopped();
+        }));
+    }
 
     /// <inheritdoc/>
     void IMetadataPublisher.Publish(MetadataImage image, MetadataDelta delta, Lane lane)
@@ -102,6 +107,9 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         _onRunning = null;
         onRunning?.Invoke(); // the first metadata: the quorum works
     }
+
+    private NodeState ReadState() =>
+        _isStopping ? NodeState.ShuttingDown : _view.Current.Image.Features.MetadataVersion < 0 ? NodeState.Starting : NodeState.Running;
 
     private void OnFault(Lane lane, Exception failure)
     {

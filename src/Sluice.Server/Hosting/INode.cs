@@ -10,8 +10,8 @@ public interface INode
     /// <summary>The address of each listener. If its port is 0 in the settings, this has the port that the system chose.</summary>
     IReadOnlyDictionary<string, IPEndPoint> Endpoints { get; }
 
-    /// <summary>Metrics and health, or null if the node is only a controller.</summary>
-    NodeTelemetry? Telemetry { get; }
+    /// <summary>Metrics and health.</summary>
+    NodeTelemetry Telemetry { get; }
 
     /// <summary>
     /// Locks the log directories and opens the ports. Throws <see cref="Storage.Logs.LogDirectoryException"/>,

@@ -7,6 +7,7 @@ using Sluice.Metadata.Records;
 using Sluice.Server.Background;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum;
+using Sluice.Server.Registration;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
 using Sluice.Server.Settings;
@@ -47,7 +48,10 @@ public sealed class Node : INode
             OnLogsOpen = OnLogsOpen,
             OnImageApplied = OnImageApplied,
         });
-        Telemetry = new NodeTelemetry(_parts, directories.Data, seams.Scheduler.Time, () => _state);
+        Telemetry = new NodeTelemetry(_parts.View, _parts.Metadata, _parts.Network.Loops, seams.Scheduler.Time, () => _state)
+        {
+            Broker = (_parts, directories.Data),
+        };
         foreach (LogDirectory directory in directories.All) directory.OnOffline(OnDirectoryOffline);
     }
 
@@ -101,6 +105,8 @@ public sealed class Node : INode
         _parts.Metadata.AddPublisher(_parts.Replicas);
         _parts.Metadata.Start();
         _parts.Controllers?.Start();
+        if (_settings.IsController)
+            ControllerLifecycle.Start(_parts.Metadata, _settings, _parts.Lifecycle.IncarnationId, _endpoints, _seams.Log);
         _parts.Lifecycle.Start(_endpoints);
     }
 

@@ -27,6 +27,7 @@ internal static class NodeReplicas
         Settings = settings,
         Transport = seams.Transport,
         View = parts.View,
+        IsRegistered = image => parts.Lifecycle.IsRegisteredIn(image),
         Throttle = parts.Partitions.FollowerThrottle,
         RequestFlush = parts.RequestFlush,
         WriteCheckpoints = parts.Housekeeping.WriteCheckpoints,
@@ -55,7 +56,7 @@ internal static class NodeReplicas
                     events.OnImageApplied(image);
                 },
             },
-            IsRegistered = image => image.Cluster.Broker(settings.NodeId)?.IncarnationId == parts.Lifecycle.IncarnationId,
+            IsRegistered = image => parts.Lifecycle.IsRegisteredIn(image),
             ReportDirectory = (topicId, partition, directory) => parts.DirectoryReports.Add(topicId, partition, directory),
             ForgetReplica = parts.ForgetReplica,
             ContinueMove = parts.Mover.Repeat,

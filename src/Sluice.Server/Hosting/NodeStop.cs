@@ -137,7 +137,7 @@ internal sealed class NodeStop(
     private void OnLogsClosed(IReadOnlyList<PartitionLog> closed, Lane lane)
     {
         parts.Housekeeping.WriteFinalCheckpoints(closed);
-        long brokerEpoch = parts.Lifecycle.BrokerEpoch;
+        long brokerEpoch = parts.Lifecycle.IsReportingLoss ? -1 : parts.Lifecycle.BrokerEpoch;
         foreach (LogDirectory directory in directories.Data)
         {
             if (!directory.IsOffline && !parts.Housekeeping.NeedsRecovery(directory)) WriteCleanMarker(directory, brokerEpoch);

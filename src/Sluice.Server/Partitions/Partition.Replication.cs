@@ -17,9 +17,16 @@ internal sealed partial class Partition
 
     private int _followedEpoch = NotFollowing;
     private long _leaderHighWatermark;
+    private volatile bool _isLossHandled;
 
     /// <summary>How many committed records this follower does not have yet; 0 for a leader.</summary>
     public long Lag => _leader is null && _log is not null ? Math.Max(0, Volatile.Read(ref _leaderHighWatermark) - _log.LogEndOffset) : 0;
+
+    /// <summary>
+    /// True from the start of the node until the replica leads or has dropped what follows its first lost record. Until then it must not
+    /// fetch, because that would tell the leader that it has all records before the end of its log.
+    /// </summary>
+    public bool HasLostRecords => _log?.FirstLostOffset is not null && !_isLossHandled;
 
     /// <summary>Limits how fast followers copy the log from here. Null if the replica is not throttled (KIP-73).</summary>
     public ReplicationThrottle? LeaderThrottle =>
@@ -185,6 +192,16 @@ internal sealed partial class Partition
         if (own.EndOffset >= 0) end = Math.Min(end, own.EndOffset);
         if (end < log.HighWatermark) logger.CommittedRecordsRemoved(Name, log.HighWatermark - end, end);
         log.TruncateTo(end, nowMs);
+    }
+
+    /// <summary>Removes everything from the first lost record on, to copy it again. Only for <see cref="PartitionWork"/>.</summary>
+    public void TruncateAtLoss(int leaderEpoch, long nowMs, ILogger logger)
+    {
+        if (!IsFollowing(leaderEpoch) || !HasLostRecords) return;
+        long offset = _log!.FirstLostOffset!.Value;
+        logger.LostRecordsCopied(Name, offset);
+        _log.TruncateTo(offset, nowMs);
+        _isLossHandled = true;
     }
 
     /// <summary>

@@ -139,6 +139,7 @@ internal sealed partial class Partition
         {
             roleChange = ++_roleChanges;
             _followedEpoch = NotFollowing;
+            _isLossHandled = true; // No other replica has more than the leader.
         }
         Submit(new LogTask((log, current) =>
         {

@@ -5,6 +5,7 @@ using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
+using Sluice.Protocol.Messages;
 using Sluice.Replication.Raft;
 using Sluice.Server.Background;
 using Sluice.Server.Controllers;
@@ -29,7 +30,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     private readonly SnapshotSchedule _snapshotSchedule;
     private readonly ControllerTasks _tasks;
     private readonly RemoteController _remote;
-    private readonly LeaderWatch _watch;
+    private readonly QuorumWatch _watch;
     private readonly WaitingRequests _requests;
     private readonly Action<ControllerWork> _onFinished;
     private Action? _stopped;
@@ -50,7 +51,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
         var addresses = new QuorumAddresses(services.Settings, () => node.Membership.Voters);
         if (services.Transport is { } transport) _raft.Connect(new RaftPeers(services, transport, Lane, addresses));
         _remote = new RemoteController(services, Lane, node, addresses, Decide);
-        _watch = new LeaderWatch(services, _raft);
+        _watch = new QuorumWatch(services, _raft);
         _requests = new WaitingRequests(services.MaxRequestBytes);
         _onFinished = work => _requests.Release(work.HeldBytes);
     }
@@ -73,7 +74,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     internal ActiveController? Active { get; private set; }
 
     /// <summary>How many partitions got an unclean leader here, because nobody else was left. Only for the metadata lane.</summary>
-    internal long UncleanElections => _tasks.UncleanElections;
+    internal long UncleanElections { get; private set; }
 
     /// <summary>What the active controller does without a request. Only for the metadata lane.</summary>
     internal ControllerTasks Tasks => _tasks;
@@ -163,6 +164,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     {
         _committed.ReplayTo(highWatermark, Lane);
         Active?.OnCommitted(highWatermark, Lane);
+        _watch.OnCommitted();
         if (_snapshotSchedule.WriteIfDue(Node.CommittedMembership, Lane) is { } id) _raft.Step(RaftInput.SnapshotTaken(id), Lane);
     }
 
@@ -236,7 +238,17 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
             return false;
         }
 
-        return active.TryAppend(prepared, Lane);
+        if (!TryAppend(active, prepared)) return false;
+        active.RespondWhenCommitted(work: null, prepared.Changes, Node.Log.EndOffset, _committed.ReplayedOffset, Lane);
+        return true;
+    }
+
+    private bool TryAppend(ActiveController active, PreparedDecision decision)
+    {
+        if (!active.TryAppend(decision, Lane)) return false;
+        UncleanElections += decision.Batches.Sum(static batch => batch.Records.Count(static record =>
+            record.Message is PartitionChangeRecord change && ClusterChanges.IsUncleanElection(change)));
+        return true;
     }
 
     private void Activate(int epoch, Lane lane)
@@ -283,7 +295,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
             return;
         }
 
-        if (!active.TryAppend(prepared, lane))
+        if (!TryAppend(active, prepared))
         {
             work.Finish(ErrorCode.NotController, lane, _services.Log);
             return;

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Metadata.Controller;
@@ -192,6 +193,20 @@ internal sealed class MetadataLog : IDisposable
         using IFileLease file = region.File;
         var bytes = new byte[region.Length];
         return file.ReadAt(region.Position, bytes) == bytes.Length ? bytes : throw Damaged();
+    }
+
+    /// <summary>
+    /// Returns the start of the batch that contains an offset, or the offset itself if the log does not have it. Only a faulty peer names
+    /// an offset inside a batch.
+    /// </summary>
+    public long FindBatchStart(long offset)
+    {
+        if (offset <= StartOffset || offset >= EndOffset) return offset;
+        if (_log.Read(offset, maxBytes: 1, wholeFirstBatch: true, EndOffset).Region is not { } region) return offset;
+        using IFileLease file = region.File;
+        Span<byte> baseOffset = stackalloc byte[sizeof(long)];
+        if (file.ReadAt(region.Position, baseOffset) < baseOffset.Length) throw Damaged();
+        return Math.Min(offset, BinaryPrimitives.ReadInt64BigEndian(baseOffset));
     }
 
     /// <summary>Replaces the whole log by a snapshot of the leader, which was written completely.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Sluice.Protocol;
 using Sluice.Storage.Disks;
 
 namespace Sluice.Server.Quorum;
@@ -26,4 +27,17 @@ internal static partial class QuorumLogMessages
 
     [LoggerMessage(36, LogLevel.Information, "Node {NodeId} is the active controller.")]
     public static partial void ControllerFound(this ILogger log, int nodeId);
+
+    [LoggerMessage(37, LogLevel.Information, "The voters of the quorum are the nodes {NodeIds}.")]
+    public static partial void VotersChanged(this ILogger log, string nodeIds);
+
+    [LoggerMessage(38, LogLevel.Warning, "This node is the only voter, although controller.quorum.bootstrap.servers names {Count} "
+        + "controllers. Add the others with kafka-metadata-quorum add-controller. If they were formatted with --standalone too, each is "
+        + "a cluster of its own, and they must be formatted again with --no-initial-controllers.")]
+    public static partial void OnlyVoter(this ILogger log, int count);
+
+    [LoggerMessage(39, LogLevel.Warning, "This controller does not vote, because voter {NodeId} has another metadata directory. If its "
+        + "disk was replaced, run kafka-metadata-quorum remove-controller with --controller-directory-id {DirectoryId}, and then "
+        + "add-controller.")]
+    public static partial void VoterHasOtherDirectory(this ILogger log, int nodeId, Uuid directoryId);
 }

@@ -59,7 +59,7 @@ internal sealed class RaftDriver
     /// <summary>Passes a message of another member to the raft node, which replies now or later.</summary>
     public void Receive(RaftMessage message, int from, RaftCaller caller, Lane lane)
     {
-        if (message is RaftMessage.BeginEpoch begin) _peers?.OnLeaderKnown(begin.Leader.Id, begin.Endpoints);
+        if (message is RaftMessage.BeginEpoch begin && begin.Epoch >= Node.Epoch) _peers?.OnLeaderKnown(begin.Leader.Id, begin.Endpoints);
         _callers.Add(++_lastCaller, caller);
         Step(RaftInput.Receive(message, from, _lastCaller), lane);
     }
@@ -142,10 +142,12 @@ internal sealed class RaftDriver
                 _download?.Begin(new OffsetAndEpoch(effect.Offset, effect.Epoch), effect.NodeId, Node, lane);
                 break;
             case RaftEffectKind.HighWatermarkAdvanced:
-                _log.OnCommitted(effect.Offset);
-                _events.OnCommitted(effect.Offset);
+                long committed = _log.FindBatchStart(effect.Offset);
+                _log.OnCommitted(committed);
+                _events.OnCommitted(committed);
                 break;
             case RaftEffectKind.LeaderChanged:
+                _peers?.CloseOthers(Node.Membership.Voters, effect.NodeId);
                 _events.OnLeaderChanged(effect.NodeId);
                 break;
             case RaftEffectKind.BecameLeader:
@@ -180,7 +182,12 @@ internal sealed class RaftDriver
     }
 
     private void Send(RaftMessage message, int to, long correlation, Lane lane) => _peers?.Send(
-        message, to, reply => Step(RaftInput.Receive(reply, to, correlation), lane), () => Step(RaftInput.NodeEnded(to), lane));
+        message, to, reply => Step(RaftInput.Receive(Align(reply), to, correlation), lane), () => Step(RaftInput.NodeEnded(to), lane));
+
+    /// <summary>The log can only be cut between two batches, and the raft node does not know where these begin.</summary>
+    private RaftMessage.Reply Align(RaftMessage.Reply reply) => reply is RaftMessage.FetchReply { Diverging: { } end } fetched
+        ? fetched with { Diverging = end with { Offset = _log.FindBatchStart(end.Offset) } }
+        : reply;
 
     private void Reply(long caller, RaftMessage.Reply reply)
     {

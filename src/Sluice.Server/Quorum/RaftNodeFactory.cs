@@ -26,6 +26,7 @@ internal static class RaftNodeFactory
             RetryBackoffMs = quorum.RetryBackoffMs,
             ServerCount = quorum.BootstrapServers.Count,
             Endpoints = VoterRecords.EndpointsOf(services.Settings.Listeners),
+            IsController = services.Settings.IsController,
             JoinsQuorum = quorum.JoinsAutomatically,
         };
         var levels = new Dictionary<string, short>(StringComparer.Ordinal);

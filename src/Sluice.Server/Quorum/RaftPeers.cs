@@ -72,13 +72,27 @@ internal sealed class RaftPeers(MetadataServices services, ITransport transport,
     {
         string state = _refusals.TryGetValue((one.Host, one.Port), out RaftError refusal)
             ? refusal == RaftError.InconsistentClusterId
-                ? $"belongs to another cluster than this node, whose cluster id is {services.ClusterId}"
+                ? $"belongs to another cluster (this node was formatted with the cluster id {services.ClusterId})"
                 : "is not a controller, or not its port for controllers"
             : one.IsOpen ? "responds"
             : one.IsRefused ? "refuses connections"
             : "cannot be reached";
         return string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{one.Host}:{one.Port} {state}");
     }));
+
+    /// <summary>
+    /// Closes the connections to former leaders that are no voters. Otherwise a peer could invent ids to use up descriptors.
+    /// </summary>
+    public void CloseOthers(VoterSet voters, int leaderId)
+    {
+        foreach (((int id, bool isFetch), PeerConnection connection) in _connections.ToArray())
+        {
+            if (id < 0 || id == leaderId || voters.Find(id) is not null) continue;
+            _connections.Remove((id, isFetch));
+            connection.Abandon();
+            _refusals.Remove((connection.Host, connection.Port));
+        }
+    }
 
     /// <summary>Closes all connections.</summary>
     public void Close()

@@ -75,7 +75,9 @@ internal static class VoterMessages
             _ => new ApiVersionsRequest { ClientSoftwareName = "sluice", ClientSoftwareVersion = "4.3" },
             response =>
             {
-                RaftError error = response is { ErrorCode: 0 } ? RaftError.None : RaftError.BrokerNotAvailable;
+                RaftError error = response is not { ErrorCode: 0 } ? RaftError.BrokerNotAvailable
+                    : response.ApiKeys.Exists(static api => api.ApiKey == (short)ApiKey.Vote) ? RaftError.None
+                    : RaftError.InvalidRequest;
                 ApiVersionsResponseSupportedFeature? range = response?.SupportedFeatures
                     .FirstOrDefault(static feature => feature.Name == FeatureCatalog.KRaftVersion);
                 onReply(new RaftMessage.ProbeReply(probe.Epoch, error, probe.Voter.Key, range?.MinVersion ?? 0, range?.MaxVersion ?? 0));

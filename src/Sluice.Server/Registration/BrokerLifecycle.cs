@@ -21,7 +21,7 @@ using Sluice.Storage.Logs;
 namespace Sluice.Server.Registration;
 
 /// <summary>
-/// Registers this node as a controller and as a broker, and sends heartbeats (KIP-631). A heartbeat also asks the controller to unfence the
+/// Registers this node as a broker, and sends heartbeats (KIP-631). A heartbeat also asks the controller to unfence the
 /// broker when its logs are open, and to let it stop. The local controller gets the same requests as a remote one would. Owned by the
 /// metadata lane.
 /// </summary>
@@ -75,6 +75,15 @@ internal sealed class BrokerLifecycle
 
     /// <summary>The epoch that the controller gave to the broker, or −1 while the broker is not registered.</summary>
     public long BrokerEpoch { get; private set; } = -1;
+
+    /// <summary>
+    /// True until the controller knows of all replicas that have lost records. Until then the broker stays fenced, and a stop does not
+    /// count as clean.
+    /// </summary>
+    public bool IsReportingLoss { get; set; }
+
+    /// <summary>Returns true if the image has the registration of this process. Can be called from any lane.</summary>
+    public bool IsRegisteredIn(MetadataImage image) => image.Cluster.Broker(_settings.NodeId)?.IncarnationId == IncarnationId;
 
     /// <summary>Starts to register. <paramref name="bound"/> has the address of each listener. Can be called from any lane.</summary>
     public void Start(IReadOnlyDictionary<string, IPEndPoint> bound) => _metadata.Lane.Post(lane =>
@@ -140,10 +149,7 @@ internal sealed class BrokerLifecycle
             SendLater(lane);
             return;
         }
-        ControllerWork work = _registration!.MustRegisterController(image)
-            ? new ControllerRegistration(_registration, (error, on) => OnRegistration(error, "controller", on), SendLater)
-            : MustRegisterBroker(image) ? new BrokerRegistration(this)
-            : new Heartbeat(this);
+        ControllerWork work = MustRegisterBroker(image) ? new BrokerRegistration(this) : new Heartbeat(this);
         _isRequestPending = _metadata.TrySubmit(work);
         if (!_isRequestPending) SendLater(lane);
     }
@@ -190,11 +196,11 @@ internal sealed class BrokerLifecycle
         onMayStop?.Invoke();
     }
 
-    private void OnRegistration(ErrorCode error, string role, Lane lane)
+    private void OnRegistration(ErrorCode error, Lane lane)
     {
         if (error is not (ErrorCode.None or ErrorCode.NotController) && error != _refusal)
         {
-            _log.RegistrationRefused(_settings.NodeId, role, Reason(error));
+            _log.RegistrationRefused(_settings.NodeId, "broker", Reason(error));
         }
         _refusal = error;
         SendLater(lane);
@@ -235,7 +241,7 @@ internal sealed class BrokerLifecycle
                 owner.BrokerEpoch = response.BrokerEpoch;
                 owner._hasRegistered = true;
             }
-            owner.OnRegistration((ErrorCode)response.ErrorCode, "broker", lane);
+            owner.OnRegistration((ErrorCode)response.ErrorCode, lane);
         }
 
         public override void OnRefused(ErrorCode error, Lane lane) => owner.SendLater(lane);
@@ -249,7 +255,7 @@ internal sealed class BrokerLifecycle
             BrokerId = owner._settings.NodeId,
             BrokerEpoch = owner.BrokerEpoch,
             CurrentMetadataOffset = owner._metadata.Image.Provenance.Offset,
-            WantFence = !owner._areLogsOpen,
+            WantFence = !owner._areLogsOpen || owner.IsReportingLoss,
             WantShutDown = owner._onMayStop is not null,
             OfflineLogDirs = [.. owner._directories.Where(static directory => directory.IsOffline).Select(static one => one.Id)],
             CordonedLogDirs = owner.FindCordoned(),

@@ -7,4 +7,8 @@ internal static partial class RegistrationLogMessages
 {
     [LoggerMessage(45, LogLevel.Warning, "Node {NodeId} could not register as a {Role} and tries again: {Reason}")]
     public static partial void RegistrationRefused(this ILogger log, int nodeId, string role, string reason);
+
+    [LoggerMessage(46, LogLevel.Warning,
+        "Another process has registered as controller {NodeId}. Stop that one, or give it another node.id.")]
+    public static partial void ControllerIdTaken(this ILogger log, int nodeId);
 }

@@ -1,5 +1,6 @@
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Controller;
+using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -37,7 +38,10 @@ internal sealed class DirectoryReports
     /// <summary>Reports the directory of a replica. Can be called from any lane.</summary>
     public void Add(Uuid topicId, int partition, Uuid directory) => _metadata.Lane.Post(lane =>
     {
+        // A loss is reported in any case. The replica reports its directory again when the metadata shows the loss.
+        if (_toReport.GetValueOrDefault((topicId, partition)) == ReplicaDirectories.Lost) return;
         _toReport[(topicId, partition)] = directory;
+        _broker.IsReportingLoss |= directory == ReplicaDirectories.Lost;
         if (!_isRequestPending && !_timer.IsArmed) lane.Arm(_timer, lane.Now); // after all reports in the mailbox
     });
 
@@ -56,6 +60,7 @@ internal sealed class DirectoryReports
         {
             if (isDecided && _toReport.GetValueOrDefault(replica.Key) == replica.Value) _toReport.Remove(replica.Key);
         }
+        if (_broker.IsReportingLoss) _broker.IsReportingLoss = _toReport.ContainsValue(ReplicaDirectories.Lost);
         if (_toReport.Count > 0) lane.Arm(_timer, lane.Now.PlusMs(isDecided ? 0 : RetryMs));
     }
 

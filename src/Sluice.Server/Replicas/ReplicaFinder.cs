@@ -1,3 +1,4 @@
+using System.Numerics;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Server.Background;
@@ -57,6 +58,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     {
         TopicPartition partition = entry.Name.Partition;
         Uuid? topicId = ReadTopicId(entry);
+        if (topicId is { } read && IsMisspelt(partition, read)) topicId = null;
         if (topicId is { } id && IsCurrent(partition, id) && BelongsHere(partition))
         {
             _kept.Add(partition);
@@ -94,12 +96,14 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     /// </summary>
     private LogOpenState GetState(TopicPartition partition, Uuid topicId)
     {
-        bool isOnly = image.Topics.Partition(partition.Topic, partition.Partition) is { Replicas.Length: 1 };
+        PartitionImage state = image.Topics.Partition(partition.Topic, partition.Partition)!;
+        bool isOnly = state.Replicas.Length == 1;
         bool isRestored = isOnly && OtherDirectoryOf(partition) is not null && !_checkpoints.HasRecoveryPoint(partition);
         return _checkpoints.GetState(partition, topicId, _isClean && !isRestored) with
         {
             IsOnlyReplica = isOnly,
             IsRestored = isRestored,
+            CanBeCopied = ReplicaPlacement.IsAnotherComplete(state, services.NodeId),
             DistrustsGaps = !isOnly && _checkpoints.HasRecoveryPoints,
         };
     }
@@ -190,6 +194,12 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     }
 
     private bool IsCurrent(TopicPartition partition, Uuid topicId) => image.Topics.Find(partition.Topic)?.Id == topicId;
+
+    /// <summary>
+    /// Returns true if an id is a damaged copy of the current topic's. The ids of two topics are random, so about 64 of their bits differ.
+    /// </summary>
+    private bool IsMisspelt(TopicPartition partition, Uuid topicId) => image.Topics.Find(partition.Topic)?.Id is { } current
+        && BitOperations.PopCount(current.High ^ topicId.High) + BitOperations.PopCount(current.Low ^ topicId.Low) is > 0 and <= 20;
 
     private bool BelongsHere(TopicPartition partition) =>
         image.Topics.Partition(partition.Topic, partition.Partition)?.Replicas.Contains(services.NodeId) == true;

@@ -29,6 +29,7 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
     private MetadataImage _image = MetadataImage.Empty;
     private readonly WakeList _wake = new();
     private TopicLogSettings _settings = null!;
+    private bool _isReplaced;
 
     /// <summary>All topics, with those of their partitions that have a replica on this node.</summary>
     public HostedTopics Topics { get; private set; } = HostedTopics.Empty;
@@ -41,6 +42,7 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
     {
         _settings = settings;
         _image = image;
+        _isReplaced = IsReplaced(image);
         foreach (Partition outdated in found.TakeOutdated(image.Topics, services.NodeId, services.Partitions))
         {
             if (outdated.Directory is { } directory) placement.OnCreated(directory);
@@ -51,6 +53,7 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
         List<HostedTopic> topics = [];
         foreach (TopicImage topic in image.Topics.ByName.Values) topics.Add(ApplyTopic(topic, found, isStart: true, lane));
         Topics = HostedTopics.Empty.With([], topics);
+        foreach (HostedTopic topic in topics) ReportLosses(topic);
         foreach ((PartitionDirectoryEntry copy, LogDirectory target) in found.UnfinishedMoves)
         {
             if (Topics.FindPartition(copy.Name.Partition.Topic, copy.Name.Partition.Partition, out Partition? partition) == ErrorCode.None)
@@ -62,7 +65,9 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
     public void Apply(MetadataImage image, TopicsDelta changes, Lane lane)
     {
         _image = image;
-        if (changes.Deleted.Count == 0 && changes.Changed.Count == 0) return;
+        bool wasReplaced = _isReplaced;
+        _isReplaced = IsReplaced(image);
+        if (changes.Deleted.Count == 0 && changes.Changed.Count == 0 && _isReplaced == wasReplaced) return;
         List<HostedTopic> deletedTopics = [];
         List<HostedTopic> changedTopics = [];
         foreach (TopicImage deleted in changes.Deleted)
@@ -71,9 +76,12 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
             foreach (Partition? partition in topic.Partitions) Delete(partition, lane);
             deletedTopics.Add(topic);
         }
-        foreach (TopicDelta changed in changes.Changed)
+        IEnumerable<Uuid> changed = _isReplaced == wasReplaced
+            ? changes.Changed.Select(static topic => topic.Id)
+            : image.Topics.ByName.Values.Select(static topic => topic.Id);
+        foreach (Uuid id in changed)
         {
-            if (image.Topics.Find(changed.Id) is { } topic) changedTopics.Add(ApplyTopic(topic, LoadedReplicas.None, isStart: false, lane));
+            if (image.Topics.Find(id) is { } topic) changedTopics.Add(ApplyTopic(topic, LoadedReplicas.None, isStart: false, lane));
         }
         Topics = Topics.With(deletedTopics, changedTopics);
     }
@@ -166,6 +174,23 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
         return logs;
     }
 
+    /// <summary>
+    /// Reports eligible leader replicas that have lost records although the node was stopped in order. Otherwise they could be elected
+    /// instead of a complete replica, and those without a log would never be copied again.
+    /// </summary>
+    private void ReportLosses(HostedTopic topic)
+    {
+        int nodeId = services.NodeId;
+        for (int i = 0; i < topic.PartitionCount; i++)
+        {
+            if (topic[i] is not { IsPostponed: false } partition || _image.Topics.Partition(topic.Id, i) is not { } state) continue;
+            bool mustLeave = state.EligibleLeaderReplicas.Contains(nodeId) && ReplicaPlacement.IsAnotherComplete(state, nodeId);
+            if (!mustLeave || state.DirectoryOf(nodeId) == ReplicaDirectories.Lost) continue;
+            if (partition.Log is null ? HasDirectoryForCopy(state) : partition.HasLostRecords)
+                services.ReportDirectory(topic.Id, i, ReplicaDirectories.Lost);
+        }
+    }
+
     /// <summary>Brings the replicas of a topic in line with the metadata.</summary>
     private HostedTopic ApplyTopic(TopicImage topic, LoadedReplicas found, bool isStart, Lane lane)
     {
@@ -182,10 +207,14 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
             }
             var name = new TopicPartition(topic.Name, i);
             bool wasPostponed = !_beingDeleted.ContainsKey(name) && _postponed.Remove(name);
-            bool isLate = partition is { Log: null } && !wasPostponed && CanStartEmpty(name, state);
+            bool isLate = partition is { Log: null, IsPostponed: false } && CanStartEmpty(state);
+
+            // The checkpoints must forget a missing replica before it gets another log.
+            if (isLate && _missing.Contains(name)) Delete(partition, lane);
             if (partition is null || wasPostponed || isLate)
             {
-                PartitionLog? log = found.Logs.GetValueOrDefault(name) ?? CreateLog(name, topic.Id, state, isStart || isLate, lane);
+                PartitionLog? log = found.Logs.GetValueOrDefault(name)
+                    ?? CreateLog(name, topic.Id, state, isStart || isLate || (wasPostponed && CanStartEmpty(state)), lane);
                 if (log is not null) placement.OnCreated(log.Directory);
                 partition = new Partition(name, topic.Id, log, services.Partitions) { IsPostponed = _postponed.Contains(name) };
             }
@@ -195,7 +224,12 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
                 if (state.DirectoryOf(services.NodeId) != directory.Id) services.ReportDirectory(topic.Id, i, directory.Id);
                 else partition.Log?.OnAssigned(directory);
             }
-            if (state.Leader == services.NodeId)
+            if (_isReplaced)
+            {
+                services.Fetchers.Stop(partition);
+                partition.Follow(state.LeaderEpoch, _wake);
+            }
+            else if (state.Leader == services.NodeId)
             {
                 services.Fetchers.Stop(partition);
                 partition.Lead(services.NodeId, Assignment(state), lane);
@@ -211,6 +245,12 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
         return hosted;
     }
 
+    /// <summary>
+    /// Returns true if another process has registered with this node's id, for example while this one was paused. What the metadata says
+    /// about the id is then meant for that process, so this one neither leads nor fetches.
+    /// </summary>
+    private bool IsReplaced(MetadataImage image) => image.Cluster.Broker(services.NodeId) is not null && !services.IsRegistered(image);
+
     private static PartitionAssignment Assignment(PartitionImage state) =>
         new(state.LeaderEpoch, state.PartitionEpoch, [.. state.Replicas], [.. state.Isr],
             state.LeaderRecoveryState == LeaderRecoveryState.Recovering);
@@ -219,12 +259,12 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
     /// True if a replica that could not get a log before can have an empty one now, because others have its records. That is so when they
     /// start after this node.
     /// </summary>
-    private bool CanStartEmpty(TopicPartition name, PartitionImage state)
-    {
-        if (!state.HasLeader || _missing.Contains(name) || !ReplicaPlacement.OthersHaveRecords(state, services.NodeId)) return false;
-        Uuid assigned = state.DirectoryOf(services.NodeId)!.Value;
-        return placement.ChooseDirectory(assigned, _settings, isStart: true, othersHaveRecords: true) is not null;
-    }
+    private bool CanStartEmpty(PartitionImage state) =>
+        state.HasLeader && ReplicaPlacement.OthersHaveRecords(state, services.NodeId) && HasDirectoryForCopy(state);
+
+    /// <summary>Returns false if the replica is in a directory that is offline, and may come back with its records.</summary>
+    private bool HasDirectoryForCopy(PartitionImage state) =>
+        placement.ChooseDirectory(state.DirectoryOf(services.NodeId)!.Value, _settings, isStart: true, othersHaveRecords: true) is not null;
 
     /// <summary>
     /// Creates the log of a new replica. Returns null if the replica must have had a log before, or if no directory is left for it.

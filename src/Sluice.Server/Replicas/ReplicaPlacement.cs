@@ -39,6 +39,10 @@ internal sealed class ReplicaPlacement(IReadOnlyList<LogDirectory> directories, 
         return complete.Length > 0 && !complete.Contains(nodeId);
     }
 
+    /// <summary>True if another replica has all committed records, whether this one has them or not.</summary>
+    public static bool IsAnotherComplete(PartitionImage state, int nodeId) =>
+        state.Isr.Concat(state.EligibleLeaderReplicas).Any(replica => replica != nodeId);
+
     public void OnCreated(LogDirectory directory) => _replicaCounts[directory] = CountIn(directory) + 1;
 
     public void OnDeleted(LogDirectory directory) => _replicaCounts[directory] = CountIn(directory) - 1;

@@ -37,7 +37,7 @@ internal abstract class QuorumHandler<TRequest, TResponse>(MetadataDriver driver
             context.Respond(Refuse(ErrorCode.InconsistentClusterId));
             return;
         }
-        if (Read(request, context.ApiVersion) is not { Message.Epoch: >= 0 and <= QuorumState.MaxEpoch } asked)
+        if (Read(request, context.ApiVersion) is not { Message.Epoch: >= 0 } asked)
         {
             context.Respond(Refuse(ErrorCode.InvalidRequest));
             return;

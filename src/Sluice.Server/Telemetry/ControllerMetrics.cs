@@ -10,8 +10,6 @@ internal static class ControllerMetrics
 
     public static MetricDefinition[] All { get; } =
     [
-        MetricDefinition.Gauge("kafka.server:type=KafkaServer,name=BrokerState",
-            "1 starts, 2 opens its logs, 3 runs, 6 asks to stop, 7 stops.", static reading => (int)reading.Node.State),
         MetricDefinition.Gauge(Controller + "ActiveControllerCount", "1 on the active controller. The sum of all nodes must be 1.",
             static reading => reading.Metadata is { } metadata ? metadata.IsActiveController ? 1 : 0 : null),
         MetricDefinition.Gauge(Controller + "OfflinePartitionsCount", "Partitions without a leader. Should be 0.",
@@ -31,13 +29,20 @@ internal static class ControllerMetrics
         MetricDefinition.Counter("kafka.controller:type=ControllerStats,name=UncleanLeaderElectionsPerSec",
             "Partitions that may have lost records, because a replica that was not in sync became their leader.",
             static reading => reading.Metadata?.UncleanElections),
-        MetricDefinition.Gauge(Metadata + "last-applied-record-offset", "The last metadata record that the broker applied.", AppliedOffset),
-        MetricDefinition.Gauge(Metadata + "last-applied-record-timestamp", "When it was written, in milliseconds since 1970.", AppliedTime),
-        MetricDefinition.Gauge(Metadata + "last-applied-record-lag-ms", "How long ago that was, in milliseconds.", AppliedLag),
         MetricDefinition.Gauge("kafka.server:type=MetadataLoader,name=CurrentMetadataVersion", "The feature level of metadata.version.",
             static reading => reading.Node.View.Image.Features.MetadataVersion),
         MetricDefinition.Gauge("kafka.server:type=MetadataLoader,name=CurrentControllerId", "The active controller, or -1.",
             static reading => reading.Metadata?.LeaderId),
+    ];
+
+    /// <summary>The metrics that a node does not have if it is only a controller.</summary>
+    public static MetricDefinition[] OfBroker { get; } =
+    [
+        MetricDefinition.Gauge("kafka.server:type=KafkaServer,name=BrokerState",
+            "1 starts, 2 opens its logs, 3 runs, 6 asks to stop, 7 stops.", static reading => (int)reading.Node.State),
+        MetricDefinition.Gauge(Metadata + "last-applied-record-offset", "The last metadata record that the broker applied.", AppliedOffset),
+        MetricDefinition.Gauge(Metadata + "last-applied-record-timestamp", "When it was written, in milliseconds since 1970.", AppliedTime),
+        MetricDefinition.Gauge(Metadata + "last-applied-record-lag-ms", "How long ago that was, in milliseconds.", AppliedLag),
     ];
 
     private static IEnumerable<PartitionReading> PartitionsOf(MetricsReading reading) =>

@@ -15,8 +15,13 @@ internal static class MetricCatalog
         .. DiskMetrics.All,
         .. CleanerMetrics.All,
         .. ControllerMetrics.All,
+        .. ControllerMetrics.OfBroker,
         .. QuorumMetrics.All,
         .. GroupMetrics.All,
         .. ExporterMetrics.All,
     ];
+
+    /// <summary>The metrics of a node that is only a controller.</summary>
+    public static IReadOnlyList<MetricDefinition> OfController { get; } =
+        [.. RequestMetrics.All, .. ControllerMetrics.All, .. QuorumMetrics.All];
 }

@@ -11,13 +11,15 @@ public sealed class MetricsReading
     /// <summary>The size of the pieces in which the page is written.</summary>
     private const int PieceBytes = 64 * 1024;
 
+    private readonly IReadOnlyList<MetricDefinition> _metrics;
     private readonly Action _onComplete;
     private readonly CoordinatorReading?[] _coordinators;
     private MetadataReading? _metadata;
     private int _missing;
 
-    internal MetricsReading(NodeReading node, int coordinatorLanes, Action onComplete)
+    internal MetricsReading(IReadOnlyList<MetricDefinition> metrics, NodeReading node, int coordinatorLanes, Action onComplete)
     {
+        _metrics = metrics;
         Node = node;
         _coordinators = new CoordinatorReading?[coordinatorLanes];
         _missing = coordinatorLanes + 1;
@@ -78,7 +80,7 @@ public sealed class MetricsReading
     /// <summary>Writes the metrics of the node. Returns the length after each value.</summary>
     private IEnumerable<long> WriteNode(PrometheusText text)
     {
-        foreach (MetricDefinition metric in MetricCatalog.All)
+        foreach (MetricDefinition metric in _metrics)
         {
             bool hasBegun = false;
             foreach (Sample sample in metric.Read(this))

@@ -4,7 +4,7 @@ using Sluice.Server.Telemetry.Clients;
 
 namespace Sluice.Server.Telemetry;
 
-/// <summary>What any thread can read of a node's state at one moment.</summary>
+/// <summary>What any thread can read of a node's state at one moment. Only brokers have the properties that are not required.</summary>
 internal sealed record NodeReading
 {
     /// <summary>The wall-clock time, in milliseconds since 1970.</summary>
@@ -18,21 +18,21 @@ internal sealed record NodeReading
     public required SortedDictionary<string, TopicReading> Topics { get; init; }
 
     /// <summary>The traffic of all topics, also of those that were deleted.</summary>
-    public required PartitionTraffic Traffic { get; init; }
+    public PartitionTraffic Traffic { get; init; } = new();
 
     /// <summary>The bytes of throttled replicas per second that this node sends as a leader, and receives as a follower.</summary>
-    public required (double Leader, double Follower) ThrottledBytesPerSecond { get; init; }
+    public (double Leader, double Follower) ThrottledBytesPerSecond { get; init; }
 
     public required RequestReading[] Requests { get; init; }
 
     public required LoopReading[] Loops { get; init; }
 
-    public required DiskReading Disk { get; init; }
+    public DiskReading Disk { get; init; } = new([], 0, []);
 
-    public required CleanerReading Cleaner { get; init; }
+    public CleanerReading Cleaner { get; init; } = new(null, 0, []);
 
-    public required (int Sessions, long Partitions, long Evictions) FetchSessions { get; init; }
+    public (int Sessions, long Partitions, long Evictions) FetchSessions { get; init; }
 
     /// <summary>The metrics that clients have pushed, with the labels of each client.</summary>
-    public required (string Labels, ClientSeries[] Series)[] Clients { get; init; }
+    public (string Labels, ClientSeries[] Series)[] Clients { get; init; } = [];
 }

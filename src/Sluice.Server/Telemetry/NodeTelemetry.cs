@@ -6,6 +6,7 @@ using Sluice.Server.Background;
 using Sluice.Server.Hosting;
 using Sluice.Server.Network;
 using Sluice.Server.Partitions;
+using Sluice.Server.Quorum;
 using Sluice.Server.Requests;
 using Sluice.Storage.Logs;
 
@@ -19,37 +20,46 @@ public sealed class NodeTelemetry
 {
     private const int BusyAndElapsed = 2;
 
-    private readonly NodeParts _parts;
-    private readonly IReadOnlyList<LogDirectory> _directories;
+    private readonly PublishedView _view;
+    private readonly MetadataDriver _metadata;
+    private readonly IReadOnlyList<ProcessorLoop> _loops;
     private readonly TimeProvider _time;
     private readonly Func<NodeState> _state;
     private readonly Instant _started;
     private readonly Lock _gate = new();
     private readonly RequestHistory[] _requests = [.. Enum.GetValues<ApiKey>().Select(static api => new RequestHistory(api))];
-    private readonly RecentCounts[] _loops;
+    private readonly RecentCounts[] _loopTimes;
     private readonly RecentCounts _flushes = new(Histogram.BucketCount);
     private readonly PartitionTraffic _highest = new();
 
-    internal NodeTelemetry(NodeParts parts, IReadOnlyList<LogDirectory> directories, TimeProvider time, Func<NodeState> state)
+    internal NodeTelemetry(
+        PublishedView view, MetadataDriver metadata, IReadOnlyList<ProcessorLoop> loops, TimeProvider time, Func<NodeState> state)
     {
-        _parts = parts;
-        _directories = directories;
+        _view = view;
+        _metadata = metadata;
+        _loops = loops;
         _time = time;
         _state = state;
         _started = Clock.Now(time);
-        _loops = [.. parts.Network.Loops.Select(static _ => new RecentCounts(BusyAndElapsed))];
+        _loopTimes = [.. loops.Select(static _ => new RecentCounts(BusyAndElapsed))];
     }
 
-    /// <summary>Why the node cannot serve clients now, or null if it does.</summary>
+    /// <summary>Why the node cannot do its work now, or null if it can.</summary>
     public string? NotReadyReason => _state() switch
     {
-        NodeState.Starting => "The node is starting: it replays the metadata and registers the broker.",
+        NodeState.Starting => "The node is starting: it replays the metadata and registers.",
         NodeState.Recovery => "The node is starting: it opens its logs, and recovers them if necessary.",
-        NodeState.Running => _parts.View.Current.Image.Cluster.IsAlive(_parts.View.Current.NodeId) ? null
+        NodeState.Running when Broker is null => _metadata.LeaderId >= 0 ? null : "The quorum has no leader that this node knows.",
+        NodeState.Running => _view.Current.Image.Cluster.IsAlive(_view.Current.NodeId) ? null
             : "The controller has fenced the broker, because it got no heartbeats from it.",
         NodeState.PendingControlledShutdown or NodeState.ShuttingDown => "The node is stopping.",
         _ => "The node is not running.",
     };
+
+    /// <summary>The parts of the broker and its directories, or null if the node is only a controller.</summary>
+    internal (NodeParts Parts, IReadOnlyList<LogDirectory> Directories)? Broker { get; init; }
+
+    internal IReadOnlyList<MetricDefinition> Metrics => Broker is null ? MetricCatalog.OfController : MetricCatalog.All;
 
     /// <summary>The wall-clock time in milliseconds since 1970.</summary>
     internal long NowMs => Clock.NowMs(_time);
@@ -61,7 +71,7 @@ public sealed class NodeTelemetry
     public LaneProbe Probe(Action onAnswered)
     {
         bool areStopping = _state() is NodeState.ShuttingDown or NodeState.NotRunning;
-        Lane[] lanes = areStopping ? [] : [.. _parts.Network.Loops.Select(static loop => loop.Lane)];
+        Lane[] lanes = areStopping ? [] : [.. _loops.Select(static loop => loop.Lane)];
         var probe = new LaneProbe(lanes, onAnswered);
         probe.Start();
         return probe;
@@ -73,39 +83,48 @@ public sealed class NodeTelemetry
     /// </summary>
     public MetricsReading Read(Action onComplete)
     {
-        BrokerView view = _parts.View.Current;
+        BrokerView view = _view.Current;
         NodeReading node;
         lock (_gate) node = ReadNow(view);
-        var reading = new MetricsReading(node, _parts.Groups.LoopCount, onComplete);
-        _parts.Metadata.Lane.Post(lane => reading.OnRead(MetadataReading.Of(_parts.Metadata, lane)));
-        _parts.Groups.Read(reading.OnRead);
+        var reading = new MetricsReading(Metrics, node, Broker?.Parts.Groups.LoopCount ?? 0, onComplete);
+        _metadata.Lane.Post(lane => reading.OnRead(MetadataReading.Of(_metadata, lane)));
+        Broker?.Parts.Groups.Read(reading.OnRead);
         return reading;
     }
 
     private NodeReading ReadNow(BrokerView view)
     {
         Instant now = Clock.Now(_time);
-        LoopCounters[] loops = [.. _parts.Network.Loops.Select(static loop => loop.Counters)];
-        SortedDictionary<string, TopicReading> topics = ReadTopics(view);
-        var traffic = new PartitionTraffic();
-        traffic.Add(_parts.Partitions.Deleted);
-        foreach (TopicReading topic in topics.Values) traffic.Add(topic.Traffic);
-        _highest.RaiseTo(traffic);
-        traffic.RaiseTo(_highest);
-        return new NodeReading
+        LoopCounters[] loops = [.. _loops.Select(static loop => loop.Counters)];
+        var node = new NodeReading
         {
             NowMs = NowMs,
             State = _state(),
             View = view,
-            Topics = topics,
-            Traffic = traffic,
-            ThrottledBytesPerSecond = _parts.Partitions.ThrottledBytesPerSecond,
+            Topics = ReadTopics(view),
             Requests = [.. _requests.Select(api => api.Read(loops, now)).OfType<RequestReading>()],
             Loops = [.. loops.Select((counters, i) => new LoopReading($"{i}", IdleRatio(i, counters, now), counters))],
-            Disk = ReadDisk(now),
-            Cleaner = _parts.Cleaner.Read(now),
-            FetchSessions = _parts.Network.FetchSessions.Count(),
-            Clients = _parts.Network.ClientTelemetry?.Read() ?? [],
+        };
+        return Broker is var (parts, directories) ? AddBroker(node, parts, directories, now) : node;
+    }
+
+    private NodeReading AddBroker(NodeReading node, NodeParts parts, IReadOnlyList<LogDirectory> directories, Instant now)
+    {
+        var traffic = new PartitionTraffic();
+        traffic.Add(parts.Partitions.Deleted);
+        foreach (TopicReading topic in node.Topics.Values) traffic.Add(topic.Traffic);
+        _highest.RaiseTo(traffic);
+        traffic.RaiseTo(_highest);
+        long[] flushes = new long[Histogram.BucketCount];
+        foreach (Histogram times in parts.LogFlushers.SelectMany(static flusher => flusher.Times)) times.AddTo(flushes);
+        return node with
+        {
+            Traffic = traffic,
+            ThrottledBytesPerSecond = parts.Partitions.ThrottledBytesPerSecond,
+            Disk = new DiskReading(directories, flushes.Sum(), _flushes.Increase(flushes, now)),
+            Cleaner = parts.Cleaner.Read(now),
+            FetchSessions = parts.Network.FetchSessions.Count(),
+            Clients = parts.Network.ClientTelemetry?.Read() ?? [],
         };
     }
 
@@ -117,17 +136,10 @@ public sealed class NodeTelemetry
         return topics;
     }
 
-    private DiskReading ReadDisk(Instant now)
-    {
-        long[] flushes = new long[Histogram.BucketCount];
-        foreach (Histogram times in _parts.LogFlushers.SelectMany(static flusher => flusher.Times)) times.AddTo(flushes);
-        return new DiskReading(_directories, flushes.Sum(), _flushes.Increase(flushes, now));
-    }
-
     private double IdleRatio(int loop, LoopCounters counters, Instant now)
     {
         long elapsedNs = now.Nanoseconds - _started.Nanoseconds;
-        long[] recent = _loops[loop].Increase([counters.BusyNs, elapsedNs], now);
+        long[] recent = _loopTimes[loop].Increase([counters.BusyNs, elapsedNs], now);
         return recent[1] <= 0 ? 1 : Math.Clamp(1 - ((double)recent[0] / recent[1]), 0, 1);
     }
 }

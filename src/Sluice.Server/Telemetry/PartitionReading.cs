@@ -16,7 +16,8 @@ internal readonly record struct PartitionReading(int Index, PartitionImage State
 
     public bool IsLeader => Role == PartitionRole.Leader;
 
-    public bool IsUnderReplicated => IsLeader && State.Isr.Length < State.Replicas.Length;
+    /// <summary>Replicas that a reassignment adds don't count, as in Kafka.</summary>
+    public bool IsUnderReplicated => IsLeader && State.Isr.Length < State.Replicas.Length - State.AddingReplicas.Length;
 
     public bool IsUnderMinIsr => IsLeader && State.Isr.Length < Log?.MinInSync;
 

@@ -50,6 +50,7 @@ internal sealed class LogLoader
 
         SetOffsets();
         ReportEarlyEnd();
+        FindFirstLostOffset();
         LoadProducers();
         _state.SetHighWatermark(_opening.HighWatermark);
         _state.MayHaveRemovedFiles |= !_opening.CleanShutdown;
@@ -193,6 +194,15 @@ internal sealed class LogLoader
     {
         if (_opening.IsOnlyReplica && _state.LogEndOffset < _opening.HighWatermark)
             _state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.EndsEarly, _state.LogEndOffset, _opening.HighWatermark, 0));
+    }
+
+    private void FindFirstLostOffset()
+    {
+        _state.FirstLostOffset = _state.RecoveryLosses
+            .Where(loss => loss.Kind is RecoveryLossKind.Missing or RecoveryLossKind.DamagedAndKept)
+            .Where(loss => loss.EndOffset >= _state.LogStartOffset)
+            .Min(loss => (long?)Math.Max(loss.FirstOffset, _state.LogStartOffset));
+        if (_state.LogEndOffset < _opening.RecoveryPoint) _state.FirstLostOffset ??= _state.LogEndOffset;
     }
 
     /// <summary>

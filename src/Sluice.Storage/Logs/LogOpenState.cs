@@ -30,6 +30,9 @@ public readonly record struct LogOpenState(
     /// </summary>
     public bool DistrustsGaps { get; init; }
 
+    /// <summary>True if other replicas have all committed records, so that those that are missing at the end can be copied again.</summary>
+    public bool CanBeCopied { get; init; }
+
     /// <summary>True if acknowledgements wait for the disk, so that recovery must flush what it finds.</summary>
     public bool FlushesRecovered { get; init; }
 }

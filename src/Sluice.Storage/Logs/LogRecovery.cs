@@ -249,7 +249,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
     /// Begins a new segment at the recovery point if the log ends before it, because the offsets in between were given to records that were
     /// flushed. A log that ends too early is not always a loss: a follower may have stopped between a truncation and its checkpoint. So
     /// there must be no other replica, or damaged bytes, or the producer snapshot that a clean stop leaves at the end of the log, or no
-    /// segment at all.
+    /// segment at all. A replica that can copy the missing records must not claim to have them, so its log ends early.
     /// </summary>
     private void SkipOffsetsOfMissingRecords()
     {
@@ -258,7 +258,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         long end = isDamaged || isOlderCopy || state.Segments.Count == 0 ? KnownEnd : _recoveryPoint;
         if (state.LogEndOffset >= end) return;
         bool isMissing = state.Segments.Count == 0 || opening.IsOnlyReplica || (opening.CleanShutdown && snapshots.Contains(end));
-        if (!isDamaged && !isMissing) return;
+        if (!isDamaged && (!isMissing || opening.CanBeCopied)) return;
         if (!isDamaged) state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.Missing, state.LogEndOffset, end, 0));
         if (state.Segments.Count > 0)
         {

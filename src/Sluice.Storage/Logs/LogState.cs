@@ -83,6 +83,9 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     /// <summary>The indexes of all segments that end here or before are flushed.</summary>
     public long IndexedEnd { get; set; }
 
+    /// <inheritdoc cref="PartitionLog.FirstLostOffset"/>
+    public long? FirstLostOffset { get; set; }
+
     /// <summary>
     /// The recovery point that may be written to the checkpoint while the log is open. After a crash, all segments below that of the
     /// recovery point are trusted, with their indexes. So the point must stay within a segment until its indexes are flushed.

@@ -98,6 +98,11 @@ public sealed class PartitionLog : IDisposable
     /// <summary>What was found damaged or missing when the log was opened. The server writes it to its log.</summary>
     public IReadOnlyList<RecoveryLoss> RecoveryLosses => _state.RecoveryLosses;
 
+    /// <summary>
+    /// The first offset from which flushed records were missing or damaged when the log was opened, or null if none were.
+    /// </summary>
+    public long? FirstLostOffset => _state.FirstLostOffset;
+
     /// <summary>The newest leader epoch, or −1 if there is none.</summary>
     public int LatestEpoch => _state.Epochs.LatestEpoch;
 

@@ -63,7 +63,7 @@ internal sealed class StorageFaults(ClusterWorld world, Prng random, LossGuard g
         if (one.Process is null) one.Disk.DropCaches();
     }
 
-    /// <summary>Kills a broker, and takes something from its disk. A controller can't get a new disk: it would forget its votes.</summary>
+    /// <summary>Ends a broker, and takes something from its disk. A controller can't get a new disk: it would forget its votes.</summary>
     public void LoseFiles(SteppedMember _)
     {
         SteppedMember one = world.Damaged ?? Any(world.Brokers.Length > 0 ? world.Brokers : world.Cluster.Members);
@@ -72,17 +72,31 @@ internal sealed class StorageFaults(ClusterWorld world, Prng random, LossGuard g
             if (random.NextInt(4) == 0) ReplaceDisk(one);
             return;
         }
-        if (!guard.TryLoseFiles(one)) return;
+        if (!guard.TryLoseFiles(one) || (random.NextInt(2) == 0 && !TryStop(one))) return;
         one.Kill();
         one.Disk.Faults = null;
         world.HasBadDisk = true;
         string[] folders = [.. one.LogDirs.SelectMany(directory => FindPaths(one, directory, static name => IsFolderOfTopic(name)))];
         int kind = random.NextInt(one.IsController ? 2 : 5);
         if (kind == 4) ReplaceDisk(one);
-        else if (folders.Length > 0 && kind == 0) RemoveFolder(one, Any(folders));
+        else if (folders.Length > 0 && kind == 0) RemoveRecords(one, Any(folders));
         else if (folders.Length > 0 && kind == 1) DamageIndex(one, Any(folders));
         else if (folders.Length > 0) DamageBatch(one, Any(folders));
         one.Disk.Faults = world.Disks[one.Id - 1];
+    }
+
+    /// <summary>
+    /// Stops a broker in order, so that the controller still trusts its replicas. Returns false if it may have the last copy of a record.
+    /// </summary>
+    private bool TryStop(SteppedMember one)
+    {
+        if (one.IsStopping) return false;
+        world.Trace.Add($"{one.Id} stops");
+        one.BeginStop();
+        world.Cluster.RunUntil(() => one.HasEnded, maxMs: 1_000);
+        world.CheckNodes();
+        return one.HasStopped && world.NewestImage!.Topics.ByName.Values.SelectMany(static topic => topic.Partitions)
+            .All(partition => partition.HasLeader && !partition.Isr.Contains(one.Id));
     }
 
     private void ReplaceDisk(SteppedMember one)
@@ -95,11 +109,16 @@ internal sealed class StorageFaults(ClusterWorld world, Prng random, LossGuard g
         world.Damaged = null;
     }
 
-    private void RemoveFolder(SteppedMember one, string folder)
+    /// <summary>Removes a folder, or the last segment in it.</summary>
+    private void RemoveRecords(SteppedMember one, string folder)
     {
-        world.Trace.Add($"{one.Id} loses {folder}");
+        string? last = random.NextInt(2) == 0
+            ? FindPaths(one, folder, static name => Path.GetExtension(name) == ".log").Max(StringComparer.Ordinal)
+            : null;
+        world.Trace.Add($"{one.Id} loses {last ?? folder}");
         world.Tally.Count(FaultKind.LostFile);
-        one.Disk.DeleteDirectory(folder);
+        if (last is null) one.Disk.DeleteDirectory(folder);
+        else one.Disk.DeleteFile(last);
         one.Disk.SyncAll();
     }
 

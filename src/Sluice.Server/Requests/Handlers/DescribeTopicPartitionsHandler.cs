@@ -85,7 +85,6 @@ internal sealed class DescribeTopicPartitionsHandler : RequestHandler<DescribeTo
             ErrorCode error = reach.LeaderError(knowsListenerNotFound: true);
             described.Partitions.Add(new DescribeTopicPartitionsResponsePartition
             {
-                ErrorCode = (short)error,
                 PartitionIndex = i,
                 LeaderId = error == ErrorCode.None ? state.Leader : -1,
                 LeaderEpoch = state.LeaderEpoch,

@@ -271,6 +271,8 @@ public sealed class BrokerTests
         Assert.True(harness.Image.Cluster.Broker(1)!.InControlledShutdown);
         Assert.Equal(2, harness.Image.Topics.Partition("t", 0)!.Leader);
         Assert.False(harness.Heartbeat(1, shutDown: true).ShouldShutDown);
+        harness.Heartbeat(2, offset: harness.NextOffset - 2);
+        Assert.False(harness.Heartbeat(1, shutDown: true).ShouldShutDown);
         harness.Heartbeat(2);
         Assert.True(harness.Heartbeat(1, shutDown: true).ShouldShutDown);
     }
@@ -281,6 +283,33 @@ public sealed class BrokerTests
         ControllerHarness harness = new ControllerHarness().WithBrokers(2);
         Assert.True(harness.Heartbeat(1, shutDown: true).ShouldShutDown);
         Assert.True(harness.Image.Cluster.Broker(1)!.Fenced);
+    }
+
+    [Fact]
+    public void New_partitions_are_spread_over_racks_even_if_one_is_down()
+    {
+        ControllerHarness harness = new ControllerHarness().WithBrokers(3, "a", "b");
+        harness.Heartbeat(2, fence: true);
+
+        harness.Create("t", partitions: 6, replicas: 2);
+
+        Assert.All(harness.Image.Topics.Find("t")!.Partitions, static partition => Assert.Equal(2, partition.Replicas[1]));
+    }
+
+    [Fact]
+    public void A_partition_can_be_reassigned_only_once_in_a_request()
+    {
+        ControllerHarness harness = new ControllerHarness().WithBrokers(3);
+        harness.Assign("t", [1, 2]);
+        var request = new AlterPartitionReassignmentsRequest
+        {
+            Topics = [new() { Name = "t", Partitions = [new() { Replicas = [3] }, new() { Replicas = [1] }] }],
+        };
+
+        AlterPartitionReassignmentsResponse response = harness.Do(harness.Controller.Topics.AlterReassignments(request));
+
+        Assert.Equal([0, (short)ErrorCode.InvalidRequest], response.Responses[0].Partitions.Select(static one => one.ErrorCode));
+        Assert.Equal([3, 1, 2], harness.Image.Topics.Partition("t", 0)!.Replicas);
     }
 
     [Fact]

@@ -202,13 +202,11 @@ public sealed class PartitionLeaderTests
     }
 
     [Fact]
-    public void Fetches_of_unknown_or_old_replicas_and_beyond_the_log_end_are_refused()
+    public void Fetches_of_unknown_replicas_and_beyond_the_log_end_are_refused()
     {
         PartitionLeader leader = Lead([1, 2], [1, 2]);
         Assert.Equal(ReplicaFetchOutcome.NotAReplica, leader.OnFollowerFetch(new ReplicaFetch(9, 1, 0, 0, true), T0, out _));
         Assert.Equal(ReplicaFetchOutcome.OutOfRange, leader.OnFollowerFetch(new ReplicaFetch(2, 77, 1, 0, true), T0, out _));
-        Fetch(leader, 2, 0);
-        Assert.Equal(ReplicaFetchOutcome.StaleBrokerEpoch, leader.OnFollowerFetch(new ReplicaFetch(2, 76, 0, 0, true), T0, out _));
     }
 
     [Fact]

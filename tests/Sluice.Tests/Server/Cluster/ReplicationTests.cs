@@ -199,7 +199,7 @@ public sealed class ReplicationTests
         }
 
         former.Start();
-        Assert.True(_cluster.RunUntil(() => State().Isr.Length == 3));
+        Assert.True(_cluster.RunUntil(() => former.IsServing && State().Isr.Length == 3));
         ElectPreferred(former);
 
         Assert.Equal(ErrorCode.None, Produce("b"));

@@ -65,7 +65,7 @@ public sealed class RegistrationTests
         Assert.NotEqual(incarnation, Self(node)!.IncarnationId);
 
         node.RunFor(5_000);
-        Assert.Contains(node.Log.Lines, line => line.Contains("a broker with node.id=1 still counts as running", StringComparison.Ordinal));
+        Assert.Contains(node.Log.Lines, line => line.Contains("a broker with node.id=1 is still registered", StringComparison.Ordinal));
         node.RunFor(120_000);
 
         Assert.Equal((incarnation, false), (Self(node)!.IncarnationId, Self(node)!.Fenced));

@@ -1,14 +1,15 @@
 using Sluice.Base.Lanes;
 using Sluice.Replication.Raft;
 using Sluice.Server.Background;
+using Sluice.Server.Settings;
 
 namespace Sluice.Server.Quorum;
 
 /// <summary>
-/// Tells the operator when this node has not known the active controller for a while, and what the other members of the quorum say. Owned
+/// Tells the operator about the leader and the voters of the quorum, and warns if this node has not known a leader for a while. Owned
 /// by the metadata lane.
 /// </summary>
-internal sealed class LeaderWatch
+internal sealed class QuorumWatch
 {
     private const int PatienceMs = 5_000;
     private const int RepeatMs = 60_000;
@@ -16,10 +17,11 @@ internal sealed class LeaderWatch
     private readonly MetadataServices _services;
     private readonly RaftDriver _raft;
     private readonly ActionTimer _timer;
+    private VoterSet? _voters;
     private bool _isWaiting;
     private bool _hasWarned;
 
-    public LeaderWatch(MetadataServices services, RaftDriver raft)
+    public QuorumWatch(MetadataServices services, RaftDriver raft)
     {
         _services = services;
         _raft = raft;
@@ -27,6 +29,10 @@ internal sealed class LeaderWatch
     }
 
     private RaftNode Node => _raft.Node;
+
+    private bool IsAlone => Node.Membership.Voters is { Count: 1 } voters && voters.Contains(Self);
+
+    private ReplicaKey Self => new(_services.Settings.NodeId, _services.Directory.Id);
 
     /// <summary>The leader of the quorum has changed, or is unknown now.</summary>
     public void OnLeaderChanged(Lane lane)
@@ -39,8 +45,27 @@ internal sealed class LeaderWatch
             return;
         }
         End(lane);
-        if (_hasWarned) _services.Log.ControllerFound(Node.LeaderId);
+        if (_hasWarned || !IsAlone) _services.Log.ControllerFound(Node.LeaderId);
         _hasWarned = false;
+    }
+
+    /// <summary>Logs the voters if they have changed, and warns about two mistakes with which a quorum seems to work.</summary>
+    public void OnCommitted()
+    {
+        VoterSet voters = Node.Membership.Voters;
+        VoterSet? before = _voters;
+        if (ReferenceEquals(voters, before) || !ReferenceEquals(voters, Node.CommittedMembership.Voters)) return;
+        _voters = voters;
+        ReplicaKey[] keys = KeysOf(voters);
+        if (before is not null && KeysOf(before).SequenceEqual(keys)) return;
+        string ids = string.Join(", ", keys.Select(static key => key.Id));
+        if (before is not null || !IsAlone) _services.Log.VotersChanged(ids);
+        QuorumSettings quorum = _services.Settings.Quorum;
+        if (IsAlone && before is null && quorum.BootstrapServers.Count > 1) _services.Log.OnlyVoter(quorum.BootstrapServers.Count);
+        if (_services.Settings.IsController && !quorum.JoinsAutomatically && !voters.Contains(Self) && voters.Find(Self.Id) is { } former)
+            _services.Log.VoterHasOtherDirectory(Self.Id, former.Key.DirectoryId);
+
+        static ReplicaKey[] KeysOf(VoterSet set) => Array.ConvertAll(set.All.ToArray(), static voter => voter.Key);
     }
 
     public void End(Lane lane) => lane.Disarm(_timer);
