@@ -4,6 +4,7 @@ namespace Sluice.Base.Linux;
 public static unsafe class PathCalls
 {
     private const int AtCurrentDirectory = -100;
+    private const int AtNoFollow = 0x100;
     private const int AtEmptyPath = 0x1000;
     private const uint BasicStats = 0x7ff;
     private const int StatXBytes = 256;
@@ -40,6 +41,9 @@ public static unsafe class PathCalls
 
     /// <summary>Returns the properties of a file or directory. Links are followed.</summary>
     public static Errno Stat(string path, out FileStat stat) => Stat(AtCurrentDirectory, path, 0, out stat);
+
+    /// <summary>Returns the properties of a link itself, or of what has this path if it is no link.</summary>
+    public static Errno StatLink(string path, out FileStat stat) => Stat(AtCurrentDirectory, path, AtNoFollow, out stat);
 
     /// <summary>Returns the properties of an open file.</summary>
     public static Errno Stat(int descriptor, out FileStat stat) => Stat(descriptor, "", AtEmptyPath, out stat);

@@ -21,6 +21,8 @@ internal static class FeatureUpdates
     public static ControllerResult<UpdateFeaturesResponse> Decide(
         ControllerView view, UpdateFeaturesRequest request, short version, short kraftVersion)
     {
+        // As in Kafka, the last update of a feature counts. The others must not take part in the checks.
+        request.FeatureUpdates = [.. Enumerable.Reverse(request.FeatureUpdates).DistinctBy(static update => update.Feature).Reverse()];
         List<MetadataRecord> records = [];
         short? raised = null;
         short metadataVersion = FinalMetadataVersion(view, request);

@@ -16,7 +16,9 @@ public interface IDisk
     /// <summary>Returns true if <paramref name="path"/> is a directory.</summary>
     bool DirectoryExists(string path);
 
-    /// <summary>Returns the file or directory at <paramref name="path"/>, or null if there is none.</summary>
+    /// <summary>
+    /// Returns the file or directory at <paramref name="path"/>, or null if there is none. A broken link counts as a file.
+    /// </summary>
     DiskEntry? Find(string path);
 
     /// <summary>Returns the entries of a directory, sorted by name in ordinal order.</summary>

@@ -21,16 +21,20 @@ public sealed class LinuxDisk : IDisk
     }
 
     /// <inheritdoc/>
-    public bool FileExists(string path) => Find(path) is { IsDirectory: false };
+    public bool FileExists(string path) => Follow(path) is { IsDirectory: false };
 
     /// <inheritdoc/>
-    public bool DirectoryExists(string path) => Find(path) is { IsDirectory: true };
+    public bool DirectoryExists(string path) => Follow(path) is { IsDirectory: true };
 
     /// <inheritdoc/>
-    public DiskEntry? Find(string path)
+    public DiskEntry? Find(string path) =>
+        Follow(path) ?? (PathCalls.StatLink(path, out FileStat link) == Errno.None ? Entry(Path.GetFileName(path), link) : null);
+
+    /// <summary>Returns null also for a link that leads nowhere.</summary>
+    private static DiskEntry? Follow(string path)
     {
         Errno error = PathCalls.Stat(path, out FileStat stat);
-        if (error is Errno.ENOENT or Errno.ENOTDIR) return null;
+        if (error is Errno.ENOENT or Errno.ENOTDIR or Errno.ELOOP) return null;
         LinuxFailure.ThrowIf(error, "stat", path);
         return Entry(Path.GetFileName(path), stat);
     }

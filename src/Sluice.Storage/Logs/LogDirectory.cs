@@ -158,24 +158,6 @@ public sealed class LogDirectory : IDisposable
     private bool IsForeign(string path) => !Disk.FileExists($"{path}/{PartitionMetadataFile.Name}")
         && (Disk.FileExists($"{path}/{MetaProperties.FileName}") || Disk.List(path).Any(static entry => entry.IsDirectory));
 
-    /// <summary>Returns the offset behind the last whole batch in a folder that no log uses, or 0 if it has none.</summary>
-    public long ReadEndOffset(string folder)
-    {
-        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
-        foreach (DiskEntry segment in Disk.List(folder).OrderByDescending(static file => file.Name, StringComparer.Ordinal))
-        {
-            // The last segment of an unfinished copy has a second suffix.
-            if (segment.IsDirectory || !SegmentFiles.TryParseOffset(segment.Name, out _)) continue;
-            if (segment.Name[segment.Name.IndexOf('.')..] is not (SegmentFiles.Log or SegmentFiles.Log + SegmentFiles.Cleaned)) continue;
-            using IDiskFile file = Disk.Open($"{folder}/{segment.Name}", DiskOpenMode.ReadWrite);
-            var scan = new BatchScan(file, 0, Math.Min(file.Length, int.MaxValue), buffer);
-            long end = 0;
-            while (scan.MoveNext()) end = scan.Current.LastOffset + 1;
-            if (end > 0) return end;
-        }
-        return 0;
-    }
-
     /// <summary>
     /// Renames a folder, or a file in its place, so that no replica uses it, and returns its new name. Nothing is deleted.
     /// </summary>
@@ -192,18 +174,23 @@ public sealed class LogDirectory : IDisposable
     }
 
     /// <summary>
-    /// Returns true if a folder has the name of this partition and must not be renamed. Either it belongs to another log directory, or the
-    /// file system ignores case and it belongs to another partition.
+    /// Returns true if something has the name of this partition and must not be renamed: a foreign folder, a link whose target is missing,
+    /// or the folder of another partition on a file system that ignores case.
     /// </summary>
     public bool IsNameTaken(TopicPartition partition)
     {
         string name = $"{PartitionDirectoryName.For(partition)}";
         if (Disk.Find($"{Path}/{name}") is not { } found) return false;
-        return Disk.List(Path).All(entry => entry.Name != name) || (found.IsDirectory && HasLogDirectory($"{Path}/{name}", levels: 3));
+        if (Disk.List(Path).All(entry => entry.Name != name)) return true;
+        try
+        {
+            return found.IsDirectory && IsForeign($"{Path}/{name}");
+        }
+        catch (DiskException failure) when (failure.Failure == DiskFailure.Denied)
+        {
+            return true; // The folder belongs to another user, which says nothing about the disk.
+        }
     }
-
-    private bool HasLogDirectory(string path, int levels) => Disk.List(path).Any(entry =>
-        entry.IsDirectory ? levels > 0 && HasLogDirectory($"{path}/{entry.Name}", levels - 1) : entry.Name == MetaProperties.FileName);
 
     /// <summary>
     /// Renames the folder of a replica that may be deleted, and returns its new path. The next start deletes it if nobody has

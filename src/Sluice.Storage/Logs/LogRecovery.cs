@@ -38,6 +38,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         long lastBase = state.Segments.Count > 0 ? state.Segments.Active.BaseOffset : 0;
         if (opening.IsRestored) _recoveryPoint = Math.Max(lastBase, ProducerSnapshots.FindNewest(state, snapshots));
         RemoveNeedlessFillers();
+        if (MayHaveGaps(0)) SetAsideMerged();
         if (state.Segments.Count > 0) Recover();
         SkipOffsetsOfMissingRecords();
     }
@@ -51,6 +52,22 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         {
             if (state.Segments[i].SizeBytes != RecordBatchHeader.Size) continue;
             if (state.Segments[i - 1].TryReadNextOffset(out long end) && end > state.Segments[i].BaseOffset) state.DeleteSegment(i);
+        }
+    }
+
+    /// <summary>
+    /// Sets aside segments that somebody has put back after compaction had merged those around them. They would hide the newer records of
+    /// the merged segment. Its time index and its last batch must agree on that, because no checksum covers either.
+    /// </summary>
+    private void SetAsideMerged()
+    {
+        for (int i = 1; i < state.Segments.Count - 1; i++)
+        {
+            LogSegment before = state.Segments[i - 1];
+            long baseOffset = state.Segments[i].BaseOffset;
+            bool isCovered = before.HasItsIndexes() && before.Times.Last().Offset >= baseOffset
+                && before.TryReadNextOffset(out long end) && end > baseOffset && end <= state.Segments.Active.BaseOffset;
+            if (isCovered) Remove(i--, 1, RecoveryLossKind.Covered);
         }
     }
 
@@ -95,7 +112,8 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
             LogSegment segment = state.Segments[i];
             if (segment.SizeBytes == 0) continue;
             long end = segment.TryReadNextOffset(out long next) ? next : segment.BaseOffset;
-            state.RecoveryLosses.Add(new RecoveryLoss(kind, FirstMissing(segment.BaseOffset), end, segment.SizeBytes));
+            long first = kind == RecoveryLossKind.Covered ? segment.BaseOffset : FirstMissing(segment.BaseOffset);
+            state.RecoveryLosses.Add(new RecoveryLoss(kind, first, end, segment.SizeBytes));
             string path = SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.Log);
             if (kind == RecoveryLossKind.Covered) state.Directory.Disk.Rename(path, path + SegmentFiles.Covered);
         }

@@ -19,7 +19,7 @@ internal static class LeftBehindSpace
             if (!disk.Space(directory).IsScarce) return;
             FreeAll(disk, directory, alsoDeleted: false);
 
-            // A deleted folder may be the last copy of a replica that was moved, which is not known yet.
+            // A deleted or unfinished folder may be the last copy of a replica that was moved, which is not known yet.
             if (disk.Space(directory).UsableBytes < BytesForStart) FreeAll(disk, directory, alsoDeleted: true);
         }
         catch (DiskException)
@@ -32,7 +32,8 @@ internal static class LeftBehindSpace
     {
         foreach (DiskEntry entry in disk.List(directory))
         {
-            if (entry.IsDirectory && PartitionDirectoryName.TryParse(entry.Name, out PartitionDirectoryName name))
+            if (!entry.IsDirectory || !PartitionDirectoryName.TryParse(entry.Name, out PartitionDirectoryName name)) continue;
+            if (alsoDeleted || name.Kind is PartitionDirectoryKind.Current or PartitionDirectoryKind.Deleted)
                 Free(disk, $"{directory}/{entry.Name}", isDeleted: alsoDeleted && name.Kind == PartitionDirectoryKind.Deleted);
         }
     }

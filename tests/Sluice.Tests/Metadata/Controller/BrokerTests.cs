@@ -286,6 +286,22 @@ public sealed class BrokerTests
     }
 
     [Fact]
+    public void A_feature_depends_on_the_last_metadata_version_in_the_request()
+    {
+        ControllerHarness harness = new ControllerHarness(metadataVersion: 7, elr: false).WithBrokers(1);
+        (string Name, short Level)[] levels = [("metadata.version", 30), ("eligible.leader.replicas.version", 1), ("metadata.version", 8)];
+        var request = new UpdateFeaturesRequest
+        {
+            FeatureUpdates = [.. levels.Select(static one => new UpdateFeaturesRequestFeatureUpdate
+            {
+                Feature = one.Name, MaxVersionLevel = one.Level, UpgradeType = 1,
+            })],
+        };
+
+        Assert.Empty(harness.Controller.Configs.UpdateFeatures(request, 2, 1).Records);
+    }
+
+    [Fact]
     public void New_partitions_are_spread_over_racks_even_if_one_is_down()
     {
         ControllerHarness harness = new ControllerHarness().WithBrokers(3, "a", "b");

@@ -477,6 +477,7 @@ public sealed class ReplicaStartTests : IDiskFaults
         {
             _node.Disk.Open($"{directory}/file-0", DiskOpenMode.CreateNew).Dispose();
             _node.Disk.CreateDirectory($"{directory}/folder-0/{SegmentFiles.Name(0, SegmentFiles.Log)}");
+            _node.Disk.Open($"{directory}/folder-0/{PartitionMetadataFile.Name}", DiskOpenMode.CreateNew).Dispose();
         }
         SteppedClient client = _node.Connect();
         client.CreateTopic("file");

@@ -245,9 +245,11 @@ public sealed class RestoredFolderTests
     }
 
     [Theory]
-    [InlineData("delete")]
-    [InlineData("future")]
-    public void What_a_move_has_left_is_kept_if_the_replica_comes_from_an_older_backup(string ending)
+    [InlineData("delete", 0, true)]
+    [InlineData("delete", 1, false)]
+    [InlineData("future", 1, true)]
+    [InlineData("future", 1, false)]
+    public void What_a_move_has_left_is_kept_if_the_replica_lacks_one_of_its_segments(string ending, int lost, bool hasCheckpoints)
     {
         string path = WriteSegments("a", "b");
         string left = $"/data/b/t-0.0123456789abcdef0123456789abcdef-{ending}";
@@ -256,10 +258,10 @@ public sealed class RestoredFolderTests
         {
             string suffix = ending == "future" && file.Name == SegmentFiles.Name(1, SegmentFiles.Log) ? SegmentFiles.Cleaned : "";
             AtomicFile.Write(_node.Disk, $"{left}/{file.Name}{suffix}", Read($"{path}/{file.Name}"));
-            if (SegmentFiles.TryParseOffset(file.Name, out long offset) && offset > 0) _node.Disk.DeleteFile($"{path}/{file.Name}");
+            if (SegmentFiles.TryParseOffset(file.Name, out long offset) && offset == lost) _node.Disk.DeleteFile($"{path}/{file.Name}");
         }
-        _node.Disk.DeleteFile($"/data/a/{OffsetCheckpointFile.RecoveryPointName}");
-        _node.Disk.DeleteFile($"/data/a/{OffsetCheckpointFile.HighWatermarkName}");
+        if (!hasCheckpoints) _node.Disk.DeleteFile($"/data/a/{OffsetCheckpointFile.RecoveryPointName}");
+        if (!hasCheckpoints) _node.Disk.DeleteFile($"/data/a/{OffsetCheckpointFile.HighWatermarkName}");
 
         _node.Start();
         _node.RunFor(CheckpointsWrittenMs);

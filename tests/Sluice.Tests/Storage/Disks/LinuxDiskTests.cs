@@ -68,4 +68,15 @@ public sealed class LinuxDiskTests : FileSystemConformance
 
         Assert.Empty(Disk.List(Root));
     }
+
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("link")]
+    public void A_link_that_leads_nowhere_is_no_file_but_takes_its_name(string target)
+    {
+        File.CreateSymbolicLink($"{Root}/link", target);
+
+        Assert.False(Disk.FileExists($"{Root}/link"));
+        Assert.NotNull(Disk.Find($"{Root}/link"));
+    }
 }

@@ -37,6 +37,27 @@ public sealed class LogCleanerTests
     }
 
     [Fact]
+    public void A_segment_that_is_put_back_after_its_neighbours_were_merged_hides_no_newer_records()
+    {
+        _client.CreateTopic("c");
+        for (int i = 0; i < 12; i++) Write("c", $"k{i}");
+        string folder = _node.Node!.View.Topics.Find("c")![0]!.Log!.Path;
+        _node.Stop();
+        string lost = _node.Disk.List(folder).Where(static file => Path.GetExtension(file.Name) == ".log").ElementAt(1).Name;
+        _node.Disk.Rename($"{folder}/{lost}", "/lost");
+        _node.Start();
+        _node.Connect().AlterTopic("c", ("cleanup.policy", "compact"));
+        _node.RunUntil(() => CleanerOffset() >= 10);
+        _node.Stop();
+
+        _node.Disk.Rename("/lost", $"{folder}/{lost}");
+        _node.Start();
+
+        Assert.Equal(Enumerable.Range(6, 6), _node.Connect().ReadAll("c", from: 6).Select(static record => (int)record.Offset));
+        Assert.True(_node.Disk.FileExists($"{folder}/{lost}.covered"));
+    }
+
+    [Fact]
     public void A_topic_that_is_not_compacted_keeps_everything_until_its_policy_changes()
     {
         _client.CreateTopic("c");
