@@ -130,6 +130,9 @@ internal sealed class PartitionChange
         {
             TargetIsr = [leader];
             _elrTarget.Remove(leader);
+
+            // If the leader alone can commit records, the others are not complete any more.
+            if (_minIsr == 1) _elrTarget = [];
         }
     }
 

@@ -59,6 +59,7 @@ internal abstract class FetchingRole(RaftNode node) : RaftRole(node)
     {
         if (reply is not RaftMessage.FetchReply fetched) return;
         _underWay = false;
+        if (fetched.Error == RaftError.None) Node.LeaderHeardAt = step.Now;
         if (fetched.Error != RaftError.None || from != Node.LeaderId)
         {
             // The leader was asked by its address, because it had been silent. The next fetch goes to it under its id.

@@ -61,6 +61,9 @@ public sealed class RaftNode
     /// <summary>All records below this offset are committed. It is −1 as long as the node does not know.</summary>
     public long HighWatermark { get; private set; }
 
+    /// <summary>When the leader has last responded to a fetch of this node.</summary>
+    public Instant LeaderHeardAt { get; internal set; }
+
     /// <summary>True from the BecameLeader effect on, when proposals of this epoch are accepted.</summary>
     public bool IsActiveLeader => _role is LeaderRole { IsActive: true };
 

@@ -8,7 +8,7 @@ internal static class RaftReception
 {
     public static void Receive(RaftNode node, RaftMessage message, int from, long correlation, in RaftStep step)
     {
-        if (message.Epoch < 0 || (message is RaftMessage.Reply && message.Epoch > QuorumState.MaxStoredEpoch))
+        if (message.Epoch < 0)
         {
             step.Effects.Note("A message with an impossible epoch was ignored");
             return;
@@ -32,7 +32,7 @@ internal static class RaftReception
     {
         bool epochOk = vote.IsPreVote ? vote.LogEnd.Epoch <= vote.Epoch : vote.LogEnd.Epoch < vote.Epoch;
         RaftError error =
-            vote.LogEnd.Offset < 0 || vote.LogEnd.Epoch < 0 || !epochOk || IsTooHigh(node, vote.Epoch) ? RaftError.InvalidRequest
+            vote.LogEnd.Offset < 0 || vote.LogEnd.Epoch < 0 || !epochOk || vote.Epoch > HighestNextEpoch(node) ? RaftError.InvalidRequest
             : vote.Epoch < node.Epoch ? RaftError.FencedLeaderEpoch
             : vote.Candidate.Id < 0 || vote.Candidate.Id == node.Local.Id ? RaftError.InvalidRequest
             : RaftError.None;
@@ -51,7 +51,7 @@ internal static class RaftReception
     private static void OnBeginEpoch(RaftNode node, RaftMessage.BeginEpoch begin, int from, long correlation, in RaftStep step)
     {
         RaftError error =
-            begin.Leader.Id < 0 || begin.Leader.Id == node.Local.Id || IsTooHigh(node, begin.Epoch) ? RaftError.InvalidRequest
+            begin.Leader.Id < 0 || begin.Leader.Id == node.Local.Id || begin.Epoch > HighestNextEpoch(node) ? RaftError.InvalidRequest
             : begin.Epoch < node.Epoch ? RaftError.FencedLeaderEpoch
             : !IsForUs(node, begin.Addressee) ? RaftError.InvalidVoterKey
             : RaftError.None;
@@ -70,7 +70,7 @@ internal static class RaftReception
     private static void OnEndEpoch(RaftNode node, RaftMessage.EndEpoch end, int from, long correlation, in RaftStep step)
     {
         RaftError error =
-            IsTooHigh(node, end.Epoch) ? RaftError.InvalidRequest
+            end.Epoch > HighestNextEpoch(node) ? RaftError.InvalidRequest
             : end.Epoch < node.Epoch ? RaftError.FencedLeaderEpoch
             : RaftError.None;
         if (error == RaftError.None && end.Epoch > node.Epoch) node.Follow(end.Epoch, end.LeaderId, step);
@@ -116,8 +116,9 @@ internal static class RaftReception
         if (reply.Epoch < node.Epoch || reply.Error == RaftError.UnknownLeaderEpoch) return;
         if (reply.Epoch > node.Epoch)
         {
-            if (reply.LeaderId >= 0) node.Follow(reply.Epoch, reply.LeaderId, step);
-            else node.BecomeUnattached(reply.Epoch, QuorumState.NoLeader, null, step);
+            int epoch = Math.Min(reply.Epoch, HighestNextEpoch(node));
+            if (reply.LeaderId >= 0 && epoch == reply.Epoch) node.Follow(epoch, reply.LeaderId, step);
+            else node.BecomeUnattached(epoch, QuorumState.NoLeader, null, step);
             return;
         }
 
@@ -127,10 +128,10 @@ internal static class RaftReception
     }
 
     /// <summary>
-    /// Above <see cref="QuorumState.MaxEpoch"/>, a request can raise the epoch only by one, so that nobody can use up the epochs. A node
-    /// that is further behind learns the epoch from the replies to its own requests.
+    /// Above <see cref="QuorumState.MaxEpoch"/>, a message can raise the epoch only by one, so that nobody can use up the epochs. A node
+    /// that is further behind catches up step by step, with the replies to its own requests.
     /// </summary>
-    private static bool IsTooHigh(RaftNode node, int epoch) => epoch > QuorumState.MaxEpoch && epoch > node.Epoch + 1;
+    private static int HighestNextEpoch(RaftNode node) => Math.Max(QuorumState.MaxEpoch, node.Epoch + 1);
 
     private static bool IsForUs(RaftNode node, ReplicaKey? addressee) => addressee is not { } key || key.Matches(node.Local);
 }

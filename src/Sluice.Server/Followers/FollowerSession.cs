@@ -35,6 +35,9 @@ internal sealed class FollowerSession
         _forgotten.Add(partition);
     }
 
+    /// <summary>True if the leader has given this follower a session.</summary>
+    public bool IsOpen => _id != 0;
+
     /// <summary>True if the last request may wait for longer than the setting says.</summary>
     public bool HasLongWait => _waitFactor > 1;
 

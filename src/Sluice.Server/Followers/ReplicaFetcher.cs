@@ -137,9 +137,9 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         var fetched = new FetchedPartitions(response);
         if (fetched.Error != ErrorCode.None)
         {
+            bool isSessionGone = _session.IsOpen && fetched.Error
+                is ErrorCode.FetchSessionIdNotFound or ErrorCode.InvalidFetchSessionEpoch or ErrorCode.FetchSessionTopicIdError;
             _session.Restart();
-            bool isSessionGone = fetched.Error is ErrorCode.FetchSessionIdNotFound or ErrorCode.InvalidFetchSessionEpoch
-                or ErrorCode.FetchSessionTopicIdError;
             _failures.OnFetchFailed(_connection!, fetched.Error, lane.Now);
             if (isSessionGone) Fetch();
             else FetchLater(_settings.BackoffMs);

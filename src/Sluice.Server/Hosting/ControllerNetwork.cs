@@ -1,6 +1,7 @@
 using System.Net;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Configs;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum;
 using Sluice.Server.Quotas;
@@ -23,19 +24,23 @@ internal sealed class ControllerNetwork
 
     public ControllerNetwork(
         BrokerSettings settings, NodeSeams seams, PublishedView view, MetadataDriver metadata, QuotaMeters quotas,
-        ConnectionCounter connections, Action<Lane, Exception> fault)
+        int descriptors, Action<Lane, Exception> fault)
     {
         _seams = seams;
         _fault = fault;
         var limits = new NetworkLimits(settings.Network).WithResponsesUpTo(seams.Memory.Response);
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), seams.Memory.Overdraft);
+        var connections = new ConnectionCounter(descriptors);
         var log = new NetworkLog(seams.Loggers.Network);
         var state = new LoopState(static _ => { }, maxPlainBytes: 0, maxWaitingFetchBytes: 0, seams.Scheduler.Time);
         ApiTable table = ControllerApis.Table(metadata, quotas);
         var dispatcher = new RequestDispatcher(table, view, quotas, new HeapGuard(seams), state, seams.Log);
         Loop = new ProcessorLoop("controller", limits, dispatcher, connections, memory, log) { ColdReader = new NoColdReads() };
         Loop.Start(seams.Scheduler, seams.Transport, new LaneSettings("", MailboxCapacity: 65_536), fault);
-        _acceptor = new Acceptor([Loop], connections, log, () => view.Current.TopicSettings.Layers);
+
+        // Only the limits in the file count. Otherwise one change could cut off the quorum, and nobody could undo it.
+        ConfigLayers atStart = view.Current.TopicSettings.Layers;
+        _acceptor = new Acceptor([Loop], connections, log, () => atStart);
     }
 
     /// <summary>The address of each listener, with its actual port.</summary>

@@ -41,7 +41,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         Metadata.AddPublisher(this);
         _network = new ControllerNetwork(
             settings, seams, _view, Metadata, new QuotaMeters(settings.Quotas, seams.Scheduler.Time),
-            new ConnectionCounter(seams.Descriptors.Connections), OnFault);
+            seams.Descriptors.Connections, OnFault);
         _network.Listen(settings);
         Telemetry = new NodeTelemetry(_view, Metadata, [_network.Loop], seams.Scheduler.Time, ReadState);
     }

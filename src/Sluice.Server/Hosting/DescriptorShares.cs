@@ -30,6 +30,9 @@ public readonly record struct DescriptorShares(int Logs, int Connections)
     /// <summary>For systems whose limit is unknown, and for tests.</summary>
     public static DescriptorShares Unlimited => new(Logs: 2048, Connections: int.MaxValue);
 
+    /// <summary>The part of <see cref="Connections"/> that a broker which is also a controller keeps for the quorum.</summary>
+    public int ForControllers => Math.Min(Connections / 8, 1024) + 8;
+
     /// <summary>Returns the lowest limit of the process with which a node can start.</summary>
     /// <param name="loops">The number of processor loops.</param>
     /// <param name="cores">The number of processor cores that .NET may use.</param>

@@ -28,7 +28,8 @@ internal sealed class NodeNetwork
         _seams = seams;
         _fault = fault;
         var limits = new NetworkLimits(settings.Network).WithResponsesUpTo(seams.Memory.Response);
-        Connections = new ConnectionCounter(seams.Descriptors.Connections);
+        int forControllers = settings.IsController ? seams.Descriptors.ForControllers : 0;
+        Connections = new ConnectionCounter(seams.Descriptors.Connections - forControllers);
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), seams.Memory.Overdraft);
         var log = new NetworkLog(seams.Loggers.Network);
         int workers = Math.Max(1, Math.Min(settings.Network.IoThreads, seams.LoopLimit));

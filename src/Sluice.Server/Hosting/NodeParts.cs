@@ -67,7 +67,7 @@ internal sealed class NodeParts
         if (settings.IsController)
         {
             Controllers = new ControllerNetwork(
-                settings, seams, View, Metadata, Network.Quotas, Network.Connections, events.OnLaneFailed);
+                settings, seams, View, Metadata, Network.Quotas, seams.Descriptors.ForControllers, events.OnLaneFailed);
         }
         Groups.UseLoops(Network.Loops);
     }

@@ -70,6 +70,9 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     /// <summary>The node that leads the quorum, or −1 while this node knows none. Can be read from any lane.</summary>
     public int LeaderId => Node.LeaderId;
 
+    /// <summary>True if this node leads the quorum, or has recently heard from the leader. Can be read from any lane.</summary>
+    public bool HasLeader => LeaderId >= 0 && !_watch.IsLeaderSilent;
+
     /// <summary>The controller, or null while this node does not lead the quorum. Only for the metadata lane.</summary>
     internal ActiveController? Active { get; private set; }
 
@@ -110,7 +113,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     public void Start() => Lane.Post(lane =>
     {
         _snapshotSchedule.Begin(lane);
-        _watch.OnLeaderChanged(lane);
+        _watch.Begin(lane);
         _raft.Step(RaftInput.Start, lane);
     });
 

@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Replication.Raft;
 using Sluice.Server.Background;
@@ -6,27 +7,33 @@ using Sluice.Server.Settings;
 namespace Sluice.Server.Quorum;
 
 /// <summary>
-/// Tells the operator about the leader and the voters of the quorum, and warns if this node has not known a leader for a while. Owned
+/// Tells the operator about the leader and the voters of the quorum, and warns if this node has not heard from a leader for a while. Owned
 /// by the metadata lane.
 /// </summary>
 internal sealed class QuorumWatch
 {
     private const int PatienceMs = 5_000;
+    private const int RecheckMs = 1_000;
     private const int RepeatMs = 60_000;
 
     private readonly MetadataServices _services;
     private readonly RaftDriver _raft;
     private readonly ActionTimer _timer;
     private VoterSet? _voters;
-    private bool _isWaiting;
-    private bool _hasWarned;
+    private Instant _changedAt; // when this node has last learned of a leader, or lost it
+    private Instant _nextWarningAt;
+    private bool _hadLeader;
+    private volatile bool _isLeaderSilent;
 
     public QuorumWatch(MetadataServices services, RaftDriver raft)
     {
         _services = services;
         _raft = raft;
-        _timer = new ActionTimer(Warn);
+        _timer = new ActionTimer(Check);
     }
+
+    /// <summary>True if this node has not heard from a leader for a while. Can be read from any lane.</summary>
+    public bool IsLeaderSilent => _isLeaderSilent;
 
     private RaftNode Node => _raft.Node;
 
@@ -34,19 +41,20 @@ internal sealed class QuorumWatch
 
     private ReplicaKey Self => new(_services.Settings.NodeId, _services.Directory.Id);
 
+    public void Begin(Lane lane)
+    {
+        _changedAt = lane.Now;
+        Check(lane);
+    }
+
     /// <summary>The leader of the quorum has changed, or is unknown now.</summary>
     public void OnLeaderChanged(Lane lane)
     {
-        bool wasWaiting = _isWaiting;
-        _isWaiting = Node.LeaderId < 0;
-        if (_isWaiting)
-        {
-            if (!wasWaiting) lane.Arm(_timer, lane.Now.PlusMs(PatienceMs));
-            return;
-        }
-        End(lane);
-        if (_hasWarned || !IsAlone) _services.Log.ControllerFound(Node.LeaderId);
-        _hasWarned = false;
+        bool hasLeader = Node.LeaderId >= 0;
+        if (hasLeader || _hadLeader) _changedAt = lane.Now;
+        _hadLeader = hasLeader;
+        if (hasLeader && !_isLeaderSilent && !IsAlone) _services.Log.ControllerFound(Node.LeaderId);
+        Check(lane);
     }
 
     /// <summary>Logs the voters if they have changed, and warns about two mistakes with which a quorum seems to work.</summary>
@@ -83,10 +91,19 @@ internal sealed class QuorumWatch
         return others.Length == 0 ? majority : $"{majority}{others}. Are the addresses in {setting} right?";
     }
 
-    private void Warn(Lane lane)
+    /// <summary>A voter that is left alone keeps the id of its last leader, so it counts whether that leader responds.</summary>
+    private void Check(Lane lane)
     {
-        _hasWarned = true;
-        _services.Log.NoController(Describe());
-        lane.Arm(_timer, lane.Now.PlusMs(RepeatMs));
+        if (Node.Role == RaftRoleKind.Leader) _changedAt = lane.Now;
+        Instant silentAt = (Node.LeaderHeardAt > _changedAt ? Node.LeaderHeardAt : _changedAt).PlusMs(PatienceMs);
+        bool isSilent = lane.Now >= silentAt;
+        if (_isLeaderSilent && !isSilent) _services.Log.ControllerFound(Node.LeaderId);
+        if (isSilent && (!_isLeaderSilent || lane.Now >= _nextWarningAt))
+        {
+            _services.Log.NoController(Describe());
+            _nextWarningAt = lane.Now.PlusMs(RepeatMs);
+        }
+        _isLeaderSilent = isSilent;
+        lane.Arm(_timer, isSilent ? lane.Now.PlusMs(RecheckMs) : silentAt);
     }
 }

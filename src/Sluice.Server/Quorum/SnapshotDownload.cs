@@ -35,7 +35,9 @@ internal sealed class SnapshotDownload(MetadataLog log, RaftPeers peers, ILogger
         peers.FetchSnapshot(request, leader, piece =>
         {
             if (!ReferenceEquals(_copy, copy)) return;
-            if (piece is not { Bytes.Length: > 0 } || piece.Position != copy.Length)
+
+            // In a newer epoch this node may have acknowledged records that the snapshot would replace.
+            if (piece is not { Bytes.Length: > 0 } || piece.Position != copy.Length || node.Epoch != request.Epoch)
             {
                 Abandon(copy);
                 return;

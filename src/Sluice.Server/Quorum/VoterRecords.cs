@@ -1,3 +1,4 @@
+using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
 using Sluice.Replication.Raft;
@@ -38,6 +39,7 @@ internal static class VoterRecords
         var voters = new List<Voter>(record.Voters.Count);
         foreach (VotersRecordVoter entry in record.Voters)
         {
+            if (entry.VoterId < 0) throw new MetadataFaultException($"A record names a voter with the id {entry.VoterId}.");
             voters.Add(new Voter(
                 new ReplicaKey(entry.VoterId, entry.VoterDirectoryId),
                 entry.Endpoints.ConvertAll(endpoint => new VoterEndpoint(endpoint.Name, endpoint.Host, endpoint.Port)),

@@ -48,7 +48,8 @@ internal sealed class BrokerLifecycle
     private Instant _heardAt; // when the controller responded last, or the stop began
     private Instant _registerBy;
     private ErrorCode _refusal;
-    private bool _hasRegistered;
+    private long _lastEpoch = -1; // of the last registration, also if it has ended since
+    private bool _isReplaced;
     private bool _isRequestPending;
     private bool _areLogsOpen;
     private bool _isFenced = true;
@@ -141,10 +142,10 @@ internal sealed class BrokerLifecycle
     {
         if (_onMayStop is not null && (lane.Now >= _stopBy || HasLostSession(lane))) AllowStop(lane);
         if (_mayStop) return;
-        if (_onMayStop is null && !_hasRegistered && lane.Now >= _registerBy) throw NotRegistered();
+        if (_onMayStop is null && _lastEpoch < 0 && lane.Now >= _registerBy) throw NotRegistered();
         if (_isRequestPending) return;
         MetadataImage image = _metadata.Image;
-        if (image.Features.MetadataVersion < 0)
+        if (image.Features.MetadataVersion < 0 || IsReplaced(image))
         {
             SendLater(lane);
             return;
@@ -158,6 +159,21 @@ internal sealed class BrokerLifecycle
     /// Returns true if no controller has responded for a whole session timeout. This happens to the last nodes when a whole cluster stops.
     /// </summary>
     private bool HasLostSession(Lane lane) => lane.Now.MsSince(_heardAt) >= _settings.Cluster.SessionTimeoutMs;
+
+    /// <summary>
+    /// Returns true once another process has taken this broker's place in a cluster. This one must not take it back by itself: it could be
+    /// elected with its old logs, and the other replicas would remove what was written since.
+    /// </summary>
+    private bool IsReplaced(MetadataImage image)
+    {
+        if (_isReplaced) return true;
+        _isReplaced = _lastEpoch >= 0 && image.Cluster.Brokers.Count > 1 && image.Cluster.Broker(_settings.NodeId)?.Epoch > _lastEpoch
+            && !IsRegisteredIn(image);
+        if (!_isReplaced) return false;
+        (BrokerEpoch, _refusal) = (-1, ErrorCode.DuplicateBrokerRegistration);
+        _log.BrokerReplaced(_settings.NodeId);
+        return true;
+    }
 
     /// <summary>A registration with a <c>metadata.version</c> below 3.7-IV2 does not contain the log directories.</summary>
     private bool MustRegisterBroker(MetadataImage image) =>
@@ -236,11 +252,7 @@ internal sealed class BrokerLifecycle
 
         public override void OnResponse(BrokerRegistrationResponse response, Lane lane)
         {
-            if (response.ErrorCode == 0)
-            {
-                owner.BrokerEpoch = response.BrokerEpoch;
-                owner._hasRegistered = true;
-            }
+            if (response.ErrorCode == 0) owner.BrokerEpoch = owner._lastEpoch = response.BrokerEpoch;
             owner.OnRegistration((ErrorCode)response.ErrorCode, lane);
         }
 
@@ -265,7 +277,8 @@ internal sealed class BrokerLifecycle
             turn.Controller.Brokers.Heartbeat(request, turn.NextOffset, turn.Now);
 
         /// <summary>
-        /// STALE_BROKER_EPOCH means that the broker was unregistered or that another process has taken its id. The broker registers again.
+        /// STALE_BROKER_EPOCH means that the broker was unregistered or that another process has taken its id. The broker registers again,
+        /// unless it was replaced.
         /// </summary>
         public override void OnResponse(BrokerHeartbeatResponse response, Lane lane)
         {

@@ -11,4 +11,8 @@ internal static partial class RegistrationLogMessages
     [LoggerMessage(46, LogLevel.Warning,
         "Another process has registered as controller {NodeId}. Stop that one, or give it another node.id.")]
     public static partial void ControllerIdTaken(this ILogger log, int nodeId);
+
+    [LoggerMessage(47, LogLevel.Error, "Another process has registered as broker {NodeId}, so this one serves no partitions any more. "
+        + "Stop it. Start it again only if the other one is gone for good.")]
+    public static partial void BrokerReplaced(this ILogger log, int nodeId);
 }

@@ -5,6 +5,7 @@ using Sluice.Server.Background;
 using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
+using Sluice.Storage.Moves;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Server.Replicas;
@@ -58,7 +59,7 @@ internal sealed class ReplicaLoader(
         foreach (Lane lane in _lanes) services.Scheduler.Stop(lane);
         foreach (TopicPartition moved in _logs.Keys) _missing.Remove(moved); // the checkpoints of its old directory may still contain it
         foreach ((TopicPartition partition, string path, LogDirectory directory) in _leftBehind) RemoveOld(partition, path, directory);
-        foreach ((PartitionDirectoryEntry copy, LogDirectory directory) in _unfinishedMoves) KeepIfNewer(copy, directory);
+        foreach ((PartitionDirectoryEntry copy, LogDirectory directory) in _unfinishedMoves) KeepIfNeeded(copy, directory);
         caller.Post(_ => onLoaded(new LoadedReplicas(image.Topics, _logs, _missing, _unfinishedMoves)));
     }
 
@@ -68,8 +69,7 @@ internal sealed class ReplicaLoader(
         if (directory.IsOffline || _logs.GetValueOrDefault(partition) is not { Directory.IsOffline: false } log) return;
         try
         {
-            bool isSound = log.RecoveryLosses.All(static loss => loss.Kind == RecoveryLossKind.Removed);
-            if (isSound && directory.ReadEndOffset(path) <= log.LogEndOffset)
+            if (MoveLeftovers.AreContainedIn(log, directory.Disk, path))
                 services.Delete(new PendingDeletion(path, IsDirectory: true, DelayMs: 0) { MovedLog = log });
             else services.Log.DuplicateRenamed(path, directory.RenameToStray(path, partition));
         }
@@ -79,16 +79,15 @@ internal sealed class ReplicaLoader(
         }
     }
 
-    /// <summary>
-    /// Keeps the copy of an unfinished move from being deleted if it goes further than the only replica, which may come from a backup.
-    /// </summary>
-    private void KeepIfNewer(PartitionDirectoryEntry copy, LogDirectory directory)
+    /// <summary>Keeps the copy of an unfinished move from being deleted if it may have records that the only replica lacks.</summary>
+    private void KeepIfNeeded(PartitionDirectoryEntry copy, LogDirectory directory)
     {
         TopicPartition partition = copy.Name.Partition;
-        if (directory.IsOffline || !IsOnlyReplica(partition) || _logs.GetValueOrDefault(partition) is not { } log) return;
+        if (directory.IsOffline || !IsOnlyReplica(partition)) return;
+        if (_logs.GetValueOrDefault(partition) is not { Directory.IsOffline: false } log) return;
         try
         {
-            if (directory.ReadEndOffset(copy.Path) > log.LogEndOffset)
+            if (!MoveLeftovers.AreContainedIn(log, directory.Disk, copy.Path))
                 services.Log.DuplicateRenamed(copy.Path, directory.RenameToStray(copy.Path, partition));
         }
         catch (DiskException failure)
@@ -140,6 +139,7 @@ internal sealed class ReplicaLoader(
                 LogOpenState opening = state with { FlushesRecovered = isFlushPromised };
                 var log = PartitionLog.Open(directory, partition, ofTopic, opening, lane.NowMs);
                 foreach (RecoveryLoss loss in log.RecoveryLosses) services.Log.RecordsLost(partition, directory.Path, loss);
+                if (opening.CanBeCopied) RemoveDamagedEnd(log, lane);
                 if (log.FirstOpenOffset is { } open) services.Log.TransactionOpen(partition, open);
                 if (services.Partitions.FlushBeforeAck) Flush(log);
                 Uuid? assigned = AssignedDirectory(partition);
@@ -155,6 +155,13 @@ internal sealed class ReplicaLoader(
             queue.Clear();
         }
         OnWorkDone();
+    }
+
+    /// <summary>No intact record is behind such damage, and the next start would not notice it again.</summary>
+    private static void RemoveDamagedEnd(PartitionLog log, Lane lane)
+    {
+        if (log.RecoveryLosses is [.., { Kind: RecoveryLossKind.DamagedAndKept } last] && last.EndOffset == log.LogEndOffset)
+            log.TruncateTo(Math.Max(last.FirstOffset, log.LogStartOffset), lane.NowMs);
     }
 
     /// <summary>

@@ -21,7 +21,8 @@ internal static partial class ReplicaLogMessages
     public static partial void RecordsLost(this ILogger log, TopicPartition partition, string directory, RecoveryLoss loss);
 
     [LoggerMessage(54, LogLevel.Warning,
-        "The replica of {Partition} is offline, because the log directory that holds its records is missing, offline or incomplete. Repair "
+        "The replica of {Partition} is offline, because the log directory that holds its records is missing, offline or incomplete. If "
+        + "the directory works and another replica leads, it is copied from there. Otherwise repair "
         + "or restore the directory and restart the node. A folder whose name begins in the same way and ends with -stray or -delete may "
         + "have the records: stop the node, and give the folder its old name. If the records are lost for good, let the partition "
         + "begin again with the topic id {TopicId}, and reset the offsets of its groups, as the operations guide says.")]
@@ -46,8 +47,8 @@ internal static partial class ReplicaLogMessages
     public static partial void NameTooLong(this ILogger log, TopicPartition partition, string reason);
 
     [LoggerMessage(79, LogLevel.Warning,
-        "The replica of {Partition} is offline, because its name is taken in {Directory}: by another log directory, or by a topic "
-        + "that differs only in case. Delete the new topic, and choose another name.")]
+        "The replica of {Partition} is offline, because its name is taken in {Directory}: by a foreign folder, a broken link, or "
+        + "a topic that differs only in case. Delete the new topic, and choose another name.")]
     public static partial void NameTaken(this ILogger log, TopicPartition partition, string directory);
 
     [LoggerMessage(56, LogLevel.Warning,

@@ -114,7 +114,8 @@ internal sealed class LogLoader
         {
             if (files.LogBytes < 0)
             {
-                if (_state.Segments.Count > 0) firstMissing ??= offset;
+                // After a crash, retention may have removed only the log file of the first segment.
+                if (_state.Segments.Count > 0 || _opening.CleanShutdown) firstMissing ??= offset;
                 DeleteIndexes(offset);
                 continue;
             }
@@ -200,8 +201,8 @@ internal sealed class LogLoader
     {
         _state.FirstLostOffset = _state.RecoveryLosses
             .Where(loss => loss.Kind is RecoveryLossKind.Missing or RecoveryLossKind.DamagedAndKept)
-            .Where(loss => loss.EndOffset >= _state.LogStartOffset)
-            .Min(loss => (long?)Math.Max(loss.FirstOffset, _state.LogStartOffset));
+            .Where(loss => loss.EndOffset >= _opening.LogStartOffset)
+            .Min(loss => (long?)Math.Max(loss.FirstOffset, _opening.LogStartOffset));
         if (_state.LogEndOffset < _opening.RecoveryPoint) _state.FirstLostOffset ??= _state.LogEndOffset;
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Wire;
@@ -15,6 +16,8 @@ namespace Sluice.Simulation.Clusters;
 /// </summary>
 internal sealed class MetadataChecker(ClusterWorld world)
 {
+    private static readonly Dictionary<string, string> NoSettings = [];
+
     private readonly Dictionary<long, (int Node, MetadataImage Image, byte[] Content)> _known = []; // by offset
     private readonly Dictionary<int, (int Life, long Offset)> _newest = []; // by node
     private readonly HashSet<(int Partition, int LeaderEpoch)> _uncleanEpochs = [];
@@ -75,6 +78,12 @@ internal sealed class MetadataChecker(ClusterWorld world)
                         throw new ViolationException("eligible-replicas", $"{broker} was killed, and is eligible for {topic.Name}-{index}");
                 }
             }
+        }
+        foreach (TopicImage topic in image.Topics.ByName.Values)
+        {
+            int minIsr = ResourceConfig.OfTopic(topic.Name, new ConfigLayers(image.Configs, -1, NoSettings)).Int("min.insync.replicas");
+            if (topic.Partitions.Any(one => one.HasLeader && one.Isr.Length >= minIsr && !one.EligibleLeaderReplicas.IsEmpty))
+                throw new ViolationException("eligible-replicas", $"{topic.Name} commits records that an eligible replica does not get");
         }
         _last = image;
     }

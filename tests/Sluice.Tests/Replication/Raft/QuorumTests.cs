@@ -127,6 +127,19 @@ public sealed class QuorumTests
         }
     }
 
+    [Fact]
+    public void A_reply_cannot_use_up_the_epochs()
+    {
+        var node = new StepNode(4, new VoterSet([new Voter(new ReplicaKey(1, default), [])]), seed: 1);
+        node.Input(RaftInput.Start, default);
+
+        foreach (int expected in (int[])[QuorumState.MaxEpoch, QuorumState.MaxEpoch + 1])
+        {
+            node.Input(RaftInput.Receive(new RaftMessage.FetchReply(int.MaxValue, RaftError.None, LeaderId: 1), 1, 0), default);
+            Assert.Equal(expected, node.Node.Epoch);
+        }
+    }
+
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 50)];
 
     [Theory]

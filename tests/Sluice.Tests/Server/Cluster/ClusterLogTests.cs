@@ -44,6 +44,22 @@ public sealed class ClusterLogTests
         Assert.Null(_cluster.Members[2].Node!.Telemetry.NotReadyReason);
     }
 
+    [Fact]
+    public void A_controller_that_is_left_alone_is_not_ready_until_another_one_returns()
+    {
+        SteppedCluster quorum = ClusterFixture.Run(3, static _ => ProcessRoles.Controller);
+        Assert.True(quorum.RunUntil(() => quorum.Members.All(static one => one.Node!.Telemetry.NotReadyReason is null)));
+        SteppedMember last = quorum.Members.First(one => one != quorum.Leader);
+        SteppedMember[] others = [.. quorum.Members.Where(one => one != last)];
+
+        foreach (SteppedMember other in others) other.Kill();
+
+        Assert.True(quorum.RunUntil(() => quorum.Log.Lines.Any(static line => line.Contains("no active", StringComparison.Ordinal))));
+        Assert.NotNull(last.Node!.Telemetry.NotReadyReason);
+        others[0].Start();
+        Assert.True(quorum.RunUntil(() => last.Node.Telemetry.NotReadyReason is null));
+    }
+
     private void WaitForLine(string text) => Assert.True(
         _cluster.RunUntil(() => _cluster.Log.Lines.Any(line => line.Contains(text, StringComparison.Ordinal)), maxMs: 120_000),
         string.Join('\n', _cluster.Log.Lines));

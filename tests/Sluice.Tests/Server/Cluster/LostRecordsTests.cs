@@ -40,6 +40,7 @@ public sealed class LostRecordsTests
 
     public enum Loss
     {
+        FirstSegment,
         LastSegment,
         MiddleSegment,
         EndOfLastBatch,
@@ -78,6 +79,24 @@ public sealed class LostRecordsTests
         AssertSecondGetsAll();
     }
 
+    [Theory]
+    [InlineData(Loss.LastSegment)]
+    [InlineData(Loss.EndOfLastBatch)]
+    public void A_second_restart_does_not_make_the_replica_seem_complete(Loss loss)
+    {
+        Stop(_second);
+        Stop(_first);
+        Lose(loss);
+        _second.Start();
+        WaitFor(() => _second.IsServing);
+        Stop(_second);
+
+        _second.Start();
+        _first.Start();
+
+        AssertSecondGetsAll();
+    }
+
     [Fact]
     public void A_change_of_min_insync_replicas_does_not_let_a_crashed_leader_come_before_an_eligible_replica()
     {
@@ -92,6 +111,25 @@ public sealed class LostRecordsTests
 
         WaitFor(() => State.HasLeader);
         Assert.Equal(_second.Id, State.Leader);
+    }
+
+    [Fact]
+    public void A_replica_is_not_eligible_any_more_when_a_lower_min_insync_replicas_lets_the_leader_commit_alone()
+    {
+        Stop(_second);
+        Stop(_first);
+        var lower = new IncrementalAlterConfigsRequestConfig { Name = "min.insync.replicas", Value = "1" };
+        var request = new IncrementalAlterConfigsRequest
+        {
+            Resources = [new() { ResourceType = 2, ResourceName = Topic, Configs = [lower] }],
+        };
+        _cluster.Leader!.Connect(port: SteppedMember.ControllerPort)
+            .Call<IncrementalAlterConfigsResponse>(ApiKey.IncrementalAlterConfigs, 1, request);
+
+        _first.Start();
+
+        WaitFor(() => State.HasLeader);
+        Assert.Empty(State.EligibleLeaderReplicas);
     }
 
     [Fact]
@@ -112,7 +150,7 @@ public sealed class LostRecordsTests
 
     private void Lose(Loss loss)
     {
-        string file = SegmentFiles.Path(Folder, loss == Loss.MiddleSegment ? 1 : 2, SegmentFiles.Log);
+        string file = SegmentFiles.Path(Folder, loss == Loss.FirstSegment ? 0 : loss == Loss.MiddleSegment ? 1 : 2, SegmentFiles.Log);
         if (loss == Loss.Folder) _second.Disk.DeleteDirectory(Folder);
         else if (loss == Loss.EndOfLastBatch) AtomicFile.Write(_second.Disk, file, AtomicFile.Read(_second.Disk, file).AsSpan(..^3));
         else _second.Disk.DeleteFile(file);
