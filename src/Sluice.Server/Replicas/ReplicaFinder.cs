@@ -4,6 +4,7 @@ using Sluice.Metadata.Images;
 using Sluice.Server.Background;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Directories;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
 
@@ -74,7 +75,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
         }
         else if (topicId is null && IsEmpty(entry))
         {
-            directory.Disk.DeleteDirectory(entry.Path);
+            DeleteEmpty(entry);
         }
         else if (topicId is null && BelongsHere(partition) && _checkpoints.HighWatermarks.ContainsKey(partition))
         {
@@ -87,6 +88,18 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
             // A folder that is not in the checkpoint was never flushed. So if it has no topic id, the cause is a power loss.
             if (topicId is not null) _replaced.Add(partition);
             _strays.Add(entry);
+        }
+    }
+
+    private void DeleteEmpty(PartitionDirectoryEntry entry)
+    {
+        try
+        {
+            directory.Disk.DeleteDirectory(entry.Path);
+        }
+        catch (DiskException failure) when (failure.Failure is DiskFailure.Denied or DiskFailure.Exists)
+        {
+            _strays.Add(entry); // The files in it are those of somebody else.
         }
     }
 
@@ -226,5 +239,5 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     private bool IsEmpty(PartitionDirectoryEntry entry) =>
         directory.Disk.List(entry.Path).All(static file => !file.IsDirectory
             && ((file.Length == 0 && !(SegmentFiles.TryParseOffset(file.Name, out long offset) && offset > 0))
-                || file.Name == PartitionMetadataFile.Name || file.Name.EndsWith(".tmp", StringComparison.Ordinal)));
+                || file.Name is PartitionMetadataFile.Name or PartitionMetadataFile.Name + ".tmp" or "leader-epoch-checkpoint.tmp"));
 }

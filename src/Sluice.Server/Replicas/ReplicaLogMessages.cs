@@ -6,7 +6,7 @@ namespace Sluice.Server.Replicas;
 /// <summary>What is logged about the replicas on this node: events 50 to 59, 74, 75 and 79.</summary>
 internal static partial class ReplicaLogMessages
 {
-    [LoggerMessage(50, LogLevel.Warning, "{Path} is ignored, because it is not the folder of a partition.")]
+    [LoggerMessage(50, LogLevel.Warning, "{Path} is ignored, because it is not the folder of a partition, or may not be read.")]
     public static partial void FolderIgnored(this ILogger log, string path);
 
     [LoggerMessage(51, LogLevel.Warning,

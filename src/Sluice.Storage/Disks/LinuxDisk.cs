@@ -28,7 +28,9 @@ public sealed class LinuxDisk : IDisk
 
     /// <inheritdoc/>
     public DiskEntry? Find(string path) =>
-        Follow(path) ?? (PathCalls.StatLink(path, out FileStat link) == Errno.None ? Entry(Path.GetFileName(path), link) : null);
+        PathCalls.Stat(path, out _) != Errno.None && PathCalls.StatLink(path, out FileStat link) == Errno.None
+            ? Entry(Path.GetFileName(path), link)
+            : Follow(path);
 
     /// <summary>Returns null also for a link that leads nowhere.</summary>
     private static DiskEntry? Follow(string path)
@@ -51,6 +53,7 @@ public sealed class LinuxDisk : IDisk
             // The file was deleted after its name was read, or it is a link that leads nowhere. Any other file must not be left out: the
             // caller would think that it does not exist, and could write other records in its place.
             if (error == Errno.ENOENT) continue;
+            if (error != Errno.None) error = PathCalls.StatLink(path, out stat); // A link that cannot be followed counts as a file.
             LinuxFailure.ThrowIf(error, "stat", path);
             entries.Add(Entry(name, stat));
         }

@@ -153,10 +153,21 @@ public sealed class LogDirectory : IDisposable
     }
 
     /// <summary>
-    /// Returns true for a folder that has the name of a partition, but belongs to another node: it is a log directory, or has one in it.
+    /// Returns true for a folder that has the name of a partition, but belongs to somebody else: it is a log directory, has folders in it,
+    /// or may not be read. The latter says nothing about the disk.
     /// </summary>
-    private bool IsForeign(string path) => !Disk.FileExists($"{path}/{PartitionMetadataFile.Name}")
-        && (Disk.FileExists($"{path}/{MetaProperties.FileName}") || Disk.List(path).Any(static entry => entry.IsDirectory));
+    private bool IsForeign(string path)
+    {
+        try
+        {
+            return !Disk.FileExists($"{path}/{PartitionMetadataFile.Name}")
+                && (Disk.FileExists($"{path}/{MetaProperties.FileName}") || Disk.List(path).Any(static entry => entry.IsDirectory));
+        }
+        catch (DiskException failure) when (failure.Failure == DiskFailure.Denied)
+        {
+            return true;
+        }
+    }
 
     /// <summary>
     /// Renames a folder, or a file in its place, so that no replica uses it, and returns its new name. Nothing is deleted.
@@ -181,15 +192,7 @@ public sealed class LogDirectory : IDisposable
     {
         string name = $"{PartitionDirectoryName.For(partition)}";
         if (Disk.Find($"{Path}/{name}") is not { } found) return false;
-        if (Disk.List(Path).All(entry => entry.Name != name)) return true;
-        try
-        {
-            return found.IsDirectory && IsForeign($"{Path}/{name}");
-        }
-        catch (DiskException failure) when (failure.Failure == DiskFailure.Denied)
-        {
-            return true; // The folder belongs to another user, which says nothing about the disk.
-        }
+        return Disk.List(Path).All(entry => entry.Name != name) || (found.IsDirectory && IsForeign($"{Path}/{name}"));
     }
 
     /// <summary>

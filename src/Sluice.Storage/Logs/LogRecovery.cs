@@ -57,7 +57,8 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
 
     /// <summary>
     /// Sets aside segments that somebody has put back after compaction had merged those around them. They would hide the newer records of
-    /// the merged segment. Its time index and its last batch must agree on that, because no checksum covers either.
+    /// the merged segment. No checksum covers the offset of its last batch, so another segment must begin there, or the time index must
+    /// agree.
     /// </summary>
     private void SetAsideMerged()
     {
@@ -65,9 +66,8 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         {
             LogSegment before = state.Segments[i - 1];
             long baseOffset = state.Segments[i].BaseOffset;
-            bool isCovered = before.HasItsIndexes() && before.Times.Last().Offset >= baseOffset
-                && before.TryReadNextOffset(out long end) && end > baseOffset && end <= state.Segments.Active.BaseOffset;
-            if (isCovered) Remove(i--, 1, RecoveryLossKind.Covered);
+            if (!before.TryReadNextOffset(out long end) || end <= baseOffset || end > state.Segments.Active.BaseOffset) continue;
+            if (state.Segments.HasBase(end) || before.Times.Last().Offset >= baseOffset) Remove(i--, 1, RecoveryLossKind.Covered);
         }
     }
 

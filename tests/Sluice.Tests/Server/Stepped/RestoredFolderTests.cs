@@ -4,6 +4,7 @@ using Sluice.Protocol.Records;
 using Sluice.Server.Partitions;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
 using Xunit;
@@ -269,6 +270,18 @@ public sealed class RestoredFolderTests
         Assert.Contains(_node.Disk.List("/data/b"), static entry => entry.Name.EndsWith("-stray", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_folder_that_may_not_be_read_is_ignored_at_the_start()
+    {
+        WriteSegments("a");
+        _node.Disk.CreateDirectory("/data/a/backup-2026");
+        _node.Disk.Faults = new PrivateFolder("/data/a/backup-2026");
+
+        _node.Start();
+
+        Assert.Equal([(0, "a")], _node.Connect().ReadAll("t"));
+    }
+
     /// <summary>Writes each value into a segment of its own, stops the node, and returns the folder of the partition.</summary>
     private string WriteSegments(params string[] values)
     {
@@ -284,4 +297,10 @@ public sealed class RestoredFolderTests
     }
 
     private byte[] Read(string path) => AtomicFile.Read(_node.Disk, path)!;
+
+    private sealed class PrivateFolder(string path) : IDiskFaults
+    {
+        public DiskFault Before(in DiskOperation operation) =>
+            operation.Path.StartsWith(path, StringComparison.Ordinal) ? new DiskFault(DiskFailure.Denied) : default;
+    }
 }

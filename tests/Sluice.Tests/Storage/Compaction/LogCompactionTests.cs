@@ -302,7 +302,9 @@ public sealed class LogCompactionTests
         log.Roll();
         log.Write("gone");
         log.Roll();
-        log.Fixture.Reopen();
+        LogSettings compacted = log.Fixture.Settings;
+        log.Fixture.Settings = compacted with { IsCompact = false }; // so that the start leaves the segment closed
+        log.Fixture.Reopen().Settings = compacted;
         log.Fixture.Disk.DeleteFile(SegmentFiles.Path(log.Fixture.Path, 0, SegmentFiles.Log));
 
         Assert.Equal(CompactionStep.Abandoned, log.CompactOnly());

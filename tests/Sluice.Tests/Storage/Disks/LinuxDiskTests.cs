@@ -52,13 +52,11 @@ public sealed class LinuxDiskTests : FileSystemConformance
     }
 
     [Fact]
-    public void A_listing_fails_if_the_system_cannot_tell_what_a_file_is()
+    public void A_listing_does_not_leave_out_a_link_that_cannot_be_followed()
     {
         File.CreateSymbolicLink($"{Root}/link", "link"); // it leads to itself
 
-        DiskException thrown = Assert.Throws<DiskException>(() => Disk.List(Root));
-
-        Assert.StartsWith($"stat {Root}/link: ", thrown.Message, StringComparison.Ordinal);
+        Assert.Contains(Disk.List(Root), static entry => !entry.IsDirectory);
     }
 
     [Fact]

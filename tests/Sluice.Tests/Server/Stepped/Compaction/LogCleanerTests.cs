@@ -36,11 +36,17 @@ public sealed class LogCleanerTests
         _node.AssertAlive();
     }
 
-    [Fact]
-    public void A_segment_that_is_put_back_after_its_neighbours_were_merged_hides_no_newer_records()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(60_000)]
+    public void A_segment_that_is_put_back_after_its_neighbours_were_merged_hides_no_newer_records(int firstAheadMs)
     {
         _client.CreateTopic("c");
-        for (int i = 0; i < 12; i++) Write("c", $"k{i}");
+        using var first = new RecordBatchBuilder(new RecordBatchSettings());
+        first.AppendSpans(_node.NowMs + firstAheadMs, "first"u8, "0"u8, valueIsNull: false);
+        _client.Produce("c", 0, first.Build());
+        _node.Node!.View.Topics.Find("c")![0]!.Log!.Roll(_node.NowMs);
+        for (int i = 1; i < 12; i++) Write("c", $"k{i}");
         string folder = _node.Node!.View.Topics.Find("c")![0]!.Log!.Path;
         _node.Stop();
         string lost = _node.Disk.List(folder).Where(static file => Path.GetExtension(file.Name) == ".log").ElementAt(1).Name;
