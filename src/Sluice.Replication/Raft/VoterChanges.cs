@@ -104,8 +104,6 @@ internal sealed class VoterChanges(RaftNode node, LeaderRole leader)
         {
             RaftMessage.AddVoter add when now.Voters.Find(add.Voter.Key.Id) is not null =>
                 (RaftError.DuplicateVoter, Text($"Node {add.Voter.Key.Id} is a voter already.")),
-            RaftMessage.AddVoter add when FindAtSameAddress(add.Voter) is { } other =>
-                (RaftError.InvalidRequest, Text($"The address of node {add.Voter.Key.Id} is that of voter {other.Key.Id}.")),
             RaftMessage.RemoveVoter remove when !IsVoter(remove.Voter) => NotFound(remove.Voter),
             RaftMessage.RemoveVoter when now.Voters.Count == 1 => (RaftError.VoterNotFound, "The only voter can't be removed."),
             RaftMessage.UpdateVoter update when !IsVoter(update.Voter.Key) => NotFound(update.Voter.Key),
@@ -122,9 +120,6 @@ internal sealed class VoterChanges(RaftNode node, LeaderRole leader)
 
     private bool IsComplete(Voter voter) => voter.Key is { Id: >= 0, DirectoryId.IsZero: false } && voter.Endpoints.Count <= MaxEndpoints
         && (node.Settings.Endpoints is not [{ } main, ..] || voter.Endpoints.Any(endpoint => endpoint.Name == main.Name));
-
-    private Voter? FindAtSameAddress(Voter added) => Array.Find(node.Voters.All.ToArray(), voter =>
-        voter.Endpoints.Any(one => added.Endpoints.Any(other => (one.Host, one.Port) == (other.Host, other.Port))));
 
     /// <summary>With kraft.version 0, the directories of the voters are unknown.</summary>
     private bool IsVoter(ReplicaKey key) =>

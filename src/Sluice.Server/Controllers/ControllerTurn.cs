@@ -1,6 +1,7 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Controller;
+using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
 using Sluice.Replication.Raft;
 using Sluice.Server.Quorum;
@@ -53,7 +54,14 @@ internal sealed class ControllerTurn
     /// Lets the raft node decide, which may need some time. <paramref name="complete"/> gets the error and the reason, and then the
     /// response is sent.
     /// </summary>
-    public void ChangeVoters(RaftMessage change, Action<ErrorCode, string?> complete) => _voterChange = (change, complete);
+    public void ChangeVoters(RaftMessage change, Action<ErrorCode, string?> complete)
+    {
+        ClusterImage cluster = Controller.Image.Cluster;
+        bool isOnlyBroker = change is RaftMessage.AddVoter { Voter.Key.Id: var id } && KRaftVersion > 0 && cluster.Broker(id) is not null
+            && !cluster.Controllers.ContainsKey(id);
+        if (isOnlyBroker) complete(ErrorCode.InvalidRequest, "This node is only a broker. A voter needs controller in process.roles.");
+        else _voterChange = (change, complete);
+    }
 
     /// <summary>
     /// Passes a change of the voters to the raft node, which calls <paramref name="respond"/> later. Returns false if the request asks for

@@ -29,7 +29,7 @@ internal sealed class QuorumWatch
     {
         _services = services;
         _raft = raft;
-        _timer = new ActionTimer(Check);
+        _timer = new ActionTimer(OnTimerDue);
     }
 
     /// <summary>True if this node has not heard from a leader for a while. Can be read from any lane.</summary>
@@ -51,7 +51,7 @@ internal sealed class QuorumWatch
     public void OnLeaderChanged(Lane lane)
     {
         bool hasLeader = Node.LeaderId >= 0;
-        if (hasLeader || _hadLeader) _changedAt = lane.Now;
+        if (hasLeader || (_hadLeader && !_isLeaderSilent)) _changedAt = lane.Now;
         _hadLeader = hasLeader;
         if (hasLeader && !_isLeaderSilent && !IsAlone) _services.Log.ControllerFound(Node.LeaderId);
         Check(lane);
@@ -91,12 +91,19 @@ internal sealed class QuorumWatch
         return others.Length == 0 ? majority : $"{majority}{others}. Are the addresses in {setting} right?";
     }
 
+    private void OnTimerDue(Lane lane)
+    {
+        // If this node itself was paused, the leader has had no chance to respond.
+        if (!_isLeaderSilent && lane.Now.MsSince(_timer.Due) > RecheckMs) _changedAt = lane.Now;
+        Check(lane);
+    }
+
     /// <summary>A voter that is left alone keeps the id of its last leader, so it counts whether that leader responds.</summary>
     private void Check(Lane lane)
     {
         if (Node.Role == RaftRoleKind.Leader) _changedAt = lane.Now;
         Instant silentAt = (Node.LeaderHeardAt > _changedAt ? Node.LeaderHeardAt : _changedAt).PlusMs(PatienceMs);
-        bool isSilent = lane.Now >= silentAt;
+        bool isSilent = lane.Now >= silentAt || (_isLeaderSilent && Node.LeaderId < 0);
         if (_isLeaderSilent && !isSilent) _services.Log.ControllerFound(Node.LeaderId);
         if (isSilent && (!_isLeaderSilent || lane.Now >= _nextWarningAt))
         {

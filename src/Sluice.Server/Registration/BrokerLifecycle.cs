@@ -145,7 +145,7 @@ internal sealed class BrokerLifecycle
         if (_onMayStop is null && _lastEpoch < 0 && lane.Now >= _registerBy) throw NotRegistered();
         if (_isRequestPending) return;
         MetadataImage image = _metadata.Image;
-        if (image.Features.MetadataVersion < 0 || IsReplaced(image))
+        if (image.Features.MetadataVersion < 0 || IsReplaced(image) || IsReasonUnknown(image))
         {
             SendLater(lane);
             return;
@@ -174,6 +174,10 @@ internal sealed class BrokerLifecycle
         _log.BrokerReplaced(_settings.NodeId);
         return true;
     }
+
+    /// <summary>True if the registration has ended, and the image does not show yet whether it was removed or replaced.</summary>
+    private bool IsReasonUnknown(MetadataImage image) =>
+        BrokerEpoch < 0 && _lastEpoch >= 0 && (IsRegisteredIn(image) || image.Provenance.Offset < _lastEpoch);
 
     /// <summary>A registration with a <c>metadata.version</c> below 3.7-IV2 does not contain the log directories.</summary>
     private bool MustRegisterBroker(MetadataImage image) =>

@@ -50,6 +50,8 @@ public sealed class NodeTelemetry
         NodeState.Starting => "The node is starting: it replays the metadata and registers.",
         NodeState.Recovery => "The node is starting: it opens its logs, and recovers them if necessary.",
         NodeState.Running when Broker is null => _metadata.HasLeader ? null : "This node hears from no leader of the quorum.",
+        NodeState.Running when !Broker.Value.Parts.Lifecycle.IsRegisteredIn(_view.Current.Image) =>
+            "The broker was unregistered, or another process has taken its id.",
         NodeState.Running => _view.Current.Image.Cluster.IsAlive(_view.Current.NodeId) ? null
             : "The controller has fenced the broker, because it got no heartbeats from it.",
         NodeState.PendingControlledShutdown or NodeState.ShuttingDown => "The node is stopping.",

@@ -86,6 +86,7 @@ public sealed class FaultyBrokerTests
 
         Assert.True(cluster.RunUntil(() => old.Broker!.View.Image.Cluster.Broker(old.Id) is { Fenced: false } now && now.Epoch == epoch));
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (ErrorCode)old.Connect().Produce(Topic, 0, Batches.Of("a")).ErrorCode);
+        Assert.NotNull(old.Node!.Telemetry.NotReadyReason);
         Assert.False(cluster.RunUntil(() => controller.Metadata.Image.Cluster.Broker(old.Id)!.Epoch != epoch));
     }
 
