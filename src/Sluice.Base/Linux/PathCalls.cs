@@ -10,6 +10,7 @@ public static unsafe class PathCalls
     private const int StatXBytes = 256;
     private const int TypeMask = 0xF000;
     private const int TypeDirectory = 0x4000;
+    private const int TypeLink = 0xA000;
     private const int OfdSetLock = 37;
     private const short WriteLock = 1;
     private const long CacheStatNumber = 451;
@@ -104,9 +105,9 @@ public static unsafe class PathCalls
         }
 
         // Offsets in struct statx on every processor: mode 28, size 40, number of 512-byte blocks 48, time of the last change 112.
-        bool isDirectory = (*(ushort*)(raw + 28) & TypeMask) == TypeDirectory;
+        int type = *(ushort*)(raw + 28) & TypeMask;
         long modifiedMs = (*(long*)(raw + 112) * 1000) + (*(uint*)(raw + 120) / 1_000_000);
-        stat = new FileStat(*(long*)(raw + 40), modifiedMs, isDirectory, *(long*)(raw + 48) * 512);
+        stat = new FileStat(*(long*)(raw + 40), modifiedMs, type == TypeDirectory, *(long*)(raw + 48) * 512) { IsLink = type == TypeLink };
         return Errno.None;
     }
 

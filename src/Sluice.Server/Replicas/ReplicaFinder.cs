@@ -42,10 +42,18 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
         foreach (PartitionDirectoryEntry entry in directory.ListPartitions(services.Log.FolderIgnored))
         {
             if (entry.Name.Partition.Topic == TopicNames.ClusterMetadata) continue;
-            if (entry.Name.Kind == PartitionDirectoryKind.Current) Add(entry, queue);
-            else if (entry.Name.Kind == PartitionDirectoryKind.Deleted) Delete(entry);
-            else if (entry.Name.Kind == PartitionDirectoryKind.Future) AddCopy(entry);
-            else if (HasOnlyReplica(entry)) _setAside.Add(PartitionOf(entry));
+            bool isReplica = entry.Name.Kind == PartitionDirectoryKind.Current && BelongsHere(entry.Name.Partition);
+            try
+            {
+                if (entry.Name.Kind == PartitionDirectoryKind.Current) Add(entry, queue);
+                else if (entry.Name.Kind == PartitionDirectoryKind.Deleted) Delete(entry);
+                else if (entry.Name.Kind == PartitionDirectoryKind.Future) AddCopy(entry);
+                else if (HasOnlyReplica(entry)) _setAside.Add(PartitionOf(entry));
+            }
+            catch (DiskException failure) when (failure.Failure == DiskFailure.Denied && !isReplica)
+            {
+                services.Log.FolderIgnored(entry.Path);
+            }
         }
         FindMissing();
 
@@ -161,7 +169,10 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
                 continue;
             }
             _kept.Add(partition);
-            AddMissing(partition, needsRecovery: false);
+
+            // A link may lead to the folder again at a later start.
+            bool isLinked = directory.Disk.Find($"{directory.Path}/{PartitionDirectoryName.For(partition)}") is not null;
+            AddMissing(partition, needsRecovery: isLinked && !_isClean);
         }
         foreach (TopicPartition partition in _setAside.Concat(_moved))
         {

@@ -17,7 +17,7 @@ public interface IDisk
     bool DirectoryExists(string path);
 
     /// <summary>
-    /// Returns the file or directory at <paramref name="path"/>, or null if there is none. A broken link counts as a file.
+    /// Returns the file or directory at <paramref name="path"/>, or null if there is none. It may be a broken link.
     /// </summary>
     DiskEntry? Find(string path);
 

@@ -28,8 +28,8 @@ public sealed class LinuxDisk : IDisk
 
     /// <inheritdoc/>
     public DiskEntry? Find(string path) =>
-        PathCalls.Stat(path, out _) != Errno.None && PathCalls.StatLink(path, out FileStat link) == Errno.None
-            ? Entry(Path.GetFileName(path), link)
+        PathCalls.Stat(path, out _) != Errno.None && PathCalls.StatLink(path, out FileStat link) == Errno.None && link.IsLink
+            ? Entry(Path.GetFileName(path), link) with { IsBrokenLink = true }
             : Follow(path);
 
     /// <summary>Returns null also for a link that leads nowhere.</summary>
@@ -53,9 +53,9 @@ public sealed class LinuxDisk : IDisk
             // The file was deleted after its name was read, or it is a link that leads nowhere. Any other file must not be left out: the
             // caller would think that it does not exist, and could write other records in its place.
             if (error == Errno.ENOENT) continue;
-            if (error != Errno.None) error = PathCalls.StatLink(path, out stat); // A link that cannot be followed counts as a file.
-            LinuxFailure.ThrowIf(error, "stat", path);
-            entries.Add(Entry(name, stat));
+            bool isBrokenLink = error != Errno.None && PathCalls.StatLink(path, out stat) == Errno.None && stat.IsLink;
+            if (!isBrokenLink) LinuxFailure.ThrowIf(error, "stat", path);
+            entries.Add(Entry(name, stat) with { IsBrokenLink = isBrokenLink });
         }
 
         entries.Sort(static (left, right) => string.CompareOrdinal(left.Name, right.Name));

@@ -61,12 +61,14 @@ internal sealed class OffsetIndex(IndexEntries entries, long baseOffset)
         return at * EntrySize >= bytes.Length ? -1 : baseOffset + Field(bytes, at, 0);
     }
 
-    /// <summary>Returns offset and position of the last entry, or the base offset and 0 if there is none.</summary>
+    /// <summary>
+    /// Returns offset and position of the last entry, or the base offset and 0 if there is none. Does not load the index.
+    /// </summary>
     public (long Offset, int Position) Last()
     {
-        var bytes = Entries.Load();
-        int count = bytes.Length / EntrySize;
-        return count == 0 ? (baseOffset, 0) : (baseOffset + Field(bytes, count - 1, 0), Field(bytes, count - 1, 4));
+        Span<byte> scratch = stackalloc byte[EntrySize];
+        var last = Entries.ReadLast(scratch);
+        return last.IsEmpty ? (baseOffset, 0) : (baseOffset + Field(last, 0, 0), Field(last, 0, 4));
     }
 
     /// <summary>Removes the entries at <paramref name="offset"/> or above.</summary>

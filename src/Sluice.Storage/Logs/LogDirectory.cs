@@ -144,7 +144,7 @@ public sealed class LogDirectory : IDisposable
             if (!entry.IsDirectory || entry.Name == RemoteIndexCache) continue;
             string path = $"{Path}/{entry.Name}";
             bool isPartition = PartitionDirectoryName.TryParse(entry.Name, out PartitionDirectoryName name)
-                && !IsForeign(path);
+                && IsForeign(path) != true;
             if (isPartition) found.Add(new PartitionDirectoryEntry(path, name));
             else foreign?.Invoke(path);
         }
@@ -153,10 +153,10 @@ public sealed class LogDirectory : IDisposable
     }
 
     /// <summary>
-    /// Returns true for a folder that has the name of a partition, but belongs to somebody else: it is a log directory, has folders in it,
-    /// or may not be read. The latter says nothing about the disk.
+    /// Returns true for a folder that has the name of a partition, but belongs to another node: it is a log directory, or has one in it.
+    /// Returns null if the folder may not be read, which says nothing about the disk.
     /// </summary>
-    private bool IsForeign(string path)
+    private bool? IsForeign(string path)
     {
         try
         {
@@ -165,7 +165,7 @@ public sealed class LogDirectory : IDisposable
         }
         catch (DiskException failure) when (failure.Failure == DiskFailure.Denied)
         {
-            return true;
+            return null;
         }
     }
 
@@ -192,7 +192,8 @@ public sealed class LogDirectory : IDisposable
     {
         string name = $"{PartitionDirectoryName.For(partition)}";
         if (Disk.Find($"{Path}/{name}") is not { } found) return false;
-        return Disk.List(Path).All(entry => entry.Name != name) || (found.IsDirectory && IsForeign($"{Path}/{name}"));
+        return found.IsBrokenLink || Disk.List(Path).All(entry => entry.Name != name)
+            || (found.IsDirectory && IsForeign($"{Path}/{name}") != false);
     }
 
     /// <summary>

@@ -94,6 +94,7 @@ internal sealed class LogLoader
         foreach (var entry in listing)
         {
             if (entry.IsDirectory || !SegmentFiles.TryParseOffset(entry.Name, out long offset)) continue;
+            if (entry.IsBrokenLink) throw new DiskException("stat", $"{_state.Path}/{entry.Name}", "The link is broken", DiskFailure.Io);
             var files = found.GetValueOrDefault(offset, SegmentFound.Nothing);
             switch (entry.Name.AsSpan(entry.Name.IndexOf('.')))
             {

@@ -57,8 +57,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
 
     /// <summary>
     /// Sets aside segments that somebody has put back after compaction had merged those around them. They would hide the newer records of
-    /// the merged segment. No checksum covers the offset of its last batch, so another segment must begin there, or the time index must
-    /// agree.
+    /// the merged segment. No checksum covers the offset of its last batch, so an index or the batch before must show the overlap, too.
     /// </summary>
     private void SetAsideMerged()
     {
@@ -66,8 +65,12 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         {
             LogSegment before = state.Segments[i - 1];
             long baseOffset = state.Segments[i].BaseOffset;
+            bool isInIndex = Math.Max(before.Offsets.Last().Offset, before.Times.Last().Offset) >= baseOffset;
+
+            // An ordinary start must not open the log files of all segments. One that is put back alone has no indexes.
+            if (!isInIndex && state.Segments[i].HasItsIndexes()) continue;
             if (!before.TryReadNextOffset(out long end) || end <= baseOffset || end > state.Segments.Active.BaseOffset) continue;
-            if (state.Segments.HasBase(end) || before.Times.Last().Offset >= baseOffset) Remove(i--, 1, RecoveryLossKind.Covered);
+            if (isInIndex || before.ReadEndBeforeLastBatch() >= baseOffset) Remove(i--, 1, RecoveryLossKind.Covered);
         }
     }
 

@@ -263,6 +263,17 @@ internal sealed class LogSegment
         return scan.Position == SizeBytes && next > BaseOffset;
     }
 
+    /// <summary>Returns the offset behind the last batch but one, or the base offset if there is no such batch.</summary>
+    public long ReadEndBeforeLastBatch()
+    {
+        using var lease = Log.Acquire();
+        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
+        var scan = new BatchScan(lease, 0, SizeBytes, buffer);
+        long end = BaseOffset;
+        while (scan.MoveNext() && scan.Position < SizeBytes) end = scan.Current.LastOffset + 1;
+        return end;
+    }
+
     /// <summary>
     /// Finds where to cut the segment so that <paramref name="offset"/> and what follows goes, and loads its indexes: it is, or becomes,
     /// the active one. Then follow <see cref="ApplyCut"/> under the lock and <see cref="CutFiles"/>.

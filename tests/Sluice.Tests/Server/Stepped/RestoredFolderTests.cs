@@ -282,6 +282,21 @@ public sealed class RestoredFolderTests
         Assert.Equal([(0, "a")], _node.Connect().ReadAll("t"));
     }
 
+    [Fact]
+    public void A_damaged_offset_that_leads_to_a_later_segment_is_not_taken_for_a_merge()
+    {
+        string path = WriteSegments("a", "b", "c", "d");
+        _node.Start();
+        _node.Connect().AlterTopic("t", ("cleanup.policy", "compact"), ("min.compaction.lag.ms", $"{long.MaxValue}"));
+        _node.Stop();
+        _node.Disk.FlipBit(SegmentFiles.Path(path, 0, SegmentFiles.Log), position: 7, bit: 1);
+        _node.Disk.DeleteFile(SegmentFiles.Path(path, 1, SegmentFiles.OffsetIndex));
+
+        _node.Start();
+
+        Assert.Equal([(1, "b"), (2, "c"), (3, "d")], _node.Connect().ReadAll("t", from: 1));
+    }
+
     /// <summary>Writes each value into a segment of its own, stops the node, and returns the folder of the partition.</summary>
     private string WriteSegments(params string[] values)
     {

@@ -302,9 +302,7 @@ public sealed class LogCompactionTests
         log.Roll();
         log.Write("gone");
         log.Roll();
-        LogSettings compacted = log.Fixture.Settings;
-        log.Fixture.Settings = compacted with { IsCompact = false }; // so that the start leaves the segment closed
-        log.Fixture.Reopen().Settings = compacted;
+        log.Fixture.Reopen();
         log.Fixture.Disk.DeleteFile(SegmentFiles.Path(log.Fixture.Path, 0, SegmentFiles.Log));
 
         Assert.Equal(CompactionStep.Abandoned, log.CompactOnly());

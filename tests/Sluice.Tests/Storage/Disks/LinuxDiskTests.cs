@@ -56,7 +56,7 @@ public sealed class LinuxDiskTests : FileSystemConformance
     {
         File.CreateSymbolicLink($"{Root}/link", "link"); // it leads to itself
 
-        Assert.Contains(Disk.List(Root), static entry => !entry.IsDirectory);
+        Assert.Contains(Disk.List(Root), static entry => entry.IsBrokenLink);
     }
 
     [Fact]
@@ -75,6 +75,6 @@ public sealed class LinuxDiskTests : FileSystemConformance
         File.CreateSymbolicLink($"{Root}/link", target);
 
         Assert.False(Disk.FileExists($"{Root}/link"));
-        Assert.NotNull(Disk.Find($"{Root}/link"));
+        Assert.True(Disk.Find($"{Root}/link")?.IsBrokenLink);
     }
 }
