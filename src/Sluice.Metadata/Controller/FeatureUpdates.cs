@@ -21,13 +21,15 @@ internal static class FeatureUpdates
     public static ControllerResult<UpdateFeaturesResponse> Decide(
         ControllerView view, UpdateFeaturesRequest request, short version, short kraftVersion)
     {
-        // As in Kafka, the last update of a feature counts. The others must not take part in the checks.
-        request.FeatureUpdates = [.. Enumerable.Reverse(request.FeatureUpdates).DistinctBy(static update => update.Feature).Reverse()];
         List<MetadataRecord> records = [];
         short? raised = null;
         short metadataVersion = FinalMetadataVersion(view, request);
         var response = new UpdateFeaturesResponse { Results = [], ErrorMessage = null };
-        foreach (UpdateFeaturesRequestFeatureUpdate update in request.FeatureUpdates)
+
+        // As in Kafka, the last update of a feature counts, and each gets a result.
+        foreach (UpdateFeaturesRequestFeatureUpdate update in version < 2 ? request.FeatureUpdates : [])
+            response.Results.Add(new() { Feature = update.Feature, ErrorMessage = "NONE" });
+        foreach (var update in Enumerable.Reverse(request.FeatureUpdates).DistinctBy(static update => update.Feature).Reverse())
         {
             sbyte kind = version == 0 ? Upgrade : update.UpgradeType; // Kafka's controller ignores AllowDowngrade of version 0
             if (Check(view, update, kind, kraftVersion, metadataVersion) is { } reason) return Refuse(reason);
@@ -35,7 +37,6 @@ internal static class FeatureUpdates
                 raised = update.MaxVersionLevel > kraftVersion ? update.MaxVersionLevel : null;
             else if (view.Image.Features.Level(update.Feature) != update.MaxVersionLevel)
                 records.Add(MetadataRecord.V0(new FeatureLevelRecord { Name = update.Feature, FeatureLevel = update.MaxVersionLevel }));
-            if (version < 2) response.Results.Add(new() { Feature = update.Feature, ErrorMessage = "NONE" });
         }
         AddMinInSyncReplicas(view, records);
         ClearEligibleReplicas(view, records);
@@ -110,7 +111,8 @@ internal static class FeatureUpdates
     }
 
     private static short FinalMetadataVersion(ControllerView view, UpdateFeaturesRequest request) =>
-        request.FeatureUpdates.Find(update => update.Feature == FeaturesImage.MetadataVersionName)?.MaxVersionLevel ?? view.MetadataVersion;
+        request.FeatureUpdates.FindLast(update => update.Feature == FeaturesImage.MetadataVersionName)?.MaxVersionLevel
+        ?? view.MetadataVersion;
 
     private static void AddMinInSyncReplicas(ControllerView view, List<MetadataRecord> records)
     {

@@ -42,7 +42,6 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
         foreach (PartitionDirectoryEntry entry in directory.ListPartitions(services.Log.FolderIgnored))
         {
             if (entry.Name.Partition.Topic == TopicNames.ClusterMetadata) continue;
-            bool isReplica = entry.Name.Kind == PartitionDirectoryKind.Current && BelongsHere(entry.Name.Partition);
             try
             {
                 if (entry.Name.Kind == PartitionDirectoryKind.Current) Add(entry, queue);
@@ -50,7 +49,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
                 else if (entry.Name.Kind == PartitionDirectoryKind.Future) AddCopy(entry);
                 else if (HasOnlyReplica(entry)) _setAside.Add(PartitionOf(entry));
             }
-            catch (DiskException failure) when (failure.Failure == DiskFailure.Denied && !isReplica)
+            catch (DiskException failure) when (failure.Failure == DiskFailure.Denied && !IsKnownHere(entry))
             {
                 services.Log.FolderIgnored(entry.Path);
             }
@@ -98,6 +97,10 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
             _strays.Add(entry);
         }
     }
+
+    /// <summary>Returns true if the folder has been the log of a replica. Any other one may belong to another user.</summary>
+    private bool IsKnownHere(PartitionDirectoryEntry entry) =>
+        entry.Name.Kind == PartitionDirectoryKind.Current && _checkpoints.HighWatermarks.ContainsKey(entry.Name.Partition);
 
     private void DeleteEmpty(PartitionDirectoryEntry entry)
     {

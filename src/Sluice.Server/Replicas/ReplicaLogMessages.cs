@@ -48,7 +48,8 @@ internal static partial class ReplicaLogMessages
 
     [LoggerMessage(79, LogLevel.Warning,
         "The replica of {Partition} is offline, because its name is taken in {Directory}: by a foreign folder, a broken link, or "
-        + "a topic that differs only in case. Delete the new topic, and choose another name.")]
+        + "a topic that differs only in case. If that has its records, repair it and restart the node. Otherwise "
+        + "delete the new topic, and choose another name.")]
     public static partial void NameTaken(this ILogger log, TopicPartition partition, string directory);
 
     [LoggerMessage(56, LogLevel.Warning,

@@ -94,7 +94,8 @@ internal sealed class LogLoader
         foreach (var entry in listing)
         {
             if (entry.IsDirectory || !SegmentFiles.TryParseOffset(entry.Name, out long offset)) continue;
-            if (entry.IsBrokenLink) throw new DiskException("stat", $"{_state.Path}/{entry.Name}", "The link is broken", DiskFailure.Io);
+            if (entry.IsBrokenLink && entry.Name.EndsWith(SegmentFiles.Log, StringComparison.Ordinal))
+                throw new DiskException("stat", $"{_state.Path}/{entry.Name}", "The link can't be followed", DiskFailure.Io);
             var files = found.GetValueOrDefault(offset, SegmentFound.Nothing);
             switch (entry.Name.AsSpan(entry.Name.IndexOf('.')))
             {

@@ -34,8 +34,9 @@ public sealed class LogReplay : IDisposable
         {
             while (_batches!.MoveNext())
             {
-                // Compaction may have put the current segment together with others that were read before.
-                if (_batches.Current.LastOffset >= _nextOffset) return true;
+                // Compaction may have put the current segment together with others that were read before. In any other segment, a lower
+                // offset is damaged, and the checksum says that the records are right.
+                if (_batches.Current.LastOffset >= _nextOffset || _segment!.BaseOffset >= _nextOffset) return true;
             }
 
             CloseSegment();

@@ -15,7 +15,14 @@ public static class MoveLeftovers
     {
         if (log.RecoveryLosses.Any(static loss => loss.Kind != RecoveryLossKind.Removed)) return false;
         Dictionary<long, long> sizes = ListSegments(log.Directory.Disk, log.Path);
-        return ListSegments(disk, folder).All(segment => segment.Value <= sizes.GetValueOrDefault(segment.Key));
+        try
+        {
+            return ListSegments(disk, folder).All(segment => segment.Value <= sizes.GetValueOrDefault(segment.Key));
+        }
+        catch (DiskException failure) when (failure.Failure == DiskFailure.Denied)
+        {
+            return false;
+        }
     }
 
     /// <summary>Returns the size for each base offset. A segment that is being copied has a second suffix.</summary>

@@ -271,15 +271,28 @@ public sealed class RestoredFolderTests
     }
 
     [Fact]
-    public void A_folder_that_may_not_be_read_is_ignored_at_the_start()
+    public void A_foreign_folder_that_may_not_be_read_is_ignored_at_the_start_even_if_a_topic_has_its_name()
     {
+        _node.Disk.CreateDirectory("/data/a/backup-0");
+        _node.Disk.Faults = new PrivateFolder("/data/a/backup-0");
+        _node.Connect().CreateTopic("backup");
         WriteSegments("a");
-        _node.Disk.CreateDirectory("/data/a/backup-2026");
-        _node.Disk.Faults = new PrivateFolder("/data/a/backup-2026");
 
         _node.Start();
 
         Assert.Equal([(0, "a")], _node.Connect().ReadAll("t"));
+    }
+
+    [Fact]
+    public void A_replay_does_not_skip_a_batch_whose_offset_is_too_low()
+    {
+        string path = WriteSegments("a", "b", "c");
+        _node.Disk.FlipBit(SegmentFiles.Path(path, 1, SegmentFiles.Log), position: 7, bit: 0);
+        _node.Start();
+
+        using LogReplay replay = _node.Node!.View.Topics.Find("t")![0]!.Log!.Replay(static _ => { });
+
+        Assert.Equal(3, Enumerable.Range(0, 9).Count(_ => replay.MoveNext()));
     }
 
     [Fact]
