@@ -42,6 +42,7 @@ internal static class FetchReader
             if (error != ErrorCode.None) target.Fail(error);
             if (target.Error != ErrorCode.None || target.Diverging.Epoch >= 0 || target.NearerReplica >= 0) mustRespond = true;
             mustRespond |= !parameters.IsConsumer && target.Entry is { } entry && entry.SentLogStartOffset != target.LogStartOffset;
+            mustRespond |= read.HasMoreSegments;
             isCold |= target.Cold is not null;
             bytes += target.Records?.Length ?? target.Cold?.Length ?? 0;
         }
@@ -60,6 +61,10 @@ internal static class FetchReader
     private struct PartitionRead(in FetchPartition target, in FetchParameters parameters, int maxBytes, bool wholeFirstBatch, long nowMs)
     {
         public FetchPartition Target = target;
+
+        /// <summary>True if later segments have more to read. Waiting would not make the response larger then.</summary>
+        public bool HasMoreSegments;
+
         private readonly FetchParameters _parameters = parameters;
 
         public void Run(PartitionLog log, PartitionLeader? leader)
@@ -96,6 +101,7 @@ internal static class FetchReader
             }
             Target.Records = read.Region;
             Target.Cold = read.Cold;
+            HasMoreSegments = _parameters.MinBytes > 1 && read.Region is not null && log.FindSegmentEnd(Target.FetchOffset) < upper;
             if (!_parameters.ReadCommitted) return;
             Target.Aborted = [];
             if (read.Region is not null && !log.TryCollectAborted(Target.FetchOffset, read.UpperOffset, Target.Aborted))

@@ -89,6 +89,9 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Segments, the active one included.</summary>
     public int SegmentCount => _state.Segments.Count;
 
+    /// <summary>Returns the offset behind the segment that has <paramref name="offset"/>. A read ends there at the latest.</summary>
+    public long FindSegmentEnd(long offset) => _state.Segments.EndOffset(Math.Max(0, _state.Segments.FloorIndex(offset)), LogEndOffset);
+
     /// <summary>
     /// The log start for its checkpoint, or null if the files show it. Then older segments that somebody restores are not deleted again.
     /// </summary>

@@ -285,4 +285,19 @@ public sealed class FetchRequestTests
         var request = new OffsetForLeaderEpochRequest { Topics = [topic] };
         return client.Call<OffsetForLeaderEpochResponse>(ApiKey.OffsetForLeaderEpoch, 4, request).Topics[0].Partitions[0];
     }
+
+    [Fact]
+    public void A_fetch_from_an_older_segment_does_not_wait_for_more_bytes()
+    {
+        _client.Produce("t", 0, Batches.Of("a"));
+        _node.Node!.View.Topics.Find("t")![0]!.Log!.Roll(_node.NowMs);
+        _client.Produce("t", 0, Batches.Of("b"));
+        FetchRequest request = SteppedRequests.FetchOf("t", (0, 0));
+        (request.MinBytes, request.MaxWaitMs) = (1_000, 5_000);
+        long before = _node.NowMs;
+
+        Assert.Equal([(0, "a")], Batches.Read(_client.Fetch(request).Responses[0].Partitions[0].Records));
+
+        Assert.InRange(_node.NowMs - before, 0, 100);
+    }
 }
