@@ -100,7 +100,8 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
 
     /// <summary>Returns true if the folder has been the log of a replica. Any other one may belong to another user.</summary>
     private bool IsKnownHere(PartitionDirectoryEntry entry) =>
-        entry.Name.Kind == PartitionDirectoryKind.Current && _checkpoints.HighWatermarks.ContainsKey(entry.Name.Partition);
+        entry.Name is { Kind: PartitionDirectoryKind.Current, Partition: var partition }
+        && (_checkpoints.HighWatermarks.ContainsKey(partition) || _checkpoints.HasRecoveryPoint(partition));
 
     private void DeleteEmpty(PartitionDirectoryEntry entry)
     {

@@ -193,7 +193,21 @@ public sealed class LogDirectory : IDisposable
         string name = $"{PartitionDirectoryName.For(partition)}";
         if (Disk.Find($"{Path}/{name}") is not { } found) return false;
         return found.IsBrokenLink || Disk.List(Path).All(entry => entry.Name != name)
-            || (found.IsDirectory && IsForeign($"{Path}/{name}") != false);
+            || (found.IsDirectory && (IsForeign($"{Path}/{name}") != false || HidesTopicId($"{Path}/{name}")));
+    }
+
+    /// <summary>Returns true if the topic id in a folder may not be read. Then the folder may have the records of the replica.</summary>
+    private bool HidesTopicId(string path)
+    {
+        try
+        {
+            Disk.Open($"{path}/{PartitionMetadataFile.Name}", DiskOpenMode.Read).Dispose();
+            return false;
+        }
+        catch (DiskException failure) when (failure.Failure is DiskFailure.Denied or DiskFailure.NotFound)
+        {
+            return failure.Failure == DiskFailure.Denied;
+        }
     }
 
     /// <summary>

@@ -94,8 +94,6 @@ internal sealed class LogLoader
         foreach (var entry in listing)
         {
             if (entry.IsDirectory || !SegmentFiles.TryParseOffset(entry.Name, out long offset)) continue;
-            if (entry.IsBrokenLink && entry.Name.EndsWith(SegmentFiles.Log, StringComparison.Ordinal))
-                throw new DiskException("stat", $"{_state.Path}/{entry.Name}", "The link can't be followed", DiskFailure.Io);
             var files = found.GetValueOrDefault(offset, SegmentFound.Nothing);
             switch (entry.Name.AsSpan(entry.Name.IndexOf('.')))
             {
@@ -103,11 +101,12 @@ internal sealed class LogLoader
                 case SegmentFiles.OffsetIndex: files.OffsetIndexBytes = entry.Length; break;
                 case SegmentFiles.TimeIndex: files.TimeIndexBytes = entry.Length; break;
                 case SegmentFiles.TransactionIndex: files.TransactionIndexBytes = entry.Length; break;
-                case SegmentFiles.ProducerSnapshot: _snapshots.Add(offset); continue;
+                case SegmentFiles.ProducerSnapshot: _snapshots.Add(offset); break;
                 default: continue;
             }
 
-            found[offset] = files;
+            if (entry.IsBrokenLink) throw new DiskException("stat", $"{_state.Path}/{entry.Name}", "The link is broken", DiskFailure.Io);
+            if (!entry.Name.EndsWith(SegmentFiles.ProducerSnapshot, StringComparison.Ordinal)) found[offset] = files;
         }
 
         _snapshots.Sort();

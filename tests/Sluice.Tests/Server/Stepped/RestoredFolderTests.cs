@@ -284,6 +284,22 @@ public sealed class RestoredFolderTests
     }
 
     [Fact]
+    public void A_folder_whose_topic_id_may_not_be_read_is_not_replaced_even_without_a_checkpoint()
+    {
+        _node.Disk.Faults = new PrivateFolder($"{WriteSegments("a")}/{PartitionMetadataFile.Name}", DiskOperationKind.Open);
+        _node.Disk.DeleteFile($"/data/a/{OffsetCheckpointFile.RecoveryPointName}");
+        _node.Disk.DeleteFile($"/data/a/{OffsetCheckpointFile.HighWatermarkName}");
+        _node.Start();
+        Assert.Equal(PartitionRole.Offline, _node.Node!.View.Topics.Find("t")![0]!.Role);
+        _node.Stop();
+
+        _node.Disk.Faults = null;
+        _node.Start();
+
+        Assert.Equal([(0, "a")], _node.Connect().ReadAll("t"));
+    }
+
+    [Fact]
     public void A_replay_does_not_skip_a_batch_whose_offset_is_too_low()
     {
         string path = WriteSegments("a", "b", "c");
@@ -326,9 +342,11 @@ public sealed class RestoredFolderTests
 
     private byte[] Read(string path) => AtomicFile.Read(_node.Disk, path)!;
 
-    private sealed class PrivateFolder(string path) : IDiskFaults
+    private sealed class PrivateFolder(string path, DiskOperationKind? only = null) : IDiskFaults
     {
         public DiskFault Before(in DiskOperation operation) =>
-            operation.Path.StartsWith(path, StringComparison.Ordinal) ? new DiskFault(DiskFailure.Denied) : default;
+            operation.Path.StartsWith(path, StringComparison.Ordinal) && (only ?? operation.Kind) == operation.Kind
+                ? new DiskFault(DiskFailure.Denied)
+                : default;
     }
 }
