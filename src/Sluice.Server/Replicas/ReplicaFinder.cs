@@ -84,7 +84,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
         {
             DeleteEmpty(entry);
         }
-        else if (topicId is null && BelongsHere(partition) && _checkpoints.HighWatermarks.ContainsKey(partition))
+        else if (topicId is null && BelongsHere(partition) && WasFlushed(partition))
         {
             _kept.Add(partition);
             AddMissing(partition, needsRecovery: !_isClean);
@@ -102,6 +102,10 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     private bool IsKnownHere(PartitionDirectoryEntry entry) =>
         entry.Name is { Kind: PartitionDirectoryKind.Current, Partition: var partition }
         && (_checkpoints.HighWatermarks.ContainsKey(partition) || _checkpoints.HasRecoveryPoint(partition));
+
+    /// <summary>One of the two checkpoints may be lost, too.</summary>
+    private bool WasFlushed(TopicPartition partition) =>
+        _checkpoints.HighWatermarks.ContainsKey(partition) || _checkpoints.GetState(partition, Uuid.Zero, _isClean).RecoveryPoint > 0;
 
     private void DeleteEmpty(PartitionDirectoryEntry entry)
     {

@@ -196,7 +196,7 @@ public sealed class LogDirectory : IDisposable
             || (found.IsDirectory && (IsForeign($"{Path}/{name}") != false || HidesTopicId($"{Path}/{name}")));
     }
 
-    /// <summary>Returns true if the topic id in a folder may not be read. Then the folder may have the records of the replica.</summary>
+    /// <summary>Returns true if the topic id in a folder cannot be read. Then the folder may have the records of the replica.</summary>
     private bool HidesTopicId(string path)
     {
         try
@@ -204,9 +204,9 @@ public sealed class LogDirectory : IDisposable
             Disk.Open($"{path}/{PartitionMetadataFile.Name}", DiskOpenMode.Read).Dispose();
             return false;
         }
-        catch (DiskException failure) when (failure.Failure is DiskFailure.Denied or DiskFailure.NotFound)
+        catch (DiskException failure)
         {
-            return failure.Failure == DiskFailure.Denied;
+            return failure.Failure != DiskFailure.NotFound;
         }
     }
 

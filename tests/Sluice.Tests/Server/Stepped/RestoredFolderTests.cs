@@ -223,6 +223,7 @@ public sealed class RestoredFolderTests
         int at = content.Length - 10;
         content[at] = content[at] == 'B' ? (byte)'C' : (byte)'B';
         AtomicFile.Write(_node.Disk, file, content);
+        _node.Disk.DeleteFile($"/data/a/{OffsetCheckpointFile.HighWatermarkName}");
 
         _node.Start();
 
@@ -300,6 +301,19 @@ public sealed class RestoredFolderTests
     }
 
     [Fact]
+    public void A_topic_id_that_cannot_be_opened_in_the_place_of_a_new_replica_takes_no_directory_offline()
+    {
+        _node.Disk.CreateDirectory("/data/a/t-0");
+        AtomicFile.Write(_node.Disk, $"/data/a/t-0/{PartitionMetadataFile.Name}", []);
+        _node.Disk.Faults = new PrivateFolder("/data/a/t-0/", DiskOperationKind.Open, DiskFailure.Io);
+
+        _node.Connect().CreateTopic("t");
+
+        Assert.Equal(PartitionRole.Offline, _node.Node!.View.Topics.Find("t")![0]!.Role);
+        Assert.Empty(_node.Log.Errors);
+    }
+
+    [Fact]
     public void A_replay_does_not_skip_a_batch_whose_offset_is_too_low()
     {
         string path = WriteSegments("a", "b", "c");
@@ -342,11 +356,11 @@ public sealed class RestoredFolderTests
 
     private byte[] Read(string path) => AtomicFile.Read(_node.Disk, path)!;
 
-    private sealed class PrivateFolder(string path, DiskOperationKind? only = null) : IDiskFaults
+    private sealed class PrivateFolder(string path, DiskOperationKind? only = null, DiskFailure failure = DiskFailure.Denied) : IDiskFaults
     {
         public DiskFault Before(in DiskOperation operation) =>
             operation.Path.StartsWith(path, StringComparison.Ordinal) && (only ?? operation.Kind) == operation.Kind
-                ? new DiskFault(DiskFailure.Denied)
+                ? new DiskFault(failure)
                 : default;
     }
 }
