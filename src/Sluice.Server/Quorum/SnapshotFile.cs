@@ -48,15 +48,21 @@ internal static class SnapshotFile
         if (!disk.FileExists(path)) return null;
         using IDiskFile file = disk.Open(path, DiskOpenMode.Read);
         if (file.Length > Array.MaxLength) throw Damaged(path, "it is larger than any snapshot", null);
-        var bytes = new byte[file.Length];
-        if (file.ReadAt(0, bytes) != bytes.Length) throw Damaged(path, "it cannot be read to its end", null);
         try
         {
+            var bytes = new byte[file.Length];
+            if (file.ReadAt(0, bytes) != bytes.Length) throw new MetadataFaultException("it cannot be read to its end");
             return new StoredSnapshot(id, SnapshotFormat.Read(bytes));
         }
         catch (MetadataFaultException e)
         {
             throw Damaged(path, e.Message, e);
+        }
+        catch (OutOfMemoryException)
+        {
+            throw new MetadataFaultException(
+                $"The metadata snapshot {path} has {file.Length} bytes and does not fit into the memory. Give the node more memory. If "
+                + "the other snapshots of the cluster are much smaller, this one is damaged: restore it from a backup.");
         }
     }
 
