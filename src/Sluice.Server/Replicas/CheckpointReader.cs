@@ -18,11 +18,14 @@ internal sealed class CheckpointReader(LogDirectory directory, ILogger log)
     /// <summary>The last known high watermark of each replica.</summary>
     public IReadOnlyDictionary<TopicPartition, long> HighWatermarks => _highWatermarks.Offsets;
 
+    /// <summary>The offset up to which each log was flushed.</summary>
+    public IReadOnlyDictionary<TopicPartition, long> RecoveryPoints => _recoveryPoints.Offsets;
+
+    /// <summary>False if the file with the high watermarks is missing or damaged.</summary>
+    public bool HasHighWatermarks => _highWatermarks.IsSound;
+
     /// <summary>False if the file with the recovery points is missing or damaged.</summary>
     public bool HasRecoveryPoints => _recoveryPoints.IsSound;
-
-    /// <summary>Returns true if a recovery point of the replica was noted in this directory, even one of 0.</summary>
-    public bool HasRecoveryPoint(TopicPartition partition) => _recoveryPoints.Offsets.ContainsKey(partition);
 
     /// <summary>Returns what the checkpoints know about a replica.</summary>
     public LogOpenState GetState(TopicPartition partition, Uuid topicId, bool isClean) => new(

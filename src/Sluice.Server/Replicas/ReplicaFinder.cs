@@ -101,11 +101,18 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     /// <summary>Returns true if the folder has been the log of a replica. Any other one may belong to another user.</summary>
     private bool IsKnownHere(PartitionDirectoryEntry entry) =>
         entry.Name is { Kind: PartitionDirectoryKind.Current, Partition: var partition }
-        && (_checkpoints.HighWatermarks.ContainsKey(partition) || _checkpoints.HasRecoveryPoint(partition));
+        && (_checkpoints.HighWatermarks.ContainsKey(partition) || _checkpoints.RecoveryPoints.ContainsKey(partition));
 
     /// <summary>One of the two checkpoints may be lost, too.</summary>
     private bool WasFlushed(TopicPartition partition) =>
-        _checkpoints.HighWatermarks.ContainsKey(partition) || _checkpoints.GetState(partition, Uuid.Zero, _isClean).RecoveryPoint > 0;
+        _checkpoints.HighWatermarks.ContainsKey(partition) || _checkpoints.RecoveryPoints.GetValueOrDefault(partition) > 0;
+
+    /// <summary>
+    /// A recovery point counts only if the high watermarks are lost, because a move notes one in its target before the replica is there.
+    /// </summary>
+    private bool HadRecords(TopicPartition partition) => _checkpoints.HasHighWatermarks
+        ? _checkpoints.HighWatermarks.GetValueOrDefault(partition) > 0
+        : WasFlushed(partition) && OtherDirectoryOf(partition) is null && !Copies.Exists(copy => copy.Name.Partition == partition);
 
     private void DeleteEmpty(PartitionDirectoryEntry entry)
     {
@@ -127,7 +134,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     {
         PartitionImage state = image.Topics.Partition(partition.Topic, partition.Partition)!;
         bool isOnly = state.Replicas.Length == 1;
-        bool isRestored = isOnly && OtherDirectoryOf(partition) is not null && !_checkpoints.HasRecoveryPoint(partition);
+        bool isRestored = isOnly && OtherDirectoryOf(partition) is not null && !_checkpoints.RecoveryPoints.ContainsKey(partition);
         return _checkpoints.GetState(partition, topicId, _isClean && !isRestored) with
         {
             IsOnlyReplica = isOnly,
@@ -166,10 +173,10 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     /// </summary>
     private void FindMissing()
     {
-        foreach ((TopicPartition partition, long highWatermark) in _checkpoints.HighWatermarks)
+        foreach (TopicPartition partition in _checkpoints.HighWatermarks.Keys.Union(_checkpoints.RecoveryPoints.Keys))
         {
             bool isOfEarlierTopic = _replaced.Contains(partition) && !_moved.Contains(partition);
-            if (highWatermark == 0 || isOfEarlierTopic || _kept.Contains(partition) || !BelongsHere(partition)) continue;
+            if (isOfEarlierTopic || _kept.Contains(partition) || !BelongsHere(partition) || !HadRecords(partition)) continue;
             PartitionImage state = image.Topics.Partition(partition.Topic, partition.Partition)!;
             if (ReplicaPlacement.OthersHaveRecords(state, services.NodeId))
             {

@@ -165,6 +165,24 @@ public sealed class ReplicaStartTests : IDiskFaults
     }
 
     [Fact]
+    public void A_replica_whose_folder_is_lost_together_with_the_high_watermarks_stays_offline()
+    {
+        CreateTopicsWithRecords();
+        string topic = Topics(_node)[0];
+        string path = _node.Node!.View.Topics.Find(topic)![0]!.Log!.Path;
+        _node.Stop();
+        _node.Disk.DeleteDirectory(path);
+        _node.Disk.DeleteFile($"{Path.GetDirectoryName(path)}/{OffsetCheckpointFile.HighWatermarkName}");
+
+        for (int start = 0; start < 2; start++)
+        {
+            _node.Start();
+            Assert.Equal([topic], Offline());
+            _node.Stop();
+        }
+    }
+
+    [Fact]
     public void A_power_cut_that_takes_all_unflushed_records_leaves_the_new_replicas_online()
     {
         CreateTopicsWithRecords();
