@@ -146,6 +146,34 @@ public sealed class BrokerLifeTests : IDisposable
         Assert.Contains("because it was formatted with controller.quorum.voters", result.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_folder_that_is_linked_into_another_log_directory_prevents_the_start_and_keeps_its_name()
+    {
+        string file = Formatted($"log.dirs={_directory["a"]},{_directory["b"]}");
+        using (RunningSluice first = RunningSluice.Start("server", file)) first.Stop();
+        string folder = Directory.CreateDirectory(_directory["a/t-0"]).FullName;
+        Directory.CreateSymbolicLink(_directory["b/t-0"], folder);
+
+        var refused = Assert.Throws<InvalidOperationException>(() => RunningSluice.Start("server", file).Dispose());
+
+        Assert.True(refused.Message.Contains("t-0 are the same folder", StringComparison.Ordinal), refused.Message);
+        Assert.DoesNotContain("Exception", refused.Message, StringComparison.Ordinal);
+        Assert.True(Directory.Exists(folder));
+    }
+
+    [Fact]
+    public void A_metadata_snapshot_that_is_larger_than_the_memory_is_named()
+    {
+        string file = Formatted();
+        string snapshot = Directory.GetFiles(_directory["data/__cluster_metadata-0"], "*.checkpoint").Single();
+        using (FileStream stream = File.OpenWrite(snapshot)) stream.SetLength(1_500_000_000);
+
+        ProgramResult result = SluiceProgram.RunWith(("DOTNET_GCHeapHardLimit", "0x20000000"), "server", file);
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains($"{snapshot} has 1500000000 bytes", result.ToString(), StringComparison.Ordinal);
+    }
+
     private string Formatted(params string[] more)
     {
         string file = ServerProperties.Write(_directory, more);

@@ -9,4 +9,7 @@ public readonly record struct FileStat(long Size, long ModifiedMs, bool IsDirect
 {
     /// <summary>True for a symbolic link that was not followed.</summary>
     public bool IsLink { get; init; }
+
+    /// <summary>The numbers of the device and of the inode. All paths that lead to one file have the same.</summary>
+    public UInt128 FileId { get; init; }
 }

@@ -104,10 +104,15 @@ public static unsafe class PathCalls
             if (error != Errno.EINTR) return error;
         }
 
-        // Offsets in struct statx on every processor: mode 28, size 40, number of 512-byte blocks 48, time of the last change 112.
+        // Offsets in struct statx on every processor: mode 28, inode 32, size 40, number of 512-byte blocks 48, time of the last change
+        // 112, device 136.
         int type = *(ushort*)(raw + 28) & TypeMask;
         long modifiedMs = (*(long*)(raw + 112) * 1000) + (*(uint*)(raw + 120) / 1_000_000);
-        stat = new FileStat(*(long*)(raw + 40), modifiedMs, type == TypeDirectory, *(long*)(raw + 48) * 512) { IsLink = type == TypeLink };
+        stat = new FileStat(*(long*)(raw + 40), modifiedMs, type == TypeDirectory, *(long*)(raw + 48) * 512)
+        {
+            IsLink = type == TypeLink,
+            FileId = new UInt128(*(ulong*)(raw + 136), *(ulong*)(raw + 32)),
+        };
         return Errno.None;
     }
 

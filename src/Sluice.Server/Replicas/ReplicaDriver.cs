@@ -94,6 +94,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
     private void Load()
     {
         RequireOneDirectoryIfVersionIsOld();
+        SharedFolders.RequireNone(_services.Directories);
         TieredLogs.RequireNone(_services.Directories, _image, _settings.Layers);
         _loader = new ReplicaLoader(_services, _image, _settings, Lane, OnLoaded);
         _services.Events.OnOpeningLogs();

@@ -126,7 +126,7 @@ public sealed class LinuxDisk : IDisk
     }
 
     private static DiskEntry Entry(string name, in FileStat stat) =>
-        new(name, stat.IsDirectory, stat.IsDirectory ? 0 : stat.Size, stat.ModifiedMs);
+        new(name, stat.IsDirectory, stat.IsDirectory ? 0 : stat.Size, stat.ModifiedMs) { FileId = stat.FileId };
 
     private static List<string> Names(string directory)
     {

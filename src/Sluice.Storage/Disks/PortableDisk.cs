@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using Sluice.Base.Linux;
 
 namespace Sluice.Storage.Disks;
@@ -133,11 +135,17 @@ public sealed class PortableDisk : IDisk
     /// </summary>
     private static bool IsThere(FileSystemInfo found) => found.Attributes != (FileAttributes)(-1);
 
+    /// <summary>
+    /// For a link to a file, the library returns the length of the link. So such a link counts as one that cannot be followed. The library
+    /// does not know inodes either, so the id of a folder comes from its path.
+    /// </summary>
     private static DiskEntry Entry(FileSystemInfo found)
     {
         long modifiedMs = (found.LastWriteTimeUtc - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerMillisecond;
-        return found is FileInfo file
-            ? new DiskEntry(file.Name, false, file.Length, modifiedMs)
-            : new DiskEntry(found.Name, true, 0, modifiedMs);
+        bool isLink = (found.Attributes & FileAttributes.ReparsePoint) != 0 && found.LinkTarget is not null;
+        if (found is FileInfo file) return new DiskEntry(file.Name, false, file.Length, modifiedMs) { IsBrokenLink = isLink };
+        string path = (isLink ? found.ResolveLinkTarget(returnFinalTarget: true) : null)?.FullName ?? found.FullName;
+        UInt128 id = XxHash128.HashToUInt128(MemoryMarshal.AsBytes(Path.TrimEndingDirectorySeparator(path.AsSpan())));
+        return new DiskEntry(found.Name, true, 0, modifiedMs) { FileId = id };
     }
 }

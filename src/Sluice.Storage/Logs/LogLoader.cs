@@ -105,7 +105,8 @@ internal sealed class LogLoader
                 default: continue;
             }
 
-            if (entry.IsBrokenLink) throw new DiskException("stat", $"{_state.Path}/{entry.Name}", "The link is broken", DiskFailure.Io);
+            if (entry.IsBrokenLink)
+                throw new DiskException("stat", $"{_state.Path}/{entry.Name}", "The link cannot be followed", DiskFailure.Io);
             if (!entry.Name.EndsWith(SegmentFiles.ProducerSnapshot, StringComparison.Ordinal)) found[offset] = files;
         }
 

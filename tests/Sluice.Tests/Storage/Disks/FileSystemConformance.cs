@@ -100,4 +100,26 @@ public abstract class FileSystemConformance : DiskConformance, IDisposable
         Assert.True(java.WaitForExit(600_000));
         return response;
     }
+
+    [Fact]
+    public void A_link_to_a_folder_has_the_id_of_that_folder()
+    {
+        Disk.CreateDirectory($"{Root}/a");
+        Disk.CreateDirectory($"{Root}/b");
+        Directory.CreateSymbolicLink($"{Root}/c", "a/");
+
+        UInt128?[] ids = [.. Disk.List(Root).Select(static entry => entry.FileId)];
+
+        Assert.NotEqual(ids[0], ids[1]);
+        Assert.Equal(ids[0], ids[2]);
+    }
+
+    [Fact]
+    public void A_link_to_a_file_never_passes_for_a_shorter_file()
+    {
+        File.WriteAllBytes($"{Root}/file", new byte[1000]);
+        File.CreateSymbolicLink($"{Root}/link", "file");
+
+        Assert.True(Disk.List(Root)[1] is { Length: 1000 } or { IsBrokenLink: true });
+    }
 }
