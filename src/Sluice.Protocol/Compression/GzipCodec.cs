@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.IO.Compression;
 
 namespace Sluice.Protocol.Compression;
@@ -15,15 +14,14 @@ internal static class GzipCodec
     public static unsafe CodecStatus Decompress(ReadOnlySpan<byte> source, BoundedBuffer into)
     {
         if (source.Length < HeaderSize + TrailerSize) return CodecStatus.Malformed;
-        int start = into.Length;
         fixed (byte* pointer = source)
         {
-            using var input = new UnmanagedMemoryStream(pointer, source.Length);
+            using var input = new PaddedInput(pointer, source.Length);
             using var gzip = new GZipStream(input, CompressionMode.Decompress);
             try
             {
                 CodecStatus status = ReadToEnd(gzip, into);
-                return status == CodecStatus.Ok && !IsComplete(source, into.Length - start) ? CodecStatus.Malformed : status;
+                return status == CodecStatus.Ok && input.WasExhausted ? CodecStatus.Malformed : status;
             }
             catch (Exception malformed) when (malformed is InvalidDataException or IOException)
             {
@@ -42,16 +40,6 @@ internal static class GzipCodec
         return !output.HasOverflowed;
     }
 
-    /// <summary>
-    /// Returns false if the stream was cut, which the base library doesn't notice. The last four bytes are the decompressed length of the
-    /// last member. That is the length of all output, unless there are several members.
-    /// </summary>
-    private static bool IsComplete(ReadOnlySpan<byte> source, int length)
-    {
-        uint announced = BinaryPrimitives.ReadUInt32LittleEndian(source[^sizeof(uint)..]);
-        return announced == (uint)length || (announced < (uint)length && source[(HeaderSize + TrailerSize)..].IndexOf(Magic) >= 0);
-    }
-
     private static CodecStatus ReadToEnd(GZipStream gzip, BoundedBuffer into)
     {
         while (true)
@@ -66,6 +54,25 @@ internal static class GzipCodec
             int count = gzip.Read(into.Free[..room]);
             if (count == 0) return CodecStatus.Ok;
             into.Advance(count);
+        }
+    }
+
+    /// <summary>
+    /// Shows whether the input was cut, which the base library does not report. One byte follows the input, and no member begins with it.
+    /// After a complete member, the library stops at that byte. Within a member, it takes the byte and asks for more.
+    /// </summary>
+    private sealed unsafe class PaddedInput(byte* source, int length) : UnmanagedMemoryStream(source, length)
+    {
+        private int _readsAtEnd;
+
+        public bool WasExhausted => _readsAtEnd > 1;
+
+        public override int Read(byte[] buffer, int offset, int count)
+        {
+            int read = base.Read(buffer, offset, count);
+            if (read > 0 || count == 0 || ++_readsAtEnd > 1) return read;
+            buffer[offset] = 0;
+            return 1;
         }
     }
 }
