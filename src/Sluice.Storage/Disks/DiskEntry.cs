@@ -10,6 +10,6 @@ public readonly record struct DiskEntry(string Name, bool IsDirectory, long Leng
     /// <summary>True for a link that cannot be followed. The other properties say nothing about its target then.</summary>
     public bool IsBrokenLink { get; init; }
 
-    /// <summary>A number that all paths to one file or directory have in common, or null if the disk has none.</summary>
+    /// <summary>For a directory in a listing: a number that all paths to it have in common, or null if the disk has none.</summary>
     public UInt128? FileId { get; init; }
 }

@@ -11,6 +11,8 @@ namespace Sluice.Storage.Disks;
 /// </summary>
 public sealed class PortableDisk : IDisk
 {
+    private const int MaxLinks = 40;
+
     /// <inheritdoc/>
     public IDiskFile Open(string path, DiskOpenMode mode)
     {
@@ -45,7 +47,7 @@ public sealed class PortableDisk : IDisk
         var entries = new List<DiskEntry>();
         foreach (FileSystemInfo found in new DirectoryInfo(directory).EnumerateFileSystemInfos())
         {
-            if (IsThere(found)) entries.Add(Entry(found));
+            if (IsThere(found)) entries.Add(Entry(found) with { FileId = found is DirectoryInfo ? IdOf(found) : null });
         }
 
         entries.Sort(static (left, right) => string.CompareOrdinal(left.Name, right.Name));
@@ -135,17 +137,30 @@ public sealed class PortableDisk : IDisk
     /// </summary>
     private static bool IsThere(FileSystemInfo found) => found.Attributes != (FileAttributes)(-1);
 
-    /// <summary>
-    /// For a link to a file, the library returns the length of the link. So such a link counts as one that cannot be followed. The library
-    /// does not know inodes either, so the id of a folder comes from its path.
-    /// </summary>
+    /// <summary>For a link to a file, the library returns the length of the link. So such a link cannot be followed.</summary>
     private static DiskEntry Entry(FileSystemInfo found)
     {
         long modifiedMs = (found.LastWriteTimeUtc - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerMillisecond;
-        bool isLink = (found.Attributes & FileAttributes.ReparsePoint) != 0 && found.LinkTarget is not null;
-        if (found is FileInfo file) return new DiskEntry(file.Name, false, file.Length, modifiedMs) { IsBrokenLink = isLink };
-        string path = (isLink ? found.ResolveLinkTarget(returnFinalTarget: true) : null)?.FullName ?? found.FullName;
-        UInt128 id = XxHash128.HashToUInt128(MemoryMarshal.AsBytes(Path.TrimEndingDirectorySeparator(path.AsSpan())));
-        return new DiskEntry(found.Name, true, 0, modifiedMs) { FileId = id };
+        if (found is not FileInfo file) return new DiskEntry(found.Name, true, 0, modifiedMs);
+        bool isLink = (file.Attributes & FileAttributes.ReparsePoint) != 0 && file.LinkTarget is not null;
+        return new DiskEntry(file.Name, false, file.Length, modifiedMs) { IsBrokenLink = isLink };
+    }
+
+    /// <summary>The library does not know inodes, so the id of a folder comes from its path without links.</summary>
+    private static UInt128 IdOf(FileSystemInfo folder) =>
+        XxHash128.HashToUInt128(MemoryMarshal.AsBytes(ResolveLinks("", folder.FullName, MaxLinks).AsSpan()));
+
+    /// <summary>Follows a path name by name. A relative one begins at <paramref name="current"/>, which contains no links.</summary>
+    private static string ResolveLinks(string current, string path, int linksLeft)
+    {
+        string root = Path.GetPathRoot(path) ?? "";
+        if (root.Length > 0) current = root;
+        foreach (string name in path[root.Length..].Split(['/', Path.DirectorySeparatorChar], StringSplitOptions.RemoveEmptyEntries))
+        {
+            var next = new DirectoryInfo(Path.Join(current, name));
+            current = linksLeft > 0 && next.LinkTarget is { } target ? ResolveLinks(current, target, linksLeft - 1) : next.FullName;
+        }
+
+        return current;
     }
 }

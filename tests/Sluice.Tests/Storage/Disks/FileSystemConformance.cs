@@ -115,6 +115,18 @@ public abstract class FileSystemConformance : DiskConformance, IDisposable
     }
 
     [Fact]
+    public void A_folder_keeps_its_id_if_its_parent_is_reached_through_a_link()
+    {
+        Disk.CreateDirectory($"{Root}/disks/2/t-0");
+        Disk.CreateDirectory($"{Root}/disks/1");
+        Directory.CreateSymbolicLink($"{Root}/a", "disks/1");
+        Directory.CreateSymbolicLink($"{Root}/b", $"{Root}/disks/2");
+        Directory.CreateSymbolicLink($"{Root}/a/t-0", "../2/t-0");
+
+        Assert.Equal(Assert.Single(Disk.List($"{Root}/b")).FileId, Assert.Single(Disk.List($"{Root}/a")).FileId);
+    }
+
+    [Fact]
     public void A_link_to_a_file_never_passes_for_a_shorter_file()
     {
         File.WriteAllBytes($"{Root}/file", new byte[1000]);
