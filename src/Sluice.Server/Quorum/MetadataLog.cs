@@ -64,7 +64,11 @@ internal sealed class MetadataLog : IDisposable
             // controllers may have records of an older epoch there.
             log.TruncateTo(log.LogEndOffset, nowMs);
             bool endsEarly = latest.Offset > log.LogEndOffset || (log.LatestEpoch >= 0 && latest.Epoch > log.LatestEpoch);
-            if (endsEarly || IsHalfReplaced(log, latest.Offset)) log.TruncateFullyAndStartAt(latest.Offset, nowMs);
+            if (endsEarly || IsHalfReplaced(log, latest.Offset))
+            {
+                _ = snapshots.Read(latest); // throws if the snapshot is damaged, while the log is still there
+                log.TruncateFullyAndStartAt(latest.Offset, nowMs);
+            }
             snapshots.DeleteBelow(log.LogStartOffset);
             if (log.LogStartOffset > 0 && snapshots.Count == 0)
             {

@@ -1,3 +1,4 @@
+using Sluice.Metadata.Records;
 using Sluice.Replication.Raft;
 using Sluice.Storage.Disks;
 
@@ -6,6 +7,8 @@ namespace Sluice.Server.Quorum;
 /// <summary>The snapshots of the metadata log, except the snapshot 0-0, which the format tool wrote. Owned by the metadata lane.</summary>
 internal sealed class MetadataSnapshots(IDisk disk, string directory)
 {
+    private const long MaxOffset = 1L << 61;
+
     private readonly List<Entry> _entries = []; // oldest first
 
     public OffsetAndEpoch? Earliest => _entries.Count == 0 ? null : _entries[0].Id;
@@ -28,6 +31,11 @@ internal sealed class MetadataSnapshots(IDisk disk, string directory)
                 || entry.Name.EndsWith(SnapshotName.Suffix + SnapshotName.DeletedSuffix, StringComparison.Ordinal);
             if (isLeftover) disk.DeleteFile($"{directory}/{entry.Name}");
             if (!SnapshotName.TryParse(entry.Name, out OffsetAndEpoch id) || id == SnapshotName.Bootstrap) continue;
+            if (id.Offset > MaxOffset || id.Epoch > QuorumState.MaxStoredEpoch)
+            {
+                throw new MetadataFaultException(
+                    $"No metadata log reaches the offset or the epoch in the name of {directory}/{entry.Name}. Move the file away.");
+            }
             _entries.Add(new Entry(id, entry.Length));
             SizeBytes += entry.Length;
         }

@@ -176,6 +176,24 @@ public sealed class DamagedMetadataLogTests
         Assert.Equal(id.Offset, later.Driver.Node.Log.StartOffset);
     }
 
+    [Theory]
+    [InlineData(999, 1)]
+    [InlineData(long.MaxValue, 1)]
+    [InlineData(999, int.MaxValue)]
+    public void A_file_that_only_has_the_name_of_a_later_snapshot_does_not_replace_the_log(long offset, int epoch)
+    {
+        (MemoryDisk disk, _) = Make(isClean: true);
+        string path = $"{Path.GetDirectoryName(Log)}/{SnapshotName.Of(new OffsetAndEpoch(offset, epoch))}";
+        disk.Open(path, DiskOpenMode.CreateNew).Dispose();
+
+        var refused = Assert.Throws<MetadataFaultException>(() => new MetadataFixture(disk, dynamicQuorum: false));
+        Assert.Contains(path, refused.Message, StringComparison.Ordinal);
+
+        disk.DeleteFile(path);
+        using MetadataFixture node = new MetadataFixture(disk.CrashImage(CrashPolicies.KeepAll), dynamicQuorum: false).Run();
+        Assert.NotNull(node.Image.Topics.Find("three"));
+    }
+
     private static (MemoryDisk Disk, List<(long Position, long Offset)> Batches) Make(bool isClean)
     {
         MetadataFixture node = new MetadataFixture().RunWithBroker();
