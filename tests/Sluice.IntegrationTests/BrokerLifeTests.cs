@@ -174,6 +174,23 @@ public sealed class BrokerLifeTests : IDisposable
         Assert.Contains($"{snapshot} has 1500000000 bytes", result.ToString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_node_with_relative_paths_goes_on_after_its_working_directory_is_deleted()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows does not delete a working directory");
+        string file = Formatted($"log.dirs={_directory["a"]},{_directory["b"]}");
+        string working = Directory.CreateDirectory(_directory["working"]).FullName;
+        using RunningSluice node = RunningSluice.StartInShell(
+            $"cd {working}; exec \"$0\" \"$@\"",
+            "server", file, "--override", "log.dirs=../a,../b", "--override", "cordoned.log.dirs=../a");
+        Directory.Delete(working);
+
+        using (var connection = new KafkaConnection(node.Bootstrap)) connection.Create("t", 1);
+
+        Assert.True(Until.Holds(() => Directory.Exists(_directory["b/t-0"])), node.Output);
+        Assert.Equal(0, node.Stop());
+    }
+
     private string Formatted(params string[] more)
     {
         string file = ServerProperties.Write(_directory, more);

@@ -9,6 +9,9 @@ public sealed record DiskSettings
     /// <summary>More threads than this would only compete for the disk.</summary>
     private const int MaxRecoveryThreads = 256;
 
+    /// <summary>Read once, as in Java, because a deployment may delete the directory. Null if it was gone already.</summary>
+    private static readonly string? WorkingDirectory = FindWorkingDirectory();
+
     /// <summary><c>log.dirs</c>, else <c>log.dir</c>: absolute paths, at least one.</summary>
     public required IReadOnlyList<string> LogDirs { get; init; }
 
@@ -87,6 +90,8 @@ public sealed record DiskSettings
             settings.Report(name, $"{name} contains a path with a null character.");
             return "/";
         }
+        if (WorkingDirectory is null && !Path.IsPathFullyQualified(path))
+            settings.Report(name, $"{name} contains the relative path {path}, but the working directory does not exist.");
         return FullPath(path);
     }
 
@@ -95,7 +100,19 @@ public sealed record DiskSettings
     /// </summary>
     internal static string FullPath(string path)
     {
-        string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, WorkingDirectory ?? AppContext.BaseDirectory));
         return OperatingSystem.IsWindows() ? full.Replace('\\', '/') : full;
+    }
+
+    private static string? FindWorkingDirectory()
+    {
+        try
+        {
+            return Environment.CurrentDirectory;
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
     }
 }
