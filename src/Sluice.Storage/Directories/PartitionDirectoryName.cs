@@ -14,7 +14,8 @@ public readonly record struct PartitionDirectoryName(TopicPartition Partition, P
     /// <summary>The largest length of a name on common file systems.</summary>
     public const int MaxLength = 255;
 
-    private static readonly SearchValues<char> WhiteSpace = SearchValues.Create(" \t\r\n\f\v");
+    private static readonly SearchValues<char> Legal =
+        SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
     private const string DeleteEnding = "-delete";
     private const string FutureEnding = "-future";
     private const string StrayEnding = "-stray";
@@ -23,14 +24,15 @@ public readonly record struct PartitionDirectoryName(TopicPartition Partition, P
     public static bool TryParse(string name, out PartitionDirectoryName parsed)
     {
         parsed = default;
+        if (name.AsSpan().ContainsAnyExcept(Legal)) return false;
         PartitionDirectoryKind kind = KindOf(name);
         ReadOnlySpan<char> plain = name;
         if (kind != PartitionDirectoryKind.Current)
         {
-            // White space anywhere, nothing before the last '.', or nothing between it and the ending: not one of ours.
+            // There must be something before the last '.', and between it and the ending.
             int dot = name.LastIndexOf('.');
             int ending = name.LastIndexOf('-');
-            if (dot <= 0 || ending <= dot + 1 || name.AsSpan().ContainsAny(WhiteSpace)) return false;
+            if (dot <= 0 || ending <= dot + 1) return false;
             plain = plain[..dot];
         }
 

@@ -32,6 +32,8 @@ public sealed class PartitionDirectoryNameTests
     [InlineData("t-007")]
     [InlineData("t-99999999999")]
     [InlineData("lost+found")]
+    [InlineData("my backup-1")]
+    [InlineData("\u00e9-0")]
     [InlineData("t-delete")]
     [InlineData("t-0-delete")]
     [InlineData("t-0.-delete")]
