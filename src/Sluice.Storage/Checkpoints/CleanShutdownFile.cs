@@ -40,7 +40,7 @@ public sealed class CleanShutdownFile(IDisk disk, string directory)
                 ? value
                 : UnknownBrokerEpoch;
         }
-        catch (Exception e) when (e is JsonException or CheckpointFormatException or DiskException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException or CheckpointFormatException or DiskException)
         {
             return UnknownBrokerEpoch;
         }

@@ -78,6 +78,7 @@ public sealed class PartitionFilesTests
     [InlineData("")]
     [InlineData("{}")]
     [InlineData("[[[[[[[[")]
+    [InlineData("{\"\\ud800rokerEpoch\":1}")]
     [InlineData("{\"brokerEpoch\":\"x\"}")]
     [InlineData("{\"brokerEpoch\":1e99}")]
     public void A_marker_without_an_epoch_still_counts_as_clean(string content)
