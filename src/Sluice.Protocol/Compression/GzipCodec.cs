@@ -8,8 +8,11 @@ internal static class GzipCodec
     private const int ReadSize = 64 * 1024;
     private const int HeaderSize = 10;
     private const int TrailerSize = 8;
+    private const int MaxEmptyMembers = 1000;
 
     private static ReadOnlySpan<byte> Magic => [0x1F, 0x8B, 8];
+
+    private static ReadOnlySpan<byte> EmptyTrailerAndMagic => [0, 0, 0, 0, 0, 0, 0, 0, 0x1F, 0x8B, 8];
 
     public static unsafe CodecStatus Decompress(ReadOnlySpan<byte> source, BoundedBuffer into)
     {
@@ -21,7 +24,7 @@ internal static class GzipCodec
             try
             {
                 CodecStatus status = ReadToEnd(gzip, into);
-                return status == CodecStatus.Ok && input.WasExhausted ? CodecStatus.Malformed : status;
+                return status == CodecStatus.Ok && !input.EndsWithMember ? CodecStatus.Malformed : status;
             }
             catch (Exception malformed) when (malformed is InvalidDataException or IOException)
             {
@@ -39,6 +42,13 @@ internal static class GzipCodec
         using (var gzip = new GZipStream(output, options, leaveOpen: true)) gzip.Write(source);
         return !output.HasOverflowed;
     }
+
+    /// <summary>
+    /// Returns true if another member seems to follow an empty one, many times. Java's decoder calls itself for each of them, until its
+    /// stack overflows.
+    /// </summary>
+    public static bool HasManyEmptyMembers(ReadOnlySpan<byte> source) =>
+        source.Length > MaxEmptyMembers * (HeaderSize + TrailerSize) && source.Count(EmptyTrailerAndMagic) > MaxEmptyMembers;
 
     private static CodecStatus ReadToEnd(GZipStream gzip, BoundedBuffer into)
     {
@@ -59,13 +69,14 @@ internal static class GzipCodec
 
     /// <summary>
     /// Shows whether the input was cut, which the base library does not report. One byte follows the input, and no member begins with it.
-    /// After a complete member, the library stops at that byte. Within a member, it takes the byte and asks for more.
+    /// After a complete member, the library stops at that byte. Within a member, it takes the byte and asks for more. It does not get
+    /// that far if other bytes follow the last member.
     /// </summary>
     private sealed unsafe class PaddedInput(byte* source, int length) : UnmanagedMemoryStream(source, length)
     {
         private int _readsAtEnd;
 
-        public bool WasExhausted => _readsAtEnd > 1;
+        public bool EndsWithMember => _readsAtEnd == 1;
 
         public override int Read(byte[] buffer, int offset, int count)
         {

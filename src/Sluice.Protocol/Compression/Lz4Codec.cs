@@ -70,9 +70,9 @@ internal static class Lz4Codec
 
     /// <summary>
     /// Returns true if Java's client can read this data, which must be known to decompress without an error. Java reads only one frame,
-    /// and only if its blocks are independent.
+    /// and only if its blocks are independent. It takes an empty block, which has a single compressed byte, for the end of the frame.
     /// </summary>
-    public static bool IsOneIndependentFrame(ReadOnlySpan<byte> source)
+    public static bool IsReadableByJava(ReadOnlySpan<byte> source)
     {
         if (!Lz4FrameHeader.TryRead(ref source, out Lz4FrameHeader header) || !header.IsIndependent) return false;
         while (source.Length >= sizeof(uint))
@@ -80,7 +80,7 @@ internal static class Lz4Codec
             uint sizeField = BinaryPrimitives.ReadUInt32LittleEndian(source);
             if (sizeField == 0) return source.Length == sizeof(uint) + (header.HasContentChecksum ? sizeof(uint) : 0);
             long size = sizeof(uint) + (sizeField & ~UncompressedFlag) + (header.HasBlockChecksums ? sizeof(uint) : 0);
-            if (size > source.Length) return false;
+            if (size > source.Length || sizeField == 1) return false;
             source = source[(int)size..];
         }
         return false;

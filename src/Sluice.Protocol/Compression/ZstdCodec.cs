@@ -1,10 +1,12 @@
+using System.Buffers;
+using ZstdSharp;
 using ZstdSharp.Unsafe;
 
 namespace Sluice.Protocol.Compression;
 
 /// <summary>
-/// Zstandard, by ZstdSharp. Each frame is decompressed in one call, directly into the buffer, so that no memory is allocated for the
-/// window that a frame asks for.
+/// Zstandard, by ZstdSharp. A frame that fits into its window is decompressed in one call, directly into the buffer, so that no memory is
+/// allocated for the window that it asks for.
 /// </summary>
 internal static unsafe class ZstdCodec
 {
@@ -37,7 +39,7 @@ internal static unsafe class ZstdCodec
                 if (header.frameType != ZSTD_frameType_e.ZSTD_skippableFrame)
                 {
                     if (header.windowSize > MaxWindowSize) return CodecStatus.Malformed;
-                    CodecStatus status = DecompressFrame(frame, size, into);
+                    CodecStatus status = DecompressFrame(frame, size, header.windowSize, into);
                     if (status != CodecStatus.Ok) return status;
                 }
                 frame += size;
@@ -65,19 +67,39 @@ internal static unsafe class ZstdCodec
         return true;
     }
 
-    private static CodecStatus DecompressFrame(byte* frame, nuint size, BoundedBuffer into)
+    private static CodecStatus DecompressFrame(byte* frame, nuint size, ulong windowSize, BoundedBuffer into)
     {
         // A frame can announce any content size. The size that its blocks can reach keeps a small frame from reserving much memory.
         ulong reachable = size / MinCompressedBlockSize * MaxBlockSize;
         ulong needed = Math.Min(Methods.ZSTD_decompressBound(frame, size), reachable);
         int room = (int)Math.Min(needed, (ulong)(into.Limit - into.Length));
         into.TryReserve(room);
+        if ((ulong)room > windowSize) return DecompressThroughWindow(frame, size, room, isLimited: (ulong)room < needed, into);
         ZstdContexts contexts = ZstdContexts.Rent();
         nuint written;
         fixed (byte* to = into.Free) written = Methods.ZSTD_decompressDCtx(contexts.Decompressor, to, (nuint)room, frame, size);
         ZstdContexts.Return(contexts);
         if (Methods.ZSTD_isError(written)) return (ulong)room < needed ? CodecStatus.TooLarge : CodecStatus.Malformed;
         into.Advance((int)written);
+        return CodecStatus.Ok;
+    }
+
+    /// <summary>
+    /// Decompresses as Java's client does, which keeps only the window. In one call, a match could reach further back, and Java consumers
+    /// would fail at a batch that was accepted. The context is new, because a used one may have room for a larger window.
+    /// </summary>
+    private static CodecStatus DecompressThroughWindow(byte* frame, nuint size, int room, bool isLimited, BoundedBuffer into)
+    {
+        using var decompressor = new Decompressor();
+        var source = new ReadOnlySpan<byte>(frame, (int)size);
+        Span<byte> free = into.Free[..room];
+
+        // If the library gets the whole frame at once, it does without the window.
+        decompressor.UnwrapStream(source[..1], free, out _, out _);
+        OperationStatus status = decompressor.UnwrapStream(source[1..], free, out _, out int written);
+        if (status == OperationStatus.DestinationTooSmall && isLimited) return CodecStatus.TooLarge;
+        if (status != OperationStatus.Done) return CodecStatus.Malformed;
+        into.Advance(written);
         return CodecStatus.Ok;
     }
 }

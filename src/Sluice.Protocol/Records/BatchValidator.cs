@@ -41,8 +41,10 @@ public static class BatchValidator
                     return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch cannot be decompressed.");
             }
             // Java consumers cannot read such a batch, and Kafka refuses it too.
-            if (header.Codec == CompressionType.Lz4 && !Lz4Codec.IsOneIndependentFrame(payload))
-                return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch must be a single LZ4 frame with independent blocks.");
+            if (header.Codec == CompressionType.Lz4 && !Lz4Codec.IsReadableByJava(payload))
+                return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch must be one LZ4 frame, without linked or empty blocks.");
+            if (header.Codec == CompressionType.Gzip && GzipCodec.HasManyEmptyMembers(payload))
+                return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch has too many empty gzip members.");
             payload = scratch.Written;
         }
         return CheckRecords(in header, payload, in rules);

@@ -72,7 +72,7 @@ internal sealed class ReferenceValidator
             case CompressionType.Snappy: return Limited(ReferenceSnappy.Decompress(payload, MostPlain));
             case CompressionType.Lz4:
                 // Java reads only a single frame, and none with linked blocks.
-                return Lz4Codec.IsOneIndependentFrame(payload) ? Limited(ReferenceLz4.Decompress(payload, MostPlain)) : null;
+                return Lz4Codec.IsReadableByJava(payload) ? Limited(ReferenceLz4.Decompress(payload, MostPlain)) : null;
             default:
                 _plain.Clear(MostPlain);
                 CodecStatus status = Codecs.Decompress(codec, payload, _plain);

@@ -53,6 +53,32 @@ public class ZstdTests
         Assert.InRange(into.Free.Length, 0, 1 << 20);
     }
 
+    [Theory]
+    [InlineData(0, CodecStatus.Malformed)] // 1 KiB
+    [InlineData(4 << 3, CodecStatus.Ok)] // 16 KiB
+    public void A_match_must_not_reach_behind_the_window_that_java_keeps(byte window, CodecStatus expected)
+    {
+        byte[] rawBlock = [0, 0x20, 0, .. new byte[1024]];
+        byte[] matchOf300BytesAtDistance8189 = [0x4D, 0, 0, 0, 1, 0x54, 0, 13, 44, 41, 0, 0x20];
+        byte[] frame = [.. Header, window, .. Enumerable.Repeat(rawBlock, 10).SelectMany(static b => b), .. matchOf300BytesAtDistance8189];
+        using var into = new BoundedBuffer(1 << 20);
+
+        Assert.Equal(expected, Codecs.Decompress(CompressionType.Zstd, frame, into));
+    }
+
+    [Fact]
+    public void A_frame_that_is_larger_than_its_window_is_read_up_to_the_limit()
+    {
+        byte[] plain = SampleBytes.Text(new Random(1), 1_500_000);
+        byte[] frame = CodecTests.Compress(CompressionType.Zstd, plain, level: 1); // with a window of 512 KiB
+        using var exact = new BoundedBuffer(plain.Length);
+        using var tight = new BoundedBuffer(plain.Length - 1);
+
+        Assert.Equal(CodecStatus.Ok, Codecs.Decompress(CompressionType.Zstd, frame, exact));
+        Assert.True(exact.Written.SequenceEqual(plain));
+        Assert.Equal(CodecStatus.TooLarge, Codecs.Decompress(CompressionType.Zstd, frame, tight));
+    }
+
     private static (CodecStatus Status, byte[] Plain) Decompress(byte[] source)
     {
         using var into = new BoundedBuffer(1000);

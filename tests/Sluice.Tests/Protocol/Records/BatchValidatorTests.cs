@@ -148,7 +148,7 @@ public class BatchValidatorTests
     {
         byte[] batch = Batches.Simple(3, CompressionType.Lz4);
         byte[] frame = batch[RecordBatchHeader.Size..];
-        Assert.True(Lz4Codec.IsOneIndependentFrame(frame));
+        Assert.True(Lz4Codec.IsReadableByJava(frame));
 
         byte[] linked = [.. frame];
         (linked[4], linked[6]) = (0x40, 0xC0);
@@ -156,7 +156,19 @@ public class BatchValidatorTests
         Assert.Equal(ErrorCode.CorruptMessage, Validate(WithPayload(batch, [0x52, 0x2A, 0x4D, 0x18, 0, 0, 0, 0, .. frame])).Error);
         byte[] empty = CodecTests.Compress(CompressionType.Lz4, []);
         Assert.Equal(ErrorCode.CorruptMessage, Validate(WithPayload(batch, [.. frame, .. empty])).Error);
+        Assert.Equal(ErrorCode.CorruptMessage, Validate(WithPayload(batch, [.. frame[..7], 1, 0, 0, 0, 0, .. frame[7..]])).Error);
         Assert.True(Validate(WithPayload(batch, frame)).IsAccepted);
+    }
+
+    [Theory]
+    [InlineData(1, ErrorCode.None)]
+    [InlineData(12_000, ErrorCode.CorruptMessage)]
+    public void Gzip_must_not_have_so_many_empty_members_that_the_stack_of_java_overflows(int count, ErrorCode expected)
+    {
+        byte[] batch = Batches.Simple(3, CompressionType.Gzip);
+        IEnumerable<byte> empty = Enumerable.Repeat(CodecTests.Compress(CompressionType.Gzip, []), count).SelectMany(static b => b);
+
+        Assert.Equal(expected, Validate(WithPayload(batch, [.. empty, .. batch[RecordBatchHeader.Size..]], CompressionType.Gzip)).Error);
     }
 
     [Theory]
@@ -181,10 +193,10 @@ public class BatchValidatorTests
         Assert.Equal(expected, Validate(WithPayload(batch, frame)).Error);
     }
 
-    private static byte[] WithPayload(byte[] batch, byte[] payload)
+    private static byte[] WithPayload(byte[] batch, byte[] payload, CompressionType codec = CompressionType.Lz4)
     {
         byte[] changed = [.. batch.AsSpan(0, RecordBatchHeader.Size), .. payload];
-        RecordBatchEdit.SetPayload(changed, CompressionType.Lz4);
+        RecordBatchEdit.SetPayload(changed, codec);
         return changed;
     }
 
