@@ -10,25 +10,30 @@ internal sealed class Output(TextWriter output, TextWriter error)
     public TextWriter Error { get; } = error;
 
     /// <summary>Writes a warning to standard error. Never throws.</summary>
-    public void Warn(string message) => TryWrite($"warning: {message}");
+    public void Warn(string message) => TryWrite(Error, $"warning: {message}");
 
     /// <summary>Writes why a command failed to standard error. Never throws.</summary>
     /// <returns>The exit code that Kafka's tools use for any failure.</returns>
     public int Fail(string message)
     {
-        TryWrite(message);
+        TryWrite(Error, message);
         return ExitCode.Failed;
     }
 
-    private void TryWrite(string line)
+    /// <summary>
+    /// Returns false if the stream is closed or its file is full, which must not end a node. Each reason has another kind of exception.
+    /// </summary>
+    public static bool TryWrite(TextWriter writer, string line)
     {
         try
         {
-            Error.WriteLine(line);
+            writer.WriteLine(line);
+            writer.Flush();
+            return true;
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            // Standard error is closed or on a full disk. That must not keep a node from starting, and the exit code reports a failure.
+            return false;
         }
     }
 }

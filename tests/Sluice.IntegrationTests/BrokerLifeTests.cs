@@ -191,6 +191,21 @@ public sealed class BrokerLifeTests : IDisposable
         Assert.Equal(0, node.Stop());
     }
 
+    [Theory]
+    [InlineData("2>&-")]
+    [InlineData("2>>\"$log\"")]
+    public void A_node_runs_although_standard_error_is_closed_or_at_the_limit_for_files(string redirection)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such limit");
+        using (FileStream log = File.Create(_directory["log"])) log.SetLength(300_000_000);
+        using RunningSluice node = RunningSluice.StartInShell(
+            $"log={_directory["log"]}; ulimit -f 200000; exec \"$0\" \"$@\" {redirection}", "server", Formatted("unknown.setting=1"));
+
+        using (var connection = new KafkaConnection(node.Bootstrap)) connection.Create("t", 1);
+
+        Assert.Equal(0, node.Stop());
+    }
+
     private string Formatted(params string[] more)
     {
         string file = ServerProperties.Write(_directory, more);

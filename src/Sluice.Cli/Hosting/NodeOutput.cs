@@ -70,7 +70,7 @@ internal sealed class NodeOutput : IDisposable
     {
         while (_lines.Reader.TryRead(out (TextWriter Writer, string Line) next))
         {
-            if (!TryWrite(next.Writer, next.Line)) Interlocked.Increment(ref _lostLines);
+            if (!Output.TryWrite(next.Writer, next.Line)) Interlocked.Increment(ref _lostLines);
             else if (Interlocked.Exchange(ref _lostLines, 0) is > 0 and long lost) ReportLost(lost);
         }
     }
@@ -78,20 +78,6 @@ internal sealed class NodeOutput : IDisposable
     private void ReportLost(long lost)
     {
         string line = $"{lost} lines of the log are missing here, because they could not be written.";
-        if (!TryWrite(_output.Error, line)) Interlocked.Add(ref _lostLines, lost);
-    }
-
-    private static bool TryWrite(TextWriter writer, string line)
-    {
-        try
-        {
-            writer.WriteLine(line);
-            writer.Flush();
-            return true;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
-        {
-            return false;
-        }
+        if (!Output.TryWrite(_output.Error, line)) Interlocked.Add(ref _lostLines, lost);
     }
 }
