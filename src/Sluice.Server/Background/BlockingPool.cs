@@ -10,7 +10,7 @@ namespace Sluice.Server.Background;
 /// </summary>
 internal sealed class BlockingPool
 {
-    /// <summary>The most work that can wait for one worker.</summary>
+    /// <summary>The most work that <see cref="TryRunPatiently"/> lets wait.</summary>
     private const int QueueLimit = 256;
 
     private readonly Worker[] _workers;
@@ -26,7 +26,7 @@ internal sealed class BlockingPool
         _workers = new Worker[workers];
         for (int i = 0; i < _workers.Length; i++)
         {
-            Lane lane = scheduler.Create(new LaneSettings($"pool-{i}", QueueLimit), PassiveLaneOwner.Instance, transport: null, fault);
+            Lane lane = scheduler.Create(new LaneSettings($"pool-{i}"), PassiveLaneOwner.Instance, transport: null, fault);
             _workers[i] = new Worker(lane, maxPlainBytes);
         }
     }
@@ -41,18 +41,6 @@ internal sealed class BlockingPool
     {
         Worker worker = NextWorker();
         worker.Lane.Post(new Item(worker, work));
-    }
-
-    /// <summary>Gives work to a worker. Returns false if the queues of all workers are full. Can be called from any lane.</summary>
-    public bool TryRun(IPoolWork work)
-    {
-        int first = (int)((uint)Interlocked.Increment(ref _next) % (uint)_workers.Length);
-        for (int i = 0; i < _workers.Length; i++)
-        {
-            Worker worker = _workers[(first + i) % _workers.Length];
-            if (worker.Lane.TryPost(new Item(worker, work))) return true;
-        }
-        return false;
     }
 
     /// <summary>

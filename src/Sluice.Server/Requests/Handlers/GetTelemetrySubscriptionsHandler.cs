@@ -16,7 +16,7 @@ internal sealed class GetTelemetrySubscriptionsHandler(ClientTelemetry clients, 
 
     protected override void Handle(RequestContext context, BrokerView view, GetTelemetrySubscriptionsRequest request)
     {
-        if (!pool.TryRun(new PooledResponse(
+        if (!pool.TryRunPatiently(new PooledResponse(
                 context, () => clients.Subscribe(context, view.TopicSettings.Layers, request.ClientInstanceId))))
             context.Respond(new GetTelemetrySubscriptionsResponse { ErrorCode = (short)ErrorCode.ThrottlingQuotaExceeded });
     }

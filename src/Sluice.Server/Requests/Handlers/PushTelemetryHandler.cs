@@ -13,7 +13,7 @@ internal sealed class PushTelemetryHandler(ClientTelemetry clients, BlockingPool
 
     protected override void Handle(RequestContext context, BrokerView view, PushTelemetryRequest request)
     {
-        if (!pool.TryRun(new PooledResponse(context, () => Respond(clients.Push(context, view.TopicSettings.Layers, request)))))
+        if (!pool.TryRunPatiently(new PooledResponse(context, () => Respond(clients.Push(context, view.TopicSettings.Layers, request)))))
             context.Respond(Respond(ErrorCode.ThrottlingQuotaExceeded));
     }
 
