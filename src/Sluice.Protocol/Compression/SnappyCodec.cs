@@ -18,7 +18,6 @@ internal static class SnappyCodec
     private const int HeaderSize = 16;
     private const int MagicSize = 8;
     private const int ChunkSize = 32 * 1024;
-    private const uint FirstMagicBytes = 0x82534E41;
 
     /// <summary>The best ratio that the format allows: a copy of 64 bytes takes 3.</summary>
     private const int MaxRatio = 22;
@@ -33,13 +32,13 @@ internal static class SnappyCodec
         while (at < source.Length)
         {
             if (source.Length - at < sizeof(int)) return CodecStatus.Malformed;
-            uint size = BinaryPrimitives.ReadUInt32BigEndian(source[at..]);
-            if (size == FirstMagicBytes && source.Length - at >= HeaderSize)
+            if (source.Length - at >= HeaderSize && IsLaterHeader(source[at..]))
             {
                 // A writer that is flushed and opened again writes another header.
                 at += HeaderSize;
                 continue;
             }
+            uint size = BinaryPrimitives.ReadUInt32BigEndian(source[at..]);
             at += sizeof(int);
             if (size > (uint)(source.Length - at)) return CodecStatus.Malformed;
             CodecStatus status = DecompressBlock(source.Slice(at, (int)size), into);
@@ -64,6 +63,10 @@ internal static class SnappyCodec
         }
         return true;
     }
+
+    /// <summary>Java refuses a version below 1 in any header but the first.</summary>
+    private static bool IsLaterHeader(ReadOnlySpan<byte> source) =>
+        source.StartsWith(Header[..sizeof(int)]) && BinaryPrimitives.ReadInt32BigEndian(source[MagicSize..]) >= 1;
 
     private static CodecStatus DecompressBlock(ReadOnlySpan<byte> block, BoundedBuffer into)
     {
