@@ -21,6 +21,18 @@ public static class Codecs
     };
 
     /// <summary>
+    /// Returns false for data that decompresses without an error, but stops Java consumers. Only new batches are checked: those that are
+    /// stored already must stay readable.
+    /// </summary>
+    internal static bool IsReadableByJava(CompressionType codec, ReadOnlySpan<byte> source) => codec switch
+    {
+        CompressionType.Gzip => GzipCodec.IsReadableByJava(source),
+        CompressionType.Snappy => SnappyCodec.IsReadableByJava(source),
+        CompressionType.Lz4 => Lz4Codec.IsReadableByJava(source),
+        _ => true,
+    };
+
+    /// <summary>
     /// Compresses <paramref name="source"/>. Returns false if the result exceeds the limit of the buffer. Levels are those of Kafka: −1 and
     /// 1–9 for gzip, 1–17 for lz4, −131072–22 for zstd. Snappy has none.
     /// </summary>

@@ -24,7 +24,7 @@ internal static class GzipCodec
             try
             {
                 CodecStatus status = ReadToEnd(gzip, into);
-                return status == CodecStatus.Ok && !input.EndsWithMember ? CodecStatus.Malformed : status;
+                return status == CodecStatus.Ok && input.WasExhausted ? CodecStatus.Malformed : status;
             }
             catch (Exception malformed) when (malformed is InvalidDataException or IOException)
             {
@@ -44,11 +44,10 @@ internal static class GzipCodec
     }
 
     /// <summary>
-    /// Returns true if another member seems to follow an empty one, many times. Java's decoder calls itself for each of them, until its
+    /// Returns false if another member seems to follow an empty one, many times. Java's decoder calls itself for each of them, until its
     /// stack overflows.
     /// </summary>
-    public static bool HasManyEmptyMembers(ReadOnlySpan<byte> source) =>
-        source.Length > MaxEmptyMembers * (HeaderSize + TrailerSize) && source.Count(EmptyTrailerAndMagic) > MaxEmptyMembers;
+    public static bool IsReadableByJava(ReadOnlySpan<byte> source) => source.Count(EmptyTrailerAndMagic) <= MaxEmptyMembers;
 
     private static CodecStatus ReadToEnd(GZipStream gzip, BoundedBuffer into)
     {
@@ -69,14 +68,13 @@ internal static class GzipCodec
 
     /// <summary>
     /// Shows whether the input was cut, which the base library does not report. One byte follows the input, and no member begins with it.
-    /// After a complete member, the library stops at that byte. Within a member, it takes the byte and asks for more. It does not get
-    /// that far if other bytes follow the last member.
+    /// After a complete member, the library stops at that byte. Within a member, it takes the byte and asks for more.
     /// </summary>
     private sealed unsafe class PaddedInput(byte* source, int length) : UnmanagedMemoryStream(source, length)
     {
         private int _readsAtEnd;
 
-        public bool EndsWithMember => _readsAtEnd == 1;
+        public bool WasExhausted => _readsAtEnd > 1;
 
         public override int Read(byte[] buffer, int offset, int count)
         {

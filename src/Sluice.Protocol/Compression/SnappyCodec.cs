@@ -18,6 +18,7 @@ internal static class SnappyCodec
     private const int HeaderSize = 16;
     private const int MagicSize = 8;
     private const int ChunkSize = 32 * 1024;
+    private const uint FirstMagicBytes = 0x82534E41;
 
     /// <summary>The best ratio that the format allows: a copy of 64 bytes takes 3.</summary>
     private const int MaxRatio = 22;
@@ -32,13 +33,13 @@ internal static class SnappyCodec
         while (at < source.Length)
         {
             if (source.Length - at < sizeof(int)) return CodecStatus.Malformed;
-            if (source.Length - at >= HeaderSize && IsLaterHeader(source[at..]))
+            uint size = BinaryPrimitives.ReadUInt32BigEndian(source[at..]);
+            if (size == FirstMagicBytes && source.Length - at >= HeaderSize)
             {
                 // A writer that is flushed and opened again writes another header.
                 at += HeaderSize;
                 continue;
             }
-            uint size = BinaryPrimitives.ReadUInt32BigEndian(source[at..]);
             at += sizeof(int);
             if (size > (uint)(source.Length - at)) return CodecStatus.Malformed;
             CodecStatus status = DecompressBlock(source.Slice(at, (int)size), into);
@@ -64,9 +65,17 @@ internal static class SnappyCodec
         return true;
     }
 
-    /// <summary>Java refuses a version below 1 in any header but the first.</summary>
-    private static bool IsLaterHeader(ReadOnlySpan<byte> source) =>
-        source.StartsWith(Header[..sizeof(int)]) && BinaryPrimitives.ReadInt32BigEndian(source[MagicSize..]) >= 1;
+    /// <summary>
+    /// Returns false if there is a second header. Java fails at many of these, and no client writes them. The data must be known to
+    /// decompress without an error.
+    /// </summary>
+    public static bool IsReadableByJava(ReadOnlySpan<byte> source)
+    {
+        if (!source.StartsWith(Header[..MagicSize])) return true;
+        long at = HeaderSize;
+        while (at < source.Length) at += sizeof(int) + (long)BinaryPrimitives.ReadUInt32BigEndian(source[(int)at..]);
+        return at == source.Length;
+    }
 
     private static CodecStatus DecompressBlock(ReadOnlySpan<byte> block, BoundedBuffer into)
     {

@@ -40,11 +40,8 @@ public static class BatchValidator
                 default:
                     return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch cannot be decompressed.");
             }
-            // Java consumers cannot read such a batch, and Kafka refuses it too.
-            if (header.Codec == CompressionType.Lz4 && !Lz4Codec.IsReadableByJava(payload))
-                return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch must be one LZ4 frame, without linked or empty blocks.");
-            if (header.Codec == CompressionType.Gzip && GzipCodec.HasManyEmptyMembers(payload))
-                return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch has too many empty gzip members.");
+            if (!Codecs.IsReadableByJava(header.Codec, payload))
+                return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch is compressed in a way that Java consumers cannot read.");
             payload = scratch.Written;
         }
         return CheckRecords(in header, payload, in rules);

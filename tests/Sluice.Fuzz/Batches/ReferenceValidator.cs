@@ -69,7 +69,9 @@ internal sealed class ReferenceValidator
         switch (codec)
         {
             case CompressionType.None: return payload.ToArray();
-            case CompressionType.Snappy: return Limited(ReferenceSnappy.Decompress(payload, MostPlain));
+            case CompressionType.Snappy:
+                byte[]? plain = Limited(ReferenceSnappy.Decompress(payload, MostPlain));
+                return plain is not null && SnappyCodec.IsReadableByJava(payload) ? plain : null;
             case CompressionType.Lz4:
                 // Java reads only a single frame, and none with linked blocks.
                 return Lz4Codec.IsReadableByJava(payload) ? Limited(ReferenceLz4.Decompress(payload, MostPlain)) : null;

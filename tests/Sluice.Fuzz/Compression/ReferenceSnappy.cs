@@ -20,7 +20,6 @@ internal static class ReferenceSnappy
         {
             if (at + 16 <= source.Length && source.Slice(at, 4).SequenceEqual(Magic[..4]))
             {
-                if (source[at + 8] >= 0x80 || !source.Slice(at + 8, 4).ContainsAnyExcept((byte)0)) return null; // a version below 1
                 at += 16;
                 continue;
             }

@@ -29,6 +29,7 @@ public class GzipTests
             byte[] member = Stored(new byte[size]);
             Assert.Equal(CodecStatus.Ok, Decompress(member));
             Assert.Equal(CodecStatus.Ok, Decompress([.. member, .. member]));
+            Assert.Equal(CodecStatus.Ok, Decompress([.. member, 0, 0, 0, 0])); // Kafka stores such batches
             for (int cut = 1; cut <= 9; cut++) Assert.Equal(CodecStatus.Malformed, Decompress(member.AsSpan(..^cut)));
         }
     }

@@ -50,7 +50,6 @@ public class SnappyTests
     [Theory]
     [InlineData("82534E4150505900")]
     [InlineData(Head + "0000")]
-    [InlineData(Head + "82534E41505059000000000000000001")] // a later header with version 0
     [InlineData(Head + "000000060308616263")]
     [InlineData(Head + "FFFFFFFF0308616263")]
     public void Damaged_streams_are_malformed(string hex) => Assert.Equal(CodecStatus.Malformed, Decompress(hex).Status);

@@ -160,6 +160,16 @@ public class BatchValidatorTests
         Assert.True(Validate(WithPayload(batch, frame)).IsAccepted);
     }
 
+    [Fact]
+    public void Snappy_must_not_have_a_second_header()
+    {
+        byte[] batch = Batches.Simple(3, CompressionType.Snappy);
+        byte[] stream = batch[RecordBatchHeader.Size..];
+
+        Assert.True(Validate(WithPayload(batch, stream, CompressionType.Snappy)).IsAccepted);
+        Assert.Equal(ErrorCode.CorruptMessage, Validate(WithPayload(batch, [.. stream[..16], .. stream], CompressionType.Snappy)).Error);
+    }
+
     [Theory]
     [InlineData(1, ErrorCode.None)]
     [InlineData(12_000, ErrorCode.CorruptMessage)]
