@@ -26,26 +26,20 @@ internal static unsafe class ZstdCodec
 
     public static CodecStatus Decompress(ReadOnlySpan<byte> source, BoundedBuffer into)
     {
-        fixed (byte* start = source)
+        Decompressor? streaming = null;
+        try
         {
-            byte* frame = start;
-            byte* end = start + source.Length;
-            while (frame < end)
+            while (!source.IsEmpty)
             {
-                ZSTD_frameHeader header;
-                if (Methods.ZSTD_getFrameHeader(&header, frame, (nuint)(end - frame)) != 0) return CodecStatus.Malformed;
-                nuint size = Methods.ZSTD_findFrameCompressedSize(frame, (nuint)(end - frame));
-                if (Methods.ZSTD_isError(size)) return CodecStatus.Malformed;
-                if (header.frameType != ZSTD_frameType_e.ZSTD_skippableFrame)
-                {
-                    if (header.windowSize > MaxWindowSize) return CodecStatus.Malformed;
-                    CodecStatus status = DecompressFrame(frame, size, header.windowSize, into);
-                    if (status != CodecStatus.Ok) return status;
-                }
-                frame += size;
+                CodecStatus status = DecompressFrame(ref source, into, ref streaming);
+                if (status != CodecStatus.Ok) return status;
             }
+            return CodecStatus.Ok;
         }
-        return CodecStatus.Ok;
+        finally
+        {
+            streaming?.Dispose();
+        }
     }
 
     public static bool Compress(int level, ReadOnlySpan<byte> source, BoundedBuffer into)
@@ -67,39 +61,51 @@ internal static unsafe class ZstdCodec
         return true;
     }
 
-    private static CodecStatus DecompressFrame(byte* frame, nuint size, ulong windowSize, BoundedBuffer into)
+    private static CodecStatus DecompressFrame(ref ReadOnlySpan<byte> source, BoundedBuffer into, ref Decompressor? streaming)
     {
-        // A frame can announce any content size. The size that its blocks can reach keeps a small frame from reserving much memory.
-        ulong reachable = size / MinCompressedBlockSize * MaxBlockSize;
-        ulong needed = Math.Min(Methods.ZSTD_decompressBound(frame, size), reachable);
-        int room = (int)Math.Min(needed, (ulong)(into.Limit - into.Length));
-        into.TryReserve(room);
-        if ((ulong)room > windowSize) return DecompressThroughWindow(frame, size, room, isLimited: (ulong)room < needed, into);
+        fixed (byte* start = source)
+        {
+            ZSTD_frameHeader header;
+            if (Methods.ZSTD_getFrameHeader(&header, start, (nuint)source.Length) != 0) return CodecStatus.Malformed;
+            nuint size = Methods.ZSTD_findFrameCompressedSize(start, (nuint)source.Length);
+            if (Methods.ZSTD_isError(size)) return CodecStatus.Malformed;
+            ReadOnlySpan<byte> frame = source[..(int)size];
+            source = source[frame.Length..];
+            if (header.frameType == ZSTD_frameType_e.ZSTD_skippableFrame) return CodecStatus.Ok;
+            if (header.windowSize > MaxWindowSize) return CodecStatus.Malformed;
+
+            // A frame can announce any content size. The size that its blocks can reach keeps a small frame from reserving much memory.
+            ulong needed = Math.Min(Methods.ZSTD_decompressBound(start, size), size / MinCompressedBlockSize * MaxBlockSize);
+            int room = (int)Math.Min(needed, (ulong)(into.Limit - into.Length));
+            into.TryReserve(room);
+
+            // The streaming decoder is new for each batch, because a used one may have room for a larger window.
+            int? written = (ulong)room > header.windowSize
+                ? DecompressThroughWindow(streaming ??= new Decompressor(), frame, into.Free[..room])
+                : DecompressAtOnce(start, size, into.Free[..room]);
+            if (written is null) return (ulong)room < needed ? CodecStatus.TooLarge : CodecStatus.Malformed;
+            into.Advance(written.Value);
+            return CodecStatus.Ok;
+        }
+    }
+
+    private static int? DecompressAtOnce(byte* frame, nuint size, Span<byte> into)
+    {
         ZstdContexts contexts = ZstdContexts.Rent();
         nuint written;
-        fixed (byte* to = into.Free) written = Methods.ZSTD_decompressDCtx(contexts.Decompressor, to, (nuint)room, frame, size);
+        fixed (byte* to = into) written = Methods.ZSTD_decompressDCtx(contexts.Decompressor, to, (nuint)into.Length, frame, size);
         ZstdContexts.Return(contexts);
-        if (Methods.ZSTD_isError(written)) return (ulong)room < needed ? CodecStatus.TooLarge : CodecStatus.Malformed;
-        into.Advance((int)written);
-        return CodecStatus.Ok;
+        return Methods.ZSTD_isError(written) ? null : (int)written;
     }
 
     /// <summary>
     /// Decompresses as Java's client does, which keeps only the window. In one call, a match could reach further back, and Java consumers
-    /// would fail at a batch that was accepted. The context is new, because a used one may have room for a larger window.
+    /// would fail at a batch that was accepted.
     /// </summary>
-    private static CodecStatus DecompressThroughWindow(byte* frame, nuint size, int room, bool isLimited, BoundedBuffer into)
+    private static int? DecompressThroughWindow(Decompressor decompressor, ReadOnlySpan<byte> frame, Span<byte> into)
     {
-        using var decompressor = new Decompressor();
-        var source = new ReadOnlySpan<byte>(frame, (int)size);
-        Span<byte> free = into.Free[..room];
-
         // If the library gets the whole frame at once, it does without the window.
-        decompressor.UnwrapStream(source[..1], free, out _, out _);
-        OperationStatus status = decompressor.UnwrapStream(source[1..], free, out _, out int written);
-        if (status == OperationStatus.DestinationTooSmall && isLimited) return CodecStatus.TooLarge;
-        if (status != OperationStatus.Done) return CodecStatus.Malformed;
-        into.Advance(written);
-        return CodecStatus.Ok;
+        decompressor.UnwrapStream(frame[..1], into, out _, out _);
+        return decompressor.UnwrapStream(frame[1..], into, out _, out int written) == OperationStatus.Done ? written : null;
     }
 }

@@ -13,12 +13,12 @@ namespace Sluice.Server.Producing;
 internal static class BatchPreparer
 {
     /// <summary>
-    /// The work that a loop does for one request, in decompressed bytes: 2 MiB take a few milliseconds.
+    /// The work that a loop does for one request, in compressed and decompressed bytes: 2 MiB take a few milliseconds.
     /// </summary>
     public const long LoopWorkLimit = 2 << 20;
 
     /// <summary>
-    /// The work that a worker of the pool does at once. Whoever needs more waits for others who need more. A small batch can become very
+    /// The work of one turn in the pool. Whoever needs more waits for others who need more. A small batch can become very
     /// large, and many of them would delay all producers otherwise.
     /// </summary>
     public const long QuickWorkLimit = 8 << 20;
@@ -41,19 +41,24 @@ internal static class BatchPreparer
     }
 
     /// <summary>
-    /// Checks every slot that has no error yet. Returns false if that takes more than <paramref name="workLimit"/>. The pool can then check
-    /// all slots from the start: checking a slot twice has the same result as checking it once.
+    /// Checks the slots that are left. Returns false if that takes more than <paramref name="workLimit"/>; the next call goes on where this
+    /// one has stopped. If <paramref name="finishesBatch"/> is true, it stops only between two batches, so that it always makes progress.
     /// </summary>
-    public static bool TryCheckAll(ProduceOperation operation, long nowMs, BatchScratch scratch, long workLimit)
+    public static bool TryCheckRest(ProduceOperation operation, long nowMs, BatchScratch scratch, long workLimit, bool finishesBatch)
     {
-        foreach (ref ProducePartition slot in operation.Slots)
+        for (; operation.CheckedSlots < operation.Slots.Length; operation.CheckedSlots++)
         {
-            if (slot.Error == ErrorCode.None && !TryCheck(operation, ref slot, nowMs, scratch, ref workLimit)) return false;
+            ref ProducePartition slot = ref operation.Slots[operation.CheckedSlots];
+            if (slot.Error != ErrorCode.None) continue;
+            if (workLimit <= 0 || TryCheck(operation, ref slot, nowMs, scratch, finishesBatch ? long.MaxValue : workLimit) is not { } work)
+                return false;
+            workLimit -= work;
         }
         return true;
     }
 
-    private static bool TryCheck(ProduceOperation operation, ref ProducePartition slot, long nowMs, BatchScratch scratch, ref long workLeft)
+    /// <summary>Returns the work that was done, or null if the batch needs more than <paramref name="workLimit"/>.</summary>
+    private static long? TryCheck(ProduceOperation operation, ref ProducePartition slot, long nowMs, BatchScratch scratch, long workLimit)
     {
         Partition partition = slot.Partition!;
         Span<byte> bytes = operation.Context.Frame.Span.Slice(slot.RecordsStart, slot.RecordsLength);
@@ -62,17 +67,20 @@ internal static class BatchPreparer
             NowMs = nowMs,
             ProduceVersion = operation.Context.ApiVersion,
             MaxPlainBytes = scratch.MaxPlainBytes,
-            CallerDecompressionLimit = (int)Math.Min(workLeft, int.MaxValue),
+            CallerDecompressionLimit = (int)Math.Min(workLimit, int.MaxValue),
         };
         scratch.Plain.Clear();
         BatchVerdict check = BatchValidator.Validate(bytes, rules, scratch.Plain);
-        if (check.Error == ErrorCode.MessageTooLarge && rules.IsLimitedByCaller && bytes.Length <= rules.MaxMessageBytes) return false;
-        workLeft -= scratch.Plain.Length;
+        if (check.Error == ErrorCode.MessageTooLarge && rules.IsLimitedByCaller && bytes.Length <= rules.MaxMessageBytes) return null;
+
+        // A codec that fails does not say how far it has come, so the room that it has asked for counts.
+        long work = slot.Header.Codec == CompressionType.None ? 0 : (long)bytes.Length + scratch.Plain.Length;
+        if (!check.IsAccepted && work > 0) work += scratch.Plain.Free.Length;
         if (check.IsAccepted && check.NeedsRecompression)
         {
             long plainBytes = Math.Max(scratch.Plain.Length, bytes.Length);
-            if (rules.TargetCodec != CompressionType.None) workLeft -= CompressionCost * plainBytes;
-            if (workLeft < 0) return false;
+            if (rules.TargetCodec != CompressionType.None) work += CompressionCost * plainBytes;
+            if (work > workLimit) return null;
             scratch.Compressed.Clear();
             ErrorCode error = BatchRecompressor.Recompress(bytes, rules, scratch.Plain, scratch.Compressed);
             if (error != ErrorCode.None) check = new BatchVerdict { Error = error };
@@ -81,13 +89,13 @@ internal static class BatchPreparer
         if (!check.IsAccepted)
         {
             Refuse(ref slot, check, partition);
-            return true;
+            return work;
         }
         // With LogAppendTime, the log sets the time again. It must be right here already, because the topic's setting may change until
         // then.
         if (check.NeedsNewTimestamp) RecordBatchEdit.SetTimestamp(bytes, check.TimestampType, check.MaxTimestamp);
         if (!RecordBatchHeader.TryRead(bytes, out slot.Header)) slot.Refuse(ErrorCode.CorruptMessage);
-        return true;
+        return work;
     }
 
     /// <summary>The new batch is in a buffer of the loop, so that it counts against the node's memory budget.</summary>

@@ -40,6 +40,9 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
 
     public int TimeoutMs { get; set; }
 
+    /// <summary>How many of the <see cref="Slots"/> <see cref="BatchPreparer"/> is done with.</summary>
+    public int CheckedSlots { get; set; }
+
     /// <summary>The partitions of the request.</summary>
     public Span<ProducePartition> Slots => _slots.AsSpan(0, _slotCount);
 
@@ -97,6 +100,16 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         foreach (ref ProducePartition slot in Slots) slot.Refuse(error);
     }
 
+    /// <summary>Returns true if a batch has grown, because its topic wants another codec.</summary>
+    public bool HasGrown()
+    {
+        foreach (ref readonly ProducePartition slot in Slots)
+        {
+            if (slot.Replacement?.Length > slot.RecordsLength) return true;
+        }
+        return false;
+    }
+
     /// <summary>Returns the batch of a partition, which is about to be staged. The response waits until it was appended.</summary>
     public NativeSlice Stage(in ProducePartition slot)
     {
@@ -108,7 +121,7 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     /// <summary>Responds as soon as no batch is staged or waiting. The handler calls it last.</summary>
     public void EndStaging() => CompleteOne();
 
-    /// <summary>Ends an operation whose request was malformed, without a response.</summary>
+    /// <summary>Ends an operation that has staged nothing, without a response.</summary>
     public void Discard() => Recycle();
 
     /// <inheritdoc/>
@@ -255,6 +268,7 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         _topicCount = 0;
         _slotCount = 0;
         _staged = 0;
+        CheckedSlots = 0;
         _context = null;
         pool.Return(this);
     }

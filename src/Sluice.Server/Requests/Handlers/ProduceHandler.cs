@@ -43,7 +43,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool)
     {
         long nowMs = operation.Context.Loop.Lane.NowMs;
         bool isQuick = !BatchPreparer.BelongsToPool(operation)
-            && BatchPreparer.TryCheckAll(operation, nowMs, loop.Scratch, BatchPreparer.LoopWorkLimit);
+            && BatchPreparer.TryCheckRest(operation, nowMs, loop.Scratch, BatchPreparer.LoopWorkLimit, finishesBatch: false);
         if (isQuick) return true;
         operation.Context.Mute(); // so that a later request can't overtake this one
         pool.Run(new PooledCheck(operation, loop, pool, nowMs));
@@ -62,10 +62,11 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool)
         operation.EndStaging();
     }
 
-    /// <summary>Checks the batches on a worker of the pool, then stages them on the loop.</summary>
+    /// <summary>Checks the batches on workers of the pool, in turns with other requests. Then it stages them on the loop.</summary>
     private sealed class PooledCheck(ProduceOperation operation, LoopState loop, BlockingPool pool, long nowMs) : IPoolWork, ILaneWork
     {
-        private long _workLimit = BatchPreparer.QuickWorkLimit;
+        private bool _isSlow;
+        private bool _lacksMemory;
 
         public void Run(BlockingPool.Worker worker)
         {
@@ -75,7 +76,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool)
             {
                 // A producer that waited for a response and has gone will send the records again, or report them as lost.
                 if (operation.Acks != 0 && context.Connection.IsClosed) operation.RefuseAll(ErrorCode.RequestTimedOut);
-                else isDone = BatchPreparer.TryCheckAll(operation, nowMs, worker.Scratch, _workLimit);
+                else isDone = BatchPreparer.TryCheckRest(operation, nowMs, worker.Scratch, BatchPreparer.QuickWorkLimit, _isSlow);
             }
             catch (Exception fault)
             {
@@ -83,19 +84,28 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool)
                 operation.RefuseAll(ErrorCode.UnknownServerError);
             }
             worker.Scratch.Clear();
-            if (isDone)
+
+            // A small request can grow to gigabytes, and its batches are only written together.
+            _lacksMemory = context.Loop.Memory.IsOverdrawn && operation.HasGrown();
+            if (isDone || _lacksMemory)
             {
                 context.Loop.Lane.Post(this);
                 return;
             }
-            _workLimit = long.MaxValue;
+            _isSlow = true;
             pool.RunBatches(this);
         }
 
         public void Run(Lane lane)
         {
             operation.Context.Unmute();
-            StageAll(operation, loop);
+            if (!_lacksMemory)
+            {
+                StageAll(operation, loop);
+                return;
+            }
+            operation.Context.Close(CloseReason.OutOfMemory); // with an error, later batches of the producer could overtake these
+            operation.Discard();
         }
     }
 }

@@ -1,0 +1,78 @@
+using Sluice.Protocol;
+using Sluice.Protocol.Compression;
+using Sluice.Protocol.Errors;
+using Sluice.Protocol.Messages;
+using Sluice.Protocol.Records;
+using Xunit;
+
+namespace Sluice.Tests.Server.Stepped;
+
+/// <summary>A small request with compressed batches can mean much work and much memory. Other clients must not suffer from that.</summary>
+public sealed class CompressedWorkTests
+{
+    private const int Partitions = 200;
+
+    private static readonly byte[] Megabyte =
+        Batches.Of(new RecordBatchSettings { Codec = CompressionType.Zstd }, Batches.NowMs, new string('a', 1_000_000));
+
+    [Fact]
+    public void A_loop_leaves_damaged_batches_to_the_pool_if_they_are_many()
+    {
+        SteppedNode node = SteppedNode.Running();
+        SteppedClient producer = node.Connect();
+        producer.CreateTopic("t", Partitions);
+        byte[] damaged = [.. Megabyte];
+        damaged[RecordBatchHeader.Size + 5]++; // the size of the content
+        RecordBatchEdit.SetChecksum(damaged);
+        node.Scheduler.Held = static lane => lane.StartsWith("pool-", StringComparison.Ordinal);
+
+        producer.Send(ApiKey.Produce, 12, ToAllPartitions(damaged));
+
+        Assert.Null(producer.TryReceive<ProduceResponse>(ApiKey.Produce, 12));
+        node.Scheduler.Held = null;
+        ProduceResponse response = producer.Receive<ProduceResponse>(ApiKey.Produce, 12);
+        Assert.All(response.Responses[0].PartitionResponses, static one => Assert.NotEqual(ErrorCode.None, (ErrorCode)one.ErrorCode));
+    }
+
+    [Fact]
+    public void Requests_with_much_work_take_turns()
+    {
+        SteppedNode node = SteppedNode.Running(options: new SteppedOptions { Loops = 1, Properties = [("num.io.threads", "1")] });
+        SteppedClient first = node.Connect("first");
+        SteppedClient second = node.Connect("second");
+        first.CreateTopic("t", Partitions);
+        node.Scheduler.Held = static lane => lane.StartsWith("pool-", StringComparison.Ordinal);
+        first.Send(ApiKey.Produce, 12, ToAllPartitions(Megabyte));
+        first.Settle();
+        second.Send(ApiKey.Produce, 12, ToAllPartitions(Megabyte, count: 20));
+        second.Settle();
+
+        node.Scheduler.Held = null;
+
+        Assert.Equal(0, second.Receive<ProduceResponse>(ApiKey.Produce, 12).Responses[0].PartitionResponses[0].BaseOffset);
+        ProduceResponse response = first.Receive<ProduceResponse>(ApiKey.Produce, 12);
+        Assert.All(response.Responses[0].PartitionResponses, static one => Assert.Equal(one.Index < 20 ? 1 : 0, one.BaseOffset));
+    }
+
+    [Fact]
+    public void A_request_that_grows_beyond_the_memory_writes_nothing_and_loses_its_connection()
+    {
+        SteppedNode node = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 256 << 20 });
+        SteppedClient producer = node.Connect();
+        producer.CreateTopic("t", Partitions, ("compression.type", "uncompressed"));
+
+        producer.Send(ApiKey.Produce, 12, ToAllPartitions(Megabyte));
+        producer.Settle();
+
+        Assert.True(producer.IsClosed);
+        Assert.Equal(0, node.Node!.Network.Loops.Sum(static loop => loop.Buffers.RentedBytes));
+        Assert.Equal(0, node.Connect().Produce("t", 0, Megabyte).BaseOffset);
+    }
+
+    private static ProduceRequest ToAllPartitions(byte[] batch, int count = Partitions)
+    {
+        ProduceRequest request = SteppedRequests.ProduceOf("t", 0, batch);
+        for (int i = 1; i < count; i++) request.TopicData[0].PartitionData.Add(new() { Index = i, Records = batch });
+        return request;
+    }
+}
