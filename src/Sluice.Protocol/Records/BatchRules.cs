@@ -7,6 +7,9 @@ namespace Sluice.Protocol.Records;
 /// </summary>
 public readonly record struct BatchRules
 {
+    /// <summary>No batch is accepted whose records take more than this, so that compaction and look-ups can read each one.</summary>
+    public const int MaxDecompressedBytes = 256 << 20;
+
     private const int MinTopicDecompressionLimit = 64 * 1024 * 1024;
 
     /// <summary>Creates rules with Kafka's defaults and the time 0.</summary>
@@ -54,5 +57,6 @@ public readonly record struct BatchRules
     public int DecompressionLimit => Math.Min(CallerDecompressionLimit, TopicDecompressionLimit);
 
     /// <summary>16 × <see cref="MaxMessageBytes"/>, but at least 64 MiB if there is so much memory.</summary>
-    private int TopicDecompressionLimit => (int)Math.Min(MaxPlainBytes, Math.Max(16L * MaxMessageBytes, MinTopicDecompressionLimit));
+    private int TopicDecompressionLimit =>
+        (int)Math.Min(MaxPlainBytes, Math.Clamp(16L * MaxMessageBytes, MinTopicDecompressionLimit, MaxDecompressedBytes));
 }

@@ -18,10 +18,7 @@ internal sealed class BatchFilter(
     long expiryNowMs, long deleteRetentionMs)
     : IDisposable
 {
-    /// <summary>A batch with more decompressed bytes cannot be compacted.</summary>
-    public const int MaxPlainBytes = 256 << 20;
-
-    private readonly BoundedBuffer _plain = new(MaxPlainBytes);
+    private readonly BoundedBuffer _plain = new(BatchRules.MaxDecompressedBytes);
     private readonly BoundedBuffer _output = new(int.MaxValue);
     private readonly RecordBatchBuilder _builder = new(new RecordBatchSettings());
     private readonly List<bool> _stays = [];
@@ -80,8 +77,10 @@ internal sealed class BatchFilter(
     /// <summary>Reads the records of a batch. Throws <see cref="CompactionException"/> if they cannot be decompressed.</summary>
     internal static RecordReader Open(in RecordBatchView batch, BoundedBuffer plain)
     {
-        if (batch.OpenRecords(plain, out RecordReader records) == CodecStatus.Ok) return records;
-        throw new CompactionException($"the records at offset {batch.Header.BaseOffset} cannot be decompressed");
+        CodecStatus status = batch.OpenRecords(plain, out RecordReader records);
+        if (status == CodecStatus.Ok) return records;
+        string problem = status == CodecStatus.TooLarge ? $"take more than {plain.Limit} bytes" : "cannot be decompressed";
+        throw new CompactionException($"the records at offset {batch.Header.BaseOffset} {problem}");
     }
 
     /// <summary>Throws <see cref="CompactionException"/> if a reader has ended before the end of its batch.</summary>

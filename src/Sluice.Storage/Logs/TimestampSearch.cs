@@ -11,8 +11,6 @@ namespace Sluice.Storage.Logs;
 /// </summary>
 public sealed class TimestampSearch
 {
-    private const int MaxPlainBytes = 256 << 20;
-
     private readonly LogState _state;
     private readonly LogSegment[] _segments;
     private readonly long _logStartOffset;
@@ -162,8 +160,14 @@ public sealed class TimestampSearch
     private static OffsetAtTimestamp? FindInBatch(ReadOnlySpan<byte> bytes, long timestampMs, long fromOffset, bool isExact)
     {
         if (!RecordBatchView.TryRead(bytes, out RecordBatchView view)) return null;
-        using var scratch = new BoundedBuffer(MaxPlainBytes);
-        if (view.OpenRecords(scratch, out RecordReader records) != CodecStatus.Ok) return null;
+        using var scratch = new BoundedBuffer(BatchRules.MaxDecompressedBytes);
+        if (view.OpenRecords(scratch, out RecordReader records) != CodecStatus.Ok)
+        {
+            // The header says that the record is in this batch. A consumer that begins too early misses nothing.
+            RecordBatchHeader header = view.Header;
+            return new OffsetAtTimestamp(Math.Max(header.BaseOffset, fromOffset), header.MaxTimestamp, header.PartitionLeaderEpoch);
+        }
+
         while (records.Read())
         {
             if (records.Offset < fromOffset) continue;
@@ -176,7 +180,7 @@ public sealed class TimestampSearch
 
     private static OffsetAtTimestamp? FindInLegacy(ReadOnlySpan<byte> bytes, long timestampMs, long fromOffset)
     {
-        using var scratch = new BoundedBuffer(MaxPlainBytes);
+        using var scratch = new BoundedBuffer(BatchRules.MaxDecompressedBytes);
         return LegacyMessageSet.TryFind(bytes, fromOffset, timestampMs, scratch, out long offset, out long foundMs)
             ? new OffsetAtTimestamp(offset, foundMs, -1)
             : null;

@@ -161,6 +161,10 @@ public class BatchValidatorTests
     }
 
     [Fact]
+    public void No_topic_accepts_more_than_compaction_can_read() =>
+        Assert.Equal(BatchRules.MaxDecompressedBytes, (Rules with { MaxMessageBytes = int.MaxValue }).DecompressionLimit);
+
+    [Fact]
     public void Snappy_must_not_have_a_second_header()
     {
         byte[] batch = Batches.Simple(3, CompressionType.Snappy);

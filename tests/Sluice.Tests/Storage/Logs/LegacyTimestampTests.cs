@@ -1,10 +1,11 @@
+using Sluice.Protocol.Records;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
 using Xunit;
 
 namespace Sluice.Tests.Storage.Logs;
 
-/// <summary>Look-ups by timestamp in logs that brokers before Kafka 0.11 wrote.</summary>
+/// <summary>Look-ups by timestamp in logs that other brokers wrote, such as those before Kafka 0.11.</summary>
 public sealed class LegacyTimestampTests
 {
     [Theory]
@@ -37,6 +38,18 @@ public sealed class LegacyTimestampTests
             LegacyMessages.Message(0, 0, 0, -1, [1]), LegacyMessages.Message(1, 1, 0, 20, [1]), LegacyMessages.Message(0, 2, 0, -1, [1]));
         Assert.Equal(new OffsetAtTimestamp(1, 20, -1), fixture.Log.SearchTimestamp(0).Run());
         Assert.Null(fixture.Log.SearchTimestamp(21).Run());
+    }
+
+    [Fact]
+    public void A_batch_that_cannot_be_decompressed_is_not_passed_over()
+    {
+        using var builder = new RecordBatchBuilder(new RecordBatchSettings());
+        builder.Append(100, null, [1]);
+        byte[] batch = builder.Build();
+        RecordBatchEdit.SetPayload(batch, CompressionType.Gzip);
+        using LogFixture fixture = With(batch);
+
+        Assert.Equal(0, fixture.Log.SearchTimestamp(50).Run()?.Offset);
     }
 
     private static LogFixture With(params byte[][] messages)
