@@ -16,6 +16,8 @@ internal static unsafe class ZstdCodec
     private const ulong MaxWindowSize = 1UL << 27;
 
     private const int MaxBlockSize = 128 * 1024;
+    private const int FirstRoom = 2 << 20;
+    private const ulong UnknownSize = ulong.MaxValue;
 
     /// <summary>For large input, higher levels need up to 700 MB of memory.</summary>
     private const int HighestLevelForLarge = 12;
@@ -76,36 +78,51 @@ internal static unsafe class ZstdCodec
 
             // A frame can announce any content size. The size that its blocks can reach keeps a small frame from reserving much memory.
             ulong needed = Math.Min(Methods.ZSTD_decompressBound(start, size), size / MinCompressedBlockSize * MaxBlockSize);
-            int room = (int)Math.Min(needed, (ulong)(into.Limit - into.Length));
-            into.TryReserve(room);
+            int most = (int)Math.Min(needed, (ulong)(into.Limit - into.Length));
 
-            // The streaming decoder is new for each batch, because a used one may have room for a larger window.
-            int? written = (ulong)room > header.windowSize
-                ? DecompressThroughWindow(streaming ??= new Decompressor(), frame, into.Free[..room])
-                : DecompressAtOnce(start, size, into.Free[..room]);
-            if (written is null) return (ulong)room < needed ? CodecStatus.TooLarge : CodecStatus.Malformed;
-            into.Advance(written.Value);
-            return CodecStatus.Ok;
+            // Without a content size, empty blocks would count as full ones. So the room grows only while the records need more.
+            long guess = header.frameContentSize == UnknownSize ? Math.Max(FirstRoom, 8L * frame.Length) : most;
+            for (int room = (int)Math.Min(guess, most); ; room = (int)Math.Min(2L * room, most))
+            {
+                into.TryReserve(room);
+                OperationStatus status = (ulong)room > header.windowSize
+                    ? DecompressThroughWindow(ref streaming, frame, into.Free[..room], out int written)
+                    : DecompressAtOnce(start, size, into.Free[..room], out written);
+                if (status == OperationStatus.Done)
+                {
+                    into.Advance(written);
+                    return CodecStatus.Ok;
+                }
+                if (status != OperationStatus.DestinationTooSmall) return CodecStatus.Malformed;
+                if (room == most) return (ulong)room < needed ? CodecStatus.TooLarge : CodecStatus.Malformed;
+            }
         }
     }
 
-    private static int? DecompressAtOnce(byte* frame, nuint size, Span<byte> into)
+    private static OperationStatus DecompressAtOnce(byte* frame, nuint size, Span<byte> into, out int written)
     {
         ZstdContexts contexts = ZstdContexts.Rent();
-        nuint written;
-        fixed (byte* to = into) written = Methods.ZSTD_decompressDCtx(contexts.Decompressor, to, (nuint)into.Length, frame, size);
+        nuint result;
+        fixed (byte* to = into) result = Methods.ZSTD_decompressDCtx(contexts.Decompressor, to, (nuint)into.Length, frame, size);
         ZstdContexts.Return(contexts);
-        return Methods.ZSTD_isError(written) ? null : (int)written;
+        written = (int)result;
+        if (!Methods.ZSTD_isError(result)) return OperationStatus.Done;
+        bool needsRoom = Methods.ZSTD_getErrorCode(result) == ZSTD_ErrorCode.ZSTD_error_dstSize_tooSmall;
+        return needsRoom ? OperationStatus.DestinationTooSmall : OperationStatus.InvalidData;
     }
 
     /// <summary>
     /// Decompresses as Java's client does, which keeps only the window. In one call, a match could reach further back, and Java consumers
-    /// would fail at a batch that was accepted.
+    /// would fail at a batch that was accepted. Each batch gets a new decoder, because a used one may have room for a larger window.
     /// </summary>
-    private static int? DecompressThroughWindow(Decompressor decompressor, ReadOnlySpan<byte> frame, Span<byte> into)
+    private static OperationStatus DecompressThroughWindow(
+        ref Decompressor? decoder, ReadOnlySpan<byte> frame, Span<byte> into, out int written)
     {
+        decoder ??= new Decompressor();
+        decoder.ResetStream();
+
         // If the library gets the whole frame at once, it does without the window.
-        decompressor.UnwrapStream(frame[..1], into, out _, out _);
-        return decompressor.UnwrapStream(frame[1..], into, out _, out int written) == OperationStatus.Done ? written : null;
+        decoder.UnwrapStream(frame[..1], into, out _, out _);
+        return decoder.UnwrapStream(frame[1..], into, out _, out written);
     }
 }

@@ -1,6 +1,8 @@
 using System.IO.Hashing;
 using Sluice.Protocol.Compression;
 using Xunit;
+using ZstdSharp;
+using ZstdSharp.Unsafe;
 
 namespace Sluice.Tests.Protocol.Compression;
 
@@ -71,6 +73,36 @@ public class ZstdTests
     {
         byte[] plain = SampleBytes.Text(new Random(1), 1_500_000);
         byte[] frame = CodecTests.Compress(CompressionType.Zstd, plain, level: 1); // with a window of 512 KiB
+        using var exact = new BoundedBuffer(plain.Length);
+        using var tight = new BoundedBuffer(plain.Length - 1);
+
+        Assert.Equal(CodecStatus.Ok, Codecs.Decompress(CompressionType.Zstd, frame, exact));
+        Assert.True(exact.Written.SequenceEqual(plain));
+        Assert.Equal(CodecStatus.TooLarge, Codecs.Decompress(CompressionType.Zstd, frame, tight));
+    }
+
+    [Fact]
+    public void Empty_blocks_reserve_no_memory()
+    {
+        byte[] emptyCompressedBlock = [0x14, 0, 0, 0, 0];
+        byte[] frame = [.. Header, 0x88, .. Enumerable.Repeat(emptyCompressedBlock, 2000).SelectMany(static b => b), .. LastBlock];
+        using var into = new BoundedBuffer(256 << 20);
+
+        Assert.Equal(CodecStatus.Ok, Codecs.Decompress(CompressionType.Zstd, frame, into));
+        Assert.InRange(into.Free.Length, 0, 2 << 20);
+    }
+
+    [Theory]
+    [InlineData(19)]
+    [InlineData(22)]
+    [InlineData(27)]
+    public void A_frame_without_a_content_size_gets_as_much_room_as_it_needs(int windowLog)
+    {
+        byte[] plain = [.. Enumerable.Repeat(SampleBytes.Text(new Random(2), 10_007), 900).SelectMany(static b => b)];
+        using var compressor = new Compressor();
+        compressor.SetParameter(ZSTD_cParameter.ZSTD_c_contentSizeFlag, 0);
+        compressor.SetParameter(ZSTD_cParameter.ZSTD_c_windowLog, windowLog);
+        byte[] frame = compressor.Wrap(plain).ToArray();
         using var exact = new BoundedBuffer(plain.Length);
         using var tight = new BoundedBuffer(plain.Length - 1);
 
