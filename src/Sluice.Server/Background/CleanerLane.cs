@@ -16,9 +16,13 @@ internal sealed class CleanerLane
     /// <summary>The longest pause, so that other settings take effect soon.</summary>
     private const int MaxPauseMs = 1_000;
 
+    /// <summary>How long a log whose compaction was given up comes after all others. It could fail each time, and starve them.</summary>
+    private const int PostponedMs = 600_000;
+
     private readonly LogCleaner _cleaner;
     private readonly ActionTimer _timer;
     private readonly List<(Partition Partition, LogDirtiness Dirtiness)> _due = [];
+    private readonly Dictionary<Partition, Instant> _postponedAt = [];
     private int _awaited;
     private double _maxDirtyRatio;
     private bool _isWorking;
@@ -106,8 +110,12 @@ internal sealed class CleanerLane
 
         if (_awaited > 0 || !_isWorking) return;
         _cleaner.OnMeasured(Lane.Now, _maxDirtyRatio);
-        _due.Sort(static (left, right) => right.Dirtiness.Urgency.CompareTo(left.Dirtiness.Urgency));
-        foreach ((Partition due, _) in _due)
+        foreach ((Partition postponed, Instant at) in _postponedAt)
+        {
+            if (Lane.Now.MsSince(at) > PostponedMs) _postponedAt.Remove(postponed);
+        }
+
+        foreach ((Partition due, _) in _due.OrderBy(PostponementOf).ThenByDescending(static one => one.Dirtiness.Urgency))
         {
             if (due.Log is null || !_cleaner.TryTake(due)) continue;
             Begin(due);
@@ -116,6 +124,9 @@ internal sealed class CleanerLane
 
         Rest();
     }
+
+    private long PostponementOf((Partition Partition, LogDirtiness Dirtiness) due) =>
+        _postponedAt.TryGetValue(due.Partition, out Instant at) ? at.Nanoseconds : long.MinValue;
 
     private void Begin(Partition partition)
     {
@@ -213,6 +224,10 @@ internal sealed class CleanerLane
         {
             _cleaner.SetAside(_partition!);
             _partition = null; // so that it is not returned
+        }
+        else
+        {
+            _postponedAt[_partition!] = Lane.Now;
         }
 
         Drop();

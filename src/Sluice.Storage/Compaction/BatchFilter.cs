@@ -15,7 +15,7 @@ namespace Sluice.Storage.Compaction;
 /// </summary>
 internal sealed class BatchFilter(
     NewestOffsets newest, TransactionScan transactions, IReadOnlyDictionary<long, LiveProducer> producers, long nowMs,
-    long expiryNowMs, long deleteRetentionMs)
+    long expiryNowMs, long deleteRetentionMs, IoMeter meter)
     : IDisposable
 {
     private readonly BoundedBuffer _plain = new(BatchRules.MaxDecompressedBytes);
@@ -75,9 +75,10 @@ internal sealed class BatchFilter(
         : throw new CompactionException("it contains messages of format 0 or 1, which brokers wrote before Kafka 0.11");
 
     /// <summary>Reads the records of a batch. Throws <see cref="CompactionException"/> if they cannot be decompressed.</summary>
-    internal static RecordReader Open(in RecordBatchView batch, BoundedBuffer plain)
+    internal static RecordReader Open(in RecordBatchView batch, BoundedBuffer plain, IoMeter meter)
     {
         CodecStatus status = batch.OpenRecords(plain, out RecordReader records);
+        if (batch.Header.Codec != CompressionType.None) meter.AddDecompressed(plain.Length);
         if (status == CodecStatus.Ok) return records;
         string problem = status == CodecStatus.TooLarge ? $"take more than {plain.Limit} bytes" : "cannot be decompressed";
         throw new CompactionException($"the records at offset {batch.Header.BaseOffset} {problem}");
@@ -110,7 +111,7 @@ internal sealed class BatchFilter(
     /// <summary>Returns true for the marker of a transaction whose data is gone. Other control batches never are.</summary>
     private bool IsEmptyTransaction(in RecordBatchView batch)
     {
-        RecordReader records = Open(in batch, _plain);
+        RecordReader records = Open(in batch, _plain, meter);
         return records.Read() && ControlRecord.TryReadKey(records.Key, out ControlRecordType type)
             && type is ControlRecordType.Abort or ControlRecordType.Commit
             && transactions.EndsWithoutData(batch.Header);
@@ -124,7 +125,7 @@ internal sealed class BatchFilter(
         int left = 0;
         hasTombstone = false;
         _stays.Clear();
-        RecordReader records = Open(in batch, _plain);
+        RecordReader records = Open(in batch, _plain, meter);
         for (long previous = header.BaseOffset - 1; records.Read(); previous = records.Offset)
         {
             ThrowIfOutOfOrder(records.Offset, previous, in header);
@@ -162,7 +163,7 @@ internal sealed class BatchFilter(
             DeleteHorizonMs = horizonMs,
             LastOffsetDelta = header.LastOffsetDelta,
         });
-        RecordReader records = Open(in batch, _plain);
+        RecordReader records = Open(in batch, _plain, meter);
         for (int i = 0; records.Read(); i++)
         {
             if (header.IsControl || _stays[i]) _builder.Append(in records);

@@ -11,6 +11,9 @@ internal sealed class IoMeter
     /// <summary>Counts bytes that were written. The step ends with the next read.</summary>
     public void AddWritten(int bytes) => Bytes += bytes;
 
+    /// <summary>Brings the end of the step nearer, because a small batch can take long to decompress.</summary>
+    public void AddDecompressed(int bytes) => _stepEnd -= bytes;
+
     /// <summary>Counts bytes that were read. Returns true if the step has done enough, and the caller must end it.</summary>
     public bool AddRead(int bytes)
     {

@@ -39,7 +39,7 @@ internal sealed class KeyReader(CompactionPlan plan, NewestOffsets newest, IoMet
         RecordBatchView batch = BatchFilter.Read(bytes);
         if (!batch.Header.IsControl && !_transactions.IsAborted(batch.Header))
         {
-            RecordReader records = BatchFilter.Open(in batch, _plain);
+            RecordReader records = BatchFilter.Open(in batch, _plain, meter);
             for (long previous = batch.Header.BaseOffset - 1; records.Read(); previous = records.Offset)
             {
                 BatchFilter.ThrowIfOutOfOrder(records.Offset, previous, batch.Header);

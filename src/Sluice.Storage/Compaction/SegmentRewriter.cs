@@ -12,7 +12,8 @@ namespace Sluice.Storage.Compaction;
 internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest, int bufferBytes, IoMeter meter) : IDisposable
 {
     private readonly BatchFilter _filter = new(
-        newest, new TransactionScan(plan.Aborted), plan.Producers, plan.NowMs, plan.ExpiryNowMs, plan.State.Settings.DeleteRetentionMs);
+        newest, new TransactionScan(plan.Aborted), plan.Producers, plan.NowMs, plan.ExpiryNowMs, plan.State.Settings.DeleteRetentionMs,
+        meter);
 
     private readonly byte[] _buffer = new byte[Math.Clamp(bufferBytes, 1 << 12, 1 << 24)];
     private readonly Queue<long> _unreadSnapshots = new();

@@ -499,4 +499,16 @@ public sealed class LogCompactionTests
     {
         public DiskFault Before(in DiskOperation operation) => throw new OutOfMemoryException();
     }
+
+    [Fact]
+    public void Small_batches_that_take_long_to_decompress_end_a_step()
+    {
+        using var log = new KeyedLog();
+        for (int i = 0; i < 5; i++) log.Write(CompressionType.Zstd, $"k{i}={new string('a', 2_000_000)}");
+        log.Roll();
+
+        using LogCompaction compaction = log.Log.BeginCompaction(KeyedLog.Roomy, KeyedLog.Now, KeyedLog.Now)!;
+
+        Assert.Equal(CompactionStep.Continue, compaction.Advance());
+    }
 }

@@ -288,6 +288,26 @@ public sealed class LogCleanerTests
         Assert.Equal(64 << 20, CleanerSettings.Of(defaults, lanes: 2, maxTableBytes: 1L << 30).Limits.MapBytes);
     }
 
+    [Fact]
+    public void A_log_whose_compaction_always_lacks_memory_does_not_starve_others()
+    {
+        SteppedNode node = SteppedNode.Running(options: new SteppedOptions
+        {
+            Properties = [.. Eager.Properties, ("log.cleaner.threads", "1")],
+            Faults = new NoMemoryFor("/hungry-0/"),
+        });
+        SteppedClient client = node.Connect();
+        foreach (string topic in (string[])["hungry", "c"])
+        {
+            client.CreateTopic(topic, 1, ("cleanup.policy", "compact"));
+            for (int i = 0; i < 10; i++) Write(node, client, topic, "k", $"{i}");
+        }
+
+        node.RunFor(10_000);
+
+        Assert.InRange(client.ReadAll("c").Count, 1, 3);
+    }
+
     private long CleanerOffset()
     {
         long offset = -1;
@@ -313,5 +333,13 @@ public sealed class LogCleanerTests
         node.RunFor(600);
         builder.AppendSpans(node.NowMs, Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(value ?? ""), valueIsNull: value is null);
         Assert.Equal(ErrorCode.None, (ErrorCode)client.Produce(topic, 0, builder.Build()).ErrorCode);
+    }
+
+    private sealed class NoMemoryFor(string folder) : IDiskFaults
+    {
+        public DiskFault Before(in DiskOperation operation) =>
+            operation.Kind == DiskOperationKind.Read && operation.Path.Contains(folder, StringComparison.Ordinal)
+                ? throw new InsufficientMemoryException()
+                : default;
     }
 }
