@@ -17,7 +17,6 @@ internal static unsafe class ZstdCodec
 
     private const int MaxBlockSize = 128 * 1024;
     private const int FirstRoom = 2 << 20;
-    private const ulong UnknownSize = ulong.MaxValue;
 
     /// <summary>For large input, higher levels need up to 700 MB of memory.</summary>
     private const int HighestLevelForLarge = 12;
@@ -80,9 +79,8 @@ internal static unsafe class ZstdCodec
             ulong needed = Math.Min(Methods.ZSTD_decompressBound(start, size), size / MinCompressedBlockSize * MaxBlockSize);
             int most = (int)Math.Min(needed, (ulong)(into.Limit - into.Length));
 
-            // Without a content size, empty blocks would count as full ones. So the room grows only while the records need more.
-            long guess = header.frameContentSize == UnknownSize ? Math.Max(FirstRoom, 8L * frame.Length) : most;
-            for (int room = (int)Math.Min(guess, most); ; room = (int)Math.Min(2L * room, most))
+            // The blocks may be empty, and the content size may be false. So the room grows only while the records need more.
+            for (int room = Math.Min(FirstRoom, most); ; room = (int)Math.Min(4L * room, most))
             {
                 into.TryReserve(room);
                 OperationStatus status = (ulong)room > header.windowSize

@@ -56,6 +56,10 @@ public readonly record struct BatchRules
     /// <summary>The limit for the decompressed records of a batch.</summary>
     public int DecompressionLimit => Math.Min(CallerDecompressionLimit, TopicDecompressionLimit);
 
+    /// <summary>Returns false if the records could grow beyond the limit when compaction writes their timestamps again.</summary>
+    internal bool LeavesRoomForCompaction(int plainBytes, int recordCount) =>
+        plainBytes + (10L * recordCount) <= Math.Min(MaxPlainBytes, MaxDecompressedBytes);
+
     /// <summary>16 × <see cref="MaxMessageBytes"/>, but at least 64 MiB if there is so much memory.</summary>
     private int TopicDecompressionLimit =>
         (int)Math.Min(MaxPlainBytes, Math.Clamp(16L * MaxMessageBytes, MinTopicDecompressionLimit, MaxDecompressedBytes));

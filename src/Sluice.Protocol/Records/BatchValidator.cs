@@ -34,8 +34,8 @@ public static class BatchValidator
             scratch.Clear(rules.DecompressionLimit);
             switch (Codecs.Decompress(header.Codec, payload, scratch))
             {
-                case CodecStatus.Ok: break;
-                case CodecStatus.TooLarge:
+                case CodecStatus.Ok when rules.LeavesRoomForCompaction(scratch.Length, Math.Min(header.RecordCount, scratch.Length)): break;
+                case CodecStatus.Ok or CodecStatus.TooLarge:
                     return BatchVerdict.Refuse(ErrorCode.MessageTooLarge, "The batch is too large when decompressed.");
                 default:
                     return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch cannot be decompressed.");

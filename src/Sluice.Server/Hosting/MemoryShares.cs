@@ -1,3 +1,5 @@
+using Sluice.Protocol.Records;
+
 namespace Sluice.Server.Hosting;
 
 /// <summary>
@@ -16,6 +18,12 @@ internal readonly record struct MemoryShares(long MachineBytes)
 
     /// <summary>The records of compressed batches while they are checked. All lanes that do so divide this among themselves.</summary>
     public long PlainBatches => MachineBytes / 8;
+
+    /// <summary>
+    /// The records of one stored batch, while a look-up or compaction reads them. This is no share of its own: it is at least as much as a
+    /// lane accepts from a producer, and only batches of other nodes need more.
+    /// </summary>
+    public int StoredBatch => (int)Math.Min(BatchRules.MaxDecompressedBytes, PlainBatches / 2);
 
     /// <summary>Segments, and the indexes of active ones.</summary>
     public long Segments => MachineBytes / 16;

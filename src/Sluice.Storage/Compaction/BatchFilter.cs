@@ -13,12 +13,11 @@ namespace Sluice.Storage.Compaction;
 /// </list>
 /// Does no I/O.
 /// </summary>
-internal sealed class BatchFilter(
-    NewestOffsets newest, TransactionScan transactions, IReadOnlyDictionary<long, LiveProducer> producers, long nowMs,
-    long expiryNowMs, long deleteRetentionMs, IoMeter meter)
-    : IDisposable
+internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoMeter meter) : IDisposable
 {
-    private readonly BoundedBuffer _plain = new(BatchRules.MaxDecompressedBytes);
+    private readonly TransactionScan _transactions = new(plan.Aborted);
+    private readonly long _deleteRetentionMs = plan.State.Settings.DeleteRetentionMs;
+    private readonly BoundedBuffer _plain = new(plan.State.Directory.MaxPlainBytes);
     private readonly BoundedBuffer _output = new(int.MaxValue);
     private readonly RecordBatchBuilder _builder = new(new RecordBatchSettings());
     private readonly List<bool> _stays = [];
@@ -49,11 +48,11 @@ internal sealed class BatchFilter(
             bool isNeeded = OpenInSnapshots.Remove(batch.Header.ProducerId) || isRecent;
             if (!IsEmptyTransaction(in batch) || isNeeded) return BatchOutcome.Kept;
             if (!batch.Header.HasDeleteHorizon) return Rewrite(in batch, setHorizon: true);
-            if (expiryNowMs < batch.Header.BaseTimestamp) return BatchOutcome.Kept;
+            if (plan.ExpiryNowMs < batch.Header.BaseTimestamp) return BatchOutcome.Kept;
             return mustStay ? Empty(in batch, keepsProducer: false) : BatchOutcome.Dropped;
         }
 
-        bool isAborted = transactions.IsAborted(batch.Header);
+        bool isAborted = _transactions.IsAborted(batch.Header);
         bool hasTombstone = false;
         int left = isAborted || batch.Header.RecordCount == 0 ? 0 : Choose(in batch, out hasTombstone);
         if (left == 0) return isRecent || mustStay ? Empty(in batch, isRecent) : BatchOutcome.Dropped;
@@ -102,7 +101,7 @@ internal sealed class BatchFilter(
 
     private bool IsRecentOfProducer(in RecordBatchHeader header)
     {
-        if (!header.HasProducerId || !producers.TryGetValue(header.ProducerId, out LiveProducer producer)) return false;
+        if (!header.HasProducerId || !plan.Producers.TryGetValue(header.ProducerId, out LiveProducer producer)) return false;
         return producer.OldestBatchOffset >= 0
             ? !header.IsControl && header.LastOffset >= producer.OldestBatchOffset
             : header.IsControl && header.ProducerEpoch == producer.Epoch;
@@ -114,14 +113,14 @@ internal sealed class BatchFilter(
         RecordReader records = Open(in batch, _plain, meter);
         return records.Read() && ControlRecord.TryReadKey(records.Key, out ControlRecordType type)
             && type is ControlRecordType.Abort or ControlRecordType.Commit
-            && transactions.EndsWithoutData(batch.Header);
+            && _transactions.EndsWithoutData(batch.Header);
     }
 
     /// <summary>Notes for each record whether it stays, and returns how many do.</summary>
     private int Choose(in RecordBatchView batch, out bool hasTombstone)
     {
         RecordBatchHeader header = batch.Header;
-        bool mayDropTombstones = header.HasDeleteHorizon && expiryNowMs >= header.BaseTimestamp;
+        bool mayDropTombstones = header.HasDeleteHorizon && plan.ExpiryNowMs >= header.BaseTimestamp;
         int left = 0;
         hasTombstone = false;
         _stays.Clear();
@@ -147,7 +146,7 @@ internal sealed class BatchFilter(
     {
         RecordBatchHeader header = batch.Header;
         long? horizonMs = header.HasDeleteHorizon ? header.BaseTimestamp : null;
-        if (setHorizon) horizonMs = nowMs + Math.Min(deleteRetentionMs, long.MaxValue - nowMs);
+        if (setHorizon) horizonMs = plan.NowMs + Math.Min(_deleteRetentionMs, long.MaxValue - plan.NowMs);
         _builder.Reset(new RecordBatchSettings
         {
             BaseOffset = header.BaseOffset,

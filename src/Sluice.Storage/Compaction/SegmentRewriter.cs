@@ -11,10 +11,7 @@ namespace Sluice.Storage.Compaction;
 /// </summary>
 internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest, int bufferBytes, IoMeter meter) : IDisposable
 {
-    private readonly BatchFilter _filter = new(
-        newest, new TransactionScan(plan.Aborted), plan.Producers, plan.NowMs, plan.ExpiryNowMs, plan.State.Settings.DeleteRetentionMs,
-        meter);
-
+    private readonly BatchFilter _filter = new(plan, newest, meter);
     private readonly byte[] _buffer = new byte[Math.Clamp(bufferBytes, 1 << 12, 1 << 24)];
     private readonly Queue<long> _unreadSnapshots = new();
     private CleanedSegment? _cleaned;

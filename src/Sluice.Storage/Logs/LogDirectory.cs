@@ -36,6 +36,7 @@ public sealed class LogDirectory : IDisposable
         Files = services.Files;
         IndexBudget = services.Indexes;
         ProducerBudget = services.Producers;
+        MaxPlainBytes = services.MaxPlainBytes;
         _interleave = services.Interleave;
         Random = services.Random;
         Properties = properties;
@@ -62,6 +63,9 @@ public sealed class LogDirectory : IDisposable
 
     /// <summary>The limit for the memory of the producers that all logs of the node remember.</summary>
     public ProducerBudget ProducerBudget { get; }
+
+    /// <inheritdoc cref="LogDirectoryServices.MaxPlainBytes"/>
+    internal int MaxPlainBytes { get; }
 
     /// <summary>The node's source of randomness.</summary>
     internal IRandomSource Random { get; }

@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Producers;
@@ -18,4 +19,7 @@ public sealed record LogDirectoryServices(IDisk Disk, FileLeases Files, IndexBud
 
     /// <summary>The limit for the memory of producers.</summary>
     public ProducerBudget Producers { get; init; } = ProducerBudget.Unlimited;
+
+    /// <summary>The most bytes to which a look-up or compaction decompresses a batch.</summary>
+    public int MaxPlainBytes { get; init; } = BatchRules.MaxDecompressedBytes;
 }

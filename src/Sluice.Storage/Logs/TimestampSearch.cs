@@ -138,12 +138,12 @@ public sealed class TimestampSearch
             {
                 int size = SizeOf(segment);
                 using var batches = new SegmentBatches(file, segment.BaseOffset, Math.Clamp(start, 0, size), size, checkSums: false);
-                while (batches.MoveNext())
+                for (long next = segment.BaseOffset; batches.MoveNext(); next = batches.Current.LastOffset + 1)
                 {
                     BatchEntry batch = batches.Current;
                     if (batch.LastOffset < fromOffset || batch.MaxTimestampMs < timestampMs) continue;
                     OffsetAtTimestamp? record = batch.Magic < RecordBatchHeader.CurrentMagic
-                        ? FindInLegacy(batches.Bytes, timestampMs, fromOffset)
+                        ? FindInLegacy(batches.Bytes, timestampMs, Math.Max(fromOffset, next))
                         : FindInBatch(batches.Bytes, timestampMs, fromOffset, isExact);
                     if (record is not null) return record;
                 }
@@ -157,10 +157,10 @@ public sealed class TimestampSearch
         }
     }
 
-    private static OffsetAtTimestamp? FindInBatch(ReadOnlySpan<byte> bytes, long timestampMs, long fromOffset, bool isExact)
+    private OffsetAtTimestamp? FindInBatch(ReadOnlySpan<byte> bytes, long timestampMs, long fromOffset, bool isExact)
     {
         if (!RecordBatchView.TryRead(bytes, out RecordBatchView view)) return null;
-        using var scratch = new BoundedBuffer(BatchRules.MaxDecompressedBytes);
+        using var scratch = new BoundedBuffer(_state.Directory.MaxPlainBytes);
         if (view.OpenRecords(scratch, out RecordReader records) != CodecStatus.Ok)
         {
             // The header says that the record is in this batch. A consumer that begins too early misses nothing.
@@ -178,9 +178,9 @@ public sealed class TimestampSearch
         return null;
     }
 
-    private static OffsetAtTimestamp? FindInLegacy(ReadOnlySpan<byte> bytes, long timestampMs, long fromOffset)
+    private OffsetAtTimestamp? FindInLegacy(ReadOnlySpan<byte> bytes, long timestampMs, long fromOffset)
     {
-        using var scratch = new BoundedBuffer(BatchRules.MaxDecompressedBytes);
+        using var scratch = new BoundedBuffer(_state.Directory.MaxPlainBytes);
         return LegacyMessageSet.TryFind(bytes, fromOffset, timestampMs, scratch, out long offset, out long foundMs)
             ? new OffsetAtTimestamp(offset, foundMs, -1)
             : null;

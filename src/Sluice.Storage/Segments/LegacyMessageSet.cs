@@ -23,7 +23,7 @@ internal static class LegacyMessageSet
 
     /// <summary>
     /// Finds the first record from <paramref name="fromOffset"/> on whose timestamp is at least <paramref name="timestampMs"/>. Returns
-    /// false if there is none, or if the message cannot be read.
+    /// false if there is none. If the message cannot be read, it finds <paramref name="fromOffset"/>, so that no record is passed over.
     /// </summary>
     public static bool TryFind(
         ReadOnlySpan<byte> message, long fromOffset, long timestampMs, BoundedBuffer scratch, out long foundOffset, out long foundMs)
@@ -33,7 +33,12 @@ internal static class LegacyMessageSet
         int attributes = message[AttributesAt];
         var codec = (CompressionType)(attributes & CodecMask);
         if (codec == CompressionType.None) return foundOffset >= fromOffset && foundMs >= timestampMs;
-        if (!TryValue(message, out var compressed) || Codecs.Decompress(codec, compressed, scratch) != CodecStatus.Ok) return false;
+        if (!TryValue(message, out var compressed) || Codecs.Decompress(codec, compressed, scratch) != CodecStatus.Ok)
+        {
+            foundOffset = fromOffset;
+            return true;
+        }
+
         if (!TryLastOffset(scratch.Written, out long lastInner)) return false;
         long baseOffset = foundOffset - lastInner;
         long appendedMs = foundMs;

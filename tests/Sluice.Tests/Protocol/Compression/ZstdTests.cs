@@ -81,11 +81,14 @@ public class ZstdTests
         Assert.Equal(CodecStatus.TooLarge, Codecs.Decompress(CompressionType.Zstd, frame, tight));
     }
 
-    [Fact]
-    public void Empty_blocks_reserve_no_memory()
+    [Theory]
+    [InlineData("0088")]
+    [InlineData("80380000000F")] // announces 240 MiB
+    public void Empty_blocks_reserve_no_memory(string descriptors)
     {
         byte[] emptyCompressedBlock = [0x14, 0, 0, 0, 0];
-        byte[] frame = [.. Header, 0x88, .. Enumerable.Repeat(emptyCompressedBlock, 2000).SelectMany(static b => b), .. LastBlock];
+        IEnumerable<byte> blocks = Enumerable.Repeat(emptyCompressedBlock, 2000).SelectMany(static b => b);
+        byte[] frame = [.. Header[..4], .. Convert.FromHexString(descriptors), .. blocks, 1, 0, 0];
         using var into = new BoundedBuffer(256 << 20);
 
         Assert.Equal(CodecStatus.Ok, Codecs.Decompress(CompressionType.Zstd, frame, into));

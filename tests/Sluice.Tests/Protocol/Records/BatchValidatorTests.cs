@@ -165,6 +165,16 @@ public class BatchValidatorTests
         Assert.Equal(BatchRules.MaxDecompressedBytes, (Rules with { MaxMessageBytes = int.MaxValue }).DecompressionLimit);
 
     [Fact]
+    public void A_batch_must_leave_room_for_the_longer_timestamps_of_compaction()
+    {
+        byte[] batch = Batches.Simple(3, CompressionType.Gzip);
+        int plainBytes = Batches.Simple(3).Length - RecordBatchHeader.Size;
+
+        Assert.True(Validate(batch, Rules with { MaxPlainBytes = plainBytes + 30 }).IsAccepted);
+        Assert.Equal(ErrorCode.MessageTooLarge, Validate(batch, Rules with { MaxPlainBytes = plainBytes + 29 }).Error);
+    }
+
+    [Fact]
     public void Snappy_must_not_have_a_second_header()
     {
         byte[] batch = Batches.Simple(3, CompressionType.Snappy);

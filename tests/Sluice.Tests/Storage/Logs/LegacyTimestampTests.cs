@@ -52,6 +52,15 @@ public sealed class LegacyTimestampTests
         Assert.Equal(0, fixture.Log.SearchTimestamp(50).Run()?.Offset);
     }
 
+    [Fact]
+    public void A_message_of_magic_1_that_cannot_be_decompressed_is_not_passed_over()
+    {
+        using LogFixture fixture = With(
+            LegacyMessages.Compressed(3, CompressionType.Gzip, [100, 110, 120, 130]), LegacyMessages.Message(1, 7, 1, 170, [1]));
+
+        Assert.Equal(4, fixture.Log.SearchTimestamp(150).Run()?.Offset);
+    }
+
     private static LogFixture With(params byte[][] messages)
     {
         var fixture = new LogFixture();
