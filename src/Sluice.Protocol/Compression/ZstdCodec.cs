@@ -17,6 +17,7 @@ internal static unsafe class ZstdCodec
 
     private const int MaxBlockSize = 128 * 1024;
     private const int FirstRoom = 2 << 20;
+    private const ulong UnknownSize = ulong.MaxValue;
 
     /// <summary>For large input, higher levels need up to 700 MB of memory.</summary>
     private const int HighestLevelForLarge = 12;
@@ -89,7 +90,11 @@ internal static unsafe class ZstdCodec
                 if (status == OperationStatus.Done)
                 {
                     into.Advance(written);
-                    return CodecStatus.Ok;
+
+                    // The streaming decoder does not compare these if the last block is empty.
+                    return header.frameContentSize is UnknownSize || header.frameContentSize == (ulong)written
+                        ? CodecStatus.Ok
+                        : CodecStatus.Malformed;
                 }
                 if (status != OperationStatus.DestinationTooSmall) return CodecStatus.Malformed;
                 if (room == most) return (ulong)room < needed ? CodecStatus.TooLarge : CodecStatus.Malformed;

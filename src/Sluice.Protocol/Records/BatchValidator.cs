@@ -9,6 +9,7 @@ namespace Sluice.Protocol.Records;
 public static class BatchValidator
 {
     private const int MaxRecordErrors = 1000;
+    private const string TooLargeWhenDecompressed = "The batch is too large when decompressed.";
 
     /// <summary>
     /// Checks the batch in <paramref name="bytes"/>, which must contain nothing else. If the batch is compressed, <paramref
@@ -34,9 +35,8 @@ public static class BatchValidator
             scratch.Clear(rules.DecompressionLimit);
             switch (Codecs.Decompress(header.Codec, payload, scratch))
             {
-                case CodecStatus.Ok when rules.LeavesRoomForCompaction(scratch.Length, Math.Min(header.RecordCount, scratch.Length)): break;
-                case CodecStatus.Ok or CodecStatus.TooLarge:
-                    return BatchVerdict.Refuse(ErrorCode.MessageTooLarge, "The batch is too large when decompressed.");
+                case CodecStatus.Ok: break;
+                case CodecStatus.TooLarge: return BatchVerdict.Refuse(ErrorCode.MessageTooLarge, TooLargeWhenDecompressed);
                 default:
                     return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch cannot be decompressed.");
             }
@@ -44,6 +44,9 @@ public static class BatchValidator
                 return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch is compressed in a way that Java consumers cannot read.");
             payload = scratch.Written;
         }
+        bool isStoredCompressed = (rules.TargetCodec ?? header.Codec) != CompressionType.None;
+        if (isStoredCompressed && !rules.LeavesRoomForCompaction(payload.Length, Math.Min(header.RecordCount, payload.Length)))
+            return BatchVerdict.Refuse(ErrorCode.MessageTooLarge, TooLargeWhenDecompressed);
         return CheckRecords(in header, payload, in rules);
     }
 

@@ -82,16 +82,16 @@ public class ZstdTests
     }
 
     [Theory]
-    [InlineData("0088")]
-    [InlineData("80380000000F")] // announces 240 MiB
-    public void Empty_blocks_reserve_no_memory(string descriptors)
+    [InlineData("0088", CodecStatus.Ok)]
+    [InlineData("80380000000F", CodecStatus.Malformed)] // announces 240 MiB
+    public void Empty_blocks_reserve_no_memory(string descriptors, CodecStatus expected)
     {
         byte[] emptyCompressedBlock = [0x14, 0, 0, 0, 0];
         IEnumerable<byte> blocks = Enumerable.Repeat(emptyCompressedBlock, 2000).SelectMany(static b => b);
         byte[] frame = [.. Header[..4], .. Convert.FromHexString(descriptors), .. blocks, 1, 0, 0];
         using var into = new BoundedBuffer(256 << 20);
 
-        Assert.Equal(CodecStatus.Ok, Codecs.Decompress(CompressionType.Zstd, frame, into));
+        Assert.Equal(expected, Codecs.Decompress(CompressionType.Zstd, frame, into));
         Assert.InRange(into.Free.Length, 0, 2 << 20);
     }
 

@@ -172,6 +172,8 @@ public class BatchValidatorTests
 
         Assert.True(Validate(batch, Rules with { MaxPlainBytes = plainBytes + 30 }).IsAccepted);
         Assert.Equal(ErrorCode.MessageTooLarge, Validate(batch, Rules with { MaxPlainBytes = plainBytes + 29 }).Error);
+        BatchRules compressing = Rules with { MaxPlainBytes = plainBytes + 29, TargetCodec = CompressionType.Zstd };
+        Assert.Equal(ErrorCode.MessageTooLarge, Validate(Batches.Simple(3), compressing).Error);
     }
 
     [Fact]
