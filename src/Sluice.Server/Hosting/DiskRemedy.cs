@@ -14,6 +14,7 @@ public static class DiskRemedy
         DiskFailure.Denied =>
             $"Check that the directory exists on a writable file system, give it to the node's user (chown -R {UserName} {directory})",
         DiskFailure.OutOfDescriptors => "Raise the limit for open files (ulimit -n)",
+        DiskFailure.OutOfMemory => "Give the node more memory",
         _ => "Repair the disk",
     };
 

@@ -46,7 +46,7 @@ internal sealed class LogDirectories : IDisposable
         {
             Interleave = seams.Scheduler.Interleave,
             Producers = new ProducerBudget(seams.Memory.Producers),
-            MaxPlainBytes = seams.Memory.StoredBatch,
+            MaxBatchBytes = seams.Memory.StoredBatch,
         };
         List<LogDirectory> opened = [];
         try

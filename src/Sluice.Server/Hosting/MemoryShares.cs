@@ -20,8 +20,8 @@ internal readonly record struct MemoryShares(long MachineBytes)
     public long PlainBatches => MachineBytes / 8;
 
     /// <summary>
-    /// The records of one stored batch, while a look-up or compaction reads them. This is no share of its own: it is at least as much as a
-    /// lane accepts from a producer, and only batches of other nodes need more.
+    /// One stored batch or its decompressed records, which recovery, look-ups and compaction hold as a whole. This is no share of its own.
+    /// Produce accepts no larger batch.
     /// </summary>
     public int StoredBatch => (int)Math.Min(BatchRules.MaxDecompressedBytes, PlainBatches / 2);
 

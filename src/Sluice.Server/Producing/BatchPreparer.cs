@@ -64,6 +64,7 @@ internal static class BatchPreparer
         Span<byte> bytes = operation.Context.Frame.Span.Slice(slot.RecordsStart, slot.RecordsLength);
         BatchRules rules = partition.Rules.Batches with
         {
+            MaxMessageBytes = Math.Min(partition.Rules.Batches.MaxMessageBytes, partition.Directory?.MaxBatchBytes ?? int.MaxValue),
             NowMs = nowMs,
             ProduceVersion = operation.Context.ApiVersion,
             MaxPlainBytes = scratch.MaxPlainBytes,

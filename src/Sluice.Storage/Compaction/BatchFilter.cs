@@ -17,7 +17,7 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
 {
     private readonly TransactionScan _transactions = new(plan.Aborted);
     private readonly long _deleteRetentionMs = plan.State.Settings.DeleteRetentionMs;
-    private readonly BoundedBuffer _plain = new(plan.State.Directory.MaxPlainBytes);
+    private readonly BoundedBuffer _plain = new(plan.State.Directory.MaxBatchBytes);
     private readonly BoundedBuffer _output = new(int.MaxValue);
     private readonly RecordBatchBuilder _builder = new(new RecordBatchSettings());
     private readonly List<bool> _stays = [];

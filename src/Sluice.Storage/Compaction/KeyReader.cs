@@ -10,7 +10,7 @@ namespace Sluice.Storage.Compaction;
 internal sealed class KeyReader(CompactionPlan plan, NewestOffsets newest, IoMeter meter) : IDisposable
 {
     private readonly TransactionScan _transactions = new(plan.Aborted);
-    private readonly BoundedBuffer _plain = new(plan.State.Directory.MaxPlainBytes);
+    private readonly BoundedBuffer _plain = new(plan.State.Directory.MaxBatchBytes);
 
     public IEnumerable<CompactionStep> Run()
     {

@@ -23,4 +23,7 @@ public enum DiskFailure
 
     /// <summary>The path has a name that is longer than the file system allows.</summary>
     NameTooLong,
+
+    /// <summary>There is not enough memory to read a file.</summary>
+    OutOfMemory,
 }

@@ -36,7 +36,7 @@ public sealed class LogDirectory : IDisposable
         Files = services.Files;
         IndexBudget = services.Indexes;
         ProducerBudget = services.Producers;
-        MaxPlainBytes = services.MaxPlainBytes;
+        MaxBatchBytes = services.MaxBatchBytes;
         _interleave = services.Interleave;
         Random = services.Random;
         Properties = properties;
@@ -64,8 +64,8 @@ public sealed class LogDirectory : IDisposable
     /// <summary>The limit for the memory of the producers that all logs of the node remember.</summary>
     public ProducerBudget ProducerBudget { get; }
 
-    /// <inheritdoc cref="LogDirectoryServices.MaxPlainBytes"/>
-    internal int MaxPlainBytes { get; }
+    /// <inheritdoc cref="LogDirectoryServices.MaxBatchBytes"/>
+    public int MaxBatchBytes { get; }
 
     /// <summary>The node's source of randomness.</summary>
     internal IRandomSource Random { get; }
@@ -232,7 +232,7 @@ public sealed class LogDirectory : IDisposable
         {
             if (_offlineReason is not null) return false;
             UnexpectedFailure = cause is DiskException ? null : cause;
-            Failure = (cause as DiskException)?.Failure;
+            Failure = cause is OutOfMemoryException ? DiskFailure.OutOfMemory : (cause as DiskException)?.Failure;
             _offlineReason = reason;
             callbacks = [.. _onOffline];
         }

@@ -20,6 +20,6 @@ public sealed record LogDirectoryServices(IDisk Disk, FileLeases Files, IndexBud
     /// <summary>The limit for the memory of producers.</summary>
     public ProducerBudget Producers { get; init; } = ProducerBudget.Unlimited;
 
-    /// <summary>The most bytes to which a look-up or compaction decompresses a batch.</summary>
-    public int MaxPlainBytes { get; init; } = BatchRules.MaxDecompressedBytes;
+    /// <summary>The most bytes that a new batch may have, and to which a look-up or compaction decompresses one.</summary>
+    public int MaxBatchBytes { get; init; } = BatchRules.MaxDecompressedBytes;
 }

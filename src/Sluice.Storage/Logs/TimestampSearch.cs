@@ -160,7 +160,7 @@ public sealed class TimestampSearch
     private OffsetAtTimestamp? FindInBatch(ReadOnlySpan<byte> bytes, long timestampMs, long fromOffset, bool isExact)
     {
         if (!RecordBatchView.TryRead(bytes, out RecordBatchView view)) return null;
-        using var scratch = new BoundedBuffer(_state.Directory.MaxPlainBytes);
+        using var scratch = new BoundedBuffer(_state.Directory.MaxBatchBytes);
         if (view.OpenRecords(scratch, out RecordReader records) != CodecStatus.Ok)
         {
             // The header says that the record is in this batch. A consumer that begins too early misses nothing.
@@ -180,7 +180,7 @@ public sealed class TimestampSearch
 
     private OffsetAtTimestamp? FindInLegacy(ReadOnlySpan<byte> bytes, long timestampMs, long fromOffset)
     {
-        using var scratch = new BoundedBuffer(_state.Directory.MaxPlainBytes);
+        using var scratch = new BoundedBuffer(_state.Directory.MaxBatchBytes);
         return LegacyMessageSet.TryFind(bytes, fromOffset, timestampMs, scratch, out long offset, out long foundMs)
             ? new OffsetAtTimestamp(offset, foundMs, -1)
             : null;

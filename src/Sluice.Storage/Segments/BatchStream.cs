@@ -15,6 +15,7 @@ internal sealed class BatchStream(IFileSource file, int position, long end, bool
 {
     private const int FirstSize = 64 << 10;
     private const int LargeSize = 1 << 20;
+    private const int MaxPooledSize = 4 << 20; // the pool would round larger ones up, and keep them
     private const int MaxUncheckedSize = 16 << 20;
     private const int CrcAt = 17;
     private const int AttributesAt = 21;
@@ -45,7 +46,7 @@ internal sealed class BatchStream(IFileSource file, int position, long end, bool
 
     public void Dispose()
     {
-        if (_buffer.Length > 0) ArrayPool<byte>.Shared.Return(_buffer);
+        if (_buffer.Length is > 0 and <= MaxPooledSize) ArrayPool<byte>.Shared.Return(_buffer);
         _buffer = [];
     }
 
@@ -93,11 +94,13 @@ internal sealed class BatchStream(IFileSource file, int position, long end, bool
         return _buffered >= count;
     }
 
+    /// <summary>The old buffer goes first, so that both are never needed at once. What it held is read again.</summary>
     private void Enlarge(int count)
     {
-        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(count, LargeSize));
-        _buffer.AsSpan(0, _buffered).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_buffer);
-        _buffer = larger;
+        Dispose();
+        _buffered = 0;
+        _buffer = count <= MaxPooledSize
+            ? ArrayPool<byte>.Shared.Rent(Math.Max(count, LargeSize))
+            : GC.AllocateUninitializedArray<byte>(count);
     }
 }

@@ -69,6 +69,17 @@ public sealed class CompressedWorkTests
         Assert.Equal(0, node.Connect().Produce("t", 0, Megabyte).BaseOffset);
     }
 
+    [Theory]
+    [InlineData(3_000_000, ErrorCode.None)]
+    [InlineData(5_000_000, ErrorCode.MessageTooLarge)]
+    public void No_batch_is_accepted_that_recovery_might_lack_the_memory_for(int bytes, ErrorCode expected)
+    {
+        SteppedClient producer = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 64 << 20 }).Connect();
+        producer.CreateTopic("t", 1, ("max.message.bytes", "100000000"));
+
+        Assert.Equal(expected, (ErrorCode)producer.Produce("t", 0, Batches.Of(new string('a', bytes))).ErrorCode);
+    }
+
     private static ProduceRequest ToAllPartitions(byte[] batch, int count = Partitions)
     {
         ProduceRequest request = SteppedRequests.ProduceOf("t", 0, batch);
