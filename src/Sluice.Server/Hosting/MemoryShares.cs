@@ -20,7 +20,7 @@ internal readonly record struct MemoryShares(long MachineBytes)
     public long PlainBatches => MachineBytes / 8;
 
     /// <summary>
-    /// One stored batch or its decompressed records, which recovery, look-ups and compaction hold as a whole. This is no share of its own.
+    /// One stored batch or its decompressed records, which look-ups and compaction hold as a whole. This is no share of its own.
     /// Produce accepts no larger batch.
     /// </summary>
     public int StoredBatch => (int)Math.Min(BatchRules.MaxDecompressedBytes, PlainBatches / 2);

@@ -86,7 +86,7 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
             if (batch.LastOffset >= OffsetLimit) return;
             HasGaps |= batch.BaseOffset > NextOffset && batch.LeaderEpoch >= 0 && !_isBehindDamage;
             _isBehindDamage = false;
-            ProducerReplay.Apply(batches.Bytes, producers, new TransactionIndexTarget(segment.Aborted));
+            ProducerReplay.Apply(batches.Beginning, producers, new TransactionIndexTarget(segment.Aborted));
             RecoverEpoch(batch);
             segment.Advance(batch.Size, batch.LastOffset, batch.MaxTimestampMs, state.Settings.IndexIntervalBytes);
             NextOffset = batch.LastOffset + 1;

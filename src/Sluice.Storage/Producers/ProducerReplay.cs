@@ -22,7 +22,7 @@ internal static class ProducerReplay
             using var batches = new SegmentBatches(lease, segment.BaseOffset, start, segment.SizeBytes, checkSums: true);
             while (batches.MoveNext() && batches.Current.BaseOffset < endOffset)
             {
-                if (batches.Current.LastOffset >= fromOffset) Apply(batches.Bytes, producers, TransactionIndexTarget.Nowhere);
+                if (batches.Current.LastOffset >= fromOffset) Apply(batches.Beginning, producers, TransactionIndexTarget.Nowhere);
             }
         }
     }

@@ -22,26 +22,33 @@ internal sealed class BatchStream(IFileSource file, int position, long end, bool
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent((int)Math.Clamp(end - position, RecordBatchHeader.Size, FirstSize));
     private long _bufferStart;
     private int _buffered;
+    private int _position; // of the current batch
     private int _next = position;
 
     /// <summary>The current batch.</summary>
     public BatchEntry Current { get; private set; }
 
-    /// <summary>All bytes of the current batch, valid until the next move.</summary>
-    public ReadOnlySpan<byte> Bytes => _buffer.AsSpan((int)(Current.Position - _bufferStart), Current.Size);
+    /// <summary>All bytes of the current batch, valid until the next move. A large batch is read only now.</summary>
+    public ReadOnlySpan<byte> Bytes => Load(Current.Size);
+
+    /// <summary>
+    /// The same, but of a large batch only the first megabyte. Many lanes recover logs at once, and each needs only headers and markers.
+    /// </summary>
+    public ReadOnlySpan<byte> Beginning => Load(Math.Min(Current.Size, LargeSize));
 
     public bool MoveNext()
     {
         long left = end - _next;
+        _position = _next;
         if (left < RecordBatchHeader.LogOverhead + 6 || !Fill((int)Math.Min(left, RecordBatchHeader.Size))) return false;
         var header = _buffer.AsSpan((int)(_next - _bufferStart), (int)Math.Min(left, RecordBatchHeader.Size));
         if (!BatchScan.TryDecode(header, _next, out var entry) || entry.Size > left) return false;
         Current = entry;
-        if (entry is { Size: > MaxUncheckedSize, Magic: RecordBatchHeader.CurrentMagic } && !IsSoundInFile()) return false;
-        if (!Fill(entry.Size)) return false;
-        if (checkSums && !IsSound(entry.Magic)) return false;
-        _next += entry.Size;
-        return true;
+        bool isWhole = entry is { Size: > LargeSize, Magic: RecordBatchHeader.CurrentMagic }
+            ? (!checkSums && entry.Size <= MaxUncheckedSize) || IsSoundInFile()
+            : Fill(entry.Size) && (!checkSums || IsSound(entry.Magic));
+        if (isWhole) _next += entry.Size;
+        return isWhole;
     }
 
     public void Dispose()
@@ -74,15 +81,22 @@ internal sealed class BatchStream(IFileSource file, int position, long end, bool
         return computed == stored;
     }
 
+    /// <summary>Returns fewer bytes if the log was truncated meanwhile.</summary>
+    private ReadOnlySpan<byte> Load(int count)
+    {
+        if (!Fill(count)) count = _buffered;
+        return _buffer.AsSpan((int)(_position - _bufferStart), count);
+    }
+
     /// <summary>Reads <paramref name="count"/> bytes from the current position on into the buffer.</summary>
     private bool Fill(int count)
     {
-        if (_next - _bufferStart + count <= _buffered) return true;
-        if (count > _buffer.Length || (_buffer.Length < LargeSize && end - _next > _buffer.Length)) Enlarge(count);
-        int kept = (int)Math.Max(0, _bufferStart + _buffered - _next);
+        if (_position - _bufferStart + count <= _buffered) return true;
+        if (count > _buffer.Length || (_buffer.Length < LargeSize && end - _position > _buffer.Length)) Enlarge(count);
+        int kept = (int)Math.Max(0, _bufferStart + _buffered - _position);
         _buffer.AsSpan(_buffered - kept, kept).CopyTo(_buffer);
-        _bufferStart = _next;
-        int wanted = (int)Math.Min(_buffer.Length, end - _next);
+        _bufferStart = _position;
+        int wanted = (int)Math.Min(_buffer.Length, end - _position);
         _buffered = kept;
         while (_buffered < wanted)
         {

@@ -21,6 +21,9 @@ internal sealed class SegmentBatches(IFileSource file, long baseOffset, int posi
     /// <summary>The bytes of the current batch. Valid until the next move.</summary>
     public ReadOnlySpan<byte> Bytes => _batches.Bytes;
 
+    /// <inheritdoc cref="BatchStream.Beginning"/>
+    public ReadOnlySpan<byte> Beginning => _batches.Beginning;
+
     public bool MoveNext()
     {
         while (!_batches.MoveNext())

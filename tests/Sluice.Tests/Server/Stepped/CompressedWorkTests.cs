@@ -72,7 +72,7 @@ public sealed class CompressedWorkTests
     [Theory]
     [InlineData(3_000_000, ErrorCode.None)]
     [InlineData(5_000_000, ErrorCode.MessageTooLarge)]
-    public void No_batch_is_accepted_that_recovery_might_lack_the_memory_for(int bytes, ErrorCode expected)
+    public void No_batch_is_accepted_that_compaction_might_lack_the_memory_for(int bytes, ErrorCode expected)
     {
         SteppedClient producer = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 64 << 20 }).Connect();
         producer.CreateTopic("t", 1, ("max.message.bytes", "100000000"));

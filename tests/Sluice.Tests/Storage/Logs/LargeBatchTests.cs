@@ -1,0 +1,57 @@
+using Sluice.Protocol.Records;
+using Sluice.Storage.Disks;
+using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Segments;
+using Xunit;
+
+namespace Sluice.Tests.Storage.Logs;
+
+/// <summary>Many lanes recover logs at the same time, so none of them may hold a large batch as a whole.</summary>
+public sealed class LargeBatchTests
+{
+    private static readonly byte[][] Batches = [Build(0, 10), Build(1, 30_000_000), Build(2, 2_000_000), Build(3, 10)];
+
+    private readonly MemoryDisk _disk = new();
+
+    [Fact]
+    public void Large_batches_are_checked_in_pieces_and_read_only_on_demand()
+    {
+        using IDiskFile file = Write();
+        using var batches = new BatchStream(file, 0, file.Length, checkSums: true);
+
+        foreach (byte[] batch in Batches)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            Assert.True(batches.MoveNext());
+            Assert.True(batch.AsSpan().StartsWith(batches.Beginning));
+            Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
+            Assert.True(batches.Bytes.SequenceEqual(batch));
+        }
+
+        Assert.False(batches.MoveNext());
+    }
+
+    [Fact]
+    public void Damage_behind_the_beginning_of_a_large_batch_is_found()
+    {
+        using IDiskFile file = Write();
+        file.WriteAt(file.Length - 1000, [1]);
+        using var batches = new BatchStream(file, 0, file.Length, checkSums: true);
+
+        Assert.Equal([true, true, false], [batches.MoveNext(), batches.MoveNext(), batches.MoveNext()]);
+    }
+
+    private IDiskFile Write()
+    {
+        IDiskFile file = _disk.Open("/log", DiskOpenMode.CreateNew);
+        foreach (byte[] batch in Batches) file.WriteAt(file.Length, batch);
+        return file;
+    }
+
+    private static byte[] Build(long offset, int bytes)
+    {
+        using var builder = new RecordBatchBuilder(new RecordBatchSettings { BaseOffset = offset });
+        builder.Append(0, null, new byte[bytes]);
+        return builder.Build();
+    }
+}
