@@ -25,6 +25,9 @@ internal readonly record struct MemoryShares(long MachineBytes)
     /// </summary>
     public int StoredBatch => (int)Math.Min(BatchRules.MaxDecompressedBytes, PlainBatches / 2);
 
+    /// <summary>How many lanes may open logs at the start, when nothing else needs the memory. Each holds a megabyte or two.</summary>
+    public long RecoveryLanes => MachineBytes / (8 << 20);
+
     /// <summary>Segments, and the indexes of active ones.</summary>
     public long Segments => MachineBytes / 16;
 

@@ -44,7 +44,8 @@ internal static class NodeReplicas
             Log = seams.Loggers.Logs,
             Directories = directories.Data,
             AreDirectoriesComplete = directories.IsComplete,
-            RecoveryLanesPerDirectory = settings.Disk.RecoveryThreadsPerDir,
+            RecoveryLanesPerDirectory =
+                (int)Math.Clamp(seams.Memory.RecoveryLanes / settings.Disk.LogDirs.Count, 1, settings.Disk.RecoveryThreadsPerDir),
             Partitions = parts.Partitions,
             Fetchers = parts.Fetchers,
             View = parts.View,

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Protocol.Records;
@@ -17,8 +18,8 @@ internal sealed class BatchStream(IFileSource file, int position, long end, bool
     private const int LargeSize = 1 << 20;
     private const int MaxPooledSize = 4 << 20; // the pool would round larger ones up, and keep them
     private const int MaxUncheckedSize = 16 << 20;
-    private const int CrcAt = 17;
-    private const int AttributesAt = 21;
+    private const int BatchCrcAt = 17;
+    private const int LegacyCrcAt = 12;
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent((int)Math.Clamp(end - position, RecordBatchHeader.Size, FirstSize));
     private long _bufferStart;
     private int _buffered;
@@ -36,6 +37,13 @@ internal sealed class BatchStream(IFileSource file, int position, long end, bool
     /// </summary>
     public ReadOnlySpan<byte> Beginning => Load(Math.Min(Current.Size, LargeSize));
 
+    /// <summary>Messages of magic 0 and 1 have a CRC-32 instead of a CRC-32C. Both cover everything behind themselves.</summary>
+    private bool IsLegacy => Current.Magic < RecordBatchHeader.CurrentMagic;
+
+    private int CrcAt => IsLegacy ? LegacyCrcAt : BatchCrcAt;
+
+    private int CheckedFrom => CrcAt + sizeof(uint);
+
     public bool MoveNext()
     {
         long left = end - _next;
@@ -44,9 +52,9 @@ internal sealed class BatchStream(IFileSource file, int position, long end, bool
         var header = _buffer.AsSpan((int)(_next - _bufferStart), (int)Math.Min(left, RecordBatchHeader.Size));
         if (!BatchScan.TryDecode(header, _next, out var entry) || entry.Size > left) return false;
         Current = entry;
-        bool isWhole = entry is { Size: > LargeSize, Magic: RecordBatchHeader.CurrentMagic }
+        bool isWhole = entry.Size > LargeSize
             ? (!checkSums && entry.Size <= MaxUncheckedSize) || IsSoundInFile()
-            : Fill(entry.Size) && (!checkSums || IsSound(entry.Magic));
+            : Fill(entry.Size) && (!checkSums || IsSound(Bytes));
         if (isWhole) _next += entry.Size;
         return isWhole;
     }
@@ -57,28 +65,25 @@ internal sealed class BatchStream(IFileSource file, int position, long end, bool
         _buffer = [];
     }
 
-    private bool IsSound(byte magic)
-    {
-        var bytes = Bytes;
-        if (magic < 2) return LegacyChecksum.IsValid(bytes);
-        uint stored = BinaryPrimitives.ReadUInt32BigEndian(bytes[CrcAt..]);
-        return Crc32C.Compute(bytes[AttributesAt..]) == stored;
-    }
+    private bool IsSound(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt32BigEndian(bytes[CrcAt..])
+        == (IsLegacy ? Crc32.HashToUInt32(bytes[CheckedFrom..]) : Crc32C.Compute(bytes[CheckedFrom..]));
 
     /// <summary>Checks the current batch without having all of it in memory. What is in the buffer is read again afterwards.</summary>
     private bool IsSoundInFile()
     {
-        uint stored = BinaryPrimitives.ReadUInt32BigEndian(_buffer.AsSpan((int)(_next - _bufferStart) + CrcAt));
+        uint stored = BinaryPrimitives.ReadUInt32BigEndian(_buffer.AsSpan((int)(_position - _bufferStart) + CrcAt));
         uint computed = 0;
+        Crc32? legacy = IsLegacy ? new Crc32() : null;
         _buffered = 0;
-        for (int at = _next + AttributesAt, read; at < Current.End; at += read)
+        for (int at = _position + CheckedFrom, read; at < Current.End; at += read)
         {
             read = file.ReadAt(at, _buffer.AsSpan(0, Math.Min(_buffer.Length, Current.End - at)));
             if (read == 0) return false;
-            computed = Crc32C.Append(computed, _buffer.AsSpan(0, read));
+            if (legacy is null) computed = Crc32C.Append(computed, _buffer.AsSpan(0, read));
+            else legacy.Append(_buffer.AsSpan(0, read));
         }
 
-        return computed == stored;
+        return (legacy?.GetCurrentHashAsUInt32() ?? computed) == stored;
     }
 
     /// <summary>Returns fewer bytes if the log was truncated meanwhile.</summary>

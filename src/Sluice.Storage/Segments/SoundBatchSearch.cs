@@ -161,7 +161,7 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
         var scan = new BatchScan(file, position, end, buffer);
         if (!scan.MoveNext()) return false;
         _batchesRead += 1 + (scan.Current.Size / BytesPerBatchRead);
-        using var first = new BatchStream(file, position, end, checkSums: true);
+        using var first = new BatchStream(file, position, scan.Current.End, checkSums: true);
         return first.MoveNext();
     }
 }

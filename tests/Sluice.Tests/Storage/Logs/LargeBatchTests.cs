@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
@@ -41,6 +42,30 @@ public sealed class LargeBatchTests
         Assert.Equal([true, true, false], [batches.MoveNext(), batches.MoveNext(), batches.MoveNext()]);
     }
 
+    [Fact]
+    public void A_large_message_of_an_old_format_is_checked_in_pieces_too()
+    {
+        using IDiskFile file = _disk.Open("/log", DiskOpenMode.CreateNew);
+        file.WriteAt(0, LegacyMessages.Message(1, 0, 0, 0, new byte[30_000_000]));
+        using var batches = new BatchStream(file, 0, file.Length, checkSums: true);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.True(batches.MoveNext());
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
+    }
+
+    [Fact]
+    public void A_search_behind_damage_reads_little_for_each_value_that_looks_like_a_message()
+    {
+        using IDiskFile file = _disk.Open("/log", DiskOpenMode.CreateNew);
+        byte[] header = [0, 0, 0, 0, 0, 0, 3, 0xE8, 0, 0, 0, 20];
+        file.WriteAt(0, [.. Enumerable.Repeat(header, 5000).SelectMany(static bytes => bytes)]);
+        var counted = new CountedFile(file);
+
+        Assert.Equal(-1, new SoundBatchSearch(counted, file.Length) { NextOffset = 0 }.Find(0));
+        Assert.InRange(counted.ReadBytes, 0, 5000 * 10_000); // the rest of the file for each would be 150 MB
+    }
+
     private IDiskFile Write()
     {
         IDiskFile file = _disk.Open("/log", DiskOpenMode.CreateNew);
@@ -53,5 +78,20 @@ public sealed class LargeBatchTests
         using var builder = new RecordBatchBuilder(new RecordBatchSettings { BaseOffset = offset });
         builder.Append(0, null, new byte[bytes]);
         return builder.Build();
+    }
+
+    private sealed class CountedFile(IFileSource file) : IFileSource
+    {
+        public long ReadBytes { get; private set; }
+
+        public int Descriptor => -1;
+
+        public bool IsCached(long position, long length) => true;
+
+        public int ReadAt(long position, Span<byte> into)
+        {
+            ReadBytes += into.Length;
+            return file.ReadAt(position, into);
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using Sluice.Protocol.Compression;
 using Sluice.Storage.Segments;
 using Xunit;
@@ -33,7 +34,7 @@ internal static class LegacyMessages
         BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(keyAt), -1);
         BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(keyAt + 4), value.Length);
         value.CopyTo(bytes, keyAt + 8);
-        BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(12), LegacyChecksum.Compute(bytes));
+        BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(12), Crc32.HashToUInt32(bytes.AsSpan(16)));
         return bytes;
     }
 }
