@@ -103,7 +103,7 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
                 if (window[i + 16] > RecordBatchHeader.CurrentMagic) continue;
                 Span<byte> header = window[i..Math.Min(i + RecordBatchHeader.Size, read)];
                 if (BatchScan.TryDecode(header, position + i, out BatchEntry entry)
-                    && MayFollow(in entry) && IsSoundFrom(entry.Position)) return entry.Position;
+                    && MayFollow(in entry) && IsWorthReading(in entry) && IsSoundFrom(entry.Position)) return entry.Position;
                 if (_batchesRead > MaxBatchesRead) return -1;
             }
 
@@ -122,6 +122,19 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
         Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
         var scan = new BatchScan(file, damaged.End, end, buffer);
         return scan.MoveNext() && scan.Current.BaseOffset == damaged.LastOffset + 1;
+    }
+
+    /// <summary>
+    /// Binary values often look like the header of a long batch. They must not use up the budget, because the search would then miss the
+    /// intact batches. So after a quarter of it, a batch is read only if the segment ends with it, or another header follows.
+    /// </summary>
+    private bool IsWorthReading(in BatchEntry batch)
+    {
+        if (_batchesRead < MaxBatchesRead / 4 || batch.End == end) return true;
+        _batchesRead++;
+        Span<byte> buffer = stackalloc byte[RecordBatchHeader.Size];
+        var scan = new BatchScan(file, batch.End, end, buffer);
+        return scan.MoveNext() && scan.Current.BaseOffset > batch.LastOffset && MayFollow(scan.Current);
     }
 
     private bool MayFollow(in BatchEntry batch) =>
@@ -160,7 +173,7 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
         Span<byte> buffer = stackalloc byte[RecordBatchHeader.Size];
         var scan = new BatchScan(file, position, end, buffer);
         if (!scan.MoveNext()) return false;
-        _batchesRead += 1 + (scan.Current.Size / BytesPerBatchRead);
+        _batchesRead += 1 + Math.Min(scan.Current.Size / BytesPerBatchRead, MaxBatchesRead / 4);
         using var first = new BatchStream(file, position, scan.Current.End, checkSums: true);
         return first.MoveNext();
     }

@@ -66,6 +66,18 @@ public sealed class LargeBatchTests
         Assert.InRange(counted.ReadBytes, 0, 5000 * 10_000); // the rest of the file for each would be 150 MB
     }
 
+    [Fact]
+    public void Values_that_look_like_long_messages_do_not_hide_the_batches_behind_them()
+    {
+        using IDiskFile file = _disk.Open("/log", DiskOpenMode.CreateNew);
+        byte[] value = [0, 0, 0, 0, 0, 0, 0, 1, 0, 0x4C, 0x4B, 0x40, .. new byte[20]]; // offset 1, and 5 MB
+        file.WriteAt(0, [.. Enumerable.Repeat(value, 400).SelectMany(static bytes => bytes)]);
+        long intactAt = file.Length;
+        foreach (byte[] batch in Batches) file.WriteAt(file.Length, batch);
+
+        Assert.Equal(intactAt, new SoundBatchSearch(file, file.Length) { NextOffset = 0 }.Find(0));
+    }
+
     private IDiskFile Write()
     {
         IDiskFile file = _disk.Open("/log", DiskOpenMode.CreateNew);
