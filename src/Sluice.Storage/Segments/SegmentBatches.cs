@@ -12,6 +12,7 @@ internal sealed class SegmentBatches(IFileSource file, long baseOffset, int posi
 {
     private BatchStream _batches = new(file, position, size, checkSums);
     private int _position = position;
+    private long _damagedBytes; // as their headers claim
 
     /// <summary>Called for each place with damaged bytes.</summary>
     public Action? OnDamage { get; init; }
@@ -31,8 +32,11 @@ internal sealed class SegmentBatches(IFileSource file, long baseOffset, int posi
             if (_position >= size) return false;
             OnDamage?.Invoke();
 
-            // One whole batch is enough to go on, because there may be more damage behind it.
-            int next = new SoundBatchSearch(file, size) { NextOffset = baseOffset, EnoughOffset = baseOffset + 1 }.Find(_position);
+            // One whole batch is enough to go on, because there may be more damage behind it. But a value can contain thousands of
+            // small batches, each followed by the header of a huge one. It would take minutes to check all of these.
+            if (Current.Position == _position) _damagedBytes += Current.Size;
+            long enough = _damagedBytes > 8L * size ? long.MaxValue : baseOffset + 1;
+            int next = new SoundBatchSearch(file, size) { NextOffset = baseOffset, EnoughOffset = enough }.Find(_position);
             _position = next < 0 ? size : next;
             _batches.Dispose();
             _batches = new BatchStream(file, _position, size, checkSums);

@@ -78,6 +78,22 @@ public sealed class LargeBatchTests
         Assert.Equal(intactAt, new SoundBatchSearch(file, file.Length) { NextOffset = 0 }.Find(0));
     }
 
+    [Fact]
+    public void Small_batches_within_a_value_do_not_make_a_reader_check_the_segment_again_and_again()
+    {
+        using IDiskFile file = _disk.Open("/log", DiskOpenMode.CreateNew);
+        byte[] pair = [.. Batches[0], .. Batches[2].AsSpan(0, 100)];
+        file.WriteAt(0, [.. Enumerable.Repeat(pair, 200).SelectMany(static bytes => bytes), .. Batches[2], .. Batches[3]]);
+        var counted = new CountedFile(file);
+        using var batches = new SegmentBatches(counted, 0, 0, (int)file.Length, checkSums: true);
+
+        long last = -1;
+        while (batches.MoveNext()) last = batches.Current.LastOffset;
+
+        Assert.Equal(3, last);
+        Assert.InRange(counted.ReadBytes, 0, 300 * file.Length);
+    }
+
     private IDiskFile Write()
     {
         IDiskFile file = _disk.Open("/log", DiskOpenMode.CreateNew);
