@@ -8,6 +8,9 @@ public static class AtomicFile
     /// <summary>The largest size that is usually read. No real checkpoint is larger.</summary>
     public const int MaxBytes = 64 << 20;
 
+    /// <summary>The limit for files with a few lines. Their parsers need many times their size.</summary>
+    public const int MaxSmallBytes = 1 << 20;
+
     /// <summary>The end of the names of files that are not complete yet.</summary>
     public const string StageSuffix = ".tmp";
 

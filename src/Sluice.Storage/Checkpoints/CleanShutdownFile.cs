@@ -31,7 +31,7 @@ public sealed class CleanShutdownFile(IDisk disk, string directory)
     {
         try
         {
-            byte[]? content = AtomicFile.Read(disk, _path);
+            byte[]? content = AtomicFile.Read(disk, _path, AtomicFile.MaxSmallBytes);
             if (content is null || content.Length == 0) return UnknownBrokerEpoch;
             using var document = JsonDocument.Parse(content, new JsonDocumentOptions { MaxDepth = 4 });
             return document.RootElement.ValueKind == JsonValueKind.Object

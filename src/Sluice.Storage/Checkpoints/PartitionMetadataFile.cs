@@ -20,7 +20,7 @@ public sealed class PartitionMetadataFile(IDisk disk, string path)
     /// <summary>Returns the topic's id, or null if the file does not exist. Throws <see cref="CheckpointFormatException"/>.</summary>
     public Uuid? Read()
     {
-        byte[]? content = AtomicFile.Read(disk, Path);
+        byte[]? content = AtomicFile.Read(disk, Path, AtomicFile.MaxSmallBytes);
         if (content is null) return null;
         string[] lines = Encoding.UTF8.GetString(content).Split('\n', StringSplitOptions.TrimEntries);
         string version = Value(lines, 0, "version");

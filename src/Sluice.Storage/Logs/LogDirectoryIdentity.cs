@@ -11,7 +11,7 @@ public static class LogDirectoryIdentity
     public static MetaProperties? Read(IDisk disk, string directory)
     {
         string path = $"{directory}/{MetaProperties.FileName}";
-        byte[]? content = AtomicFile.Read(disk, path);
+        byte[]? content = AtomicFile.Read(disk, path, AtomicFile.MaxSmallBytes);
         return content is null ? null : MetaProperties.Parse(path, content);
     }
 

@@ -59,6 +59,14 @@ public sealed class PartitionFilesTests
     }
 
     [Fact]
+    public void Huge_partition_metadata_is_refused_before_it_is_parsed()
+    {
+        Files.Put(_disk, "/d/p", new string('\n', 2 << 20));
+        var refused = Assert.Throws<CheckpointFormatException>(() => new PartitionMetadataFile(_disk, "/d/p").Read());
+        Assert.Contains("more than any such file", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_marker_of_a_clean_stop_contains_the_broker_epoch()
     {
         var marker = new CleanShutdownFile(_disk, "/d");
