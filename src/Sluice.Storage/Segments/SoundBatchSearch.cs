@@ -40,12 +40,15 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
         int read = file.ReadAt(damagedAt, header);
 
         // Usually only the content of a batch is damaged, and its header still says where the next one is.
-        if (read == header.Length && BatchScan.TryDecode(header, damagedAt, out BatchEntry damaged)
-            && damaged.Size < end - damagedAt && IsContinued(in damaged) && IsSoundFrom(damaged.End)) return damaged.End;
+        BatchEntry damaged = default;
+        bool hasHeader = read == header.Length && BatchScan.TryDecode(header, damagedAt, out damaged) && damaged.Size <= end - damagedAt;
+        if (hasHeader && IsContinued(in damaged) && IsSoundFrom(damaged.End)) return damaged.End;
         byte[] window = ArrayPool<byte>.Shared.Rent(WindowBytes);
         try
         {
-            return FindIn(window, damagedAt + 1);
+            // If it is known where the damaged batch ends, nothing within it can be taken for a batch.
+            int? batchEnd = read == header.Length ? DamagedLength.FindEnd(file, header, damagedAt, end, window) : null;
+            return FindIn(window, batchEnd ?? (hasHeader && damaged.End == end ? damaged.End : damagedAt + 1));
         }
         finally
         {

@@ -94,6 +94,28 @@ public sealed class LargeBatchTests
         Assert.InRange(counted.ReadBytes, 0, 300 * file.Length);
     }
 
+    [Theory]
+    [InlineData(8, 0, true)] // the length
+    [InlineData(11, 262_060, true)] // the next offset lies at the edge of a window
+    [InlineData(8, 0, false)]
+    [InlineData(40, 0, false)] // a timestamp
+    public void A_value_that_is_a_batch_is_not_taken_for_the_next_one(int damagedAt, int padding, bool isFollowed)
+    {
+        for (int more = 0; more < 40; more++)
+        {
+            using var builder = new RecordBatchBuilder(new RecordBatchSettings());
+            builder.Append(0, new byte[Math.Max(0, padding + more - 100)], Build(1, 10));
+            byte[] outer = builder.Build();
+            outer[damagedAt] ^= 0x40;
+            using IDiskFile file = _disk.Open($"/log{more}", DiskOpenMode.CreateNew);
+            file.WriteAt(0, [.. outer, .. isFollowed ? Build(1, 20) : []]);
+
+            int next = new SoundBatchSearch(file, file.Length) { NextOffset = 0, EnoughOffset = 1 }.Find(0);
+
+            Assert.Equal(isFollowed ? outer.Length : -1, next);
+        }
+    }
+
     private IDiskFile Write()
     {
         IDiskFile file = _disk.Open("/log", DiskOpenMode.CreateNew);
