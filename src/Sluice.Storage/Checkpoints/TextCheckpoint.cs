@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Unicode;
 using Sluice.Storage.Disks;
 
 namespace Sluice.Storage.Checkpoints;
@@ -10,6 +11,8 @@ namespace Sluice.Storage.Checkpoints;
 /// </summary>
 internal static class TextCheckpoint
 {
+    private const int HeadBytes = 1024;
+
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     /// <summary>
@@ -19,18 +22,22 @@ internal static class TextCheckpoint
     {
         byte[]? content = AtomicFile.Read(disk, path);
         if (content is null || content.Length == 0) return [];
-        string[] lines = Text(path, content).Split('\n');
-        int count = lines[^1].Length == 0 ? lines.Length - 1 : lines.Length;
+        if (!Utf8.IsValid(content)) throw new CheckpointFormatException(path, "it is not text");
+
+        // The first two lines are checked first, because the lines of a huge foreign file would not fit into the memory.
+        string[] lines = Encoding.UTF8.GetString(content, 0, Math.Min(content.Length, HeadBytes)).Split('\n');
+        int count = content.AsSpan().Count((byte)'\n') + (content[^1] == '\n' ? 0 : 1);
         if (!TryNumber(lines[0], out long version)) throw new CheckpointFormatException(path, $"line 1 is no version: \"{Cut(lines[0])}\"");
         if (version != 0) throw new CheckpointFormatException(path, $"its version is {version}, expected 0");
-        if (count < 2) throw new CheckpointFormatException(path, "line 2, the number of entries, is missing");
+        if (count < 2 || lines.Length < 2)
+            throw new CheckpointFormatException(path, "line 2, the number of entries, is missing");
         if (!TryNumber(lines[1], out long expected) || expected < 0)
         {
             throw new CheckpointFormatException(path, $"line 2 is no number of entries: \"{Cut(lines[1])}\"");
         }
 
         if (expected != count - 2) throw new CheckpointFormatException(path, $"line 2 promises {expected} entries, found {count - 2}");
-        return lines[2..count];
+        return Encoding.UTF8.GetString(content).Split('\n')[2..count];
     }
 
     /// <summary>Replaces the file durably by version, count and entries.</summary>
@@ -57,18 +64,6 @@ internal static class TextCheckpoint
     /// <summary>Returns the exception for a malformed entry.</summary>
     internal static CheckpointFormatException BadEntry(string path, int index, string line) =>
         new(path, string.Create(CultureInfo.InvariantCulture, $"line {index + 3} is no entry: \"{Cut(line)}\""));
-
-    private static string Text(string path, byte[] content)
-    {
-        try
-        {
-            return StrictUtf8.GetString(content);
-        }
-        catch (DecoderFallbackException)
-        {
-            throw new CheckpointFormatException(path, "it is not text");
-        }
-    }
 
     private static string Cut(string line) => line.Length <= 100 ? line : line[..100] + "…";
 }

@@ -67,6 +67,16 @@ public sealed class PartitionFilesTests
     }
 
     [Fact]
+    public void The_lines_of_a_huge_foreign_checkpoint_are_never_split()
+    {
+        Files.Put(_disk, "/d/c", string.Concat(Enumerable.Repeat("a\n", 1_000_000)));
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.Throws<CheckpointFormatException>(() => new OffsetCheckpointFile(_disk, "/d/c").Read());
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
+    }
+
+    [Fact]
     public void The_marker_of_a_clean_stop_contains_the_broker_epoch()
     {
         var marker = new CleanShutdownFile(_disk, "/d");
