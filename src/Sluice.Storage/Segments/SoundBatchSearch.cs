@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using Sluice.Base.Buffers;
 using Sluice.Protocol.Records;
 using Sluice.Storage.Epochs;
@@ -40,15 +41,15 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
         int read = file.ReadAt(damagedAt, header);
 
         // Usually only the content of a batch is damaged, and its header still says where the next one is.
-        BatchEntry damaged = default;
-        bool hasHeader = read == header.Length && BatchScan.TryDecode(header, damagedAt, out damaged) && damaged.Size <= end - damagedAt;
-        if (hasHeader && IsContinued(in damaged) && IsSoundFrom(damaged.End)) return damaged.End;
+        bool hasHeader = read == header.Length;
+        if (hasHeader && BatchScan.TryDecode(header, damagedAt, out BatchEntry damaged)
+            && damaged.Size < end - damagedAt && IsContinued(in damaged) && IsSoundFrom(damaged.End)) return damaged.End;
         byte[] window = ArrayPool<byte>.Shared.Rent(WindowBytes);
         try
         {
             // If it is known where the damaged batch ends, nothing within it can be taken for a batch.
-            int? batchEnd = read == header.Length ? DamagedLength.FindEnd(file, header, damagedAt, end, window) : null;
-            return FindIn(window, batchEnd ?? (hasHeader && damaged.End == end ? damaged.End : damagedAt + 1));
+            int? batchEnd = hasHeader ? DamagedLength.FindEnd(file, header, damagedAt, end, window) : null;
+            return FindIn(window, batchEnd ?? damagedAt + 1, hasHeader && batchEnd is null ? ClaimedEnd(header, damagedAt) : 0);
         }
         finally
         {
@@ -89,7 +90,26 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
         return next;
     }
 
-    private int FindIn(Span<byte> window, int position)
+    /// <summary>Returns where a damaged batch ends by its length, if a header follows or the segment ends; otherwise 0.</summary>
+    private int ClaimedEnd(ReadOnlySpan<byte> header, int position)
+    {
+        long claimed = (long)position + RecordBatchHeader.LogOverhead + BinaryPrimitives.ReadUInt32BigEndian(header[sizeof(long)..]);
+        if (claimed >= end) return claimed == end ? (int)end : 0;
+        Span<byte> buffer = stackalloc byte[RecordBatchHeader.Size];
+        var scan = new BatchScan(file, (int)claimed, end, buffer);
+        return scan.MoveNext() && MayFollow(scan.Current) ? (int)claimed : 0;
+    }
+
+    /// <summary>Tells batches that a damaged length has jumped over from a value: more bytes of its record follow a value.</summary>
+    private bool LeadsTo(int position, int claimedEnd)
+    {
+        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
+        var scan = new BatchScan(file, position, claimedEnd, buffer);
+        while (scan.MoveNext()) _batchesRead++;
+        return scan.Position == claimedEnd;
+    }
+
+    private int FindIn(Span<byte> window, int position, int claimedEnd)
     {
         while (end - position >= BatchScan.LegacyHeaderSize)
         {
@@ -106,7 +126,8 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
                 if (window[i + 16] > RecordBatchHeader.CurrentMagic) continue;
                 Span<byte> header = window[i..Math.Min(i + RecordBatchHeader.Size, read)];
                 if (BatchScan.TryDecode(header, position + i, out BatchEntry entry)
-                    && MayFollow(in entry) && IsWorthReading(in entry) && IsSoundFrom(entry.Position)) return entry.Position;
+                    && MayFollow(in entry) && (entry.Position >= claimedEnd || LeadsTo(entry.Position, claimedEnd))
+                    && IsWorthReading(in entry) && IsSoundFrom(entry.Position)) return entry.Position;
                 if (_batchesRead > MaxBatchesRead) return -1;
             }
 

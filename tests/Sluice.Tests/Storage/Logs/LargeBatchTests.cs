@@ -98,6 +98,9 @@ public sealed class LargeBatchTests
     [InlineData(8, 0, true)] // the length
     [InlineData(11, 262_060, true)] // the next offset lies at the edge of a window
     [InlineData(8, 0, false)]
+    [InlineData(6, 0, true)] // the first offset
+    [InlineData(16, 0, true)] // the magic
+    [InlineData(26, 0, true)] // the last offset
     [InlineData(40, 0, false)] // a timestamp
     public void A_value_that_is_a_batch_is_not_taken_for_the_next_one(int damagedAt, int padding, bool isFollowed)
     {
