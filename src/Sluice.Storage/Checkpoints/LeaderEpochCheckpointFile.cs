@@ -22,12 +22,10 @@ internal sealed class LeaderEpochCheckpointFile(IDisk disk, string path)
     /// <summary>Returns the entries; none if the file is missing or empty. Throws <see cref="CheckpointFormatException"/>.</summary>
     public List<EpochEntry> Read()
     {
-        string[] lines = TextCheckpoint.ReadLines(disk, Path);
-        var entries = new List<EpochEntry>(lines.Length);
+        var entries = new List<EpochEntry>();
         Span<Range> fields = stackalloc Range[2];
-        for (int i = 0; i < lines.Length; i++)
+        foreach ((int i, string line) in TextCheckpoint.ReadLines(disk, Path).Index())
         {
-            string line = lines[i];
             if (!TextCheckpoint.TrySplit(line, fields)
                 || !int.TryParse(line.AsSpan(fields[0]), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int epoch)
                 || !TextCheckpoint.TryNumber(line.AsSpan(fields[1]), out long startOffset)

@@ -30,12 +30,10 @@ public sealed class OffsetCheckpointFile(IDisk disk, string path)
     /// <summary>Returns the entries; none if the file does not exist. Throws <see cref="CheckpointFormatException"/>.</summary>
     public Dictionary<TopicPartition, long> Read()
     {
-        string[] lines = TextCheckpoint.ReadLines(disk, Path);
-        var offsets = new Dictionary<TopicPartition, long>(lines.Length);
+        var offsets = new Dictionary<TopicPartition, long>();
         Span<Range> fields = stackalloc Range[3];
-        for (int i = 0; i < lines.Length; i++)
+        foreach ((int i, string line) in TextCheckpoint.ReadLines(disk, Path).Index())
         {
-            string line = lines[i];
             if (!TextCheckpoint.TrySplit(line, fields)
                 || !int.TryParse(line.AsSpan(fields[1]), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int partition)
                 || !TextCheckpoint.TryNumber(line.AsSpan(fields[2]), out long offset))

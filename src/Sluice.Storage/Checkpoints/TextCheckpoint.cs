@@ -11,33 +11,30 @@ namespace Sluice.Storage.Checkpoints;
 /// </summary>
 internal static class TextCheckpoint
 {
-    private const int HeadBytes = 1024;
+    private const int MaxLineBytes = 4096;
 
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     /// <summary>
     /// Returns the lines with entries; none if the file is missing or empty. Throws <see cref="CheckpointFormatException"/>.
     /// </summary>
-    internal static string[] ReadLines(IDisk disk, string path)
+    internal static IEnumerable<string> ReadLines(IDisk disk, string path)
     {
         byte[]? content = AtomicFile.Read(disk, path);
         if (content is null || content.Length == 0) return [];
         if (!Utf8.IsValid(content)) throw new CheckpointFormatException(path, "it is not text");
-
-        // The first two lines are checked first, because the lines of a huge foreign file would not fit into the memory.
-        string[] lines = Encoding.UTF8.GetString(content, 0, Math.Min(content.Length, HeadBytes)).Split('\n');
+        string[] lines = [.. Split(content).Take(2)];
         int count = content.AsSpan().Count((byte)'\n') + (content[^1] == '\n' ? 0 : 1);
         if (!TryNumber(lines[0], out long version)) throw new CheckpointFormatException(path, $"line 1 is no version: \"{Cut(lines[0])}\"");
         if (version != 0) throw new CheckpointFormatException(path, $"its version is {version}, expected 0");
-        if (count < 2 || lines.Length < 2)
-            throw new CheckpointFormatException(path, "line 2, the number of entries, is missing");
+        if (count < 2) throw new CheckpointFormatException(path, "line 2, the number of entries, is missing");
         if (!TryNumber(lines[1], out long expected) || expected < 0)
         {
             throw new CheckpointFormatException(path, $"line 2 is no number of entries: \"{Cut(lines[1])}\"");
         }
 
         if (expected != count - 2) throw new CheckpointFormatException(path, $"line 2 promises {expected} entries, found {count - 2}");
-        return Encoding.UTF8.GetString(content).Split('\n')[2..count];
+        return Split(content).Skip(2);
     }
 
     /// <summary>Replaces the file durably by version, count and entries.</summary>
@@ -64,6 +61,16 @@ internal static class TextCheckpoint
     /// <summary>Returns the exception for a malformed entry.</summary>
     internal static CheckpointFormatException BadEntry(string path, int index, string line) =>
         new(path, string.Create(CultureInfo.InvariantCulture, $"line {index + 3} is no entry: \"{Cut(line)}\""));
+
+    /// <summary>Returns the lines one by one, and cuts long ones, because a huge foreign file would use up the memory.</summary>
+    private static IEnumerable<string> Split(byte[] content)
+    {
+        for (int start = 0, end; start < content.Length; start = end + 1)
+        {
+            end = Array.IndexOf(content, (byte)'\n', start) is >= 0 and int found ? found : content.Length;
+            yield return Encoding.UTF8.GetString(content, start, Math.Min(end - start, MaxLineBytes));
+        }
+    }
 
     private static string Cut(string line) => line.Length <= 100 ? line : line[..100] + "…";
 }

@@ -69,7 +69,7 @@ public sealed class PartitionFilesTests
     [Fact]
     public void The_lines_of_a_huge_foreign_checkpoint_are_never_split()
     {
-        Files.Put(_disk, "/d/c", string.Concat(Enumerable.Repeat("a\n", 1_000_000)));
+        Files.Put(_disk, "/d/c", "0\n1000000\n" + string.Concat(Enumerable.Repeat("a\n", 1_000_000)));
         long before = GC.GetAllocatedBytesForCurrentThread();
 
         Assert.Throws<CheckpointFormatException>(() => new OffsetCheckpointFile(_disk, "/d/c").Read());
