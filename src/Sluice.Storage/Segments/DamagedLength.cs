@@ -12,7 +12,9 @@ internal static class DamagedLength
     private const int CrcAt = 17;
     private const int AttributesAt = 21;
     private const int LastOffsetDeltaAt = 23;
-    private const int MaxBatchBytes = 128 << 20;
+
+    /// <summary>Four times the usual limit. A segment may have thousands of damaged places, and each costs a read of this size.</summary>
+    private const int MaxBatchBytes = 4 << 20;
 
     /// <summary>
     /// Returns the position up to which the bytes have the checksum of the header, or null. It tries the end of the file, and each place
