@@ -20,7 +20,9 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
     private const int EnoughBatches = 200_000;
 
     private const int BytesPerBatchRead = 1024;
+    private const int MaxDamagedInRow = 16;
     private int _batchesRead;
+    private long _chainBrokenAt;
 
     /// <summary>Batches must begin at this offset or behind it.</summary>
     public required long NextOffset { get; init; }
@@ -90,23 +92,37 @@ internal sealed class SoundBatchSearch(IFileSource file, long end)
         return next;
     }
 
-    /// <summary>Returns where a damaged batch ends by its length, if a header follows or the segment ends; otherwise 0.</summary>
+    /// <summary>
+    /// Follows the lengths of damaged batches, and returns where they end. Returns 0 unless they lead to a batch with a right checksum or
+    /// to the end of the segment: a wrong length may well lead to bytes that look like a header.
+    /// </summary>
     private int ClaimedEnd(ReadOnlySpan<byte> header, int position)
     {
         long claimed = (long)position + RecordBatchHeader.LogOverhead + BinaryPrimitives.ReadUInt32BigEndian(header[sizeof(long)..]);
         if (claimed >= end) return claimed == end ? (int)end : 0;
         Span<byte> buffer = stackalloc byte[RecordBatchHeader.Size];
         var scan = new BatchScan(file, (int)claimed, end, buffer);
-        return scan.MoveNext() && MayFollow(scan.Current) ? (int)claimed : 0;
+        for (int i = 0; i < MaxDamagedInRow && scan.MoveNext(); i++)
+        {
+            if (HasItsChecksum(scan.Current.Position)) return scan.Current.Position;
+        }
+
+        return scan.Position == end ? (int)end : 0;
     }
 
     /// <summary>Tells batches that a damaged length has jumped over from a value: more bytes of its record follow a value.</summary>
     private bool LeadsTo(int position, int claimedEnd)
     {
+        if (position < _chainBrokenAt) return false;
         Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
         var scan = new BatchScan(file, position, claimedEnd, buffer);
-        while (scan.MoveNext()) _batchesRead++;
-        return scan.Position == claimedEnd;
+        int count = 0;
+        while (scan.MoveNext()) count++;
+        if (scan.Position == claimedEnd) return true;
+
+        // A long chain must not be followed again from each of its batches. A short one may be a value that reaches over real batches.
+        if (count > MaxDamagedInRow) _chainBrokenAt = scan.Position;
+        return false;
     }
 
     private int FindIn(Span<byte> window, int position, int claimedEnd)

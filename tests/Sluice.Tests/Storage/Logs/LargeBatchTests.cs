@@ -119,6 +119,35 @@ public sealed class LargeBatchTests
         }
     }
 
+    [Fact]
+    public void A_value_in_the_second_of_two_damaged_batches_is_not_taken_for_the_next_one()
+    {
+        using var builder = new RecordBatchBuilder(new RecordBatchSettings { BaseOffset = 1 });
+        builder.Append(0, null, Build(2, 10));
+        byte[][] damaged = [Build(0, 10), builder.Build()];
+        foreach (byte[] batch in damaged) batch[40] ^= 1;
+        using IDiskFile file = _disk.Open("/log", DiskOpenMode.CreateNew);
+        file.WriteAt(0, [.. damaged[0], .. damaged[1], .. Build(2, 20)]);
+
+        int next = new SoundBatchSearch(file, file.Length) { NextOffset = 0, EnoughOffset = 1 }.Find(0);
+
+        Assert.Equal(damaged[0].Length + damaged[1].Length, next);
+    }
+
+    [Fact]
+    public void A_damaged_length_that_leads_to_a_false_header_hides_no_batches()
+    {
+        using var builder = new RecordBatchBuilder(new RecordBatchSettings { BaseOffset = 6 });
+        byte[] falseHeader = [0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0, 20, .. new byte[40]];
+        builder.Append(0, null, falseHeader);
+        byte[] log = [.. Build(0, 10), .. Build(5, 10), .. builder.Build(), .. Build(7, 10)]; // compaction has left a gap
+        log[11] = (byte)(log.AsSpan().IndexOf(falseHeader) - RecordBatchHeader.LogOverhead);
+        using IDiskFile file = _disk.Open("/log", DiskOpenMode.CreateNew);
+        file.WriteAt(0, log);
+
+        Assert.Equal(Build(0, 10).Length, new SoundBatchSearch(file, file.Length) { NextOffset = 0 }.Find(0));
+    }
+
     private IDiskFile Write()
     {
         IDiskFile file = _disk.Open("/log", DiskOpenMode.CreateNew);
