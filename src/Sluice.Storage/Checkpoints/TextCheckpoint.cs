@@ -12,6 +12,7 @@ namespace Sluice.Storage.Checkpoints;
 internal static class TextCheckpoint
 {
     private const int MaxLineBytes = 4096;
+    private const int MaxEntries = 2_000_000; // more than a node has partitions, or a log has leader epochs
 
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
@@ -28,7 +29,7 @@ internal static class TextCheckpoint
         if (!TryNumber(lines[0], out long version)) throw new CheckpointFormatException(path, $"line 1 is no version: \"{Cut(lines[0])}\"");
         if (version != 0) throw new CheckpointFormatException(path, $"its version is {version}, expected 0");
         if (count < 2) throw new CheckpointFormatException(path, "line 2, the number of entries, is missing");
-        if (!TryNumber(lines[1], out long expected) || expected < 0)
+        if (!TryNumber(lines[1], out long expected) || expected is < 0 or > MaxEntries)
         {
             throw new CheckpointFormatException(path, $"line 2 is no number of entries: \"{Cut(lines[1])}\"");
         }
