@@ -1,3 +1,5 @@
+using Sluice.Protocol;
+
 namespace Sluice;
 
 /// <summary>
@@ -11,6 +13,9 @@ public readonly record struct TopicPartition(string Topic, int Partition) : ICom
         int byTopic = string.CompareOrdinal(Topic, other.Topic);
         return byTopic != 0 ? byTopic : Partition.CompareTo(other.Partition);
     }
+
+    /// <summary>Returns a hash code that others cannot make collide by their choice of numbers.</summary>
+    public override int GetHashCode() => (Topic, SeededNumbers.Comparer.GetHashCode(Partition)).GetHashCode();
 
     /// <inheritdoc/>
     public override string ToString() => $"{Topic}-{Partition}";

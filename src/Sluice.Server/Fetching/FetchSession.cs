@@ -111,5 +111,9 @@ internal sealed class FetchSession(int id, bool isPrivileged, bool usesTopicIds,
         entry.Next = entry.Previous = null;
     }
 
-    private readonly record struct PartitionKey(string Topic, Uuid TopicId, int Partition);
+    private readonly record struct PartitionKey(string Topic, Uuid TopicId, int Partition)
+    {
+        /// <summary>Clients choose the numbers, so the default hash would let them make keys collide.</summary>
+        public override int GetHashCode() => HashCode.Combine(Topic, TopicId, Partition);
+    }
 }
