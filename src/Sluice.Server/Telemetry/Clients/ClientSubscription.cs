@@ -6,9 +6,6 @@ namespace Sluice.Server.Telemetry.Clients;
 /// <summary>A subscription to metrics of clients, as <c>kafka-client-metrics</c> creates it. Immutable.</summary>
 internal sealed class ClientSubscription(ResourceConfig settings)
 {
-    /// <summary>A longer client id or name matches no pattern, because that could take seconds.</summary>
-    private const int MaxTextLength = 512;
-
     private readonly (string Selector, Pattern? Pattern)[] _patterns =
     [
         .. settings.List("match").Select(static item => item.Split('=', 2, StringSplitOptions.TrimEntries)).Select(
@@ -26,6 +23,5 @@ internal sealed class ClientSubscription(ResourceConfig settings)
 
     /// <summary>True if all patterns match. Of several for the same selector, only the last one counts.</summary>
     public bool Matches(Dictionary<string, string> client) =>
-        Array.TrueForAll(
-            _patterns, one => client[one.Selector] is { Length: <= MaxTextLength } text && one.Pattern?.IsMatch(text) == true);
+        Array.TrueForAll(_patterns, one => one.Pattern?.IsMatch(client[one.Selector]) == true);
 }

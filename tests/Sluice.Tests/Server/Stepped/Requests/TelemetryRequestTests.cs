@@ -73,13 +73,6 @@ public sealed class TelemetryRequestTests
     }
 
     [Fact]
-    public void A_very_long_client_id_matches_no_pattern()
-    {
-        Subscribe("any", ("metrics", "x"), ("match", "client_id=.*"));
-        Assert.Equal(["sent"], Ask(_node.Connect(new string('a', 513))).RequestedMetrics);
-    }
-
-    [Fact]
     public void A_client_that_asks_or_pushes_too_early_is_throttled()
     {
         GetTelemetrySubscriptionsResponse subscription = Ask();
