@@ -42,11 +42,12 @@ internal readonly ref struct FetchSessionMerge(FetchSessionCache cache, Instant 
             session.OnRequest(now);
             foreach (FetchRequestForgottenTopic topic in request.ForgottenTopicsData)
             {
+                if (!CanBeKept(topic.Topic, session)) continue;
                 foreach (int partition in topic.Partitions) session.Remove(topic.Topic, topic.TopicId, partition);
             }
             foreach (FetchRequestTopic topic in request.Topics)
             {
-                if (!CanBeKept(topic, session)) continue;
+                if (!CanBeKept(topic.Topic, session)) continue;
                 foreach (FetchRequestPartition partition in topic.Partitions) AddOrChange(session, topic, partition);
             }
             if (!cache.TryResize(session, now)) return ErrorCode.FetchSessionIdNotFound;
@@ -61,7 +62,7 @@ internal readonly ref struct FetchSessionMerge(FetchSessionCache cache, Instant 
             for (SessionPartition? entry = session.First; entry is not null; entry = FetchSession.After(entry)) fetch.Add().Set(entry);
             foreach (FetchRequestTopic topic in request.Topics)
             {
-                if (CanBeKept(topic, session)) continue;
+                if (CanBeKept(topic.Topic, session)) continue;
                 foreach (FetchRequestPartition partition in topic.Partitions) fetch.Add().Set(topic, partition, entry: null);
             }
         }
@@ -79,7 +80,7 @@ internal readonly ref struct FetchSessionMerge(FetchSessionCache cache, Instant 
         {
             foreach (FetchRequestTopic topic in request.Topics)
             {
-                bool canBeKept = CanBeKept(topic, session);
+                bool canBeKept = CanBeKept(topic.Topic, session);
                 foreach (FetchRequestPartition partition in topic.Partitions)
                 {
                     fetch.Add().Set(topic, partition, canBeKept ? AddOrChange(session, topic, partition) : null);
@@ -94,8 +95,7 @@ internal readonly ref struct FetchSessionMerge(FetchSessionCache cache, Instant 
     /// <summary>
     /// No topic can ever have an invalid name, and such names can be long. So these partitions get an error, but no place in the session.
     /// </summary>
-    private static bool CanBeKept(FetchRequestTopic topic, FetchSession session) =>
-        session.UsesTopicIds || TopicNames.IsValid(topic.Topic);
+    private static bool CanBeKept(string topic, FetchSession session) => session.UsesTopicIds || TopicNames.IsValid(topic);
 
     private static void FillWithoutSession(FetchOperation fetch, FetchRequest request)
     {

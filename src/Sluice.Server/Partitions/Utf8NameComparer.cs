@@ -1,16 +1,18 @@
+using System.IO.Hashing;
 using System.Text;
-using Sluice.Base;
 
 namespace Sluice.Server.Partitions;
 
 /// <summary>
 /// Compares topic names, and also finds them by their UTF-8 bytes, so that a request's topic is found without creating a string. The hash
-/// is the same in every process, unlike that of strings, so that simulations can be repeated.
+/// differs from process to process, like that of strings, so that clients cannot choose names that collide.
 /// </summary>
 internal sealed class Utf8NameComparer : IEqualityComparer<string>, IAlternateEqualityComparer<ReadOnlySpan<byte>, string>
 {
     /// <summary>Topic names have at most 249 characters. Longer names are never found, so their hash does not matter.</summary>
     private const int HashedBytes = 256;
+
+    private static readonly long Seed = StringComparer.Ordinal.GetHashCode(nameof(Seed));
 
     public static Utf8NameComparer Instance { get; } = new();
 
@@ -32,7 +34,8 @@ internal sealed class Utf8NameComparer : IEqualityComparer<string>, IAlternateEq
             && alternate.SequenceEqual(utf8[..Encoding.UTF8.GetBytes(other, utf8)]);
     }
 
-    public int GetHashCode(ReadOnlySpan<byte> alternate) => (int)Fnv.Hash(alternate[..Math.Min(alternate.Length, HashedBytes)]);
+    public int GetHashCode(ReadOnlySpan<byte> alternate) =>
+        (int)XxHash3.HashToUInt64(alternate[..Math.Min(alternate.Length, HashedBytes)], Seed);
 
     public string Create(ReadOnlySpan<byte> alternate) => Encoding.UTF8.GetString(alternate);
 }
