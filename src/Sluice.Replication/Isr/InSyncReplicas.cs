@@ -1,9 +1,9 @@
 namespace Sluice.Replication.Isr;
 
 /// <summary>
-/// The in-sync replicas (ISR) of a partition: those that the controller has confirmed, and those that the leader has proposed if the
-/// controller has not responded yet. The controller may have accepted the proposal already, so the replicas of both sets count for the high
-/// watermark (KIP-497). Owned by <see cref="PartitionLeader"/>.
+/// The in-sync replicas (ISR) of a partition: those in the metadata, and those that the leader has proposed since then.
+/// The controller may have accepted the proposal already, so the replicas of both sets count for the high watermark (KIP-497).
+/// Owned by <see cref="PartitionLeader"/>.
 /// </summary>
 public sealed class InSyncReplicas
 {
@@ -13,7 +13,7 @@ public sealed class InSyncReplicas
     /// <summary>The in-sync replicas that the controller has confirmed.</summary>
     public ReadOnlySpan<int> Committed => _committed;
 
-    /// <summary>True while the controller has not responded to a proposal.</summary>
+    /// <summary>True until a proposal is refused or the metadata of the partition changes.</summary>
     public bool IsPending => _pending is not null;
 
     /// <summary>Returns true if the replica is in one of the two sets.</summary>

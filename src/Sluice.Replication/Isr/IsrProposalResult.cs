@@ -3,18 +3,12 @@ namespace Sluice.Replication.Isr;
 /// <summary>What the controller's response to an <see cref="IsrProposal"/> means for the leader.</summary>
 public enum IsrProposalResult
 {
-    /// <summary>The controller accepted the proposal (NONE).</summary>
-    Committed,
+    /// <summary>The state of the partition has changed, by this proposal or otherwise. The leader waits for the new metadata.</summary>
+    Changed,
 
-    /// <summary>The controller refused the proposal, and the leader drops it (INELIGIBLE_REPLICA, OPERATION_NOT_ATTEMPTED).</summary>
-    RolledBack,
+    /// <summary>The controller has refused the proposal, or it changes nothing. The leader drops it.</summary>
+    Unchanged,
 
-    /// <summary>
-    /// The state of the partition has changed, and the leader must wait for the new metadata (UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
-    /// FENCED_LEADER_EPOCH, INVALID_UPDATE_VERSION, INVALID_REQUEST, NEW_LEADER_ELECTED).
-    /// </summary>
-    Superseded,
-
-    /// <summary>Any other error. The leader sends the proposal again after 50 ms.</summary>
+    /// <summary>The result is not known. The leader sends the proposal again.</summary>
     Retry,
 }

@@ -29,7 +29,6 @@ public sealed class PartitionLeader
         FlushedEndOffset = log.FlushedEndOffset;
         HighWatermark = log.HighWatermark;
         Adopt(assignment, newEpoch: true, now);
-        InSync.Commit(assignment.Isr);
     }
 
     /// <summary>The current leader epoch.</summary>
@@ -72,16 +71,12 @@ public sealed class PartitionLeader
     /// Applies a newer state of the partition while this node stays the leader. Returns false if the state is not newer. This ends a
     /// pending proposal. With a new leader epoch, the progress of the followers is unknown again. Call
     /// <see cref="TryAdvanceHighWatermark"/> afterwards.
-    /// <para>If the leader knows the state from the controller's response, the metadata only adds the assigned replicas. A proposal that
-    /// was made since then stays pending.</para>
     /// </summary>
     public bool Update(PartitionAssignment assignment, Instant now)
     {
-        if (assignment.PartitionEpoch < _assignment.PartitionEpoch || assignment.LeaderEpoch < _assignment.LeaderEpoch) return false;
-        bool isNewer = assignment.PartitionEpoch > _assignment.PartitionEpoch;
+        if (assignment.PartitionEpoch <= _assignment.PartitionEpoch || assignment.LeaderEpoch < _assignment.LeaderEpoch) return false;
         Adopt(assignment, assignment.LeaderEpoch != _assignment.LeaderEpoch, now);
-        if (isNewer) InSync.Commit(assignment.Isr);
-        return isNewer;
+        return true;
     }
 
     /// <summary>Called after the leader has appended records. Returns true if the high watermark has moved.</summary>
@@ -204,17 +199,16 @@ public sealed class PartitionLeader
         _assignment.IsRecovering && !InSync.IsPending ? Propose(InSync.Committed.ToArray()) : null;
 
     /// <summary>
-    /// Called with the controller's response to a proposal. <paramref name="committed"/> is the new state if the controller accepted it,
-    /// without the assigned replicas. Returns true if the caller must send the same proposal again. Call
+    /// Called with the controller's response to a proposal. Returns true if the caller must send the same proposal again. Call
     /// <see cref="TryAdvanceHighWatermark"/> afterwards.
+    /// <para>An accepted proposal takes effect only when it arrives with the metadata. The response can overtake an earlier change of
+    /// <see cref="MinInSyncReplicas"/>. The leader would then commit records without replicas that the controller keeps eligible.</para>
     /// </summary>
-    public bool OnProposalResolved(IsrProposal proposal, IsrProposalResult result, PartitionAssignment? committed, Instant now)
+    public bool OnProposalResolved(IsrProposal proposal, IsrProposalResult result)
     {
-        if (committed is not null && Update(committed with { Replicas = Replicas }, now)) return false;
-
         // The metadata has already ended this proposal. Another one may be pending, and the controller may have accepted that.
         if (proposal.PartitionEpoch != _assignment.PartitionEpoch) return false;
-        if (result is IsrProposalResult.Committed or IsrProposalResult.RolledBack) InSync.RollBack();
+        if (result == IsrProposalResult.Unchanged) InSync.RollBack();
         return result == IsrProposalResult.Retry && InSync.IsPending;
     }
 
@@ -262,6 +256,7 @@ public sealed class PartitionLeader
 
         _followers = followers;
         _assignment = assignment;
+        InSync.Commit(assignment.Isr);
         if (newEpoch) EpochStartOffset = LogEndOffset;
     }
 }

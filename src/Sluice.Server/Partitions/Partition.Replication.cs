@@ -93,14 +93,11 @@ internal sealed partial class Partition
     }
 
     /// <summary>The controller has responded to a proposal. Returns true if the same proposal must be sent again.</summary>
-    public bool OnProposalResolved(
-        IsrProposal proposal, IsrProposalResult result, PartitionAssignment? committed, Instant now, WakeList wake)
+    public bool OnProposalResolved(IsrProposal proposal, IsrProposalResult result, Instant now, WakeList wake)
     {
         using var held = _lock.EnterScope();
         if (_leader is not { } leader || leader.LeaderEpoch != proposal.LeaderEpoch || _log is not { } log) return false;
-        int inSync = leader.InSync.Committed.Length;
-        bool mustRepeat = leader.OnProposalResolved(proposal, result, committed, now);
-        Traffic.OnIsrChanged(inSync, leader.InSync.Committed.Length);
+        bool mustRepeat = leader.OnProposalResolved(proposal, result);
         if (leader.TryAdvanceHighWatermark(now)) OnLogChanged(log, leader, now, wake);
         return mustRepeat;
     }

@@ -72,27 +72,22 @@ internal sealed class IsrProposals
         foreach ((Partition partition, IsrProposal proposal) in sent)
         {
             AlterPartitionResponsePartition? decision = decisions.GetValueOrDefault((partition.TopicId, partition.Name.Partition));
-            IsrProposalResult result = decision is null ? IsrProposalResult.Retry : ResultOf((ErrorCode)decision.ErrorCode);
-            PartitionAssignment? committed = result == IsrProposalResult.Committed ? Committed(decision!) : null;
-            if (partition.OnProposalResolved(proposal, result, committed, now, wake)) _waiting.TryAdd(partition, proposal);
+            IsrProposalResult result = decision is null ? IsrProposalResult.Retry : ResultOf(proposal, decision);
+            if (partition.OnProposalResolved(proposal, result, now, wake)) _waiting.TryAdd(partition, proposal);
         }
         wake.PostAll();
         if (_waiting.Count > 0) lane.Arm(_timer, lane.Now.PlusMs(RetryMs));
     }
 
-    private static IsrProposalResult ResultOf(ErrorCode error) => error switch
-    {
-        ErrorCode.None => IsrProposalResult.Committed,
-        ErrorCode.IneligibleReplica or ErrorCode.OperationNotAttempted => IsrProposalResult.RolledBack,
-        ErrorCode.UnknownTopicId or ErrorCode.UnknownTopicOrPartition or ErrorCode.FencedLeaderEpoch or ErrorCode.InvalidUpdateVersion
-            or ErrorCode.InvalidRequest or ErrorCode.NewLeaderElected => IsrProposalResult.Superseded,
-        _ => IsrProposalResult.Retry,
-    };
-
-    /// <summary>The response leaves out the assigned replicas, because only the metadata can change them.</summary>
-    private static PartitionAssignment Committed(AlterPartitionResponsePartition decision) => new(
-        decision.LeaderEpoch, decision.PartitionEpoch, Replicas: [], [.. decision.Isr],
-        IsRecovering: decision.LeaderRecoveryState != 0);
+    private static IsrProposalResult ResultOf(IsrProposal proposal, AlterPartitionResponsePartition decision) =>
+        (ErrorCode)decision.ErrorCode switch
+        {
+            ErrorCode.None when decision.PartitionEpoch == proposal.PartitionEpoch => IsrProposalResult.Unchanged,
+            ErrorCode.IneligibleReplica or ErrorCode.OperationNotAttempted => IsrProposalResult.Unchanged,
+            ErrorCode.None or ErrorCode.UnknownTopicId or ErrorCode.UnknownTopicOrPartition or ErrorCode.FencedLeaderEpoch
+                or ErrorCode.InvalidUpdateVersion or ErrorCode.InvalidRequest or ErrorCode.NewLeaderElected => IsrProposalResult.Changed,
+            _ => IsrProposalResult.Retry,
+        };
 
     private sealed class Request(IsrProposals owner, IReadOnlyList<KeyValuePair<Partition, IsrProposal>> proposals)
         : NodeRequest<AlterPartitionRequest, AlterPartitionResponse>(ApiKey.AlterPartition)

@@ -103,7 +103,7 @@ public sealed class PartitionLeaderTests
         Assert.Equal([-1L, 77L], proposal.BrokerEpochs);
         Assert.False(leader.OnAppended(20, T0));
         Assert.Null(leader.TryProposeExpand(2));
-        Assert.False(leader.OnProposalResolved(proposal, IsrProposalResult.RolledBack, null, T0.PlusMs(60_000)));
+        Assert.False(leader.OnProposalResolved(proposal, IsrProposalResult.Unchanged));
         Assert.True(leader.TryAdvanceHighWatermark(T0.PlusMs(60_000)));
         Assert.Equal(20, leader.HighWatermark);
     }
@@ -131,8 +131,9 @@ public sealed class PartitionLeaderTests
         IsrProposal? proposal = leader.TryProposeShrink(T0.PlusMs(30_001));
         Assert.Equal([1], proposal!.Isr);
         Assert.False(leader.TryAdvanceHighWatermark(T0.PlusMs(30_001)));
-        leader.OnProposalResolved(
-            proposal, IsrProposalResult.Committed, new PartitionAssignment(0, 1, [1, 2], [1], false), T0.PlusMs(30_002));
+        leader.OnProposalResolved(proposal, IsrProposalResult.Changed);
+        Assert.False(leader.TryAdvanceHighWatermark(T0.PlusMs(30_002)));
+        leader.Update(new PartitionAssignment(0, 1, [1, 2], [1], false), T0.PlusMs(30_002));
         Assert.True(leader.TryAdvanceHighWatermark(T0.PlusMs(40_002)));
         Assert.Equal(10, leader.HighWatermark);
     }
@@ -156,9 +157,9 @@ public sealed class PartitionLeaderTests
         PartitionLeader leader = Lead([1, 2], [1]);
         Fetch(leader, 2, 0);
         IsrProposal proposal = leader.TryProposeExpand(2)!;
-        Assert.False(leader.OnProposalResolved(proposal, IsrProposalResult.Superseded, null, T0));
+        Assert.False(leader.OnProposalResolved(proposal, IsrProposalResult.Changed));
         Assert.True(leader.InSync.IsPending);
-        Assert.True(leader.OnProposalResolved(proposal, IsrProposalResult.Retry, null, T0));
+        Assert.True(leader.OnProposalResolved(proposal, IsrProposalResult.Retry));
         Assert.True(leader.Update(new PartitionAssignment(0, 3, [1, 2], [1, 2], false), T0));
         Assert.False(leader.InSync.IsPending);
         Assert.False(leader.Update(new PartitionAssignment(0, 2, [1, 2], [1], false), T0));
@@ -172,33 +173,16 @@ public sealed class PartitionLeaderTests
         leader.OnAppended(10, T0);
         Fetch(leader, 2, 10);
         IsrProposal first = leader.TryProposeExpand(2)!;
-        var committed = new PartitionAssignment(0, 1, [1, 2, 3], [1, 2], false);
-        leader.Update(committed, T0);
+        leader.Update(new PartitionAssignment(0, 1, [1, 2, 3], [1, 2], false), T0);
         Fetch(leader, 3, 10);
         Assert.Equal([1, 2, 3], leader.TryProposeExpand(3)!.Isr);
 
-        leader.OnProposalResolved(first, IsrProposalResult.Committed, committed, T0);
+        leader.OnProposalResolved(first, IsrProposalResult.Unchanged);
 
         Instant later = T0.PlusMs(60_000);
         leader.OnAppended(20, later);
         leader.OnFollowerFetch(new ReplicaFetch(2, 77, 20, 0, true), later, out _);
         Assert.Equal(10, leader.HighWatermark);
-    }
-
-    /// <summary>The response of the controller does not contain them.</summary>
-    [Fact]
-    public void The_metadata_tells_the_leader_which_replicas_are_left_after_a_reassignment()
-    {
-        PartitionLeader leader = Lead([1, 3, 2], [1, 2]);
-        leader.MinInSyncReplicas = 3;
-        Fetch(leader, 3, 0);
-        IsrProposal proposal = leader.TryProposeExpand(3)!;
-        leader.OnProposalResolved(proposal, IsrProposalResult.Committed, new PartitionAssignment(1, 1, [1, 3, 2], [1, 3], false), T0);
-        Assert.False(leader.HasEnoughInSync);
-
-        leader.Update(new PartitionAssignment(1, 1, [1, 3], [1, 3], false), T0);
-
-        Assert.True(leader.HasEnoughInSync);
     }
 
     [Fact]
@@ -216,7 +200,7 @@ public sealed class PartitionLeaderTests
         IsrProposal proposal = leader.TryProposeRecovered()!;
         Assert.Equal([1], proposal.Isr);
         Assert.Null(leader.TryProposeRecovered());
-        leader.OnProposalResolved(proposal, IsrProposalResult.Committed, new PartitionAssignment(1, 2, [1, 2], [1], false), T0);
+        leader.Update(new PartitionAssignment(1, 2, [1, 2], [1], false), T0);
         Assert.Null(leader.TryProposeRecovered());
     }
 
