@@ -105,7 +105,8 @@ public static class BatchValidator
         {
             TimestampType = rules.TimestampType,
             MaxTimestamp = maxTimestamp,
-            NeedsNewTimestamp = header.TimestampType != rules.TimestampType || header.MaxTimestamp != maxTimestamp,
+            NeedsNewTimestamp = header.TimestampType != rules.TimestampType || header.MaxTimestamp != maxTimestamp
+                || header.HasDeleteHorizon,
             NeedsRecompression = rules.TargetCodec is { } target && target != header.Codec,
         };
     }

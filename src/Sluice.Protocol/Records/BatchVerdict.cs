@@ -23,7 +23,9 @@ public readonly struct BatchVerdict
     /// <summary>The largest timestamp of the records, or the append time if the topic uses that.</summary>
     public long MaxTimestamp { get; init; }
 
-    /// <summary>The header has another timestamp type or maximum: call <see cref="RecordBatchEdit.SetTimestamp"/>.</summary>
+    /// <summary>
+    /// The header has another timestamp type or maximum, or a delete horizon: call <see cref="RecordBatchEdit.SetTimestamp"/>.
+    /// </summary>
     public bool NeedsNewTimestamp { get; init; }
 
     /// <summary>The topic wants another codec: call <see cref="BatchRecompressor.Recompress"/> first.</summary>

@@ -18,14 +18,13 @@ public static class RecordBatchEdit
 
     /// <summary>
     /// Sets the timestamp type, the maximal timestamp and the checksum. With <see cref="TimestampType.LogAppendTime"/>, the maximal
-    /// timestamp is the append time and counts for every record.
+    /// timestamp is the append time and counts for every record. Removes the delete horizon, which only compaction may set.
     /// </summary>
     public static void SetTimestamp(Span<byte> batch, TimestampType type, long maxTimestampMs)
     {
         short attributes = BinaryPrimitives.ReadInt16BigEndian(batch[RecordBatchHeader.AttributesAt..]);
-        attributes = type == TimestampType.LogAppendTime
-            ? (short)(attributes | RecordBatchHeader.LogAppendTimeFlag)
-            : (short)(attributes & ~RecordBatchHeader.LogAppendTimeFlag);
+        attributes &= ~(RecordBatchHeader.LogAppendTimeFlag | RecordBatchHeader.DeleteHorizonFlag);
+        if (type == TimestampType.LogAppendTime) attributes |= RecordBatchHeader.LogAppendTimeFlag;
         BinaryPrimitives.WriteInt16BigEndian(batch[RecordBatchHeader.AttributesAt..], attributes);
         BinaryPrimitives.WriteInt64BigEndian(batch[RecordBatchHeader.MaxTimestampAt..], maxTimestampMs);
         SetChecksum(batch);

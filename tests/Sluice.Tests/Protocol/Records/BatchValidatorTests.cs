@@ -271,6 +271,19 @@ public class BatchValidatorTests
         Assert.Equal((Rules.NowMs, TimestampType.LogAppendTime), (check.MaxTimestamp, check.TimestampType));
     }
 
+    /// <summary>Otherwise its tombstones would be removed before <c>delete.retention.ms</c> has passed.</summary>
+    [Fact]
+    public void A_batch_of_a_client_does_not_keep_a_delete_horizon()
+    {
+        byte[] batch = Batches.Changed(Batches.Simple(3), b => b[RecordBatchHeader.AttributesAt + 1] |= 0x40);
+        BatchVerdict check = Validate(batch);
+        Assert.True(check.IsAccepted && check.NeedsNewTimestamp);
+
+        RecordBatchEdit.SetTimestamp(batch, check.TimestampType, check.MaxTimestamp);
+
+        Assert.Equal(Batches.Simple(3), batch);
+    }
+
     [Theory]
     [InlineData(CompressionType.None, CompressionType.Gzip)]
     [InlineData(CompressionType.Gzip, CompressionType.None)]
