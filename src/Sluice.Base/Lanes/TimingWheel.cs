@@ -44,12 +44,16 @@ public sealed class TimingWheel
         }
     }
 
-    /// <summary>Sets when a timer fires.</summary>
+    /// <summary>
+    /// Sets when a timer fires. If that time has come, it fires after the next <see cref="Begin"/>. So a timer that arms itself again and
+    /// again can't keep the lane from its other work.
+    /// </summary>
     public void Arm(LaneTimer timer, Instant due)
     {
         if (timer.IsArmed) Unlink(timer);
         timer.Due = due;
-        Place(timer);
+        if (TickOf(due) <= _target) Append(timer, PastSlot);
+        else Place(timer);
     }
 
     /// <summary>Stops a timer, if it is armed.</summary>
@@ -61,7 +65,7 @@ public sealed class TimingWheel
     /// <summary>Sets the time up to which <see cref="TakeDue"/> returns timers.</summary>
     public void Begin(Instant now)
     {
-        _target = Math.Max(_tick, now.Nanoseconds / NsPerTick);
+        _target = Math.Max(_target, now.Nanoseconds / NsPerTick);
         while (_first[PastSlot] is { } past)
         {
             Unlink(past);
@@ -107,12 +111,6 @@ public sealed class TimingWheel
     private void Place(LaneTimer timer)
     {
         long tick = TickOf(timer.Due);
-        if (tick <= _tick)
-        {
-            Append(timer, PastSlot);
-            return;
-        }
-
         int level = BitOperations.Log2((ulong)(tick ^ _tick)) / DigitBits;
         int digit = (int)(tick >> (level * DigitBits)) & (SlotsPerLevel - 1);
         _occupied[level] |= 1UL << digit;

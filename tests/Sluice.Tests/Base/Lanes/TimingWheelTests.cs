@@ -45,17 +45,17 @@ public sealed class TimingWheelTests
         Assert.Equal(armed.Count, wheel.Count);
     }
 
-    [Fact]
-    public void A_timer_that_sets_itself_to_now_fires_in_the_next_round()
+    [Theory]
+    [InlineData(3_000_000)]
+    [InlineData(5_000_000)]
+    public void A_timer_that_sets_itself_to_a_time_that_has_come_fires_in_the_next_round(long due)
     {
         var wheel = new TimingWheel();
         var timer = new NamedTimer();
         wheel.Arm(timer, new Instant(0));
         wheel.Begin(new Instant(5_000_000));
         Assert.Same(timer, wheel.TakeDue());
-        wheel.Arm(timer, new Instant(5_000_000));
-        Assert.Same(timer, wheel.TakeDue()); // the wheel has not advanced to the current time yet
-        wheel.Arm(timer, new Instant(5_000_000));
+        wheel.Arm(timer, new Instant(due));
         Assert.Null(wheel.TakeDue());
         Assert.True(wheel.NextDue <= new Instant(5_000_000));
         wheel.Begin(new Instant(5_000_000));
