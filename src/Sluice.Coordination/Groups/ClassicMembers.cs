@@ -30,8 +30,13 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Me
                 ? ErrorCode.MemberIdRequired
             : ErrorCode.None;
         ConsumerProtocolSubscription? subscription = error == ErrorCode.None ? MemberMetadata.Subscribe(metadata) : null;
-        if (error == ErrorCode.None && subscription is null) error = ErrorCode.InconsistentGroupProtocol;
-        if (error == ErrorCode.None && shard.LacksMemory(metadata, known?.Metadata)) error = ErrorCode.CoordinatorNotAvailable;
+        if (error == ErrorCode.None)
+        {
+            error = subscription is null ? ErrorCode.InconsistentGroupProtocol
+                : !group.Subscriptions.HasRoomFor(metadata) ? ErrorCode.GroupMaxSizeReached
+                : shard.LacksMemory(metadata, known?.Metadata) ? ErrorCode.CoordinatorNotAvailable
+                : ErrorCode.None;
+        }
         if (error != ErrorCode.None)
         {
             decision.Respond(to, JoinResponses.Refuse(to, error == ErrorCode.MemberIdRequired ? memberId : request.MemberId, error));

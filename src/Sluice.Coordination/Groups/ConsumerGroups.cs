@@ -185,6 +185,12 @@ public sealed class ConsumerGroups
         }
         ConsumerGroupMemberMetadataValue? before = (lookup.Member ?? lookup.Replaced)?.Metadata;
         ConsumerGroupMemberMetadataValue metadata = MemberMetadata.Update(before, request, to.ClientId, to.ClientHost);
+        if (!ReferenceEquals(metadata, before) && !group.Subscriptions.HasRoomFor(metadata))
+        {
+            return new ApiError(
+                ErrorCode.GroupMaxSizeReached,
+                $"The members of a consumer group can subscribe to at most {GroupSubscriptions.MaxNames} different topics by name.");
+        }
 
         // Partitions take much more memory in a consumer group than in a classic one.
         if (_shard.LacksMemory(metadata, before) || (upgrade.Count > 0 && _shard.IsMemoryUsedUp()))

@@ -40,8 +40,7 @@ internal static class GroupConversion
         }
 
         var preview = new Decision { Now = decision.Now, NowMs = decision.NowMs, Random = decision.Random, Cluster = decision.Cluster };
-        var topics =
-            new SortedSet<string>(members.SelectMany(static member => member.Metadata.SubscribedTopicNames), StringComparer.Ordinal);
+        HashSet<string> topics = [.. members.SelectMany(static member => member.Metadata.SubscribedTopicNames)];
         foreach (var member in members) ConsumerGroupRecords.WriteMember(id, member.Id, member.Metadata, preview);
 
         // The classic group may have been about to rebalance. A static member that only takes its own place would not make up for that.

@@ -6,6 +6,9 @@ namespace Sluice.Coordination.Groups;
 /// <summary>What the members of a consumer group are subscribed to. Changed only when records are applied.</summary>
 internal sealed class GroupSubscriptions
 {
+    /// <summary>How many different topics the members may name. All of them are looked up whenever a member joins or leaves.</summary>
+    public const int MaxNames = 100_000;
+
     private readonly Dictionary<string, int> _names = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _expressions = new(StringComparer.Ordinal);
 
@@ -23,6 +26,10 @@ internal sealed class GroupSubscriptions
 
     /// <summary>Returns how many members are subscribed to a regular expression.</summary>
     public int SubscribersOf(string expression) => _expressions.GetValueOrDefault(expression);
+
+    /// <summary>Returns false if a member names new topics, and the group would have more than <see cref="MaxNames"/> then.</summary>
+    public bool HasRoomFor(ConsumerGroupMemberMetadataValue member) =>
+        member.SubscribedTopicNames.Count(name => !_names.ContainsKey(name)) <= Math.Max(0, MaxNames - _names.Count);
 
     public void Add(ConsumerGroupMemberMetadataValue member) => Count(member, 1);
 
@@ -56,12 +63,12 @@ internal sealed class GroupSubscriptions
     /// <param name="before">The members that leave or change, as they are now.</param>
     /// <param name="after">The member that changes or joins, as it will be, or null.</param>
     /// <param name="resolved">The topics of the regular expressions, if they are about to change.</param>
-    public SortedSet<string> TopicsAfter(
+    public HashSet<string> TopicsAfter(
         IReadOnlyCollection<ConsumerGroupMemberMetadataValue> before,
         ConsumerGroupMemberMetadataValue? after,
         IReadOnlyDictionary<string, ResolvedExpression>? resolved = null)
     {
-        var topics = new SortedSet<string>(StringComparer.Ordinal);
+        var topics = new HashSet<string>(_names.Count, StringComparer.Ordinal);
         var gone = new Dictionary<string, int>(StringComparer.Ordinal);
         foreach (string name in before.SelectMany(static member => member.SubscribedTopicNames)) Count(gone, name, 1);
         foreach ((string name, int members) in _names)

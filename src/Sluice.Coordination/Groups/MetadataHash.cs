@@ -14,13 +14,13 @@ namespace Sluice.Coordination.Groups;
 internal static class MetadataHash
 {
     /// <summary>Returns the hash of the topics that exist, or 0 if there are none.</summary>
-    public static long Of(SortedSet<string> topics, IClusterView cluster)
+    public static long Of(HashSet<string> topics, IClusterView cluster)
     {
         var hash = new XxHash3();
         bool isEmpty = true;
-        foreach (string name in topics)
+        IEnumerable<TopicInfo> existing = topics.Select(cluster.FindTopic).OfType<TopicInfo>();
+        foreach (TopicInfo topic in existing.OrderBy(static topic => topic.Name, StringComparer.Ordinal))
         {
-            if (cluster.FindTopic(name) is not { } topic) continue;
             Add(hash, (long)(topic.Hash ??= new StrongBox<ulong>(Of(topic))).Value);
             isEmpty = false;
         }

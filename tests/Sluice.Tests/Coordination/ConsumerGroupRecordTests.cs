@@ -46,7 +46,7 @@ public sealed class ConsumerGroupRecordTests
     [InlineData(9113880269959478914, "foo", "bar", "unknown")]
     [InlineData(0, "unknown")]
     public void The_metadata_hash_is_that_of_Kafka(long hash, params string[] topics) =>
-        Assert.Equal(hash, MetadataHash.Of(new SortedSet<string>(topics, StringComparer.Ordinal), _fixture.Cluster));
+        Assert.Equal(hash, MetadataHash.Of([.. topics], _fixture.Cluster));
 
     private void SetTopic(string name, int partitions, string id)
     {

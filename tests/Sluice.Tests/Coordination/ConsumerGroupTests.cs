@@ -215,6 +215,16 @@ public sealed class ConsumerGroupTests
     }
 
     [Fact]
+    public void A_group_with_very_many_topics_takes_no_member_that_names_another_one()
+    {
+        string[] names = [.. Enumerable.Range(0, GroupSubscriptions.MaxNames).Select(static i => $"{i:x}")];
+        Assert.Equal(ErrorCode.None, Consumer("a").Join(names).Error);
+
+        Assert.Equal(ErrorCode.GroupMaxSizeReached, Consumer("b").Join("foo").Error);
+        Assert.Equal(ErrorCode.None, Consumer("c").Join(names[0]).Error);
+    }
+
+    [Fact]
     public void Most_members_choose_the_assignor()
     {
         Consumer("a").Join(new ConsumerGroupHeartbeatRequest { SubscribedTopicNames = ["foo"] });
