@@ -7,7 +7,7 @@ namespace Sluice.Storage.Compaction;
 /// Decides what stays of each batch, as Kafka does:
 /// <list type="bullet">
 /// <item>The newest record of each key stays, with its offset and bytes. Records without a key go, and so does aborted data.</item>
-/// <item>A tombstone stays until its delete horizon: the first compaction that meets it writes now + <c>delete.retention.ms</c> into its
+/// <item>A tombstone stays until its delete horizon: the compaction that reads its key writes now + <c>delete.retention.ms</c> into its
 /// batch. The same holds for the marker of a transaction without data.</item>
 /// <item>The last five batches of a producer stay, if only as headers, so that recovery and new replicas can still find duplicates.</item>
 /// </list>
@@ -133,8 +133,11 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
             _stays.Add(stays);
             if (!stays) continue;
             left++;
-            hasTombstone |= records.ValueIsNull;
-            if (records.ValueIsNull && !header.HasDeleteHorizon) FirstNewTombstone = Math.Min(FirstNewTombstone, records.Offset);
+
+            // The time of a tombstone begins only when the values that it deletes are removed.
+            if (!records.ValueIsNull || records.Offset > newest.LastOffset) continue;
+            hasTombstone = true;
+            if (!header.HasDeleteHorizon) FirstNewTombstone = Math.Min(FirstNewTombstone, records.Offset);
         }
 
         ThrowIfMalformed(in records, header.BaseOffset);

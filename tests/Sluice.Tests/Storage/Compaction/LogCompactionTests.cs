@@ -346,6 +346,22 @@ public sealed class LogCompactionTests
         Assert.Equal(string.Join(' ', Enumerable.Range(0, 40).Select(static i => $"{i + 40}:k{i}=1")), log.Records());
     }
 
+    /// <summary>Otherwise it could go together with the old value, and a consumer that has just read that would keep it.</summary>
+    [Fact]
+    public void A_tombstone_gets_its_delete_horizon_only_in_the_round_that_removes_the_old_value()
+    {
+        using var log = new KeyedLog();
+        for (int i = 0; i < 20; i++) log.Write($"k{i}=1");
+        log.Write("k0");
+        log.Compact(limits: new CompactionLimits(16 * 24, 0.9, 4096));
+        Assert.StartsWith("0:k0=1 ", log.Records(), StringComparison.Ordinal);
+
+        log.CompactOnly(KeyedLog.Now + Day);
+
+        Assert.StartsWith("1:k1=1 ", log.Records(), StringComparison.Ordinal);
+        Assert.EndsWith(" 20:k0", log.Records(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_round_that_ended_within_a_batch_is_continued_behind_that_record()
     {
