@@ -31,6 +31,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
     private (IShardWork<TShard> Work, Decision Decision)? _appending;
     private ErrorCode _closedFor;
     private bool _hasApplied;
+    private bool _isTimerWaiting;
 
     public ShardHost(
         Partition partition, PartitionLeader leadership, CoordinatorServices services, ShardEncoder encoder, Lane lane, Lane background,
@@ -100,28 +101,33 @@ internal sealed class ShardHost<TShard> : LaneTimer
     }
 
     /// <summary>
-    /// A timer of the shard may be due. Further ones have their turns in later steps of the lane, so that it can do other work in between,
-    /// even if very many are due.
+    /// A timer of the shard may be due. It waits in line with the requests, because these may never leave a pause. Further timers have
+    /// their turns in later steps of the lane, so that it can do other work in between, even if very many are due.
     /// </summary>
     public override void Fire(Lane lane)
     {
-        if (_appending is null && _shard?.Timers.TakeDue(_lane.Now) is { } timer) Decide(_shard, TimerWork(timer));
-        Continue();
+        ShardTimer? timer = null;
+        _isTimerWaiting = true;
+        Submit(new ShardEvent<TShard>(
+            (shard, decision) =>
+            {
+                _isTimerWaiting = false;
+                timer = shard.Timers.TakeDue(decision.Now); // only now, because the requests before may have moved it
+                timer?.Fire(decision);
+            },
+            () =>
+            {
+                if (timer is not null) _shard?.Timers.Set(timer, _lane.Now.PlusMs(RetryMs));
+            }));
     }
 
     private void Continue()
     {
         while (_appending is null && _shard is { } shard && _waiting.TryDequeue(out IShardWork<TShard>? work)) Decide(shard, work);
-
-        // While an append is in progress, a timer that is due would fire again and again.
-        if (_shard is null || _appending is not null) return;
+        if (_shard is null || _isTimerWaiting) return;
         Instant due = _shard.Timers.NextDue;
         if (due != Instant.Never && (!IsArmed || due < Due)) _lane.Arm(this, due);
     }
-
-    private ShardEvent<TShard> TimerWork(ShardTimer timer) => new(
-        (_, decision) => timer.Fire(decision),
-        () => _shard?.Timers.Set(timer, _lane.Now.PlusMs(RetryMs)));
 
     private void Decide(TShard shard, IShardWork<TShard> work)
     {

@@ -54,6 +54,26 @@ public sealed class ShardHostTests : IDisposable
     }
 
     [Fact]
+    public void Timers_fire_although_requests_always_wait_for_an_append()
+    {
+        _fixture.TakeAllWrites = true;
+        var shard = new FakeShard { MostFires = 10 };
+        int writes = 0;
+        Load(shard);
+
+        for (int client = 0; client < 3; client++) _fixture.Loop.Post(_ => _host.Submit(new Work(WriteAgain, static _ => { })));
+
+        Assert.True(_fixture.Scheduler.RunUntil(() => shard.Fired == shard.MostFires));
+        Assert.InRange(writes, 1, 100);
+
+        void WriteAgain(Decision decision)
+        {
+            decision.Write(new CoordinatorRecord(GroupMetadataKey.RecordType, new GroupMetadataKey { Group = "group" }, 0, null));
+            if (++writes < 1_000) decision.Then(() => _fixture.Loop.Post(_ => _host.Submit(new Work(WriteAgain, static _ => { }))));
+        }
+    }
+
+    [Fact]
     public void The_work_that_waits_for_the_other_lane_has_a_limit()
     {
         const int Asked = 100_000;
