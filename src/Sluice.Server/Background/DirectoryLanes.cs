@@ -8,6 +8,7 @@ namespace Sluice.Server.Background;
 internal sealed class DirectoryLanes : IDirectoryLanes
 {
     private readonly Dictionary<LogDirectory, Lane> _lanes = [];
+    private volatile bool _isDraining;
 
     public DirectoryLanes(IScheduler scheduler, IReadOnlyList<LogDirectory> directories, bool takeAllWrites, Action<Lane, Exception> fault)
     {
@@ -23,10 +24,19 @@ internal sealed class DirectoryLanes : IDirectoryLanes
     public bool TakeAllWrites { get; }
 
     /// <inheritdoc/>
+    public bool IsDraining => _isDraining;
+
+    /// <inheritdoc/>
     public void Post(LogDirectory directory, ILaneWork work) => _lanes[directory].Post(work);
 
     /// <summary>Calls <paramref name="onDrained"/> on one of the lanes when everything that was posted before is done.</summary>
-    public void Drain(Action onDrained) => _lanes.Values.Drain(onDrained);
+    public void Drain(Action onDrained)
+    {
+        _isDraining = true;
+
+        // Work that runs just now may not see that, and post its rest behind the first round.
+        _lanes.Values.Drain(() => _lanes.Values.Drain(onDrained));
+    }
 
     public void Stop(IScheduler scheduler)
     {

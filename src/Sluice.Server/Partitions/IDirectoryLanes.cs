@@ -11,6 +11,9 @@ internal interface IDirectoryLanes
     /// <summary>True if these lanes make all writes, not only those to a slow disk.</summary>
     bool TakeAllWrites { get; }
 
+    /// <summary>True if the node stops and waits for these lanes. Work must then finish, instead of posting its rest again.</summary>
+    bool IsDraining { get; }
+
     /// <summary>Posts work to the lane of a directory.</summary>
     void Post(LogDirectory directory, ILaneWork work);
 }

@@ -41,8 +41,11 @@ internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes) : ILa
         return SubmitResult.Done;
     }
 
-    /// <summary>Runs on the lane of the directory, which has the token now.</summary>
-    void ILaneWork.Run(Lane lane) => RunQueued(lane, int.MaxValue, submitted: null);
+    /// <summary>
+    /// Runs on the lane of the directory, which has the token now. Its partitions take turns, because the queue of a busy one may never
+    /// become empty.
+    /// </summary>
+    void ILaneWork.Run(Lane lane) => RunQueued(lane, lanes.IsDraining ? int.MaxValue : 1, submitted: null);
 
     private bool MustUseDirectoryLane => lanes.TakeAllWrites || log.Directory.IsStalling;
 

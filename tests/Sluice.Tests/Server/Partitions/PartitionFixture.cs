@@ -54,6 +54,8 @@ internal sealed class PartitionFixture : IDirectoryLanes, IStagedBatchOwner, IDi
 
     public bool TakeAllWrites { get; set; }
 
+    public bool IsDraining { get; set; }
+
     /// <summary>The results of the staged batches, in the order in which they were reported.</summary>
     public List<(int Slot, ErrorCode Error, AppendOutcome Outcome)> Results { get; } = [];
 

@@ -64,6 +64,23 @@ public sealed class WriterTokenTests : IDisposable
         Assert.Single(_fixture.Results);
     }
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 100)]
+    public void A_busy_partition_lets_others_use_the_lane_of_the_directory_unless_the_node_stops(bool isDraining, int writesBefore)
+    {
+        _fixture.TakeAllWrites = true;
+        _fixture.IsDraining = isDraining;
+        int writes = 0;
+        int seen = 0;
+        for (int i = 0; i < 100; i++) _fixture.Partition.Submit(new LogTask((_, _) => writes++), _fixture.Loop);
+
+        _fixture.DirectoryLane.Post(_ => seen = writes);
+
+        Assert.True(_fixture.Scheduler.RunUntilIdle());
+        Assert.Equal((writesBefore, 100), (seen, writes));
+    }
+
     [Fact]
     public void A_bug_in_one_log_takes_its_directory_offline_and_frees_the_token()
     {
