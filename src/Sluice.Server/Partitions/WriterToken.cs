@@ -59,7 +59,7 @@ internal sealed class WriterToken(PartitionLog log, IDirectoryLanes lanes) : ILa
         {
             Run(work, lane);
             if (!ReferenceEquals(work, submitted)) work.OnDoneLater();
-            if (limit != int.MaxValue && PeekNext() is { } next && (done == limit || MustUseDirectoryLane || next.IsSlow))
+            if (limit != int.MaxValue && PeekNext() is { } next && (done >= limit || MustUseDirectoryLane || next.IsSlow))
             {
                 lanes.Post(log.Directory, this);
                 return;
