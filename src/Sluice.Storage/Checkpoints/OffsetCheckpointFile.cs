@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Logs;
 
 namespace Sluice.Storage.Checkpoints;
 
@@ -23,6 +24,9 @@ public sealed class OffsetCheckpointFile(IDisk disk, string path)
     /// <summary>Name of the file with the offsets up to which partitions are compacted.</summary>
     public const string CleanerName = "cleaner-offset-checkpoint";
 
+    /// <summary>No log gets further. One that believed a larger offset could never be written again.</summary>
+    private const long LargestOffset = LogState.MaxOffset + uint.MaxValue;
+
     public string Path { get; } = path;
 
     public bool Exists => disk.FileExists(Path);
@@ -36,7 +40,8 @@ public sealed class OffsetCheckpointFile(IDisk disk, string path)
         {
             if (!TextCheckpoint.TrySplit(line, fields)
                 || !int.TryParse(line.AsSpan(fields[1]), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int partition)
-                || !TextCheckpoint.TryNumber(line.AsSpan(fields[2]), out long offset))
+                || !TextCheckpoint.TryNumber(line.AsSpan(fields[2]), out long offset)
+                || offset > LargestOffset)
             {
                 throw TextCheckpoint.BadEntry(Path, i, line);
             }

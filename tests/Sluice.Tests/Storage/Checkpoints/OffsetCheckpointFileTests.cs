@@ -22,11 +22,11 @@ public sealed class OffsetCheckpointFileTests
         var offsets = new Dictionary<TopicPartition, long>
         {
             [new("b", 0)] = 5,
-            [new("a-b.c_d", 12)] = long.MaxValue,
+            [new("a-b.c_d", 12)] = 1L << 62,
             [new("b", 10)] = 0,
         };
         _file.Write(offsets);
-        Assert.Equal("0\n3\na-b.c_d 12 9223372036854775807\nb 0 5\nb 10 0\n", Files.Get(_disk, _file.Path));
+        Assert.Equal("0\n3\na-b.c_d 12 4611686018427387904\nb 0 5\nb 10 0\n", Files.Get(_disk, _file.Path));
         Assert.Equal(offsets, _file.Read());
     }
 
@@ -64,6 +64,7 @@ public sealed class OffsetCheckpointFileTests
     [InlineData("0\n1\nt 0 7 8\n", "line 3 is no entry: \"t 0 7 8\"")]
     [InlineData("0\n1\nt x 7\n", "line 3 is no entry: \"t x 7\"")]
     [InlineData("0\n1\nt 0 99999999999999999999\n", "line 3 is no entry: \"t 0 99999999999999999999\"")]
+    [InlineData("0\n1\nt 0 9223372036854775807\n", "line 3 is no entry: \"t 0 9223372036854775807\"")]
     [InlineData("\0\0\0\0", "line 1 is no version: \"\0\0\0\0\"")]
     public void A_malformed_file_throws_or_counts_as_empty(string content, string reason)
     {
