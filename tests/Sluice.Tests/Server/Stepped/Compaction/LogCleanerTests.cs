@@ -89,6 +89,20 @@ public sealed class LogCleanerTests
     }
 
     [Fact]
+    public void Retention_goes_on_although_the_last_write_to_the_disk_was_slow()
+    {
+        _client.CreateTopic("c");
+        Write("c", "k");
+        Instant now = Clock.Now(_node.Time);
+        _node.Node!.View.Topics.Find("c")![0]!.Directory!.OnWrite(now, now.PlusMs(6));
+
+        Assert.Equal(ErrorCode.None, _client.AlterTopic("c", ("retention.ms", "1")));
+        _node.RunFor(20 * 60_000);
+
+        Assert.Equal(1, _node.Node!.View.Topics.Find("c")![0]!.LogStartOffset);
+    }
+
+    [Fact]
     public void The_checkpoint_survives_a_stop_and_a_kill()
     {
         _client.CreateTopic("c", 1, ("cleanup.policy", "compact"));
