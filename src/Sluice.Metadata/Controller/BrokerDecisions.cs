@@ -44,12 +44,12 @@ public sealed class BrokerDecisions
     public IReadOnlyList<MetadataRecord> FenceEnded(int brokerId)
     {
         _controller.Sessions.Forget(brokerId);
-        return BrokerHeartbeats.Fence(_controller.View, brokerId);
+        return BrokerFencing.Fence(_controller.View, brokerId);
     }
 
     /// <summary>
     /// Fences the broker whose session ended first. The caller appends the records and calls this again, until there are none.
     /// </summary>
     public IReadOnlyList<MetadataRecord> FenceStale(Instant now) =>
-        BrokerHeartbeats.FenceStale(_controller.View, _controller.Sessions, now);
+        BrokerFencing.FenceStale(_controller.View, _controller.Sessions, now);
 }

@@ -9,8 +9,7 @@ using Sluice.Protocol.Messages;
 namespace Sluice.Metadata.Controller;
 
 /// <summary>
-/// Decides on BrokerHeartbeat: whether the broker is fenced or unfenced, gives up its leaderships before it stops, or may stop now. Also
-/// fences brokers that send no heartbeats any more.
+/// Decides on BrokerHeartbeat: whether the broker is fenced or unfenced, gives up its leaderships before it stops, or may stop now.
 /// </summary>
 internal static class BrokerHeartbeats
 {
@@ -32,7 +31,7 @@ internal static class BrokerHeartbeats
         switch (next)
         {
             case BrokerState.Fenced when before == BrokerState.Unfenced:
-                Fence(view, broker, records);
+                BrokerFencing.Fence(view, broker, records);
                 break;
             case BrokerState.Unfenced when before == BrokerState.Fenced:
                 records.Add(CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = -1 }));
@@ -44,7 +43,7 @@ internal static class BrokerHeartbeats
                 sessions.SetControlledShutdownOffset(broker.Id, nextOffset + records.Count - 1);
                 break;
             case BrokerState.ShutdownNow when before != BrokerState.Fenced:
-                Fence(view, broker, records);
+                BrokerFencing.Fence(view, broker, records);
                 break;
         }
         AddCordonedDirectories(view, broker, request, records);
@@ -58,28 +57,6 @@ internal static class BrokerHeartbeats
             IsFenced = next is BrokerState.Fenced or BrokerState.ShutdownNow,
             ShouldShutDown = next == BrokerState.ShutdownNow,
         }, IsAtomic: false);
-    }
-
-    /// <summary>Fences the broker whose session ended first, if there is one. Call it again until it returns no records.</summary>
-    public static List<MetadataRecord> FenceStale(ControllerView view, BrokerSessions sessions, Instant now)
-    {
-        BrokerImage? oldest = null;
-        foreach (BrokerImage broker in view.Image.Cluster.Brokers.Values)
-        {
-            if (broker.Fenced || sessions.IsLive(broker.Id, now)) continue;
-            if (oldest is null || sessions.Deadline(broker.Id) < sessions.Deadline(oldest.Id)) oldest = broker;
-        }
-        List<MetadataRecord> records = [];
-        if (oldest is not null) Fence(view, oldest, records);
-        return records;
-    }
-
-    /// <summary>Fences a broker, unless it is fenced already.</summary>
-    public static List<MetadataRecord> Fence(ControllerView view, int brokerId)
-    {
-        List<MetadataRecord> records = [];
-        if (view.Image.Cluster.Broker(brokerId) is { Fenced: false } broker) Fence(view, broker, records);
-        return records;
     }
 
     private static BrokerState GetState(BrokerImage broker) => broker switch
@@ -108,12 +85,6 @@ internal static class BrokerHeartbeats
                     if (other.IsActive && sessions.MetadataOffset(other.Id) < must) return BrokerState.ControlledShutdown;
                 return BrokerState.ShutdownNow;
         }
-    }
-
-    private static void Fence(ControllerView view, BrokerImage broker, List<MetadataRecord> records)
-    {
-        LeaderAndIsrChanges.AddBrokerLeft(view, broker.Id, uncleanly: false, records);
-        records.Add(CreateRecord(new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, Fenced = 1 }));
     }
 
     /// <summary>

@@ -19,7 +19,7 @@ internal sealed class RefusedFirstBatches
     private Instant _keptUntil;
 
     /// <summary>
-    /// Notes first batches that were refused, and refuses those that follow them. Runs after <see cref="ProduceChecks"/>.
+    /// Notes first batches that were refused, and refuses those that follow them. Runs after <see cref="ProduceRefusals"/>.
     /// </summary>
     public void Check(ProduceOperation operation, Instant now)
     {

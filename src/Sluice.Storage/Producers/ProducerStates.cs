@@ -46,7 +46,7 @@ internal sealed class ProducerStates(ProducerBudget budget)
         if (entry is not null) data = ref entry.StageIndex >= 0 ? ref _staged[entry.StageIndex].Data : ref entry.Data;
         if (batch.Marker != MarkerKind.None)
         {
-            var fenced = origin == AppendOrigin.Replica ? ErrorCode.None : CheckMarker(in data, in batch);
+            var fenced = origin == AppendOrigin.Replica ? ErrorCode.None : SequenceAndEpochChecks.CheckMarker(in data, in batch);
             if (fenced != ErrorCode.None) return fenced;
             StageMarker(ref Working(entry, batch.ProducerId), in batch);
             return ErrorCode.None;
@@ -59,7 +59,7 @@ internal sealed class ProducerStates(ProducerBudget budget)
             return ErrorCode.None;
         }
 
-        var error = CheckRecords(in data, in batch, origin, verify);
+        var error = SequenceAndEpochChecks.CheckRecords(in data, in batch, origin, Verifications, verify);
         if (error != ErrorCode.None) return error;
         StageRecords(ref Working(entry, batch.ProducerId), in batch);
         return ErrorCode.None;
@@ -177,38 +177,6 @@ internal sealed class ProducerStates(ProducerBudget budget)
         }
 
         Count();
-    }
-
-    private static ErrorCode CheckMarker(in ProducerData data, in ProducerBatch batch)
-    {
-        bool isStale = batch.TransactionVersion >= 2
-            ? batch.Epoch < data.Epoch || (batch.Epoch == data.Epoch && data.InTransaction)
-            : batch.Epoch < data.Epoch;
-        if (isStale) return ErrorCode.InvalidProducerEpoch;
-        return batch.CoordinatorEpoch < data.CoordinatorEpoch ? ErrorCode.TransactionCoordinatorFenced : ErrorCode.None;
-    }
-
-    private ErrorCode CheckRecords(in ProducerData data, in ProducerBatch batch, AppendOrigin origin, bool verify)
-    {
-        if (origin is AppendOrigin.Replica or AppendOrigin.RaftLeader) return ErrorCode.None;
-        if (batch.Epoch < data.Epoch) return ErrorCode.InvalidProducerEpoch;
-        bool isOpen = data.InTransaction && data.Epoch == batch.Epoch;
-        if (origin == AppendOrigin.Client)
-        {
-            if (verify && batch.IsTransactional && !isOpen && !Verifications.Accepts(batch.ProducerId, batch.VerificationGuard))
-                return ErrorCode.InvalidTxnState;
-            if (!IsInSequence(in data, in batch)) return ErrorCode.OutOfOrderSequenceNumber;
-        }
-
-        return data.InTransaction && !batch.IsTransactional ? ErrorCode.InvalidTxnState : ErrorCode.None;
-    }
-
-    private bool IsInSequence(in ProducerData data, in ProducerBatch batch)
-    {
-        bool isUnknown = data.Epoch < 0;
-        if (batch.IsTransactional && !Verifications.AllowsFirstSequence(batch.ProducerId, batch.FirstSequence, isUnknown)) return false;
-        if (isUnknown) return true;
-        return batch.Epoch != data.Epoch ? batch.FirstSequence == 0 : Sequences.Follows(data.LastSequence, batch.FirstSequence);
     }
 
     private ref ProducerData Working(ProducerEntry? entry, long producerId)

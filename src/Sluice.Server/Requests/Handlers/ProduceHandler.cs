@@ -11,7 +11,7 @@ namespace Sluice.Server.Requests.Handlers;
 
 /// <summary>
 /// 0 Produce (KIP-98, KIP-516, KIP-951): checks the batch of each partition and stages it on the loop, which writes all batches of a step
-/// together. What is refused is decided in <see cref="ProduceChecks"/> and <see cref="BatchPreparer"/>.
+/// together. What is refused is decided in <see cref="ProduceRefusals"/> and <see cref="BatchPreparer"/>.
 /// </summary>
 internal sealed class ProduceHandler(PublishedView published, BlockingPool pool) : RequestHandler
 {
@@ -24,7 +24,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool)
         try
         {
             ProduceRequestParser.Parse(ref body, context.ApiVersion, operation);
-            if (ProduceChecks.Check(operation, view))
+            if (ProduceRefusals.Check(operation, view))
             {
                 loop.RefusedFirstBatches.Check(operation, context.Loop.Lane.Now);
                 if (!TryCheckBatches(operation, loop)) return;

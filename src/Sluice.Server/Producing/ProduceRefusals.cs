@@ -9,7 +9,7 @@ namespace Sluice.Server.Producing;
 /// Decides which partitions of a Produce request are refused before the records of their batches are read. A partition that is refused
 /// does not affect the others. <see cref="BatchPreparer"/> checks the records afterwards.
 /// </summary>
-internal static class ProduceChecks
+internal static class ProduceRefusals
 {
     private const int MagicAt = 16;
 

@@ -1,0 +1,41 @@
+using Sluice.Protocol.Errors;
+using Sluice.Storage.Logs;
+
+namespace Sluice.Storage.Producers;
+
+/// <summary>Decides whether a batch may follow what its producer has written to a log before.</summary>
+internal static class SequenceAndEpochChecks
+{
+    public static ErrorCode CheckMarker(in ProducerData data, in ProducerBatch batch)
+    {
+        bool isStale = batch.TransactionVersion >= 2
+            ? batch.Epoch < data.Epoch || (batch.Epoch == data.Epoch && data.InTransaction)
+            : batch.Epoch < data.Epoch;
+        if (isStale) return ErrorCode.InvalidProducerEpoch;
+        return batch.CoordinatorEpoch < data.CoordinatorEpoch ? ErrorCode.TransactionCoordinatorFenced : ErrorCode.None;
+    }
+
+    public static ErrorCode CheckRecords(
+        in ProducerData data, in ProducerBatch batch, AppendOrigin origin, TransactionVerifications verifications, bool verify)
+    {
+        if (origin is AppendOrigin.Replica or AppendOrigin.RaftLeader) return ErrorCode.None;
+        if (batch.Epoch < data.Epoch) return ErrorCode.InvalidProducerEpoch;
+        bool isOpen = data.InTransaction && data.Epoch == batch.Epoch;
+        if (origin == AppendOrigin.Client)
+        {
+            if (verify && batch.IsTransactional && !isOpen && !verifications.Accepts(batch.ProducerId, batch.VerificationGuard))
+                return ErrorCode.InvalidTxnState;
+            if (!IsInSequence(in data, in batch, verifications)) return ErrorCode.OutOfOrderSequenceNumber;
+        }
+
+        return data.InTransaction && !batch.IsTransactional ? ErrorCode.InvalidTxnState : ErrorCode.None;
+    }
+
+    private static bool IsInSequence(in ProducerData data, in ProducerBatch batch, TransactionVerifications verifications)
+    {
+        bool isUnknown = data.Epoch < 0;
+        if (batch.IsTransactional && !verifications.AllowsFirstSequence(batch.ProducerId, batch.FirstSequence, isUnknown)) return false;
+        if (isUnknown) return true;
+        return batch.Epoch != data.Epoch ? batch.FirstSequence == 0 : Sequences.Follows(data.LastSequence, batch.FirstSequence);
+    }
+}
