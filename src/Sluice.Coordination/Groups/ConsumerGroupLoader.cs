@@ -137,16 +137,9 @@ internal sealed class ConsumerGroupLoader(GroupShard shard)
     private ConsumerMember FindMember(ConsumerGroup group, string memberId)
     {
         if (group.TryFind(memberId, out ConsumerMember? member)) return member;
-        var created = new ConsumerMember(
-            memberId, decision => Remove(RemovalReasons.Silent, decision), decision => Remove(RemovalReasons.Late, decision));
+        ConsumerMember created = MemberTimers.CreateMember(shard, group, memberId);
         group.Add(created);
         shard.HeldBytes += GroupMemory.Of(created);
         return created;
-
-        // The timers may keep this for long after the member has left, so it must not hold the member.
-        void Remove(string reason, Decision decision)
-        {
-            if (group.TryFind(memberId, out ConsumerMember? current)) shard.Consumer.Remove(group, [current], reason, decision);
-        }
     }
 }

@@ -6,6 +6,19 @@ namespace Sluice.Coordination.Groups;
 /// <summary>The sessions of the members of consumer groups, and the time that they have to give up partitions.</summary>
 internal sealed class MemberTimers(GroupShard shard)
 {
+    /// <summary>Creates a member that is removed from its group when one of its timers fires.</summary>
+    public static ConsumerMember CreateMember(GroupShard shard, ConsumerGroup group, string memberId)
+    {
+        return new ConsumerMember(
+            memberId, decision => Remove(RemovalReasons.Silent, decision), decision => Remove(RemovalReasons.Late, decision));
+
+        // The timers may keep this for long after the member has left, so it must not hold the member.
+        void Remove(string reason, Decision decision)
+        {
+            if (group.TryFind(memberId, out ConsumerMember? current)) shard.Consumer.Remove(group, [current], reason, decision);
+        }
+    }
+
     /// <summary>Starts the timers of a member that was loaded from the log.</summary>
     public void Start(ConsumerGroup group, ConsumerMember member, Decision decision) => Start(group, member, Instant.Never, decision);
 

@@ -9,7 +9,7 @@ namespace Sluice.Metadata.Controller;
 /// Creates the record for one change of a partition. Ends a reassignment if that is possible, updates the eligible leader replicas
 /// (KIP-966), and then elects a leader. The record has only what changes. Each object is used once.
 /// </summary>
-internal sealed class PartitionChange
+internal sealed partial class PartitionChange
 {
     /// <summary>The leader in a record that does not change it.</summary>
     public const int Unchanged = -2;
@@ -113,56 +113,6 @@ internal sealed class PartitionChange
         _elrTarget = [.. _before.EligibleLeaderReplicas.Concat(_before.Isr).Distinct()
             .Where(replica => !TargetIsr.Contains(replica) && TargetReplicas.Contains(replica) && replica != UncleanlyStopped)];
     }
-
-    private void Elect(PartitionChangeRecord record)
-    {
-        (int leader, bool unclean) = Election == ElectionKind.Preferred ? ElectPreferred() : ElectAny();
-        if (leader == _before.Leader) return;
-        record.Leader = leader;
-        if (unclean)
-        {
-            TargetIsr = [leader];
-            _elrTarget = [];
-            _lastKnownElr = [];
-            TargetRecoveryState = LeaderRecoveryState.Recovering;
-        }
-        else if (_elrTarget.Contains(leader))
-        {
-            TargetIsr = [leader];
-            _elrTarget.Remove(leader);
-
-            // If the leader alone can commit records, the others are not complete any more.
-            if (_minIsr == 1) _elrTarget = [];
-        }
-    }
-
-    private (int Leader, bool Unclean) ElectPreferred()
-    {
-        if (TargetReplicas.Count > 0 && MayLead(TargetReplicas[0])) return (TargetReplicas[0], false);
-        return ElectAny(evenUncleanly: false);
-    }
-
-    private (int Leader, bool Unclean) ElectAny() => ElectAny(Election == ElectionKind.Unclean);
-
-    private (int Leader, bool Unclean) ElectAny(bool evenUncleanly)
-    {
-        if (_before.HasLeader && MayLead(_before.Leader)) return (_before.Leader, false);
-        foreach (int replica in TargetReplicas)
-            if (MayLead(replica)) return (replica, false);
-        if (_elr && TargetIsr.Count == 0 && _elrTarget.Count == 0 && _before.LastKnownElr.Length == 1
-            && TargetReplicas.Contains(_before.LastKnownElr[0]) && IsAcceptable(_before.LastKnownElr[0]))
-            return (_before.LastKnownElr[0], true);
-        if (evenUncleanly)
-        {
-            foreach (int replica in TargetReplicas)
-                if (IsAcceptable(replica)) return (replica, true);
-        }
-        return (PartitionImage.NoLeader, false);
-    }
-
-    private bool MayLead(int replica) =>
-        (TargetIsr.Contains(replica) || (TargetIsr.Count == 0 && _elrTarget.Contains(replica)))
-        && TargetReplicas.Contains(replica) && IsAcceptable(replica);
 
     /// <summary>
     /// A higher leader epoch fences fetchers that were removed from the replicas, and before 3.6-IV0 also those that left the ISR.

@@ -31,7 +31,7 @@ public sealed class TopicDecisions
         PartitionCreation.Decide(_controller.View, request, random, quota);
 
     public ControllerResult<ElectLeadersResponse> ElectLeaders(ElectLeadersRequest request, short version) =>
-        LeaderElections.Decide(_controller.View, request, version);
+        PreferredAndUncleanElections.Decide(_controller.View, request, version);
 
     public ControllerResult<AlterPartitionResponse> AlterPartition(AlterPartitionRequest request, short version) =>
         IsrChanges.Decide(_controller.View, request, version);
@@ -50,12 +50,13 @@ public sealed class TopicDecisions
     /// <c>leader.imbalance.check.interval.seconds</c>.
     /// </summary>
     public IReadOnlyList<MetadataRecord> ElectPreferredLeaders() => _controller.View.Layers.Boolean("auto.leader.rebalance.enable")
-        ? LeaderElections.ElectPreferred(_controller.View, ElectionsAtOnce)
+        ? PreferredAndUncleanElections.ElectPreferred(_controller.View, ElectionsAtOnce)
         : [];
 
     /// <summary>
     /// Elects leaders that may lack records, where the settings allow it and no other is left. Called every
     /// <c>unclean.leader.election.interval.ms</c>.
     /// </summary>
-    public IReadOnlyList<MetadataRecord> ElectUncleanLeaders() => LeaderElections.ElectUnclean(_controller.View, ElectionsAtOnce);
+    public IReadOnlyList<MetadataRecord> ElectUncleanLeaders() =>
+        PreferredAndUncleanElections.ElectUnclean(_controller.View, ElectionsAtOnce);
 }

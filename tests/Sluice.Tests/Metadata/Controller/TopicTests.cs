@@ -343,7 +343,8 @@ public sealed class TopicTests
             Topics = [new() { Name = "orders", Partitions = [.. missing.Select(static id => Cancel(id))] }],
         };
 
-        var elected = LeaderElections.Decide(harness.Controller.View, election, 2).Response.ReplicaElectionResults[0].PartitionResult;
+        var elected = PreferredAndUncleanElections.Decide(harness.Controller.View, election, 2)
+            .Response.ReplicaElectionResults[0].PartitionResult;
         var assigned = Reassignments.Alter(harness.Controller.View, reassignment).Response.Responses[0].Partitions;
 
         Assert.Equal(1_000, elected.Count(static one => one.ErrorMessage!.Contains("orders", StringComparison.Ordinal)));

@@ -7,7 +7,7 @@ using Sluice.Protocol.Messages;
 namespace Sluice.Metadata.Controller;
 
 /// <summary>Decides on ElectLeaders. Also elects preferred leaders, and unclean ones where settings allow it, without a request.</summary>
-internal static class LeaderElections
+internal static class PreferredAndUncleanElections
 {
     private const sbyte Preferred = 0;
     private const sbyte Unclean = 1;

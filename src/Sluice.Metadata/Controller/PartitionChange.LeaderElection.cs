@@ -1,0 +1,58 @@
+using Sluice.Metadata.Images;
+using Sluice.Protocol.Messages;
+
+namespace Sluice.Metadata.Controller;
+
+/// <content>Which replica becomes the leader: an in-sync one, else an eligible one, else the last leader or, if allowed, any.</content>
+internal sealed partial class PartitionChange
+{
+    private void Elect(PartitionChangeRecord record)
+    {
+        (int leader, bool unclean) = Election == ElectionKind.Preferred ? ElectPreferred() : ElectAny();
+        if (leader == _before.Leader) return;
+        record.Leader = leader;
+        if (unclean)
+        {
+            TargetIsr = [leader];
+            _elrTarget = [];
+            _lastKnownElr = [];
+            TargetRecoveryState = LeaderRecoveryState.Recovering;
+        }
+        else if (_elrTarget.Contains(leader))
+        {
+            TargetIsr = [leader];
+            _elrTarget.Remove(leader);
+
+            // If the leader alone can commit records, the others are not complete any more.
+            if (_minIsr == 1) _elrTarget = [];
+        }
+    }
+
+    private (int Leader, bool Unclean) ElectPreferred()
+    {
+        if (TargetReplicas.Count > 0 && MayLead(TargetReplicas[0])) return (TargetReplicas[0], false);
+        return ElectAny(evenUncleanly: false);
+    }
+
+    private (int Leader, bool Unclean) ElectAny() => ElectAny(Election == ElectionKind.Unclean);
+
+    private (int Leader, bool Unclean) ElectAny(bool evenUncleanly)
+    {
+        if (_before.HasLeader && MayLead(_before.Leader)) return (_before.Leader, false);
+        foreach (int replica in TargetReplicas)
+            if (MayLead(replica)) return (replica, false);
+        if (_elr && TargetIsr.Count == 0 && _elrTarget.Count == 0 && _before.LastKnownElr.Length == 1
+            && TargetReplicas.Contains(_before.LastKnownElr[0]) && IsAcceptable(_before.LastKnownElr[0]))
+            return (_before.LastKnownElr[0], true);
+        if (evenUncleanly)
+        {
+            foreach (int replica in TargetReplicas)
+                if (IsAcceptable(replica)) return (replica, true);
+        }
+        return (PartitionImage.NoLeader, false);
+    }
+
+    private bool MayLead(int replica) =>
+        (TargetIsr.Contains(replica) || (TargetIsr.Count == 0 && _elrTarget.Contains(replica)))
+        && TargetReplicas.Contains(replica) && IsAcceptable(replica);
+}
