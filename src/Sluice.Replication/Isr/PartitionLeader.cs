@@ -9,7 +9,7 @@ namespace Sluice.Replication.Isr;
 /// not move while there are fewer in-sync replicas than <c>min.insync.replicas</c> or than the partition has replicas, whichever is less
 /// (KIP-966).</para>
 /// </summary>
-public sealed class PartitionLeader
+public sealed partial class PartitionLeader
 {
     private readonly int _localId;
     private readonly bool _flushBeforeAck;
@@ -32,7 +32,7 @@ public sealed class PartitionLeader
     }
 
     /// <summary>The current leader epoch.</summary>
-    public int LeaderEpoch => _assignment.LeaderEpoch;
+    public int LeaderEpoch { get; private set; }
 
     /// <summary>The version of the partition's state that the leader knows.</summary>
     public int PartitionEpoch => _assignment.PartitionEpoch;
@@ -53,7 +53,15 @@ public sealed class PartitionLeader
     public long HighWatermark { get; private set; }
 
     /// <summary>The setting <c>min.insync.replicas</c>.</summary>
-    public int MinInSyncReplicas { get; set; } = 1;
+    public int MinInSyncReplicas
+    {
+        get;
+        set
+        {
+            field = value;
+            CountInSync();
+        }
+    } = 1;
 
     /// <summary>The setting <c>replica.lag.time.max.ms</c>.</summary>
     public long LagMaxMs { get; set; } = 30_000;
@@ -64,8 +72,11 @@ public sealed class PartitionLeader
     /// <summary>The number of in-sync replicas that are necessary to commit records (KIP-966).</summary>
     public int EffectiveMinIsr => Math.Min(MinInSyncReplicas, _assignment.Replicas.Length);
 
-    /// <summary>False if there are too few in-sync replicas to commit records.</summary>
-    public bool HasEnoughInSync => InSync.Committed.Length >= EffectiveMinIsr;
+    /// <summary>
+    /// False if there are too few in-sync replicas to commit records. It is stored, because each append asks, and with thousands of
+    /// partitions the lists of replicas are not in the processor's cache.
+    /// </summary>
+    public bool HasEnoughInSync { get; private set; }
 
     /// <summary>
     /// Applies a newer state of the partition while this node stays the leader. Returns false if the state is not newer. This ends a
@@ -162,71 +173,6 @@ public sealed class PartitionLeader
         return low;
     }
 
-    /// <summary>Proposes to add a follower to the in-sync replicas if it has caught up. Otherwise returns null.</summary>
-    public IsrProposal? TryProposeExpand(int replicaId)
-    {
-        if (InSync.IsPending || InSync.MayContain(replicaId)) return null;
-        FollowerState? follower = Find(replicaId);
-        if (follower is null || !follower.IsEligible) return null;
-        if (follower.LogEndOffset < HighWatermark || follower.LogEndOffset < EpochStartOffset) return null;
-        return Propose(InSync.With(replicaId));
-    }
-
-    /// <summary>
-    /// Proposes to remove the in-sync replicas that have been behind for longer than <see cref="LagMaxMs"/>. Returns null if there are
-    /// none.
-    /// </summary>
-    public IsrProposal? TryProposeShrink(Instant now)
-    {
-        if (InSync.IsPending) return null;
-        int lagging = 0;
-        foreach (int id in InSync.Committed) lagging += IsLagging(id, now) ? 1 : 0;
-        if (lagging == 0) return null;
-        var left = new int[InSync.Committed.Length - lagging];
-        int next = 0;
-        foreach (int id in InSync.Committed)
-        {
-            if (!IsLagging(id, now)) left[next++] = id;
-        }
-
-        return Propose(left);
-    }
-
-    /// <summary>
-    /// After an unclean election, proposes the same in-sync replicas, by which the leader reports that it has recovered (KIP-704).
-    /// </summary>
-    public IsrProposal? TryProposeRecovered() =>
-        _assignment.IsRecovering && !InSync.IsPending ? Propose(InSync.Committed.ToArray()) : null;
-
-    /// <summary>
-    /// Called with the controller's response to a proposal. Returns true if the caller must send the same proposal again. Call
-    /// <see cref="TryAdvanceHighWatermark"/> afterwards.
-    /// <para>An accepted proposal takes effect only when it arrives with the metadata. The response can overtake an earlier change of
-    /// <see cref="MinInSyncReplicas"/>. The leader would then commit records without replicas that the controller keeps eligible.</para>
-    /// </summary>
-    public bool OnProposalResolved(IsrProposal proposal, IsrProposalResult result)
-    {
-        // The metadata has already ended this proposal. Another one may be pending, and the controller may have accepted that.
-        if (proposal.PartitionEpoch != _assignment.PartitionEpoch) return false;
-        if (result == IsrProposalResult.Unchanged) InSync.RollBack();
-        return result == IsrProposalResult.Retry && InSync.IsPending;
-    }
-
-    private bool IsLagging(int id, Instant now)
-    {
-        if (id == _localId) return false;
-        FollowerState? follower = Find(id);
-        return follower is null || !follower.IsCaughtUp(LogEndOffset, now, LagMaxMs);
-    }
-
-    private IsrProposal Propose(int[] isr)
-    {
-        InSync.Propose(isr);
-        var epochs = new long[isr.Length];
-        for (int i = 0; i < isr.Length; i++) epochs[i] = isr[i] == _localId ? -1 : Find(isr[i])?.BrokerEpoch ?? -1;
-        return new IsrProposal(_assignment.LeaderEpoch, _assignment.PartitionEpoch, isr, epochs);
-    }
-
     private FollowerState? Find(int id)
     {
         foreach (FollowerState follower in _followers)
@@ -241,7 +187,7 @@ public sealed class PartitionLeader
     {
         int others = 0;
         foreach (int id in assignment.Replicas) others += id == _localId ? 0 : 1;
-        var followers = new FollowerState[others];
+        FollowerState[] followers = others == 0 ? [] : new FollowerState[others];
         int next = 0;
         foreach (int id in assignment.Replicas)
         {
@@ -256,7 +202,11 @@ public sealed class PartitionLeader
 
         _followers = followers;
         _assignment = assignment;
+        LeaderEpoch = assignment.LeaderEpoch;
         InSync.Commit(assignment.Isr);
+        CountInSync();
         if (newEpoch) EpochStartOffset = LogEndOffset;
     }
+
+    private void CountInSync() => HasEnoughInSync = InSync.Committed.Length >= EffectiveMinIsr;
 }

@@ -11,6 +11,7 @@ namespace Sluice.Storage.Epochs;
 internal sealed class LeaderEpochCache
 {
     private readonly List<EpochEntry> _entries = [];
+    private long _latestStartOffset;
     private long _savedVersion;
 
     /// <summary>The entries, oldest first.</summary>
@@ -48,7 +49,7 @@ internal sealed class LeaderEpochCache
     public bool Assign(int epoch, long startOffset)
     {
         if (epoch < 0 || startOffset < 0) return false;
-        if (_entries.Count > 0 && _entries[^1].Epoch == epoch && startOffset >= _entries[^1].StartOffset) return false;
+        if (epoch == LatestEpoch && startOffset >= _latestStartOffset) return false;
         int keep = _entries.Count;
         while (keep > 0 && (_entries[keep - 1].Epoch >= epoch || _entries[keep - 1].StartOffset >= startOffset)) keep--;
         _entries.RemoveRange(keep, _entries.Count - keep);
@@ -109,7 +110,7 @@ internal sealed class LeaderEpochCache
 
     private void OnChanged()
     {
-        LatestEpoch = _entries.Count == 0 ? -1 : _entries[^1].Epoch;
+        (LatestEpoch, _latestStartOffset) = _entries.Count == 0 ? new EpochEntry(-1, 0) : _entries[^1];
         Version++;
     }
 
