@@ -6,7 +6,7 @@ namespace Sluice.Metadata.Images;
 /// <summary>What changed of one topic since an image: partitions created or changed, each with its state now. Single-threaded.</summary>
 public sealed class TopicDelta
 {
-    private readonly SortedDictionary<int, PartitionImage> _changes = [];
+    private readonly SortedList<int, PartitionImage> _changes = [];
 
     internal TopicDelta(string name, Uuid id, TopicImage? before)
     {
@@ -42,7 +42,7 @@ public sealed class TopicDelta
     internal TopicImage Build()
     {
         int before = Before?.Partitions.Length ?? 0;
-        int count = _changes.Count == 0 ? before : Math.Max(before, _changes.Keys.Last() + 1);
+        int count = _changes.Count == 0 ? before : Math.Max(before, _changes.Keys[^1] + 1);
         if (count > before + _changes.Count) throw new MetadataFaultException($"topic {Name} lacks a partition below {count}");
         ImmutableArray<PartitionImage>.Builder partitions = ImmutableArray.CreateBuilder<PartitionImage>(count);
         if (Before is not null) partitions.AddRange(Before.Partitions);

@@ -137,6 +137,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
         bool isRestored = isOnly && OtherDirectoryOf(partition) is not null && !_checkpoints.RecoveryPoints.ContainsKey(partition);
         return _checkpoints.GetState(partition, topicId, _isClean && !isRestored) with
         {
+            IsTopicIdStored = true,
             IsOnlyReplica = isOnly,
             IsRestored = isRestored,
             CanBeCopied = ReplicaPlacement.IsAnotherComplete(state, services.NodeId),

@@ -9,18 +9,26 @@ namespace Sluice.Server.Replicas;
 
 /// <summary>
 /// Finds the settings of a topic's logs. A setting of the topic itself comes first, then a dynamic setting of the broker or cluster, then
-/// <c>server.properties</c>, then Kafka's default. Immutable.
+/// <c>server.properties</c>, then Kafka's default. Can be used from any lane.
 /// </summary>
 internal sealed class TopicLogSettings(ConfigLayers layers)
 {
     /// <summary>The logs of a topic share its lists of throttled replicas. A copy for each of thousands would fill the memory.</summary>
     private static readonly ConditionalWeakTable<string, (int Broker, int Partition)[]> Parsed = [];
 
+    private volatile Tuple<string, LogSettings>? _last;
+
     /// <summary>All settings with their origins, for responses that describe them.</summary>
     public ConfigLayers Layers => layers;
 
-    /// <summary>Returns the settings of a topic's logs.</summary>
+    /// <summary>Returns the settings of a topic's logs. Keeps the last result, because callers ask once for each partition.</summary>
     public LogSettings Of(string topic)
+    {
+        if (_last is not { } last || last.Item1 != topic) _last = last = Tuple.Create(topic, Read(topic));
+        return last.Item2;
+    }
+
+    private LogSettings Read(string topic)
     {
         ResourceConfig config = ResourceConfig.OfTopic(topic, layers);
         IReadOnlyList<string> cleanupPolicy = config.List("cleanup.policy");

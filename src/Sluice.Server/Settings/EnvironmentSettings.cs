@@ -49,9 +49,12 @@ public static class EnvironmentSettings
     /// <summary>Applies all variables that are settings. They replace what is already set.</summary>
     public static void Apply(IEnumerable<KeyValuePair<string, string>> variables, ServerProperties properties)
     {
-        foreach ((string variable, string value) in variables.OrderBy(v => v.Key, StringComparer.Ordinal))
+        List<RawSetting> settings = [];
+        foreach ((string variable, string value) in variables)
         {
-            if (SettingName(variable) is { } name) properties.Set(name, value, variable);
+            if (SettingName(variable) is { } name) settings.Add(new RawSetting(name, value, variable));
         }
+        settings.Sort(static (left, right) => string.CompareOrdinal(left.Origin, right.Origin));
+        foreach (RawSetting setting in settings) properties.Set(setting.Name, setting.Value, setting.Origin);
     }
 }

@@ -59,11 +59,10 @@ public sealed class ServerProperties
     /// <summary>Finds the text of a setting.</summary>
     public bool TryGet(string name, [MaybeNullWhen(false)] out string value)
     {
-        bool found = _settings.TryGetValue(name, out RawSetting setting);
-        value = setting.Value;
-        return found;
+        value = _settings.GetValueOrDefault(name)?.Value;
+        return value is not null;
     }
 
     /// <summary>Returns where a setting was written, or "default" if nobody set it.</summary>
-    public string OriginOf(string name) => _settings.TryGetValue(name, out RawSetting setting) ? setting.Origin : "default";
+    public string OriginOf(string name) => _settings.TryGetValue(name, out RawSetting? setting) ? setting.Origin : "default";
 }

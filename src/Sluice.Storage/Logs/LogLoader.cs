@@ -66,7 +66,7 @@ internal sealed class LogLoader
         var file = new PartitionMetadataFile(_state.Directory.Disk, $"{_state.Path}/{PartitionMetadataFile.Name}");
         try
         {
-            _state.TopicId = file.Read() ?? Uuid.Zero;
+            _state.TopicId = _opening.IsTopicIdStored ? _opening.TopicId : file.Read() ?? Uuid.Zero;
         }
         catch (CheckpointFormatException)
         {
@@ -201,10 +201,13 @@ internal sealed class LogLoader
 
     private void FindFirstLostOffset()
     {
-        _state.FirstLostOffset = _state.RecoveryLosses
-            .Where(loss => loss.Kind is RecoveryLossKind.Missing or RecoveryLossKind.DamagedAndKept)
-            .Where(loss => loss.EndOffset >= _opening.LogStartOffset)
-            .Min(loss => (long?)Math.Max(loss.FirstOffset, _opening.LogStartOffset));
+        foreach (RecoveryLoss loss in _state.RecoveryLosses)
+        {
+            bool isGap = loss.Kind is RecoveryLossKind.Missing or RecoveryLossKind.DamagedAndKept;
+            if (!isGap || loss.EndOffset < _opening.LogStartOffset) continue;
+            _state.FirstLostOffset = Math.Min(_state.FirstLostOffset ?? long.MaxValue, Math.Max(loss.FirstOffset, _opening.LogStartOffset));
+        }
+
         if (_state.LogEndOffset < _opening.RecoveryPoint) _state.FirstLostOffset ??= _state.LogEndOffset;
     }
 

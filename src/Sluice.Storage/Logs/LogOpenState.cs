@@ -12,6 +12,9 @@ namespace Sluice.Storage.Logs;
 public readonly record struct LogOpenState(
     Uuid TopicId, bool CleanShutdown, long RecoveryPoint, long LogStartOffset, long HighWatermark, long CleanerOffset = 0)
 {
+    /// <summary>True if the caller has read <see cref="TopicId"/> from the folder of the log, so that it need not be read again.</summary>
+    public bool IsTopicIdStored { get; init; }
+
     /// <summary>
     /// True if the partition has no other replica. If its log ends too early, for example because it was restored from a backup, nobody
     /// else has the missing records, and their offsets are not used again.
