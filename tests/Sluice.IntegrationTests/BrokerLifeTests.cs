@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using Sluice.IntegrationTests.Files;
 using Sluice.Protocol.Records;
 using Xunit;
@@ -30,6 +31,29 @@ public sealed class BrokerLifeTests : IDisposable
         Assert.False(File.Exists(Path.Combine(_directory["data"], ".kafka_cleanshutdown")));
         using RunningSluice second = RunningSluice.Up(_directory["data"], session);
         Assert.Equal(0, second.Stop());
+    }
+
+    [Fact]
+    public void A_damaged_list_of_methods_to_compile_does_not_keep_a_node_from_starting()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows() || Environment.ProcessorCount == 1, "no list is kept");
+        string list = _directory["cache/sluice/start.jitprofile"];
+        using (RunningSluice first = Start())
+        {
+            Assert.True(Until.Holds(() => new FileInfo(list) is { Exists: true, Length: > 0 }));
+            first.Stop();
+        }
+
+        // With such a name of a library, .NET ends the process.
+        string text = File.ReadAllText(list, Encoding.Latin1);
+        Assert.Contains("Culture=neutral", text, StringComparison.Ordinal);
+        File.WriteAllText(list, text.Replace("Culture=neutral", "Culture=neu!ral", StringComparison.Ordinal), Encoding.Latin1);
+
+        using RunningSluice second = Start();
+        Assert.Equal(0, second.Stop());
+
+        RunningSluice Start() =>
+            RunningSluice.StartWith(("XDG_CACHE_HOME", _directory["cache"]), "up", "--port", "0", "--data", _directory["data"]);
     }
 
     [Fact]

@@ -33,6 +33,7 @@ internal static class KafkaServerStart
             else return output.Fail($"{args[i]} is not a recognized option\n{Usage}");
         }
 
+        StartProfile.Begin();
         StopSignals signals = StopSignals.Listen();
         LogLevel minimum = LogLevels.Choose(logLevel, Environment.GetEnvironmentVariable);
         return ServerCommand.Run(new BrokerRun(signals, minimum, output) { SignalIsExitCode = true }, args[0], overrides, output);

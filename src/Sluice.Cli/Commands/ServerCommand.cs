@@ -35,6 +35,7 @@ internal static class ServerCommand
     /// <returns>The exit code of the process.</returns>
     public static int Run(string file, string[] overrides, string? logLevel, Output output)
     {
+        StartProfile.Begin();
         StopSignals signals = StopSignals.Listen();
         var run = new BrokerRun(signals, LogLevels.Choose(logLevel, Environment.GetEnvironmentVariable), output);
         return Run(run, file, overrides, output);

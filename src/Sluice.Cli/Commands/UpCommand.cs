@@ -70,6 +70,7 @@ internal sealed class UpCommand(Output output)
         var flags = new List<RawSetting>();
         if (parsed.GetValue(_port) is { } port) flags.AddRange(UpSettings.ForPort(port));
         if (data is not null) flags.AddRange(UpSettings.ForDirectory(Path.GetFullPath(data), "--data"));
+        StartProfile.Begin();
 
         // The signals must be handled before the directory exists, so that it is deleted whenever they come.
         StopSignals signals = StopSignals.Listen();
