@@ -205,7 +205,7 @@ public sealed class FutureLog
     /// <summary>
     /// Makes the topic id in the old folder durable. Until the controller knows the new directory, the old folder may be the only sign that
     /// the replica has records. Without it, an empty log would take their place if the new disk failed. An empty log needs this too,
-    /// because it may get its first records right after the move.
+    /// because it may get its first records right after the move. The names of its newest segments must be durable in any case.
     /// </summary>
     private void FlushOldFolder()
     {
@@ -213,6 +213,7 @@ public sealed class FutureLog
         using (_state.Lock.EnterScope()) work = LogFlush.BeginFolder(_state);
         work?.Run();
         if (work?.Failure is { } failure) throw failure;
+        if (work is null) _state.Directory.Disk.SyncDirectory(_state.Path);
     }
 
     /// <summary>

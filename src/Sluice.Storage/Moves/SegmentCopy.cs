@@ -46,9 +46,15 @@ internal sealed class SegmentCopy(LogSegment source, string from, string to, Log
         return copied;
     }
 
-    /// <summary>Makes durable what was copied of the log file.</summary>
+    /// <summary>
+    /// Makes durable what was copied of the log file, in the original too. After a power cut, the copy must not have more records: the
+    /// original may get other ones at their offsets while the disk of the copy is away.
+    /// </summary>
     public void Flush()
     {
+        // This is not the log's own descriptor, so that a flush of the log learns of a failure, too.
+        using (IDiskFile original = target.Disk.Open(SegmentFiles.Path(from, source.BaseOffset, SegmentFiles.Log), DiskOpenMode.ReadWrite))
+            original.Flush();
         using IDiskFile copy = target.Disk.Open(UnfinishedPath, DiskOpenMode.OpenOrCreate);
         copy.Flush();
     }

@@ -71,6 +71,35 @@ public sealed class MoveCrashTests(ITestOutputHelper output)
         Assert.True(isLeaving);
     }
 
+    /// <summary>
+    /// If the new disk is away at the next start, the old folder gets other records. A longer copy would replace them when it comes back.
+    /// </summary>
+    [Fact]
+    public void After_a_power_cut_between_the_two_names_the_old_folder_has_all_records_of_the_copy()
+    {
+        MemoryDisk disk = MovingLog.Formatted();
+        var history = new LogHistory();
+        using var moving = new MovingLog(disk, history);
+        moving.Append(2);
+        moving.Flush();
+        moving.Append(12);
+        MemoryDisk? image = null;
+        disk.Interleave = () =>
+        {
+            if (moving.Log.Directory.Path == MovingLog.Target) image ??= disk.CrashImage(CrashPolicies.LoseUnsynced);
+        };
+
+        Assert.True(moving.Move(moving.BeginMove()));
+
+        List<string> places = MovingLog.PlacesOn(image!);
+        Assert.Equal(2, places.Count);
+        foreach (string place in places)
+        {
+            using var log = new MovingLog(image!.CrashImage(CrashPolicies.KeepAll), history, place);
+            Assert.Equal(moving.Log.LogEndOffset, log.Log.LogEndOffset);
+        }
+    }
+
     private static void Check(MemoryDisk image, LogHistory history)
     {
         List<string> places = MovingLog.PlacesOn(image);
