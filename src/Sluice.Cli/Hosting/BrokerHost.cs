@@ -69,7 +69,7 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
             if (Interlocked.Decrement(ref missing) > 0) return;
             IReadOnlyList<string> addresses = http?.Addresses ?? [];
             foreach (string address in addresses) output.Print($"  see   {address}/metrics   {address}/health/ready");
-            ThreadPool.UnsafeQueueUserWorkItem(_ => StartProfile.OnReady(settings.Disk.AllDirs), null);
+            ThreadPool.UnsafeQueueUserWorkItem(static _ => StartProfile.OnReady(), null);
             ThreadPool.UnsafeQueueUserWorkItem(_ => ProgramFiles.Load(addresses), null);
         }
     }

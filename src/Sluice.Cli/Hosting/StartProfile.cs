@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.Loader;
 using Sluice.Base;
+using Sluice.Storage.Checkpoints;
 
 namespace Sluice.Cli.Hosting;
 
@@ -16,30 +17,30 @@ internal static class StartProfile
     private const int MaxBytes = 1 << 20;
 
     private static readonly Lock Gate = new();
+    private static readonly string? Cache = FindCache();
     private static string? _privateDirectory;
 
     /// <summary>Uses the list of an earlier start, and begins a new one.</summary>
     public static void Begin() => IgnoreFileErrors(static () =>
     {
-        if (FindCache() is not { } cache) return;
+        if (Cache is null || IsInLogDirectory(Path.GetTempPath())) return;
         string directory = _privateDirectory = Directory.CreateTempSubdirectory("sluice-start-").FullName;
         AppDomain.CurrentDomain.ProcessExit += static (_, _) => End(static _ => { });
-        if (Read($"{cache}/{Name}") is { } list) File.WriteAllBytes($"{directory}/{Name}", list);
+        if (Read($"{Cache}/{Name}") is { } list) File.WriteAllBytes($"{directory}/{Name}", list);
         AssemblyLoadContext.Default.SetProfileOptimizationRoot(directory);
         AssemblyLoadContext.Default.StartProfileOptimization(Name);
     });
 
-    /// <summary>Keeps the list of this start, unless the cache is in a log directory: Kafka would not start with that folder.</summary>
-    public static void OnReady(IEnumerable<string> logDirectories) => End(directory =>
+    /// <summary>Keeps the list of this start for the next one.</summary>
+    public static void OnReady() => End(static directory =>
     {
-        string cache = FindCache()!;
-        if (logDirectories.Any(log => cache.StartsWith(Path.GetFullPath(log).TrimEnd('/') + "/", StringComparison.Ordinal))) return;
+        if (Cache is null || IsInLogDirectory(Cache)) return;
         byte[] list = File.ReadAllBytes($"{directory}/{Name}");
         byte[] content = [.. new byte[sizeof(uint)], .. list];
         BinaryPrimitives.WriteUInt32BigEndian(content, Crc32C.Compute(list));
-        Directory.CreateDirectory(cache);
-        File.Delete($"{cache}/{Name}"); // It may be a link.
-        using var file = new FileStream($"{cache}/{Name}", FileMode.CreateNew);
+        Directory.CreateDirectory(Cache);
+        File.Delete($"{Cache}/{Name}"); // It may be a link.
+        using var file = new FileStream($"{Cache}/{Name}", FileMode.CreateNew);
         file.Write(content);
     });
 
@@ -63,6 +64,10 @@ internal static class StartProfile
             && checksum == Crc32C.Compute(content.AsSpan(sizeof(uint)));
         return isSound ? content[sizeof(uint)..] : null;
     }
+
+    /// <summary>Apache Kafka does not start if a log directory has a foreign folder.</summary>
+    private static bool IsInLogDirectory(string? path) =>
+        path is not null && (File.Exists($"{path}/{MetaProperties.FileName}") || IsInLogDirectory(Path.GetDirectoryName(path)));
 
     private static string? FindCache() =>
         Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is ['/', ..] cache ? Path.GetFullPath($"{cache}/sluice")
