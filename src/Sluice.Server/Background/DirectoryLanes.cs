@@ -34,7 +34,7 @@ internal sealed class DirectoryLanes : IDirectoryLanes
     {
         _isDraining = true;
 
-        // Work that runs just now may not see that, and post its rest behind the first round.
+        // Work that is already running may miss the flag and post itself again. The second round waits for it.
         _lanes.Values.Drain(() => _lanes.Values.Drain(onDrained));
     }
 

@@ -101,7 +101,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
     }
 
     /// <summary>
-    /// A timer of the shard may be due. It waits in line with the requests, because these may never leave a pause. Further timers have
+    /// A timer of the shard may be due. It waits in line with the requests, because the queue may never be empty. Further timers have
     /// their turns in later steps of the lane, so that it can do other work in between, even if very many are due.
     /// </summary>
     public override void Fire(Lane lane)

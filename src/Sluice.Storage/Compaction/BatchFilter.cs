@@ -134,7 +134,7 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
             if (!stays) continue;
             left++;
 
-            // The time of a tombstone begins only when the values that it deletes are removed.
+            // A tombstone gets its delete horizon only in the round that removes the older values of its key.
             if (!records.ValueIsNull || records.Offset > newest.LastOffset) continue;
             hasTombstone = true;
             if (!header.HasDeleteHorizon) FirstNewTombstone = Math.Min(FirstNewTombstone, records.Offset);
