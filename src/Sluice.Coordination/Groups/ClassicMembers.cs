@@ -8,7 +8,7 @@ namespace Sluice.Coordination.Groups;
 /// Lets consumers that use JoinGroup and SyncGroup be members of a consumer group. The member epoch is their generation. They join again
 /// whenever a heartbeat tells them to, and say in their subscription which partitions they still have.
 /// </summary>
-internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, MemberTimers timers)
+internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, ConsumerMemberTimers timers)
 {
     public void Join(ConsumerGroup group, PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
     {

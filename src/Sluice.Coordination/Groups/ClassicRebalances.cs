@@ -8,7 +8,7 @@ namespace Sluice.Coordination.Groups;
 /// Leads classic groups through rebalances: first all members join, then the leader brings the assignments. Only one step writes a record
 /// here, which is the removal of the last members. All others change memory at once.
 /// </summary>
-internal sealed class ClassicRebalances(GroupShard shard)
+internal sealed partial class ClassicRebalances(GroupShard shard)
 {
     /// <summary>How long a rebalance in which nobody takes part goes on at least. The timeout of the missing members may be 0.</summary>
     private const int MinIdleRebalanceMs = 1_000;
@@ -67,30 +67,6 @@ internal sealed class ClassicRebalances(GroupShard shard)
         string memberId = error == ErrorCode.UnknownMemberId ? "" : member.Id;
         if (member.Join is { } join) decision.Respond(join, JoinResponses.Refuse(join, memberId, error));
         if (member.Sync is { } sync) decision.Respond(sync, SyncResponses.Refuse(error));
-    }
-
-    /// <summary>A member was silent for too long.</summary>
-    public void OnSessionExpired(ClassicGroup group, ClassicMember member, Decision decision)
-    {
-        // Whoever waits for a response can't send heartbeats. The session begins again with the response.
-        bool isWaiting = member.Join is not null || member.Sync is not null;
-        string reason = isWaiting ? RemovalReasons.Waited : RemovalReasons.Silent;
-        if (member.IsNew || !isWaiting) Remove(group, [member], reason, decision);
-    }
-
-    /// <summary>Waits for somebody to join with a new member id, but not longer than this.</summary>
-    public void ExpectMember(ClassicGroup group, string memberId, Instant due)
-    {
-        group.AddPending(memberId, due);
-        group.PendingTimer ??= new ShardTimer(decision => OnPendingExpired(group, decision));
-        if (due < group.PendingTimer.Due) shard.Timers.Set(group.PendingTimer, due);
-    }
-
-    private void OnPendingExpired(ClassicGroup group, Decision decision)
-    {
-        Instant next = group.RemoveExpiredPending(decision.Now);
-        if (next != Instant.Never) shard.Timers.Set(group.PendingTimer!, next);
-        TryCompleteJoin(group, decision);
     }
 
     private void OnPhaseTimeout(ClassicGroup group, Decision decision)

@@ -137,7 +137,7 @@ internal sealed class ConsumerGroupLoader(GroupShard shard)
     private ConsumerMember FindMember(ConsumerGroup group, string memberId)
     {
         if (group.TryFind(memberId, out ConsumerMember? member)) return member;
-        ConsumerMember created = MemberTimers.CreateMember(shard, group, memberId);
+        ConsumerMember created = ConsumerMemberTimers.CreateMember(shard, group, memberId);
         group.Add(created);
         shard.HeldBytes += GroupMemory.Of(created);
         return created;

@@ -11,14 +11,14 @@ public sealed class ConsumerGroups
     private readonly GroupShard _shard;
     private readonly ConsumerGroupLoader _loader;
     private readonly ExpressionLookups _expressions;
-    private readonly MemberTimers _timers;
+    private readonly ConsumerMemberTimers _timers;
 
     internal ConsumerGroups(GroupShard shard)
     {
         _shard = shard;
         _loader = new ConsumerGroupLoader(shard);
         _expressions = new ExpressionLookups(shard);
-        _timers = new MemberTimers(shard);
+        _timers = new ConsumerMemberTimers(shard);
         ClassicMembers = new ClassicMembers(shard, this, _timers);
     }
 

@@ -10,7 +10,7 @@ namespace Sluice.Metadata.Configs;
 public static class ConfigDescriber
 {
     /// <summary>Describes the settings in force for a topic.</summary>
-    public static List<ConfigEntry> Topic(string topic, ConfigLayers layers, IReadOnlySet<string>? names)
+    public static List<ConfigEntry> Topic(string topic, BrokerConfigLayers layers, IReadOnlySet<string>? names)
     {
         ImmutableSortedDictionary<string, string> overrides = layers.Configs.Of(ConfigResource.Topic(topic));
         return Topic(overrides, layers, names);
@@ -18,10 +18,10 @@ public static class ConfigDescriber
 
     /// <summary>Describes the settings in force for a topic with these settings of its own.</summary>
     public static List<ConfigEntry> Topic(
-        ImmutableSortedDictionary<string, string> overrides, ConfigLayers layers, IReadOnlySet<string>? names)
+        ImmutableSortedDictionary<string, string> overrides, BrokerConfigLayers layers, IReadOnlySet<string>? names)
     {
         List<ConfigEntry> entries = [];
-        var config = new ResourceConfig(SettingScope.Topic, overrides, layers);
+        var config = new TopicOrGroupConfig(SettingScope.Topic, overrides, layers);
         foreach (SettingDefinition definition in SettingCatalog.Instance.All(SettingScope.Topic))
         {
             string? own = overrides.GetValueOrDefault(definition.Name);
@@ -34,17 +34,17 @@ public static class ConfigDescriber
     }
 
     /// <summary>Describes the settings of a consumer, share or streams group. An unknown group has the defaults.</summary>
-    public static List<ConfigEntry> Group(string group, ConfigLayers layers, IReadOnlySet<string>? names) =>
+    public static List<ConfigEntry> Group(string group, BrokerConfigLayers layers, IReadOnlySet<string>? names) =>
         Own(SettingScope.Group, ConfigSource.Group, layers.Configs.Of(ConfigResource.Group(group)), layers, names);
 
     /// <summary>Describes the settings of a client metrics subscription.</summary>
-    public static List<ConfigEntry> ClientMetrics(string subscription, ConfigLayers layers, IReadOnlySet<string>? names) =>
+    public static List<ConfigEntry> ClientMetrics(string subscription, BrokerConfigLayers layers, IReadOnlySet<string>? names) =>
         Own(
             SettingScope.ClientMetrics, ConfigSource.ClientMetrics,
             layers.Configs.Of(new ConfigResource(ConfigResourceType.ClientMetrics, subscription)), layers, names);
 
     /// <summary>Describes what was set at run time for all brokers, and nothing else.</summary>
-    public static List<ConfigEntry> ClusterDefault(ConfigLayers layers, IReadOnlySet<string>? names)
+    public static List<ConfigEntry> ClusterDefault(BrokerConfigLayers layers, IReadOnlySet<string>? names)
     {
         List<ConfigEntry> entries = [];
         foreach ((string name, string value) in layers.Configs.Of(ConfigResource.ClusterDefault))
@@ -61,7 +61,7 @@ public static class ConfigDescriber
     }
 
     /// <summary>Describes the settings of the broker that is asked.</summary>
-    public static List<ConfigEntry> Broker(ConfigLayers layers, IReadOnlySet<string>? names)
+    public static List<ConfigEntry> Broker(BrokerConfigLayers layers, IReadOnlySet<string>? names)
     {
         List<ConfigEntry> entries = [];
         foreach (string name in layers.SetNames())
@@ -77,7 +77,7 @@ public static class ConfigDescriber
         return entries;
     }
 
-    private static ConfigEntry Broker(string name, ConfigLayers layers)
+    private static ConfigEntry Broker(string name, BrokerConfigLayers layers)
     {
         SettingDefinition? definition = SettingCatalog.Instance.FindBroker(name);
         bool sensitive = definition?.IsSensitive ?? true;
@@ -96,11 +96,11 @@ public static class ConfigDescriber
     }
 
     private static List<ConfigEntry> Own(
-        SettingScope scope, ConfigSource source, ImmutableSortedDictionary<string, string> overrides, ConfigLayers layers,
+        SettingScope scope, ConfigSource source, ImmutableSortedDictionary<string, string> overrides, BrokerConfigLayers layers,
         IReadOnlySet<string>? names)
     {
         List<ConfigEntry> entries = [];
-        var config = new ResourceConfig(scope, overrides, layers);
+        var config = new TopicOrGroupConfig(scope, overrides, layers);
         foreach (SettingDefinition definition in SettingCatalog.Instance.All(scope))
         {
             if (names is not null && !names.Contains(definition.Name)) continue;
@@ -118,7 +118,7 @@ public static class ConfigDescriber
     private static string? Normalize(string text, SettingDefinition definition) =>
         definition.TryParse(text, out SettingValue value, out _) ? value.Text : text;
 
-    private static List<ConfigSynonym> Chain(SettingDefinition definition, ConfigLayers layers) => definition.Synonyms.IsEmpty
+    private static List<ConfigSynonym> Chain(SettingDefinition definition, BrokerConfigLayers layers) => definition.Synonyms.IsEmpty
         ? []
         : layers.Synonyms(definition.Synonyms[0], definition.Synonyms.AsSpan(), sensitive: false);
 

@@ -29,7 +29,7 @@ internal static class ConfigChanges
     {
         var response = new IncrementalAlterConfigsResponse { Responses = [] };
         List<MetadataRecord> records = [];
-        var room = new SubscriptionRoom(view.Image.Configs);
+        var room = new MetricsSubscriptionLimit(view.Image.Configs);
         Dictionary<(sbyte, string), int> times =
             Duplicates.Count(request.Resources.Select(resource => (resource.ResourceType, resource.ResourceName)));
         foreach (IncrementalAlterConfigsRequestResource resource in request.Resources)
@@ -51,7 +51,7 @@ internal static class ConfigChanges
     {
         var response = new AlterConfigsResponse { Responses = [] };
         List<MetadataRecord> records = [];
-        var room = new SubscriptionRoom(view.Image.Configs);
+        var room = new MetricsSubscriptionLimit(view.Image.Configs);
         Dictionary<(sbyte, string), int> times =
             Duplicates.Count(request.Resources.Select(resource => (resource.ResourceType, resource.ResourceName)));
         foreach (AlterConfigsRequestResource resource in request.Resources)
@@ -75,7 +75,7 @@ internal static class ConfigChanges
         : ApiError.None;
 
     private static ApiError Change(
-        ControllerView view, IncrementalAlterConfigsRequestResource request, SubscriptionRoom room, List<MetadataRecord> into)
+        ControllerView view, IncrementalAlterConfigsRequestResource request, MetricsSubscriptionLimit room, List<MetadataRecord> into)
     {
         var resource = new ConfigResource((ConfigResourceType)request.ResourceType, request.ResourceName);
         if (Duplicates.Count(request.Configs.Select(config => config.Name)).Any(name => name.Value > 1))
@@ -95,7 +95,7 @@ internal static class ConfigChanges
     }
 
     private static ApiError Replace(
-        ControllerView view, AlterConfigsRequestResource request, SubscriptionRoom room, List<MetadataRecord> into)
+        ControllerView view, AlterConfigsRequestResource request, MetricsSubscriptionLimit room, List<MetadataRecord> into)
     {
         var resource = new ConfigResource((ConfigResourceType)request.ResourceType, request.ResourceName);
         if (Duplicates.Count(request.Configs.Select(config => config.Name)).Any(name => name.Value > 1))
@@ -200,13 +200,13 @@ internal static class ConfigChanges
 
     private static ApiError Accept(
         ControllerView view, ConfigResource resource, ImmutableSortedDictionary<string, string> before,
-        SortedDictionary<string, string?> changes, SubscriptionRoom room, List<MetadataRecord> into)
+        SortedDictionary<string, string?> changes, MetricsSubscriptionLimit room, List<MetadataRecord> into)
     {
         if (changes.Count == 0) return ApiError.None;
         ImmutableSortedDictionary<string, string>.Builder after = before.ToBuilder();
         foreach ((string name, string? value) in changes)
         {
-            if (ConfigRules.CheckSize(name, value) is { IsFailure: true } tooLong) return tooLong;
+            if (ConfigChangeValidation.CheckSize(name, value) is { IsFailure: true } tooLong) return tooLong;
             if (value is null) after.Remove(name);
             else after[name] = value;
         }
@@ -231,7 +231,7 @@ internal static class ConfigChanges
     {
         // Removing settings of a topic always succeeds, so that nobody is stuck with settings that newer rules refuse.
         if (resource.Type == ConfigResourceType.Topic && changes.Values.All(value => value is null)) return ApiError.None;
-        return ConfigRules.Check(Scope(resource.Type), after, view.Layers);
+        return ConfigChangeValidation.Check(Scope(resource.Type), after, view.Layers);
     }
 
     private static ApiError CheckBroker(
@@ -239,7 +239,7 @@ internal static class ConfigChanges
         SortedDictionary<string, string?> changes)
     {
         int? nodeId = resource.TryGetNodeId(out int id) ? id : null;
-        if (ConfigRules.CheckBroker(nodeId, changes, after, view.Layers) is { IsFailure: true } refused) return refused;
+        if (ConfigChangeValidation.CheckBroker(nodeId, changes, after, view.Layers) is { IsFailure: true } refused) return refused;
         if (changes.GetValueOrDefault(Cordoned) is { Length: > 0 } && !MetadataVersions.HasCordonedDirectories(view.MetadataVersion))
             return new(ErrorCode.InvalidConfig, $"The setting {Cordoned} requires metadata.version 4.3-IV0 or newer.");
         if (!view.EligibleLeaderReplicas || !changes.TryGetValue(MinInSyncReplicas, out string? minIsr)) return ApiError.None;

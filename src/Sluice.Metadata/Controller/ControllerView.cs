@@ -15,12 +15,12 @@ public sealed class ControllerView
     {
         Image = image;
         Settings = settings;
-        Layers = new ConfigLayers(image.Configs, settings.NodeId, settings.StaticSettings);
+        Layers = new BrokerConfigLayers(image.Configs, settings.NodeId, settings.StaticSettings);
     }
 
     public MetadataImage Image { get; }
     public ControllerSettings Settings { get; }
-    public ConfigLayers Layers { get; }
+    public BrokerConfigLayers Layers { get; }
 
     public short MetadataVersion => Image.Features.MetadataVersion;
     public bool EligibleLeaderReplicas => Image.Features.EligibleLeaderReplicas;
@@ -29,13 +29,13 @@ public sealed class ControllerView
     public short PartitionVersion => MetadataVersions.PartitionVersion(MetadataVersion, EligibleLeaderReplicas);
 
     /// <summary>Returns the <c>min.insync.replicas</c> of a topic.</summary>
-    public int MinInSyncReplicas(string topic) => ResourceConfig.OfTopic(topic, Layers).Int("min.insync.replicas");
+    public int MinInSyncReplicas(string topic) => TopicOrGroupConfig.OfTopic(topic, Layers).Int("min.insync.replicas");
 
     /// <summary>Returns how the partitions of a topic get leaders when a broker comes or goes.</summary>
     public ElectionKind ElectionFor(string topic) => AllowsUncleanElection(topic) ? ElectionKind.Unclean : ElectionKind.Online;
 
     /// <summary>Returns true if the partitions of a topic may lose records rather than have no leader.</summary>
-    public bool AllowsUncleanElection(string topic) => ResourceConfig.OfTopic(topic, Layers).Boolean("unclean.leader.election.enable");
+    public bool AllowsUncleanElection(string topic) => TopicOrGroupConfig.OfTopic(topic, Layers).Boolean("unclean.leader.election.enable");
 
     /// <summary>Returns the directory of a new replica on a broker, as far as the controller can know it.</summary>
     public Uuid DefaultDirectory(int brokerId) => Image.Cluster.Broker(brokerId)?.DefaultDirectory ?? ReplicaDirectories.Migrating;

@@ -43,7 +43,8 @@ internal static class TopicCreation
             return Refusal(topic.Name, new(ErrorCode.InvalidConfig, $"Null value not supported for topic configs: {valueless.Name}"));
         Dictionary<string, string> configs = new(StringComparer.Ordinal);
         foreach (CreateTopicsRequestConfig config in topic.Configs) configs[config.Name] = config.Value!;
-        if (ConfigRules.Check(SettingScope.Topic, configs, view.Layers) is { IsFailure: true } invalid) return Refusal(topic.Name, invalid);
+        if (ConfigChangeValidation.Check(SettingScope.Topic, configs, view.Layers) is { IsFailure: true } invalid)
+            return Refusal(topic.Name, invalid);
         error = topic.Assignments.Count > 0
             ? Assigned(view, topic, out List<PartitionImage> partitions)
             : Placed(view, topic, random, out partitions);

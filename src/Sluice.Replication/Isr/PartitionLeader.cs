@@ -143,23 +143,6 @@ public sealed partial class PartitionLeader
     }
 
     /// <summary>
-    /// Finds the in-sync follower among <paramref name="candidates"/> that a consumer can read from this offset on, and that has the most
-    /// records (KIP-392). Returns null if there is none.
-    /// </summary>
-    public int? FindReadReplica(ReadOnlySpan<int> candidates, long offset)
-    {
-        FollowerState? best = null;
-        foreach (FollowerState follower in _followers)
-        {
-            bool isReadable = follower.LogStartOffset <= offset && offset <= follower.LogEndOffset
-                && candidates.Contains(follower.Id) && Array.IndexOf(_assignment.Isr, follower.Id) >= 0;
-            if (isReadable && (best is null || follower.LogEndOffset > best.LogEndOffset)) best = follower;
-        }
-
-        return best?.Id;
-    }
-
-    /// <summary>
     /// Returns the offset below which no replica on a living broker has records, or −1 if a follower has not said yet where its log starts.
     /// </summary>
     public long FindLowWatermark(long ownStartOffset, Func<int, bool> isAlive)

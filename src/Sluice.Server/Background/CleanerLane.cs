@@ -11,7 +11,7 @@ namespace Sluice.Server.Background;
 /// waits for <c>log.cleaner.backoff.ms</c>. What only a log's writer may do is submitted to the partition, and this lane goes on when it
 /// is done.
 /// </summary>
-internal sealed class CleanerLane
+internal sealed partial class CleanerLane
 {
     /// <summary>The longest pause, so that other settings take effect soon.</summary>
     private const int MaxPauseMs = 1_000;
@@ -80,53 +80,6 @@ internal sealed class CleanerLane
             return (long)Math.Min(compaction.IoBytes / Settings.BytesPerMs, int.MaxValue) - Lane.Now.MsSince(_begun);
         return _restingSince is { } since ? Settings.BackoffMs - Lane.Now.MsSince(since) : 0;
     }
-
-    private void Measure()
-    {
-        _restingSince = null;
-        _due.Clear();
-        _maxDirtyRatio = 0;
-        List<Partition> candidates = _cleaner.FindCandidates();
-        _awaited = candidates.Count + 1;
-        long expiryNowMs = Services.ExpiryClock.TimeMs(Lane.Now, Lane.NowMs);
-        foreach (Partition partition in candidates)
-        {
-            partition.RunAsWriter(
-                Lane, (log, nowMs) => log.MeasureDirtiness(nowMs, expiryNowMs), dirtiness => OnMeasured(partition, dirtiness));
-        }
-
-        OnMeasured(null, default);
-    }
-
-    private void OnMeasured(Partition? partition, LogDirtiness dirtiness)
-    {
-        _awaited--;
-        if (partition is not null)
-        {
-            _maxDirtyRatio = Math.Max(_maxDirtyRatio, dirtiness.Ratio);
-            if (dirtiness.NeedsFlush) Services.RequestFlush(partition);
-            if (dirtiness.IsDue(partition.Rules.Log.MinCleanableDirtyRatio)) _due.Add((partition, dirtiness));
-        }
-
-        if (_awaited > 0 || !_isWorking) return;
-        _cleaner.OnMeasured(Lane.Now, _maxDirtyRatio);
-        foreach ((Partition postponed, Instant at) in _postponedAt)
-        {
-            if (Lane.Now.MsSince(at) > PostponedMs) _postponedAt.Remove(postponed);
-        }
-
-        foreach ((Partition due, _) in _due.OrderBy(PostponementOf).ThenByDescending(static one => one.Dirtiness.Urgency))
-        {
-            if (due.Log is null || !_cleaner.TryTake(due)) continue;
-            Begin(due);
-            return;
-        }
-
-        Rest();
-    }
-
-    private long PostponementOf((Partition Partition, LogDirtiness Dirtiness) due) =>
-        _postponedAt.TryGetValue(due.Partition, out Instant at) ? at.Nanoseconds : long.MinValue;
 
     private void Begin(Partition partition)
     {

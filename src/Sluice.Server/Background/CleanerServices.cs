@@ -13,7 +13,7 @@ internal sealed record CleanerServices
     public required Func<HostedTopics> Topics { get; init; }
 
     /// <summary>Returns the current settings of the node.</summary>
-    public required Func<ConfigLayers> Settings { get; init; }
+    public required Func<BrokerConfigLayers> Settings { get; init; }
 
     /// <summary>The most memory for the tables of keys of all lanes, even if the settings allow more.</summary>
     public required long MaxTableBytes { get; init; }

@@ -16,13 +16,13 @@ internal readonly record struct CleanerSettings(long BackoffMs, double BytesPerM
     private const long MinBackoffMs = 10;
 
     /// <summary>How many lanes a node starts: <c>log.cleaner.threads</c>.</summary>
-    public static int LanesOf(ConfigLayers settings) => Math.Clamp(settings.Int("log.cleaner.threads"), 1, MaxLanes);
+    public static int LanesOf(BrokerConfigLayers settings) => Math.Clamp(settings.Int("log.cleaner.threads"), 1, MaxLanes);
 
     /// <summary>
     /// The settings of each of <paramref name="lanes"/> lanes. If their tables of keys are too small for all keys of a log, the log needs
     /// several rounds.
     /// </summary>
-    public static CleanerSettings Of(ConfigLayers settings, int lanes, long maxTableBytes) => new(
+    public static CleanerSettings Of(BrokerConfigLayers settings, int lanes, long maxTableBytes) => new(
         Math.Max(MinBackoffMs, settings.Long("log.cleaner.backoff.ms")),
         settings.Double("log.cleaner.io.max.bytes.per.second") / 1000 / lanes,
         new CompactionLimits(

@@ -9,7 +9,7 @@ namespace Sluice.Server.Background;
 internal sealed record MoverServices
 {
     /// <summary>Returns the current settings of the node.</summary>
-    public required Func<ConfigLayers> Settings { get; init; }
+    public required Func<BrokerConfigLayers> Settings { get; init; }
 
     /// <summary>Ends the compaction of a partition, and then calls back.</summary>
     public required Action<Partition, Action> EndCompaction { get; init; }

@@ -3,7 +3,7 @@ using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
-using static Sluice.Server.Hosting.LogText;
+using static Sluice.Server.Hosting.LogMessageText;
 
 namespace Sluice.Server.Controllers;
 

@@ -32,7 +32,7 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
         GroupSettings settings = _settings ??= Read();
         IReadOnlyDictionary<string, string> own = view.Image.Configs.Of(ConfigResource.Group(group));
         if (own.Count == 0) return settings;
-        var config = new ResourceConfig(SettingScope.Group, own, view.TopicSettings.Layers);
+        var config = new TopicOrGroupConfig(SettingScope.Group, own, view.TopicSettings.Layers);
         return settings with
         {
             ConsumerSessionTimeoutMs = config.Int("consumer.session.timeout.ms"),
@@ -60,7 +60,7 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
 
     private GroupSettings Read()
     {
-        ConfigLayers layers = view.TopicSettings.Layers;
+        BrokerConfigLayers layers = view.TopicSettings.Layers;
         FeaturesImage features = view.Image.Features;
         IReadOnlyDictionary<string, string> ofTopic = view.Image.Configs.Of(ConfigResource.Topic(GroupCoordinator.Topic));
         return new GroupSettings
@@ -79,7 +79,7 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
             ConsumerAssignors = [.. layers.List("group.consumer.assignors")],
             ConsumerRegexRefreshIntervalMs = layers.Int("group.consumer.regex.refresh.interval.ms"),
             MigrationPolicy = Enum.Parse<GroupMigrationPolicy>(layers.String("group.consumer.migration.policy")!, ignoreCase: true),
-            MaxMessageBytes = new ResourceConfig(SettingScope.Topic, ofTopic, layers).Int("max.message.bytes"),
+            MaxMessageBytes = new TopicOrGroupConfig(SettingScope.Topic, ofTopic, layers).Int("max.message.bytes"),
             OffsetMetadataMaxBytes = layers.Int("offset.metadata.max.bytes"),
             OffsetsRetentionMs = layers.Long("offsets.retention.minutes") * 60_000,
             OffsetsRetentionCheckIntervalMs = layers.Long("offsets.retention.check.interval.ms"),

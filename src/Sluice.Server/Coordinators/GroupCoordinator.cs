@@ -131,7 +131,7 @@ internal sealed class GroupCoordinator
         long bytes = context.HeldBytes + (calls * BytesOfCall);
         if (share.TryHold(bytes)) context.Held = new HeldMemory(share, bytes);
         else calls = 0;
-        context.CloseIfFails(all => Gathering<TPart>.Run(all, Ask, onComplete), items);
+        context.CloseIfFails(all => ShardResponseCollector<TPart>.Run(all, Ask, onComplete), items);
 
         void Ask(TItem item, Action<TPart> onPart)
         {

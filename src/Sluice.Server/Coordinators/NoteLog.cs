@@ -33,7 +33,7 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
     {
         if (now < _nextWarningAt) return;
         _nextWarningAt = now.PlusMs(MsPerWarning);
-        string quoted = LogText.Quote(group);
+        string quoted = LogMessageText.Quote(group);
         log.AssignmentPostponed(quoted);
     }
 
@@ -48,8 +48,8 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
         if (_leftOut > 0) log.NotesLeftOut(_leftOut, partition);
         _leftOut = 0;
 
-        string group = LogText.Quote(note.Group);
-        string member = LogText.Quote(note.Member ?? "");
+        string group = LogMessageText.Quote(note.Group);
+        string member = LogMessageText.Quote(note.Member ?? "");
         switch (note.Kind)
         {
             case NoteKind.Rebalance when note.Member is null: log.GroupRebalances(group, note.Reason); break;

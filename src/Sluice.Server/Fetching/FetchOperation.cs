@@ -12,7 +12,7 @@ namespace Sluice.Server.Fetching;
 /// <summary>
 /// A Fetch request in progress. It reads its partitions and responds if there are enough bytes. Otherwise it waits until more arrive, or
 /// until its time is over, and reads again. While it waits, it keeps no file open. Only its loop uses it, and uses it again for other
-/// requests. Other lanes only touch its <see cref="MissingBytes"/> and its waiters.
+/// requests. Other lanes only touch its <see cref="MinBytesWait"/> and its waiters.
 /// </summary>
 internal sealed class FetchOperation(FetchPool pool) : LaneTimer
 {
@@ -25,7 +25,7 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
 
     private readonly ConnectionClosed _connectionClosed = new();
     private FetchPartition[] _targets = new FetchPartition[1];
-    private MissingBytes? _wait;
+    private MinBytesWait? _wait;
     private ColdFetchReads? _coldReads;
     private int _coldReadCount;
     private bool _isReported; // the leaders know how far the follower is
@@ -115,7 +115,7 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
     }
 
     /// <summary>Enough bytes arrived, or a partition changed its role. Ignores waits that ended before.</summary>
-    public void OnWaitOver(MissingBytes wait)
+    public void OnWaitOver(MinBytesWait wait)
     {
         if (!ReferenceEquals(_wait, wait)) return;
         StopWaiting();
@@ -324,7 +324,7 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
     {
         // Only the partitions count against the limit, and the array may come from a much larger request.
         if (Capacity > 2 * (Count + SpareTargets)) Array.Resize(ref _targets, Count + SpareTargets);
-        var wait = new MissingBytes(this, missingBytes);
+        var wait = new MinBytesWait(this, missingBytes);
         _wait = wait;
         pool.BeginWait(Count);
         Context.Loop.Counters.OnFetchWaits(begins: true);

@@ -4,9 +4,9 @@ using Sluice.Server.Partitions;
 namespace Sluice.Server.Fetching;
 
 /// <summary>
-/// Represents a waiting fetch in the list of one partition. The waiters of all its partitions share a <see cref="MissingBytes"/>.
+/// Represents a waiting fetch in the list of one partition. The waiters of all its partitions share a <see cref="MinBytesWait"/>.
 /// </summary>
-internal sealed class FetchWaiter(Lane lane, MissingBytes wait) : VisibleBytesWaiter(lane)
+internal sealed class FetchWaiter(Lane lane, MinBytesWait wait) : VisibleBytesWaiter(lane)
 {
     public override bool OnVisibleBytes(int bytes) => wait.Add(bytes);
 

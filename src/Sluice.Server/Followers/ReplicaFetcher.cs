@@ -293,7 +293,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         _session.OnLeft(followed);
         int epoch = followed.LeaderEpoch;
         TopicPartition name = followed.Partition.Name;
-        _connection!.Send(LogStartMessages.CreateRequest(services.Settings.NodeId, name, epoch, offset =>
+        _connection!.Send(LeaderLogStartRequest.CreateRequest(services.Settings.NodeId, name, epoch, offset =>
         {
             followed.IsBusy = false;
             if (offset is { } start) TruncateAndCheckpoint(followed, nowMs => followed.Partition.RestartAt(start, epoch, nowMs));

@@ -39,7 +39,7 @@ internal sealed class ControllerNetwork
         Loop.Start(seams.Scheduler, seams.Transport, new LaneSettings("", MailboxCapacity: 65_536), fault);
 
         // Only the limits in the file count. Otherwise one change could cut off the quorum, and nobody could undo it.
-        ConfigLayers atStart = view.Current.TopicSettings.Layers;
+        BrokerConfigLayers atStart = view.Current.TopicSettings.Layers;
         _acceptor = new Acceptor([Loop], connections, log, () => atStart);
     }
 

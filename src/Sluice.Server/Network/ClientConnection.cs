@@ -113,7 +113,7 @@ internal sealed class ClientConnection
     internal int LargeFrameBytes => _input.LargeFilledBytes;
 
     /// <inheritdoc cref="FrameBuffer.LargeMissingBytes"/>
-    internal int? MissingBytes => _input.LargeMissingBytes;
+    internal int? MinBytesWait => _input.LargeMissingBytes;
 
     /// <summary>The memory for responses that were not sent yet, and for small requests that have not started yet.</summary>
     internal long BufferBytes => _output.HeldBytes + (_input.HoldsSlab ? BufferPool.SlabBytes : 0);
@@ -323,11 +323,11 @@ internal sealed class ClientConnection
     /// <summary>
     /// While the node's memory budget is used up, large frames wait, and a connection receives nothing behind a request in progress. So
     /// each connection can still exceed the budget by one small request, and clients that send one at a time are served as always. See also
-    /// <see cref="MemoryTurn"/>.
+    /// <see cref="OverBudgetTurn"/>.
     /// </summary>
     private bool MustWaitForMemory()
     {
-        if ((!_input.IsReceivingLarge && IsQuiet) || !Loop.Buffers.IsBudgetExhausted || Loop.MemoryTurn.IsOf(this)) return false;
+        if ((!_input.IsReceivingLarge && IsQuiet) || !Loop.Buffers.IsBudgetExhausted || Loop.OverBudgetTurn.IsOf(this)) return false;
         if (_input.IsReceivingLarge) Loop.ContinueWithMemory(this);
         else _waitsForMemory = true;
         return true;
@@ -349,7 +349,7 @@ internal sealed class ClientConnection
             if (!MayStart(apiKey, size)) return false;
             if (state == FrameState.Large)
             {
-                Loop.MemoryTurn.End(this);
+                Loop.OverBudgetTurn.End(this);
                 _input.BeginLarge(size);
                 return true;
             }

@@ -190,8 +190,8 @@ internal sealed class ProcessorLoop : ILaneOwner
         _flushLater.Add(connection);
     }
 
-    /// <inheritdoc cref="Network.MemoryTurn"/>
-    internal MemoryTurn MemoryTurn { get; } = new();
+    /// <inheritdoc cref="Network.OverBudgetTurn"/>
+    internal OverBudgetTurn OverBudgetTurn { get; } = new();
 
     /// <summary>True if the step has taken so long that no connection should start a second request in it. This reads the clock.</summary>
     internal bool IsStepLong() => ReadClock().Nanoseconds - Lane.Now.Nanoseconds >= NetworkLimits.TurnNs;
@@ -318,7 +318,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     {
         if (!Buffers.IsBudgetExhausted || Memory.LargeReturns != _largeReturnsSeen) _noMemorySince = Instant.Never;
         else if (_noMemorySince.PlusMs(Limits.Settings.FrameIdleMs) <= Lane.Now) CloseLargestWaiting();
-        MemoryTurn.Continue(Buffers.IsBudgetExhausted, _waitingForMemory, Lane.Now);
+        OverBudgetTurn.Continue(Buffers.IsBudgetExhausted, _waitingForMemory, Lane.Now);
         foreach (ClientConnection connection in _waitingForMemory) ContinueLater(connection);
         _waitingForMemory.Clear();
     }

@@ -33,7 +33,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
             new LaneSettings("replicas"), PassiveLaneOwner.Instance, transport: null, services.Events.OnLaneFailed);
         _services = services;
         _settings = settings;
-        var placement = new ReplicaPlacement(services.Directories, services.AreDirectoriesComplete);
+        var placement = new LogDirectoryChooser(services.Directories, services.AreDirectoriesComplete);
         _host = new ReplicaHost(services, placement, OnReplicaDeleted);
         _lagTimer = new ActionTimer(CheckLag);
     }
@@ -78,7 +78,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
 
     private void ReportIgnoredSettings()
     {
-        ConfigLayers layers = _settings.Layers;
+        BrokerConfigLayers layers = _settings.Layers;
         string ignored = string.Join(", ", layers.IgnoredNames.Union(layers.DynamicNames.Where(SettingsReadAtStart.Contains)));
         if (ignored.Length > 0) _services.Log.SettingsIgnored(ignored);
     }

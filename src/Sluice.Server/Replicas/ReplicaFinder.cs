@@ -36,7 +36,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     public List<(TopicPartition Partition, string Path)> LeftBehind { get; } = [];
 
     /// <summary>Adds the logs of the replicas to the queue.</summary>
-    public void Find(LogQueue queue)
+    public void Find(LogsToOpen queue)
     {
         directory.CleanShutdown.Delete();
         foreach (PartitionDirectoryEntry entry in directory.ListPartitions(services.Log.FolderIgnored))
@@ -62,7 +62,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
             services.Log.StrayRenamed(stray.Path, directory.RenameToStray(stray.Path, stray.Name.Partition));
     }
 
-    private void Add(PartitionDirectoryEntry entry, LogQueue queue)
+    private void Add(PartitionDirectoryEntry entry, LogsToOpen queue)
     {
         TopicPartition partition = entry.Name.Partition;
         Uuid? topicId = ReadTopicId(entry);
@@ -140,7 +140,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
             IsTopicIdStored = true,
             IsOnlyReplica = isOnly,
             IsRestored = isRestored,
-            CanBeCopied = ReplicaPlacement.IsAnotherComplete(state, services.NodeId),
+            CanBeCopied = LogDirectoryChooser.IsAnotherComplete(state, services.NodeId),
             DistrustsGaps = !isOnly && _checkpoints.HasRecoveryPoints,
         };
     }
@@ -179,7 +179,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
             bool isOfEarlierTopic = _replaced.Contains(partition) && !_moved.Contains(partition);
             if (isOfEarlierTopic || _kept.Contains(partition) || !BelongsHere(partition) || !HadRecords(partition)) continue;
             PartitionImage state = image.Topics.Partition(partition.Topic, partition.Partition)!;
-            if (ReplicaPlacement.OthersHaveRecords(state, services.NodeId))
+            if (LogDirectoryChooser.OthersHaveRecords(state, services.NodeId))
             {
                 services.Log.ReplicaCopiedAgain(partition, directory.Path);
                 continue;

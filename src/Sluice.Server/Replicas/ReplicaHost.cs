@@ -18,7 +18,7 @@ namespace Sluice.Server.Replicas;
 /// <param name="services">The services of the node.</param>
 /// <param name="placement">Chooses the log directories of new replicas.</param>
 /// <param name="onDeleted">Must call <see cref="OnReplicaDeleted"/> on the replica lane.</param>
-internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement placement, Action<TopicPartition> onDeleted)
+internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser placement, Action<TopicPartition> onDeleted)
 {
     private readonly Dictionary<Uuid, HostedTopic> _hosted = [];
     private readonly ReplicaLogs _logs = new(services, placement);
@@ -184,7 +184,7 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
         for (int i = 0; i < topic.PartitionCount; i++)
         {
             if (topic[i] is not { IsPostponed: false } partition || _image.Topics.Partition(topic.Id, i) is not { } state) continue;
-            bool mustLeave = state.EligibleLeaderReplicas.Contains(nodeId) && ReplicaPlacement.IsAnotherComplete(state, nodeId);
+            bool mustLeave = state.EligibleLeaderReplicas.Contains(nodeId) && LogDirectoryChooser.IsAnotherComplete(state, nodeId);
             if (!mustLeave || state.DirectoryOf(nodeId) == ReplicaDirectories.Lost) continue;
             if (partition.Log is null ? HasDirectoryForCopy(state) : partition.HasLostRecords)
                 services.ReportDirectory(topic.Id, i, ReplicaDirectories.Lost);
@@ -260,7 +260,7 @@ internal sealed class ReplicaHost(ReplicaServices services, ReplicaPlacement pla
     /// start after this node.
     /// </summary>
     private bool CanStartEmpty(PartitionImage state) =>
-        state.HasLeader && ReplicaPlacement.OthersHaveRecords(state, services.NodeId) && HasDirectoryForCopy(state);
+        state.HasLeader && LogDirectoryChooser.OthersHaveRecords(state, services.NodeId) && HasDirectoryForCopy(state);
 
     /// <summary>Returns false if the replica is in a directory that is offline, and may come back with its records.</summary>
     private bool HasDirectoryForCopy(PartitionImage state) =>

@@ -101,7 +101,7 @@ internal sealed class ReplicaLoader(
 
     private void LoadDirectory(LogDirectory directory, Lane[] lanes)
     {
-        var queue = new LogQueue();
+        var queue = new LogsToOpen();
         try
         {
             var finder = new ReplicaFinder(services, image, directory);
@@ -128,7 +128,7 @@ internal sealed class ReplicaLoader(
     private Uuid? AssignedDirectory(TopicPartition partition) =>
         image.Topics.Partition(partition.Topic, partition.Partition)?.DirectoryOf(services.NodeId);
 
-    private void OpenLogs(LogDirectory directory, LogQueue queue, Lane lane)
+    private void OpenLogs(LogDirectory directory, LogsToOpen queue, Lane lane)
     {
         try
         {

@@ -5,7 +5,7 @@ using Sluice.Storage.Logs;
 namespace Sluice.Server.Replicas;
 
 /// <summary>Creates the logs of new replicas, and deletes those of replicas that are not needed any more.</summary>
-internal sealed class ReplicaLogs(ReplicaServices services, ReplicaPlacement placement)
+internal sealed class ReplicaLogs(ReplicaServices services, LogDirectoryChooser placement)
 {
     /// <summary>
     /// Creates an empty log. If a disk fails, it tries the next one. Returns null if the replica may have had a log before, or if no
@@ -15,7 +15,7 @@ internal sealed class ReplicaLogs(ReplicaServices services, ReplicaPlacement pla
         TopicPartition name, Uuid topicId, PartitionImage state, TopicLogSettings settings, bool isStart, long nowMs)
     {
         Uuid assigned = state.DirectoryOf(services.NodeId)!.Value;
-        bool othersHaveRecords = ReplicaPlacement.OthersHaveRecords(state, services.NodeId);
+        bool othersHaveRecords = LogDirectoryChooser.OthersHaveRecords(state, services.NodeId);
         LogDirectory? directory = placement.ChooseDirectory(assigned, settings, isStart, othersHaveRecords);
         while (directory is not null)
         {

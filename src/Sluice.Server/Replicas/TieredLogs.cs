@@ -16,7 +16,7 @@ internal static class TieredLogs
     private const string DefaultManager = ".TopicBasedRemoteLogMetadataManager";
 
     /// <summary>Throws if a directory has such a log. Must run before any log is opened.</summary>
-    public static void RequireNone(IEnumerable<LogDirectory> directories, MetadataImage image, ConfigLayers settings)
+    public static void RequireNone(IEnumerable<LogDirectory> directories, MetadataImage image, BrokerConfigLayers settings)
     {
         // Sluice's own checkpoint can be behind after a crash. So it is only looked at if Kafka may have kept track of tiered segments.
         bool usesTopic = settings.String("remote.log.metadata.manager.class.name")!.EndsWith(DefaultManager, StringComparison.Ordinal);

@@ -11,7 +11,7 @@ namespace Sluice.Server.Replicas;
 /// Finds the settings of a topic's logs. A setting of the topic itself comes first, then a dynamic setting of the broker or cluster, then
 /// <c>server.properties</c>, then Kafka's default. Can be used from any lane.
 /// </summary>
-internal sealed class TopicLogSettings(ConfigLayers layers)
+internal sealed class TopicLogSettings(BrokerConfigLayers layers)
 {
     /// <summary>The logs of a topic share its lists of throttled replicas. A copy for each of thousands would fill the memory.</summary>
     private static readonly ConditionalWeakTable<string, (int Broker, int Partition)[]> Parsed = [];
@@ -19,7 +19,7 @@ internal sealed class TopicLogSettings(ConfigLayers layers)
     private volatile Tuple<string, LogSettings>? _last;
 
     /// <summary>All settings with their origins, for responses that describe them.</summary>
-    public ConfigLayers Layers => layers;
+    public BrokerConfigLayers Layers => layers;
 
     /// <summary>Returns the settings of a topic's logs. Keeps the last result, because callers ask once for each partition.</summary>
     public LogSettings Of(string topic)
@@ -30,7 +30,7 @@ internal sealed class TopicLogSettings(ConfigLayers layers)
 
     private LogSettings Read(string topic)
     {
-        ResourceConfig config = ResourceConfig.OfTopic(topic, layers);
+        TopicOrGroupConfig config = TopicOrGroupConfig.OfTopic(topic, layers);
         IReadOnlyList<string> cleanupPolicy = config.List("cleanup.policy");
         return new LogSettings
         {

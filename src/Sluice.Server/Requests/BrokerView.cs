@@ -52,7 +52,7 @@ internal sealed record BrokerView
             ClusterId = clusterId,
             Loggers = loggers,
             Image = MetadataImage.Empty,
-            TopicSettings = new TopicLogSettings(new ConfigLayers(ConfigsImage.Empty, settings.NodeId, fromFile)),
+            TopicSettings = new TopicLogSettings(new BrokerConfigLayers(ConfigsImage.Empty, settings.NodeId, fromFile)),
             Topics = HostedTopics.Empty,
         };
     }

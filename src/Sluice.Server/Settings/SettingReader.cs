@@ -10,14 +10,14 @@ namespace Sluice.Server.Settings;
 internal sealed class SettingReader : TypedSettings
 {
     private readonly ServerProperties _properties;
-    private readonly ConfigLayers _layers;
+    private readonly BrokerConfigLayers _layers;
     private readonly List<SettingProblem> _problems = [];
     private readonly List<SettingProblem> _warnings = [];
 
     public SettingReader(ServerProperties properties)
     {
         _properties = properties;
-        _layers = new ConfigLayers(ConfigsImage.Empty, nodeId: -1, properties.ToDictionary());
+        _layers = new BrokerConfigLayers(ConfigsImage.Empty, nodeId: -1, properties.ToDictionary());
         foreach (RawSetting setting in properties.All) Check(setting);
         foreach (SettingDefinition definition in SettingCatalog.Instance.All(SettingScope.Broker))
         {
@@ -64,7 +64,7 @@ internal sealed class SettingReader : TypedSettings
         {
             Warn(name, removed);
         }
-        else if (!ForPlugins.IsKnown(name))
+        else if (!PluginSettingNames.IsKnown(name))
         {
             WarnUnknown(name);
         }

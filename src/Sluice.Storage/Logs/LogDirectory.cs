@@ -13,7 +13,7 @@ namespace Sluice.Storage.Logs;
 /// One of the node's <c>log.dirs</c>, locked by this process: its identity, its checkpoints and what its partitions share. If its disk
 /// fails on any lane, it goes offline and stays so until the node restarts. Everything else is owned by the lane that opens and closes it.
 /// </summary>
-public sealed class LogDirectory : IDisposable
+public sealed partial class LogDirectory : IDisposable
 {
     /// <summary>Name of the lock file.</summary>
     public const string LockName = ".lock";
@@ -90,24 +90,6 @@ public sealed class LogDirectory : IDisposable
 
     /// <summary>The checkpoint of Kafka's log cleaner.</summary>
     public OffsetCheckpointFile CleanerOffsets { get; }
-
-    /// <summary>True after <see cref="TakeOffline"/>.</summary>
-    public bool IsOffline => _offlineReason is not null;
-
-    /// <summary>
-    /// True after a write that took so long that a processor loop must not wait for the next one. Writes then go to the directory's own
-    /// lane, until they were quick for a while. It stays true while nothing is written, so callers must not skip work because of it.
-    /// </summary>
-    public bool IsStalling => _isStalling;
-
-    /// <summary>Why the directory is offline, or null if it is not.</summary>
-    public string? OfflineReason => _offlineReason;
-
-    /// <summary>The kind of disk failure that took the directory offline, or null if none did.</summary>
-    public DiskFailure? Failure { get; private set; }
-
-    /// <summary>The exception that took the directory offline, if it was not a failure of the disk: it helps to find the bug.</summary>
-    public Exception? UnexpectedFailure { get; private set; }
 
     /// <summary>
     /// Locks a formatted directory and checks that it belongs to this node. Writes a directory id if there is none. Throws <see
@@ -221,29 +203,6 @@ public sealed class LogDirectory : IDisposable
     internal string RenameToDeleted(string path, TopicPartition partition) =>
         $"{Path}/{Rename(path, partition, PartitionDirectoryKind.Deleted)}";
 
-    /// <summary>
-    /// Takes the directory offline, because its disk failed: nothing is read or written here any more. Returns true for the first call,
-    /// which also runs the callbacks, on the calling lane and perhaps under a partition's lock.
-    /// </summary>
-    public bool TakeOffline(string reason, Exception? cause = null)
-    {
-        Action<LogDirectory>[] callbacks;
-        lock (_gate)
-        {
-            if (_offlineReason is not null) return false;
-            UnexpectedFailure = cause is DiskException ? null : cause;
-            Failure = cause is OutOfMemoryException ? DiskFailure.OutOfMemory : (cause as DiskException)?.Failure;
-            _offlineReason = reason;
-            callbacks = [.. _onOffline];
-        }
-
-        foreach (Action<LogDirectory> callback in callbacks) callback(this);
-        return true;
-    }
-
-    /// <summary>Takes the directory offline because of this failure of its disk.</summary>
-    public bool TakeOffline(DiskException failure) => TakeOffline(failure.Message, failure);
-
     private string Rename(string path, TopicPartition partition, PartitionDirectoryKind kind)
     {
         string name = PartitionDirectoryName.For(partition, kind, LogDirectoryIdentity.NewDirectoryId(Random));
@@ -254,41 +213,6 @@ public sealed class LogDirectory : IDisposable
 
     /// <summary>The lock of a partition whose log is in this directory.</summary>
     internal LeafLock CreateLock() => new(_interleave);
-
-    /// <summary>
-    /// Takes note of how long a write took. From any lane. While the directory stalls only its own lane writes, and finds out when the
-    /// disk is quick again.
-    /// </summary>
-    public void OnWrite(Instant began, Instant ended)
-    {
-        if (ended.Nanoseconds - began.Nanoseconds > SlowWriteNs)
-        {
-            Volatile.Write(ref _slowAtNs, ended.Nanoseconds);
-            _isStalling = true;
-        }
-        else if (_isStalling && ended.Nanoseconds - Volatile.Read(ref _slowAtNs) > QuickForNs)
-        {
-            _isStalling = false;
-        }
-    }
-
-    /// <summary>
-    /// Registers a callback for the case that the directory goes offline. If it is offline already, the callback runs at once. It may run
-    /// on any lane and under a lock, so it must only post a message.
-    /// </summary>
-    public void OnOffline(Action<LogDirectory> callback)
-    {
-        lock (_gate)
-        {
-            if (_offlineReason is null)
-            {
-                _onOffline.Add(callback);
-                return;
-            }
-        }
-
-        callback(this);
-    }
 
     /// <summary>
     /// Unlocks the directory. The lock file stays. If it was deleted, a process that has just opened it would lock a file that nobody else

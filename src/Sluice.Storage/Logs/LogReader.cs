@@ -15,7 +15,7 @@ internal sealed class LogReader(LogState state)
     /// <summary>The most that is read into memory at once.</summary>
     private const int MaxColdBytes = 1 << 20;
 
-    private readonly CacheGuard _guard = new();
+    private readonly PageCacheReader _guard = new();
     private LogSegment? _boundSegment;
     private long _boundVersion; // of the log
     private long _boundOffset;

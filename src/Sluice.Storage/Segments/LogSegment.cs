@@ -12,7 +12,7 @@ namespace Sluice.Storage.Segments;
 /// stay in memory and grow, and space is reserved for it. When it ends, its files get their exact length. Files are opened when they are
 /// needed. Owned by the log's partition lock.
 /// </summary>
-internal sealed class LogSegment
+internal sealed partial class LogSegment
 {
     private readonly string _directory;
     private readonly IndexBudget _budget;
@@ -94,14 +94,6 @@ internal sealed class LogSegment
         return segment;
     }
 
-    /// <summary>Loads the indexes and keeps them in memory, because the segment is the last one now.</summary>
-    public void Activate()
-    {
-        Offsets.Entries.Pin();
-        Times.Entries.Pin();
-        Aborted.Entries.Pin();
-    }
-
     /// <summary>Writes at the end. Nothing counts before <see cref="Advance"/>.</summary>
     public void Write(ReadOnlySpan<NativeSlice> slices, int bytes, int written, int segmentBytes)
     {
@@ -110,38 +102,6 @@ internal sealed class LogSegment
         long end = (long)SizeBytes + written + bytes;
         _spare.Reach(lease.File, lease.Directory!, SizeBytes, end, segmentBytes);
         lease.File.WriteAt((long)SizeBytes + written, slices);
-    }
-
-    /// <summary>Adds a batch that is written to the size and to the indexes.</summary>
-    public void Advance(int size, long lastOffset, long maxTimestampMs, int indexIntervalBytes)
-    {
-        if (SizeBytes == 0) _firstTimestampMs = maxTimestampMs;
-        if (maxTimestampMs > _maxTimestampMs)
-        {
-            _maxTimestampMs = maxTimestampMs;
-            _offsetOfMaxTimestamp = lastOffset;
-        }
-
-        if (_bytesSinceEntry > indexIntervalBytes)
-        {
-            Offsets.Append(lastOffset, SizeBytes);
-            Times.MaybeAppend(_maxTimestampMs, _offsetOfMaxTimestamp);
-            _bytesSinceEntry = 0;
-        }
-
-        _bytesSinceEntry += size;
-        SizeBytes += size;
-    }
-
-    /// <summary>
-    /// Leaves damaged bytes in the segment. An index entry leads readers to <paramref name="nextOffset"/>, the first one behind the bytes.
-    /// </summary>
-    public void PassOver(int bytes, long? nextOffset)
-    {
-        SizeBytes += bytes;
-        if (nextOffset is not { } offset) return;
-        Offsets.Append(offset, SizeBytes);
-        _bytesSinceEntry = 0;
     }
 
     public void Touched(long nowMs)
@@ -168,57 +128,6 @@ internal sealed class LogSegment
     public void CutSpare()
     {
         if (_spare.IsBehind(SizeBytes)) CutBack();
-    }
-
-    /// <summary>Returns true if <paramref name="batches"/> more index entries might fill an index.</summary>
-    public bool IsNearlyFull(int batches, int indexBytes) => Times.Entries.Count + batches >= (indexBytes / TimeIndex.EntrySize) - 1;
-
-    /// <summary>Returns the largest timestamp and the last offset of the batch that has it, or −1 if no record has a timestamp.</summary>
-    public (long TimestampMs, long Offset) MaxTimestamp()
-    {
-        LoadTimestamps();
-        return (_maxTimestampMs, _offsetOfMaxTimestamp);
-    }
-
-    /// <summary>
-    /// Returns the time that matters for retention: the largest timestamp, or the time of the last change if no record has one.
-    /// </summary>
-    public long LargestTimestampMs()
-    {
-        LoadTimestamps();
-        long largestMs = Math.Max(_maxTimestampMs, _missedTimestampMs);
-        return largestMs >= 0 ? largestMs : ModifiedMs;
-    }
-
-    /// <summary>
-    /// Compares the largest timestamp with the batches, once, if it was taken from the time index, which has no checksum. Usually that
-    /// reads only the last batches. Returns false if it had to correct <see cref="LargestTimestampMs"/>. Called by the log's writer.
-    /// </summary>
-    public bool ConfirmLargestTimestamp()
-    {
-        if (_isTimestampConfirmed) return true;
-        LoadTimestamps();
-        using var lease = Log.Acquire();
-        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
-        var scan = new BatchScan(lease, Math.Clamp(Offsets.PositionFor(_offsetOfMaxTimestamp), 0, SizeBytes), SizeBytes, buffer);
-        long foundMs = -1;
-        while (scan.MoveNext()) foundMs = Math.Max(foundMs, scan.Current.MaxTimestampMs);
-        if (foundMs != _maxTimestampMs || scan.Position != SizeBytes)
-        {
-            // The damage may also be in a batch, whose timestamp must not keep the segment for ever.
-            using var batches = new SegmentBatches(lease, BaseOffset, 0, SizeBytes, checkSums: true);
-            while (batches.MoveNext()) _missedTimestampMs = Math.Max(_missedTimestampMs, batches.Current.MaxTimestampMs);
-        }
-
-        _isTimestampConfirmed = true;
-        return _missedTimestampMs <= _maxTimestampMs;
-    }
-
-    /// <summary>Returns the timestamp of the first batch, or −1.</summary>
-    public long FirstTimestampMs()
-    {
-        if (_firstTimestampMs < 0 && SizeBytes > 0) LoadFirstTimestamp();
-        return _firstTimestampMs;
     }
 
     /// <summary>Finds the first batch whose last offset is not below <paramref name="offset"/>.</summary>
@@ -275,65 +184,6 @@ internal sealed class LogSegment
     }
 
     /// <summary>
-    /// Finds where to cut the segment so that <paramref name="offset"/> and what follows goes, and loads its indexes: it is, or becomes,
-    /// the active one. Then follow <see cref="ApplyCut"/> under the lock and <see cref="CutFiles"/>.
-    /// </summary>
-    public SegmentCut FindCut(long offset)
-    {
-        Activate();
-        Aborted.Entries.Load();
-        using var lease = Log.Acquire();
-        if (TryFind(lease, offset, out BatchEntry batch, out int damagedAt))
-            return new SegmentCut(offset, batch.Position, Math.Min(batch.BaseOffset, offset));
-        return damagedAt >= 0
-            ? new SegmentCut(offset, damagedAt, EndOffsetBefore(lease, damagedAt))
-            : new SegmentCut(offset, SizeBytes, offset);
-    }
-
-    private long EndOffsetBefore(IFileSource file, int position)
-    {
-        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
-        var scan = new BatchScan(file, 0, position, buffer);
-        long end = BaseOffset;
-        while (scan.MoveNext()) end = scan.Current.LastOffset + 1;
-        return end;
-    }
-
-    /// <summary>Readers see nothing behind the cut any more.</summary>
-    public void ApplyCut(SegmentCut cut)
-    {
-        Offsets.TruncateTo(cut.Offset);
-        Times.TruncateTo(cut.Offset);
-        Aborted.TruncateTo(cut.Offset);
-        SizeBytes = cut.SizeBytes;
-        Damage.Clear();
-        _bytesSinceEntry = 0;
-        if (SizeBytes == 0) _firstTimestampMs = -1;
-        _timestampsLoaded = _isTimestampConfirmed = SizeBytes == 0;
-        _missedTimestampMs = -1;
-        _truncated = true;
-        _maxTimestampMs = -1;
-        _offsetOfMaxTimestamp = BaseOffset;
-    }
-
-    /// <summary>Cuts the log file and flushes it, so that what is appended from now on never meets what was cut.</summary>
-    public void CutFiles()
-    {
-        if (Aborted.Entries.Exists) Aborted.Entries.Save();
-        CutBack();
-        using var lease = Log.Acquire();
-        lease.File.Flush();
-        LoadTimestamps(); // now, because readers must not wait for the disk under the partition's lock
-    }
-
-    /// <summary>Adds the last time entry. <see cref="Save"/> and <see cref="Deactivate"/> then make it a sealed segment.</summary>
-    public void End()
-    {
-        LoadTimestamps();
-        Times.MaybeAppend(_maxTimestampMs, _offsetOfMaxTimestamp);
-    }
-
-    /// <summary>
     /// Saves the indexes and frees reserved space. It only changes files, so others may read the segment at the same time.
     /// </summary>
     public void Save()
@@ -342,72 +192,11 @@ internal sealed class LogSegment
         CutSpare();
     }
 
-    /// <summary>Saves the offset index and the time index.</summary>
-    public void SaveIndexes()
-    {
-        Offsets.Entries.Save();
-        Times.Entries.Save();
-    }
-
-    /// <summary>Allows the indexes to be dropped from memory, because the segment is not the last one any more.</summary>
-    public void Deactivate()
-    {
-        Offsets.Entries.Unpin();
-        Times.Entries.Unpin();
-        Aborted.Entries.Unpin();
-    }
-
     /// <summary>Gives all files their exact length and content, as a clean stop must leave them.</summary>
     public void Finish()
     {
         End();
         Save();
-    }
-
-    /// <summary>
-    /// Does the same as <see cref="Finish"/>, durably. After a crash in between there is no offset index, so that the next start rebuilds
-    /// all of them.
-    /// </summary>
-    public void FinishDurably(IDisk disk)
-    {
-        Times.MaybeAppend(_maxTimestampMs, _offsetOfMaxTimestamp);
-        Times.Entries.Save();
-        foreach (var entries in (ReadOnlySpan<IndexEntries>)[Times.Entries, Aborted.Entries])
-        {
-            if (!entries.Exists) continue;
-            using var file = disk.Open(entries.Path, DiskOpenMode.ReadWrite);
-            file.Flush();
-        }
-
-        Offsets.Entries.SaveAtomically();
-    }
-
-    /// <summary>Returns false if an index is missing or cannot be right. Then the segment must be recovered.</summary>
-    public bool HasItsIndexes() => Offsets.Entries.Exists && (Times.Entries.Exists || SizeBytes == 0) && AreIndexesSmall
-        && (!Aborted.Entries.Exists || Aborted.IsSane(BaseOffset));
-
-    /// <summary>
-    /// False if an index is larger than half of the segment. Every entry stands for a batch of at least twice its size, except for the last
-    /// entry of the time index. To load such a file might need more memory than there is.
-    /// </summary>
-    private bool AreIndexesSmall =>
-        Math.Max(IndexBytes, (long)Aborted.Entries.Count * TransactionIndex.EntrySize) <= (SizeBytes / 2) + TimeIndex.EntrySize;
-
-    /// <summary>Removes all entries of the indexes, to rebuild them.</summary>
-    public void ResetIndexes()
-    {
-        Offsets.Entries.Clear();
-        Times.Entries.Clear();
-        Aborted.Entries.Clear();
-        Activate();
-        if (Aborted.Entries.Exists) Aborted.Entries.Save();
-
-        SizeBytes = 0;
-        _bytesSinceEntry = 0;
-        _firstTimestampMs = -1;
-        _maxTimestampMs = -1;
-        _offsetOfMaxTimestamp = BaseOffset;
-        _timestampsLoaded = _isTimestampConfirmed = true;
     }
 
     /// <summary>Closes the files and frees memory.</summary>
@@ -433,45 +222,5 @@ internal sealed class LogSegment
         Aborted.Entries.Path = SegmentFiles.Path(directory, BaseOffset, SegmentFiles.TransactionIndex + stage);
     }
 
-    private IndexEntries Entries(LogDirectory log, string suffix, int entrySize, long length) =>
-        new(log.Disk, log.IndexBudget, PathOf(suffix), entrySize, length)
-        {
-            OffsetField = suffix switch
-            {
-                SegmentFiles.OffsetIndex => OffsetIndex.OffsetField,
-                SegmentFiles.TimeIndex => TimeIndex.OffsetField,
-                _ => -1,
-            },
-        };
-
     private string PathOf(string suffix) => SegmentFiles.Path(_directory, BaseOffset, suffix);
-
-    private void LoadFirstTimestamp()
-    {
-        using var lease = Log.Acquire();
-        Span<byte> header = stackalloc byte[RecordBatchHeader.Size];
-        var scan = new BatchScan(lease, 0, SizeBytes, header);
-        if (scan.MoveNext()) _firstTimestampMs = scan.Current.MaxTimestampMs;
-    }
-
-    /// <summary>
-    /// Finds the largest timestamp. Normally it is that of the last time index entry. After a truncation, or if the index is missing, the
-    /// batches behind that entry are read, too.
-    /// </summary>
-    private void LoadTimestamps()
-    {
-        if (_timestampsLoaded) return;
-        (_maxTimestampMs, _offsetOfMaxTimestamp) = Times.Last();
-        _timestampsLoaded = true;
-        if (SizeBytes == 0 || (_maxTimestampMs >= 0 && !_truncated)) return; // a power cut can leave an empty index
-        using var lease = Log.Acquire();
-        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
-        var scan = new BatchScan(lease, Math.Clamp(Offsets.PositionFor(_offsetOfMaxTimestamp), 0, SizeBytes), SizeBytes, buffer);
-        while (scan.MoveNext())
-        {
-            if (scan.Current.MaxTimestampMs <= _maxTimestampMs) continue;
-            _maxTimestampMs = scan.Current.MaxTimestampMs;
-            _offsetOfMaxTimestamp = scan.Current.LastOffset;
-        }
-    }
 }

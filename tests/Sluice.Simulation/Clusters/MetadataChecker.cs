@@ -81,7 +81,8 @@ internal sealed class MetadataChecker(ClusterWorld world)
         }
         foreach (TopicImage topic in image.Topics.ByName.Values)
         {
-            int minIsr = ResourceConfig.OfTopic(topic.Name, new ConfigLayers(image.Configs, -1, NoSettings)).Int("min.insync.replicas");
+            var layers = new BrokerConfigLayers(image.Configs, -1, NoSettings);
+            int minIsr = TopicOrGroupConfig.OfTopic(topic.Name, layers).Int("min.insync.replicas");
             if (topic.Partitions.Any(one => one.HasLeader && one.Isr.Length >= minIsr && !one.EligibleLeaderReplicas.IsEmpty))
                 throw new ViolationException("eligible-replicas", $"{topic.Name} commits records that an eligible replica does not get");
         }

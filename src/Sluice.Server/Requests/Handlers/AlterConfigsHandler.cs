@@ -19,7 +19,7 @@ internal sealed class AlterConfigsHandler(MetadataDriver driver)
 
     protected override void Handle(RequestContext context, BrokerView view, AlterConfigsRequest request)
     {
-        List<AlterConfigsResponseResult> refused = new BrokerConfigGate(view).TakeRefused(
+        List<AlterConfigsResponseResult> refused = new ConfigChangePrecheck(view).TakeRefused(
             context, request.Resources,
             resource => (resource.ResourceType, resource.ResourceName),
             resource => resource.Configs.Select(config => (config.Name, config.Value)),

@@ -109,7 +109,7 @@ internal sealed class DescribeConfigsHandler(BlockingPool? pool) : SlowHandler<D
     private static List<ConfigEntry> Describe(DescribeConfigsRequestResource resource, BrokerView view)
     {
         string name = resource.ResourceName;
-        ConfigLayers layers = view.TopicSettings.Layers;
+        BrokerConfigLayers layers = view.TopicSettings.Layers;
         // An empty list asks for all settings, as null does.
         HashSet<string>? keys = resource.ConfigurationKeys is { Count: > 0 } some ? new(some, StringComparer.Ordinal) : null;
         return (ConfigResourceType)resource.ResourceType switch

@@ -81,7 +81,7 @@ internal sealed class DescribeTopicPartitionsHandler : RequestHandler<DescribeTo
         for (int i = first; i < end; i++)
         {
             PartitionImage state = topic.Partitions[i];
-            var reach = new PartitionReach(image, state, context.Listener.Name);
+            var reach = new ReachableReplicas(image, state, context.Listener.Name);
             ErrorCode error = reach.LeaderError(knowsListenerNotFound: true);
             described.Partitions.Add(new DescribeTopicPartitionsResponsePartition
             {

@@ -22,7 +22,7 @@ internal sealed class IncrementalAlterConfigsHandler(MetadataDriver driver)
     {
         IEnumerable<IncrementalAlterConfigsResponseResult> loggers =
             [.. LoggerChanges.Take(view, request).Select(done => Result(done.Resource, done.Error.Code, done.Error.Text))];
-        List<IncrementalAlterConfigsResponseResult> refused = new BrokerConfigGate(view).TakeRefused(
+        List<IncrementalAlterConfigsResponseResult> refused = new ConfigChangePrecheck(view).TakeRefused(
             context, request.Resources,
             resource => (resource.ResourceType, resource.ResourceName),
             resource => resource.Configs.Select(config => (config.Name, config.Value)),

@@ -98,7 +98,7 @@ internal sealed class MetadataHandler(AutoTopicCreation creation) : RequestHandl
 
     private static MetadataResponsePartition Describe(RequestContext context, MetadataImage image, PartitionImage state, int index)
     {
-        var reach = new PartitionReach(image, state, context.Listener.Name);
+        var reach = new ReachableReplicas(image, state, context.Listener.Name);
         ErrorCode error = reach.LeaderError(context.ApiVersion >= 6);
         if (error == ErrorCode.None && context.ApiVersion == 0 && reach.HasOffline) error = ErrorCode.ReplicaNotAvailable;
         return new MetadataResponsePartition

@@ -4,7 +4,7 @@ using Sluice.Metadata.Configs;
 namespace Sluice.Server.Telemetry.Clients;
 
 /// <summary>A subscription to metrics of clients, as <c>kafka-client-metrics</c> creates it. Immutable.</summary>
-internal sealed class ClientSubscription(ResourceConfig settings)
+internal sealed class ClientSubscription(TopicOrGroupConfig settings)
 {
     private readonly (string Selector, Pattern? Pattern)[] _patterns =
     [

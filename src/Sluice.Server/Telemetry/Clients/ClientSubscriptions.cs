@@ -4,7 +4,7 @@ using Sluice.Metadata.Images;
 namespace Sluice.Server.Telemetry.Clients;
 
 /// <summary>All subscriptions to metrics of clients. Immutable.</summary>
-internal sealed class ClientSubscriptions(ConfigLayers layers)
+internal sealed class ClientSubscriptions(BrokerConfigLayers layers)
 {
     private const string AllMetrics = "*";
     private const int DefaultIntervalMs = 300_000;
@@ -15,7 +15,7 @@ internal sealed class ClientSubscriptions(ConfigLayers layers)
     private readonly ClientSubscription[] _all = [.. Read(layers)];
 
     /// <summary>The settings from which the subscriptions were made.</summary>
-    public ConfigLayers Source => layers;
+    public BrokerConfigLayers Source => layers;
 
     /// <summary>Merges the subscriptions that match a client: it pushes the metrics of all of them, at the shortest interval.</summary>
     public (string[] Metrics, int IntervalMs) Of(Dictionary<string, string> client)
@@ -27,12 +27,12 @@ internal sealed class ClientSubscriptions(ConfigLayers layers)
     }
 
     /// <summary>Takes the subscriptions in the order of their names, and leaves out those that would exceed the limit.</summary>
-    private static IEnumerable<ClientSubscription> Read(ConfigLayers layers)
+    private static IEnumerable<ClientSubscription> Read(BrokerConfigLayers layers)
     {
         int left = MaxCost;
         foreach (var entry in layers.Configs.Resources.Where(static entry => entry.Key.Type == ConfigResourceType.ClientMetrics))
         {
-            var subscription = new ClientSubscription(new ResourceConfig(SettingScope.ClientMetrics, entry.Value, layers));
+            var subscription = new ClientSubscription(new TopicOrGroupConfig(SettingScope.ClientMetrics, entry.Value, layers));
             if (subscription.Cost > left) continue;
             left -= subscription.Cost;
             yield return subscription;

@@ -26,7 +26,7 @@ internal sealed class ClientTelemetry(int maxBytes, TimeProvider time, IRandomSo
     private volatile ClientSubscriptions? _subscriptions;
 
     /// <summary>Tells a client what to push.</summary>
-    public GetTelemetrySubscriptionsResponse Subscribe(RequestContext context, ConfigLayers settings, Uuid id)
+    public GetTelemetrySubscriptionsResponse Subscribe(RequestContext context, BrokerConfigLayers settings, Uuid id)
     {
         while (id.IsZero) id = Uuid.FromRandom(random.Next(), random.Next()) ?? Uuid.Zero;
         (string[] metrics, int intervalMs, int subscriptionId) = Find(context, settings, id);
@@ -49,7 +49,7 @@ internal sealed class ClientTelemetry(int maxBytes, TimeProvider time, IRandomSo
     }
 
     /// <summary>Takes the metrics of a client.</summary>
-    public ErrorCode Push(RequestContext context, ConfigLayers settings, PushTelemetryRequest request)
+    public ErrorCode Push(RequestContext context, BrokerConfigLayers settings, PushTelemetryRequest request)
     {
         Uuid id = request.ClientInstanceId;
         if (id.IsReserved) return ErrorCode.InvalidRequest;
@@ -97,7 +97,7 @@ internal sealed class ClientTelemetry(int maxBytes, TimeProvider time, IRandomSo
     }
 
     /// <summary>Finds the subscription of a client. Its id is the same on every node, because clients change between them.</summary>
-    private (string[] Metrics, int IntervalMs, int Id) Find(RequestContext context, ConfigLayers settings, Uuid id)
+    private (string[] Metrics, int IntervalMs, int Id) Find(RequestContext context, BrokerConfigLayers settings, Uuid id)
     {
         ClientSubscriptions? subscriptions = _subscriptions;
         if (!ReferenceEquals(subscriptions?.Source, settings)) _subscriptions = subscriptions = new ClientSubscriptions(settings);

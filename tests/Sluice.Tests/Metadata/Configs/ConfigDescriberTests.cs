@@ -10,7 +10,7 @@ public sealed class ConfigDescriberTests
     [Fact]
     public void A_topic_lists_the_sources_of_a_value_in_their_order()
     {
-        ConfigLayers layers = Layers([("1", "log.retention.ms", "3600000"), ("", "log.retention.ms", "7200000")]);
+        BrokerConfigLayers layers = Layers([("1", "log.retention.ms", "3600000"), ("", "log.retention.ms", "7200000")]);
         ConfigEntry entry = Topic(layers, "retention.ms");
         Assert.Equal(("3600000", ConfigSource.DynamicBroker), (entry.Value, entry.Source));
         Assert.Equal(
@@ -33,7 +33,7 @@ public sealed class ConfigDescriberTests
     [Fact]
     public void The_setting_of_a_topic_wins_over_those_of_the_broker()
     {
-        ConfigLayers layers = Layers([("topic", "retention.bytes", "5000")]);
+        BrokerConfigLayers layers = Layers([("topic", "retention.bytes", "5000")]);
         ConfigEntry entry = Topic(layers, "retention.bytes");
         Assert.Equal(("5000", ConfigSource.Topic), (entry.Value, entry.Source));
         Assert.Equal(
@@ -55,7 +55,8 @@ public sealed class ConfigDescriberTests
     [Fact]
     public void A_broker_shows_all_of_its_settings_and_unknown_ones_as_sensitive()
     {
-        ConfigLayers layers = Layers([("1", "later.key", "1")], ("nosuch.key", "1"), ("node.id", "1"), ("ssl.key.password", "secret"));
+        BrokerConfigLayers layers =
+            Layers([("1", "later.key", "1")], ("nosuch.key", "1"), ("node.id", "1"), ("ssl.key.password", "secret"));
         Dictionary<string, ConfigEntry> entries = ConfigDescriber.Broker(layers, null).ToDictionary(entry => entry.Name);
         Assert.Equal(340 + 2, entries.Count);
         ConfigEntry unknown = entries["nosuch.key"];
@@ -87,17 +88,18 @@ public sealed class ConfigDescriberTests
     {
         const string name = "leader.replication.throttled.replicas";
         string value = string.Join(',', Enumerable.Range(0, 4_000).Select(i => $"{i}:1")) + ",0:1";
-        ConfigLayers layers = Layers([("topic", name, value)]);
+        BrokerConfigLayers layers = Layers([("topic", name, value)]);
         string? first = Topic(layers, name).Value;
         Assert.Equal(value[..^4], first);
         Assert.Same(first, Topic(layers, name).Value);
     }
 
-    private static ConfigEntry Topic(ConfigLayers layers, string name) =>
+    private static ConfigEntry Topic(BrokerConfigLayers layers, string name) =>
         Assert.Single(ConfigDescriber.Topic("t", layers, new HashSet<string> { name }));
 
     // The resource "topic" is the topic t, "" stands for all brokers, and others are ids of brokers.
-    private static ConfigLayers Layers((string Resource, string Name, string Value)[] dynamic, params (string Name, string Value)[] statics)
+    private static BrokerConfigLayers Layers(
+        (string Resource, string Name, string Value)[] dynamic, params (string Name, string Value)[] statics)
     {
         var delta = new MetadataDelta(MetadataImage.Empty);
         foreach ((string resource, string name, string value) in dynamic)
@@ -108,6 +110,6 @@ public sealed class ConfigDescriberTests
                 Name = name,
                 Value = value,
             });
-        return new ConfigLayers(delta.Build(Provenance.None).Configs, 1, statics.ToDictionary(s => s.Name, s => s.Value));
+        return new BrokerConfigLayers(delta.Build(Provenance.None).Configs, 1, statics.ToDictionary(s => s.Name, s => s.Value));
     }
 }

@@ -11,7 +11,7 @@ public sealed partial class SettingsWithoutEffectTests
     /// <summary>Files that contain names of settings but do not use their values.</summary>
     private static readonly string[] NotReaders =
     [
-        "SettingsWithoutEffect.cs", "SettingConstraints.cs", "BrokerConfigGate.cs", "RemovedSettings.cs", "ErrorCodeTable.cs",
+        "SettingsWithoutEffect.cs", "SettingConstraints.cs", "ConfigChangePrecheck.cs", "RemovedSettings.cs", "ErrorCodeTable.cs",
         "UpSettings.cs", "SettingsReadAtStart.cs", "TieredLogs.cs",
     ];
 

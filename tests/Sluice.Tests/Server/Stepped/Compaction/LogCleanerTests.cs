@@ -296,7 +296,7 @@ public sealed class LogCleanerTests
     [Fact]
     public void The_tables_of_keys_take_no_more_than_their_share_of_the_memory()
     {
-        var defaults = new ConfigLayers(ConfigsImage.Empty, nodeId: 1, new Dictionary<string, string>());
+        var defaults = new BrokerConfigLayers(ConfigsImage.Empty, nodeId: 1, new Dictionary<string, string>());
 
         Assert.Equal(8 << 20, CleanerSettings.Of(defaults, lanes: 2, maxTableBytes: 16 << 20).Limits.MapBytes);
         Assert.Equal(64 << 20, CleanerSettings.Of(defaults, lanes: 2, maxTableBytes: 1L << 30).Limits.MapBytes);

@@ -4,7 +4,7 @@ using Sluice.Coordination.Shards;
 namespace Sluice.Coordination.Groups;
 
 /// <summary>The sessions of the members of consumer groups, and the time that they have to give up partitions.</summary>
-internal sealed class MemberTimers(GroupShard shard)
+internal sealed class ConsumerMemberTimers(GroupShard shard)
 {
     /// <summary>Creates a member that is removed from its group when one of its timers fires.</summary>
     public static ConsumerMember CreateMember(GroupShard shard, ConsumerGroup group, string memberId)

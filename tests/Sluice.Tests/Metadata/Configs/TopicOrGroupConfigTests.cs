@@ -7,12 +7,12 @@ using Xunit;
 
 namespace Sluice.Tests.Metadata.Configs;
 
-public sealed class ResourceConfigTests
+public sealed class TopicOrGroupConfigTests
 {
     [Fact]
     public void A_topic_inherits_the_settings_of_the_broker_in_milliseconds()
     {
-        ResourceConfig topic = ResourceConfig.OfTopic("t", Layers(
+        TopicOrGroupConfig topic = TopicOrGroupConfig.OfTopic("t", Layers(
             [], ("log.retention.hours", "2"), ("log.roll.hours", "3"), ("log.roll.ms", "7"), ("log.cleanup.policy", "compact")));
         Assert.Equal(7_200_000, topic.Long("retention.ms"));
         Assert.Equal(7, topic.Long("segment.ms"));
@@ -26,7 +26,7 @@ public sealed class ResourceConfigTests
     [InlineData("retention.ms", "\t-1\n")]
     public void Spaces_around_a_value_are_ignored(string name, string value)
     {
-        ConfigLayers layers = Layers(
+        BrokerConfigLayers layers = Layers(
             [("t", name, value), ("t", "cleanup.policy", " compact , delete "), ("t", "message.timestamp.type", " LogAppendTime")]);
         LogSettings log = new TopicLogSettings(layers).Of("t");
         Assert.Equal((-1, true, true, true), (log.RetentionMs, log.IsCompact, log.IsDelete, log.IsLogAppendTime));
@@ -40,7 +40,7 @@ public sealed class ResourceConfigTests
     [Fact]
     public void An_invalid_value_in_the_metadata_never_takes_effect()
     {
-        ConfigLayers layers = Layers([("", "log.retention.ms", "0"), ("1", "log.segment.bytes", "x")], ("log.retention.ms", "5000"));
+        BrokerConfigLayers layers = Layers([("", "log.retention.ms", "0"), ("1", "log.segment.bytes", "x")], ("log.retention.ms", "5000"));
         LogSettings log = new TopicLogSettings(layers).Of("t");
         Assert.Equal((5000, 1 << 30), (log.RetentionMs, log.SegmentBytes));
     }
@@ -48,7 +48,7 @@ public sealed class ResourceConfigTests
     [Fact]
     public void A_stored_setting_that_cannot_be_changed_at_run_time_has_no_effect()
     {
-        ConfigLayers layers = Layers(
+        BrokerConfigLayers layers = Layers(
             [("", "log.retention.minutes", "1"), ("1", "num.partitions", "7"), ("", "listeners", "PLAINTEXT://:1")]);
 
         Assert.Equal(604_800_000, new TopicLogSettings(layers).Of("t").RetentionMs);
@@ -58,7 +58,8 @@ public sealed class ResourceConfigTests
     }
 
     // The resource "" stands for all brokers, "1" for a broker, and "t" for a topic.
-    private static ConfigLayers Layers((string Resource, string Name, string Value)[] dynamic, params (string Name, string Value)[] file)
+    private static BrokerConfigLayers Layers(
+        (string Resource, string Name, string Value)[] dynamic, params (string Name, string Value)[] file)
     {
         var delta = new MetadataDelta(MetadataImage.Empty);
         foreach ((string resource, string name, string value) in dynamic)
@@ -66,6 +67,6 @@ public sealed class ResourceConfigTests
             sbyte type = (sbyte)(resource == "t" ? ConfigResourceType.Topic : ConfigResourceType.Broker);
             delta.Replay(new ConfigRecord { ResourceType = type, ResourceName = resource, Name = name, Value = value });
         }
-        return new ConfigLayers(delta.Build(Provenance.None).Configs, 1, file.ToDictionary(s => s.Name, s => s.Value));
+        return new BrokerConfigLayers(delta.Build(Provenance.None).Configs, 1, file.ToDictionary(s => s.Name, s => s.Value));
     }
 }

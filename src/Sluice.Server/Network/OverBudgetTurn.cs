@@ -6,7 +6,7 @@ namespace Sluice.Server.Network;
 /// Lets one connection of a loop at a time receive the rest of a large frame although the memory budget is used up. Otherwise incomplete
 /// frames could use up the budget together, and wait for one another. Owned by the loop.
 /// </summary>
-internal sealed class MemoryTurn
+internal sealed class OverBudgetTurn
 {
     private const int PatienceMs = 1_000;
 
@@ -28,15 +28,15 @@ internal sealed class MemoryTurn
     /// </summary>
     public void Continue(bool isBudgetExhausted, IEnumerable<ClientConnection> waiting, Instant now)
     {
-        if (_connection is { MissingBytes: { } missing } current && isBudgetExhausted)
+        if (_connection is { MinBytesWait: { } missing } current && isBudgetExhausted)
         {
             if (missing < _missingBytes) (_missingBytes, _lastProgress) = (missing, now);
             if (now < _lastProgress.PlusMs(PatienceMs)) return;
             current.Close(CloseReason.SlowFrame);
         }
         _connection = isBudgetExhausted
-            ? waiting.Where(static one => one.MissingBytes is not null).MinBy(static one => one.MissingBytes)
+            ? waiting.Where(static one => one.MinBytesWait is not null).MinBy(static one => one.MinBytesWait)
             : null;
-        (_missingBytes, _lastProgress) = (_connection?.MissingBytes ?? 0, now);
+        (_missingBytes, _lastProgress) = (_connection?.MinBytesWait ?? 0, now);
     }
 }

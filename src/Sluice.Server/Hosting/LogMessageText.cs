@@ -4,7 +4,7 @@ using System.Text;
 namespace Sluice.Server.Hosting;
 
 /// <summary>Prepares texts that clients have chosen for the node's log.</summary>
-internal static class LogText
+internal static class LogMessageText
 {
     private const int MaxChars = 255;
 

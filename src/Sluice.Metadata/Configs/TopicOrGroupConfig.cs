@@ -6,14 +6,14 @@ namespace Sluice.Metadata.Configs;
 /// The settings in force for one topic, group or client metrics subscription: its own value, otherwise the broker's setting for it,
 /// otherwise the default. Names that only brokers have give the broker's value. An immutable view.
 /// </summary>
-public sealed class ResourceConfig(
-    SettingScope scope, IReadOnlyDictionary<string, string> overrides, ConfigLayers layers) : TypedSettings
+public sealed class TopicOrGroupConfig(
+    SettingScope scope, IReadOnlyDictionary<string, string> overrides, BrokerConfigLayers layers) : TypedSettings
 {
     private const long HourMs = 3_600_000;
     private const long MinuteMs = 60_000;
 
     /// <summary>The settings of a topic by its name.</summary>
-    public static ResourceConfig OfTopic(string topic, ConfigLayers layers) =>
+    public static TopicOrGroupConfig OfTopic(string topic, BrokerConfigLayers layers) =>
         new(SettingScope.Topic, layers.Configs.Of(ConfigResource.Topic(topic)), layers);
 
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ using Sluice.Server.Network;
 namespace Sluice.Server.Followers;
 
 /// <summary>Asks a leader where the log of a partition begins.</summary>
-internal static class LogStartMessages
+internal static class LeaderLogStartRequest
 {
     private const long Earliest = -2;
 

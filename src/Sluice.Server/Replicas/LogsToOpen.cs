@@ -3,7 +3,7 @@ using Sluice.Storage.Logs;
 namespace Sluice.Server.Replicas;
 
 /// <summary>The logs of one directory that are still to be opened. The lanes of the directory take them one by one.</summary>
-internal sealed class LogQueue
+internal sealed class LogsToOpen
 {
     private readonly Lock _gate = new();
     private readonly Queue<(TopicPartition Partition, LogOpenState State)> _waiting = new();

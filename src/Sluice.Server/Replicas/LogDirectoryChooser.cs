@@ -9,7 +9,7 @@ namespace Sluice.Server.Replicas;
 /// </summary>
 /// <param name="directories">The log directories that could be opened.</param>
 /// <param name="isComplete">True if that was possible for all directories.</param>
-internal sealed class ReplicaPlacement(IReadOnlyList<LogDirectory> directories, bool isComplete)
+internal sealed class LogDirectoryChooser(IReadOnlyList<LogDirectory> directories, bool isComplete)
 {
     private readonly Dictionary<LogDirectory, int> _replicaCounts = [];
 

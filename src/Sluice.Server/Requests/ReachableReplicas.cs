@@ -4,7 +4,7 @@ using Sluice.Protocol.Errors;
 namespace Sluice.Server.Requests;
 
 /// <summary>Which replicas of a partition the clients of one listener can reach.</summary>
-internal readonly ref struct PartitionReach(MetadataImage image, PartitionImage state, string listener)
+internal readonly ref struct ReachableReplicas(MetadataImage image, PartitionImage state, string listener)
 {
     private readonly MetadataImage _image = image;
     private readonly PartitionImage _state = state;

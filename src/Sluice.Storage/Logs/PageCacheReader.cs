@@ -9,7 +9,7 @@ namespace Sluice.Storage.Logs;
 /// one at the end of the log costs none. Where a read would have to wait, its position is kept, and nothing more is read before the next
 /// <see cref="Begin"/>: what is missing is not damaged, so there is nothing to look for elsewhere. Owned by the partition lock.
 /// </summary>
-internal sealed class CacheGuard : IFileSource
+internal sealed class PageCacheReader : IFileSource
 {
     private const int WindowBytes = 1 << 20;
     private const long TrustMs = 1000;

@@ -7,7 +7,7 @@ namespace Sluice.Metadata.Controller;
 /// Limits the text of all client metrics subscriptions together, during one request. Their patterns are read again for each change, and
 /// each client is compared with all of them.
 /// </summary>
-internal sealed class SubscriptionRoom(ConfigsImage configs)
+internal sealed class MetricsSubscriptionLimit(ConfigsImage configs)
 {
     private const int MaxCharacters = 100_000;
 

@@ -1,7 +1,7 @@
 namespace Sluice.Server.Settings;
 
 /// <summary>Names that are in no catalogue, because an authorizer, a plug-in or a configuration provider reads them.</summary>
-internal static class ForPlugins
+internal static class PluginSettingNames
 {
     /// <summary>True for such a name. A node does not warn about it.</summary>
     public static bool IsKnown(string name) =>

@@ -1,13 +1,13 @@
 namespace Sluice.Server.Coordinators;
 
 /// <summary>Collects the parts of a response that come from several shards, in the order of the request.</summary>
-internal sealed class Gathering<TPart>
+internal sealed class ShardResponseCollector<TPart>
 {
     private readonly TPart[] _parts;
     private readonly Action<TPart[]> _onComplete;
     private int _missing;
 
-    private Gathering(int count, Action<TPart[]> onComplete)
+    private ShardResponseCollector(int count, Action<TPart[]> onComplete)
     {
         _parts = new TPart[count];
         _onComplete = onComplete;
@@ -21,7 +21,7 @@ internal sealed class Gathering<TPart>
     public static void Run<TItem>(IReadOnlyList<TItem> items, Action<TItem, Action<TPart>> ask, Action<TPart[]> onComplete)
     {
         if (items.Count == 0) onComplete([]);
-        var gathering = new Gathering<TPart>(items.Count, onComplete);
+        var gathering = new ShardResponseCollector<TPart>(items.Count, onComplete);
         for (int i = 0; i < items.Count; i++)
         {
             int index = i;

@@ -9,7 +9,7 @@ namespace Sluice.Metadata.Configs;
 /// <para>As in Kafka, settings in the metadata that cannot be changed at run time have no effect. Apache Kafka's controllers store them
 /// without complaint.</para>
 /// </summary>
-public sealed class ConfigLayers : TypedSettings
+public sealed class BrokerConfigLayers : TypedSettings
 {
     private readonly ImmutableSortedDictionary<string, string> _dynamic;
     private readonly ImmutableSortedDictionary<string, string> _dynamicDefault;
@@ -18,17 +18,17 @@ public sealed class ConfigLayers : TypedSettings
     /// <param name="configs">The settings in the metadata.</param>
     /// <param name="nodeId">The node whose settings these are.</param>
     /// <param name="staticSettings">What the node's file says, by name.</param>
-    public ConfigLayers(ConfigsImage configs, int nodeId, IReadOnlyDictionary<string, string> staticSettings)
+    public BrokerConfigLayers(ConfigsImage configs, int nodeId, IReadOnlyDictionary<string, string> staticSettings)
         : this(configs, nodeId, staticSettings, configs.Of(ConfigResource.Broker(nodeId)), configs.Of(ConfigResource.ClusterDefault))
     {
     }
 
-    private ConfigLayers(
+    private BrokerConfigLayers(
         ConfigsImage configs, int nodeId, IReadOnlyDictionary<string, string> staticSettings,
         ImmutableSortedDictionary<string, string> ofNode, ImmutableSortedDictionary<string, string> ofAll) =>
         (Configs, NodeId, _static, _dynamic, _dynamicDefault) = (configs, nodeId, staticSettings,
-            ofNode.RemoveRange(ofNode.Keys.Where(static name => !ConfigRules.CanChange(name, ofOneBroker: true))),
-            ofAll.RemoveRange(ofAll.Keys.Where(static name => !ConfigRules.CanChange(name, ofOneBroker: false))));
+            ofNode.RemoveRange(ofNode.Keys.Where(static name => !ConfigChangeValidation.CanChange(name, ofOneBroker: true))),
+            ofAll.RemoveRange(ofAll.Keys.Where(static name => !ConfigChangeValidation.CanChange(name, ofOneBroker: false))));
 
     public ConfigsImage Configs { get; }
 
@@ -43,12 +43,12 @@ public sealed class ConfigLayers : TypedSettings
     public IEnumerable<string> DynamicNames => _dynamic.Keys.Union(_dynamicDefault.Keys);
 
     /// <summary>The same node's settings with other metadata.</summary>
-    public ConfigLayers With(ConfigsImage configs) => new(configs, NodeId, _static);
+    public BrokerConfigLayers With(ConfigsImage configs) => new(configs, NodeId, _static);
 
     /// <summary>The settings as they would be if this node's own, or those of all nodes, were replaced.</summary>
-    public ConfigLayers With(ImmutableSortedDictionary<string, string> replaced, bool ofAllNodes) => ofAllNodes
-        ? new ConfigLayers(Configs, NodeId, _static, _dynamic, replaced)
-        : new ConfigLayers(Configs, NodeId, _static, replaced, _dynamicDefault);
+    public BrokerConfigLayers With(ImmutableSortedDictionary<string, string> replaced, bool ofAllNodes) => ofAllNodes
+        ? new BrokerConfigLayers(Configs, NodeId, _static, _dynamic, replaced)
+        : new BrokerConfigLayers(Configs, NodeId, _static, replaced, _dynamicDefault);
 
     /// <inheritdoc/>
     public override SettingValue? FindSet(string name)

@@ -12,7 +12,7 @@ namespace Sluice.Server.Requests;
 /// the right broker, that its numbers of threads change in small steps, and that the settings go together with those in its file. Otherwise
 /// a change could shut out all clients, or could not be applied.
 /// </summary>
-internal sealed class BrokerConfigGate(BrokerView view)
+internal sealed class ConfigChangePrecheck(BrokerView view)
 {
     private static readonly string[] ThreadCounts =
     [
@@ -84,7 +84,7 @@ internal sealed class BrokerConfigGate(BrokerView view)
         foreach ((string name, string? value) in changes)
         {
             if (!ThreadCounts.Contains(name) || value is null || !SettingText.TryInt(value, out int to)) continue;
-            if (ConfigRules.CheckThreads(name, view.TopicSettings.Layers.Int(name), to) is { } refused)
+            if (ConfigChangeValidation.CheckThreads(name, view.TopicSettings.Layers.Int(name), to) is { } refused)
                 return new ApiError(ErrorCode.InvalidRequest, refused);
         }
         return ApiError.None;

@@ -11,7 +11,7 @@ namespace Sluice.Metadata.Configs;
 /// Decides whether a resource may have certain settings: names first, then each value by its definition, then
 /// <see cref="SettingConstraints"/>. The error codes are Kafka's.
 /// </summary>
-public static class ConfigRules
+public static class ConfigChangeValidation
 {
     /// <summary>The longest text that a metadata record can hold, in bytes of UTF-8.</summary>
     private const int MaxTextBytes = short.MaxValue;
@@ -29,7 +29,7 @@ public static class ConfigRules
     }
 
     /// <summary>Checks all settings of a topic, group or client metrics subscription.</summary>
-    public static ApiError Check(SettingScope scope, IReadOnlyDictionary<string, string> overrides, ConfigLayers layers)
+    public static ApiError Check(SettingScope scope, IReadOnlyDictionary<string, string> overrides, BrokerConfigLayers layers)
     {
         foreach (string name in overrides.Keys)
             if (SettingCatalog.Instance.Find(scope, name) is null) return Unknown(scope, name);
@@ -40,7 +40,7 @@ public static class ConfigRules
             bool isInterval = scope == SettingScope.ClientMetrics && SettingText.TryInt(text, out _);
             return new(isInterval ? ErrorCode.InvalidRequest : ErrorCode.InvalidConfig, refused);
         }
-        return Check(scope, new ResourceConfig(scope, overrides, layers), ErrorCode.InvalidConfig);
+        return Check(scope, new TopicOrGroupConfig(scope, overrides, layers), ErrorCode.InvalidConfig);
     }
 
     /// <summary>
@@ -48,7 +48,8 @@ public static class ConfigRules
     /// <paramref name="after"/> all settings it will then have at run time.
     /// </summary>
     public static ApiError CheckBroker(
-        int? nodeId, IReadOnlyDictionary<string, string?> changes, ImmutableSortedDictionary<string, string> after, ConfigLayers layers)
+        int? nodeId, IReadOnlyDictionary<string, string?> changes, ImmutableSortedDictionary<string, string> after,
+        BrokerConfigLayers layers)
     {
         // Anything may be deleted, because Apache Kafka's controllers also store settings that cannot be changed.
         IEnumerable<string> set = changes.Where(static change => change.Value is not null).Select(static change => change.Key);

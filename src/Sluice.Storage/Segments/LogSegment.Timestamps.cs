@@ -1,0 +1,84 @@
+using Sluice.Protocol.Records;
+
+namespace Sluice.Storage.Segments;
+
+/// <content>Finds the first and the largest timestamp, which decide when the segment is rolled and deleted.</content>
+internal sealed partial class LogSegment
+{
+    /// <summary>Returns the largest timestamp and the last offset of the batch that has it, or −1 if no record has a timestamp.</summary>
+    public (long TimestampMs, long Offset) MaxTimestamp()
+    {
+        LoadTimestamps();
+        return (_maxTimestampMs, _offsetOfMaxTimestamp);
+    }
+
+    /// <summary>
+    /// Returns the time that matters for retention: the largest timestamp, or the time of the last change if no record has one.
+    /// </summary>
+    public long LargestTimestampMs()
+    {
+        LoadTimestamps();
+        long largestMs = Math.Max(_maxTimestampMs, _missedTimestampMs);
+        return largestMs >= 0 ? largestMs : ModifiedMs;
+    }
+
+    /// <summary>
+    /// Compares the largest timestamp with the batches, once, if it was taken from the time index, which has no checksum. Usually that
+    /// reads only the last batches. Returns false if it had to correct <see cref="LargestTimestampMs"/>. Called by the log's writer.
+    /// </summary>
+    public bool ConfirmLargestTimestamp()
+    {
+        if (_isTimestampConfirmed) return true;
+        LoadTimestamps();
+        using var lease = Log.Acquire();
+        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
+        var scan = new BatchScan(lease, Math.Clamp(Offsets.PositionFor(_offsetOfMaxTimestamp), 0, SizeBytes), SizeBytes, buffer);
+        long foundMs = -1;
+        while (scan.MoveNext()) foundMs = Math.Max(foundMs, scan.Current.MaxTimestampMs);
+        if (foundMs != _maxTimestampMs || scan.Position != SizeBytes)
+        {
+            // The damage may also be in a batch, whose timestamp must not keep the segment for ever.
+            using var batches = new SegmentBatches(lease, BaseOffset, 0, SizeBytes, checkSums: true);
+            while (batches.MoveNext()) _missedTimestampMs = Math.Max(_missedTimestampMs, batches.Current.MaxTimestampMs);
+        }
+
+        _isTimestampConfirmed = true;
+        return _missedTimestampMs <= _maxTimestampMs;
+    }
+
+    /// <summary>Returns the timestamp of the first batch, or −1.</summary>
+    public long FirstTimestampMs()
+    {
+        if (_firstTimestampMs < 0 && SizeBytes > 0) LoadFirstTimestamp();
+        return _firstTimestampMs;
+    }
+
+    private void LoadFirstTimestamp()
+    {
+        using var lease = Log.Acquire();
+        Span<byte> header = stackalloc byte[RecordBatchHeader.Size];
+        var scan = new BatchScan(lease, 0, SizeBytes, header);
+        if (scan.MoveNext()) _firstTimestampMs = scan.Current.MaxTimestampMs;
+    }
+
+    /// <summary>
+    /// Finds the largest timestamp. Normally it is that of the last time index entry. After a truncation, or if the index is missing, the
+    /// batches behind that entry are read, too.
+    /// </summary>
+    private void LoadTimestamps()
+    {
+        if (_timestampsLoaded) return;
+        (_maxTimestampMs, _offsetOfMaxTimestamp) = Times.Last();
+        _timestampsLoaded = true;
+        if (SizeBytes == 0 || (_maxTimestampMs >= 0 && !_truncated)) return; // a power cut can leave an empty index
+        using var lease = Log.Acquire();
+        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
+        var scan = new BatchScan(lease, Math.Clamp(Offsets.PositionFor(_offsetOfMaxTimestamp), 0, SizeBytes), SizeBytes, buffer);
+        while (scan.MoveNext())
+        {
+            if (scan.Current.MaxTimestampMs <= _maxTimestampMs) continue;
+            _maxTimestampMs = scan.Current.MaxTimestampMs;
+            _offsetOfMaxTimestamp = scan.Current.LastOffset;
+        }
+    }
+}

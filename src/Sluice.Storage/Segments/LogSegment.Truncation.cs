@@ -1,0 +1,60 @@
+using Sluice.Base.Buffers;
+
+
+namespace Sluice.Storage.Segments;
+
+/// <content>Removes the batches from an offset on.</content>
+internal sealed partial class LogSegment
+{
+    /// <summary>
+    /// Finds where to cut the segment so that <paramref name="offset"/> and what follows goes, and loads its indexes: it is, or becomes,
+    /// the active one. Then follow <see cref="ApplyCut"/> under the lock and <see cref="CutFiles"/>.
+    /// </summary>
+    public SegmentCut FindCut(long offset)
+    {
+        Activate();
+        Aborted.Entries.Load();
+        using var lease = Log.Acquire();
+        if (TryFind(lease, offset, out BatchEntry batch, out int damagedAt))
+            return new SegmentCut(offset, batch.Position, Math.Min(batch.BaseOffset, offset));
+        return damagedAt >= 0
+            ? new SegmentCut(offset, damagedAt, EndOffsetBefore(lease, damagedAt))
+            : new SegmentCut(offset, SizeBytes, offset);
+    }
+
+    private long EndOffsetBefore(IFileSource file, int position)
+    {
+        Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
+        var scan = new BatchScan(file, 0, position, buffer);
+        long end = BaseOffset;
+        while (scan.MoveNext()) end = scan.Current.LastOffset + 1;
+        return end;
+    }
+
+    /// <summary>Readers see nothing behind the cut any more.</summary>
+    public void ApplyCut(SegmentCut cut)
+    {
+        Offsets.TruncateTo(cut.Offset);
+        Times.TruncateTo(cut.Offset);
+        Aborted.TruncateTo(cut.Offset);
+        SizeBytes = cut.SizeBytes;
+        Damage.Clear();
+        _bytesSinceEntry = 0;
+        if (SizeBytes == 0) _firstTimestampMs = -1;
+        _timestampsLoaded = _isTimestampConfirmed = SizeBytes == 0;
+        _missedTimestampMs = -1;
+        _truncated = true;
+        _maxTimestampMs = -1;
+        _offsetOfMaxTimestamp = BaseOffset;
+    }
+
+    /// <summary>Cuts the log file and flushes it, so that what is appended from now on never meets what was cut.</summary>
+    public void CutFiles()
+    {
+        if (Aborted.Entries.Exists) Aborted.Entries.Save();
+        CutBack();
+        using var lease = Log.Acquire();
+        lease.File.Flush();
+        LoadTimestamps(); // now, because readers must not wait for the disk under the partition's lock
+    }
+}
