@@ -52,6 +52,15 @@ public sealed class ConsumerGroupMigrationTests
     }
 
     [Fact]
+    public void A_member_with_JoinGroup_cannot_add_a_topic_to_a_group_with_very_many()
+    {
+        string[] names = [.. Enumerable.Range(0, GroupSubscriptions.MaxNames).Select(static i => $"{i:x}")];
+        new TestConsumer(_fixture, "group", "a").Join(names);
+
+        Assert.Equal((short)ErrorCode.GroupMaxSizeReached, Join("c", FooSubscription).ErrorCode);
+    }
+
+    [Fact]
     public void A_member_with_JoinGroup_gives_up_partitions_by_joining_without_them()
     {
         new TestConsumer(_fixture, "group", "a").Join("foo").Leave();

@@ -82,6 +82,20 @@ public sealed class WriterTokenTests : IDisposable
     }
 
     [Fact]
+    public void A_processor_loop_leaves_a_long_queue_to_the_lane_of_the_directory()
+    {
+        int writes = 0;
+        _fixture.Partition.Submit(new LogTask((_, _) =>
+        {
+            for (int i = 0; i < 100; i++) _fixture.Partition.Submit(new LogTask((_, _) => writes++), _fixture.OtherLoop);
+        }), _fixture.Loop);
+
+        Assert.Equal(15, writes);
+        Assert.True(_fixture.Scheduler.RunUntilIdle());
+        Assert.Equal(100, writes);
+    }
+
+    [Fact]
     public void A_bug_in_one_log_takes_its_directory_offline_and_frees_the_token()
     {
         _fixture.Partition.Submit(new LogTask(static (_, _) => throw new InvalidOperationException("broken")), _fixture.Loop);
