@@ -12,9 +12,9 @@ namespace Sluice.Server.Fetching;
 /// <summary>
 /// A Fetch request in progress. It reads its partitions and responds if there are enough bytes. Otherwise it waits until more arrive, or
 /// until its time is over, and reads again. While it waits, it keeps no file open. Only its loop uses it, and uses it again for other
-/// requests. Other lanes only touch its <see cref="MinBytesWait"/> and its waiters.
+/// requests. Other lanes only touch its <see cref="MissingBytesCounter"/> and its waiters.
 /// </summary>
-internal sealed class FetchOperation(FetchPool pool) : LaneTimer
+internal sealed partial class FetchOperation(FetchPool pool) : LaneTimer
 {
     private const int SpareTargets = 4;
 
@@ -25,7 +25,7 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
 
     private readonly ConnectionClosed _connectionClosed = new();
     private FetchPartition[] _targets = new FetchPartition[1];
-    private MinBytesWait? _wait;
+    private MissingBytesCounter? _wait;
     private ColdFetchReads? _coldReads;
     private int _coldReadCount;
     private bool _isReported; // the leaders know how far the follower is
@@ -114,29 +114,6 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
         ReadAndRespond(mayWait: Parameters.MaxWaitMs > 0 && Count > 0);
     }
 
-    /// <summary>Enough bytes arrived, or a partition changed its role. Ignores waits that ended before.</summary>
-    public void OnWaitOver(MinBytesWait wait)
-    {
-        if (!ReferenceEquals(_wait, wait)) return;
-        StopWaiting();
-        BrokerView view = _view.Current;
-        bool mayWait = Context.Loop.Lane.Now < Due;
-        foreach (ref FetchPartition target in Targets)
-        {
-            if (target.Partition is not { LeaderEpoch: < 0 }) continue;
-            FetchResolver.Resolve(view, ref target, UsesTopicIds, Parameters.ReplicaId);
-            mayWait = false; // the client must hear of the change
-        }
-        ReadAndRespond(mayWait);
-    }
-
-    /// <summary>The request's time is over.</summary>
-    public override void Fire(Lane lane)
-    {
-        StopWaiting();
-        ReadAndRespond(mayWait: false);
-    }
-
     /// <summary>The bytes that were missing in the page cache were read. Ignores reads that the fetch doesn't wait for any more.</summary>
     public void OnColdBytesRead(ColdFetchReads reads)
     {
@@ -180,26 +157,6 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
         }
     }
 
-    private void RespondOrWait(bool mayWait)
-    {
-        while (true)
-        {
-            FetchProgress read = FetchReader.Read(this);
-            if (read.IsCold && TryReadCold()) return;
-            if (!Parameters.IsConsumer && !_isReported) ReportFollower();
-            if (!mayWait || read.MustRespond || read.Bytes >= Parameters.MinBytes || !pool.MayWait(Count)) break;
-            foreach (ref FetchPartition target in Targets) target.ReleaseRecords();
-            if (!TryWait(Parameters.MinBytes - read.Bytes)) continue;
-            Context.ReleaseFrame(); // a large request would hold memory for minutes; its content is in Targets
-            return;
-        }
-        Context.Loop.Lane.Disarm(this);
-        if (!Parameters.IsConsumer) CountForReplicationThrottle();
-        if (IsThrottled()) LeaveOutRecords();
-        else ChooseIncluded();
-        Respond();
-    }
-
     /// <summary>
     /// Tells the leaders of the partitions how far the follower is, once for each request. A follower whose log diverges must first remove
     /// its end.
@@ -222,37 +179,6 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
             if (error != ErrorCode.None) target.Fail(error);
         }
         wake.PostAll();
-    }
-
-    private void CountForReplicationThrottle()
-    {
-        foreach (ref readonly FetchPartition target in Targets)
-        {
-            if (target.Records is { } records) target.Partition!.LeaderThrottle?.Add(records.Length);
-        }
-    }
-
-    /// <summary>Counts the records, and returns true if the client exceeds a quota.</summary>
-    private bool IsThrottled()
-    {
-        if (Context.Quota is not { } quota) return false;
-        long bytes = 0;
-        foreach (ref readonly FetchPartition target in Targets) bytes += target.Records?.Length ?? 0;
-        Context.ThrottleTimeMs = quota.AddFetch(bytes);
-        Context.Quota = null; // The response needs no other check.
-        return Context.ThrottleTimeMs > 0;
-    }
-
-    /// <summary>
-    /// Makes the response empty. The session stays as it was, and one that this request has created is closed, because the client takes an
-    /// empty response as a sign that there is none.
-    /// </summary>
-    private void LeaveOutRecords()
-    {
-        foreach (ref FetchPartition target in Targets) target.ReleaseRecords();
-        if (IsIncremental || SessionId == 0) return;
-        _sessions.Remove(SessionId);
-        SessionId = 0;
     }
 
     /// <summary>
@@ -316,47 +242,6 @@ internal sealed class FetchOperation(FetchPool pool) : LaneTimer
                 entry.SentLogStartOffset = target.LogStartOffset;
                 if (target.Records is not null) session.MoveToEnd(entry);
             }
-        }
-    }
-
-    /// <summary>Waits for new records in all partitions. Returns false if one got some since it was read.</summary>
-    private bool TryWait(long missingBytes)
-    {
-        // Only the partitions count against the limit, and the array may come from a much larger request.
-        if (Capacity > 2 * (Count + SpareTargets)) Array.Resize(ref _targets, Count + SpareTargets);
-        var wait = new MinBytesWait(this, missingBytes);
-        _wait = wait;
-        pool.BeginWait(Count);
-        Context.Loop.Counters.OnFetchWaits(begins: true);
-        foreach (ref FetchPartition target in Targets)
-        {
-            if (target.Partition is not { } partition) continue;
-            var waiter = new FetchWaiter(Context.Loop.Lane, wait);
-            if (!partition.TryWait(waiter, !Parameters.IsConsumer, target.SeenEnd))
-            {
-                StopWaiting();
-                return false;
-            }
-            target.Waiter = waiter;
-        }
-        if (!IsArmed) Context.Loop.Lane.Arm(this, Context.ReceivedAt.PlusMs(Parameters.MaxWaitMs));
-        return true;
-    }
-
-    private void StopWaiting()
-    {
-        if (_wait is not null)
-        {
-            pool.EndWait(Count);
-            Context.Loop.Counters.OnFetchWaits(begins: false);
-        }
-        _wait = null;
-        _coldReadCount = 0;
-        foreach (ref FetchPartition target in Targets)
-        {
-            if (target.Waiter is not { } waiter) continue;
-            target.Partition!.StopWaiting(waiter);
-            target.Waiter = null;
         }
     }
 

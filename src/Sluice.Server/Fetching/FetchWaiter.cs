@@ -4,9 +4,9 @@ using Sluice.Server.Partitions;
 namespace Sluice.Server.Fetching;
 
 /// <summary>
-/// Represents a waiting fetch in the list of one partition. The waiters of all its partitions share a <see cref="MinBytesWait"/>.
+/// Represents a waiting fetch in the list of one partition. The waiters of all its partitions share a <see cref="MissingBytesCounter"/>.
 /// </summary>
-internal sealed class FetchWaiter(Lane lane, MinBytesWait wait) : VisibleBytesWaiter(lane)
+internal sealed class FetchWaiter(Lane lane, MissingBytesCounter wait) : VisibleBytesWaiter(lane)
 {
     public override bool OnVisibleBytes(int bytes) => wait.Add(bytes);
 

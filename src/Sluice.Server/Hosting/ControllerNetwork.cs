@@ -30,7 +30,7 @@ internal sealed class ControllerNetwork
         _fault = fault;
         var limits = new NetworkLimits(settings.Network).WithResponsesUpTo(seams.Memory.Response);
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), seams.Memory.Overdraft);
-        var connections = new ConnectionCounter(descriptors);
+        var connections = new ConnectionAdmission(descriptors);
         var log = new NetworkLog(seams.Loggers.Network);
         var state = new LoopState(static _ => { }, maxPlainBytes: 0, maxWaitingFetchBytes: 0, seams.Scheduler.Time);
         ApiTable table = ControllerApis.Table(metadata, quotas);

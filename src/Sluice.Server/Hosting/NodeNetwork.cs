@@ -29,7 +29,7 @@ internal sealed class NodeNetwork
         _fault = fault;
         var limits = new NetworkLimits(settings.Network).WithResponsesUpTo(seams.Memory.Response);
         int forControllers = settings.IsController ? seams.Descriptors.ForControllers : 0;
-        Connections = new ConnectionCounter(seams.Descriptors.Connections - forControllers);
+        Connections = new ConnectionAdmission(seams.Descriptors.Connections - forControllers);
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), seams.Memory.Overdraft);
         var log = new NetworkLog(seams.Loggers.Network);
         int workers = Math.Max(1, Math.Min(settings.Network.IoThreads, seams.LoopLimit));
@@ -64,7 +64,7 @@ internal sealed class NodeNetwork
     }
 
     /// <summary>Counts the connections of all listeners, also of those for controllers.</summary>
-    public ConnectionCounter Connections { get; }
+    public ConnectionAdmission Connections { get; }
 
     /// <summary>Measures what clients with quotas use.</summary>
     public QuotaMeters Quotas { get; }

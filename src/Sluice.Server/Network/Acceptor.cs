@@ -20,7 +20,7 @@ internal sealed class Acceptor : ILaneOwner
     private const int MaxClosing = 1000;
 
     private readonly IReadOnlyList<ProcessorLoop> _loops;
-    private readonly ConnectionCounter _counter;
+    private readonly ConnectionAdmission _counter;
     private readonly INetworkLog _log;
     private readonly Func<TypedSettings> _settings;
     private readonly ConnectionRate _rate = new();
@@ -28,7 +28,7 @@ internal sealed class Acceptor : ILaneOwner
     private readonly HashSet<ClosingConnection> _closing = [];
     private ConnectionLimits _limits;
 
-    public Acceptor(IReadOnlyList<ProcessorLoop> loops, ConnectionCounter counter, INetworkLog log, Func<TypedSettings> settings)
+    public Acceptor(IReadOnlyList<ProcessorLoop> loops, ConnectionAdmission counter, INetworkLog log, Func<TypedSettings> settings)
     {
         _loops = loops;
         _settings = settings;

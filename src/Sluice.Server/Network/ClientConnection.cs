@@ -113,7 +113,7 @@ internal sealed class ClientConnection
     internal int LargeFrameBytes => _input.LargeFilledBytes;
 
     /// <inheritdoc cref="FrameBuffer.LargeMissingBytes"/>
-    internal int? MinBytesWait => _input.LargeMissingBytes;
+    internal int? MissingBytesCounter => _input.LargeMissingBytes;
 
     /// <summary>The memory for responses that were not sent yet, and for small requests that have not started yet.</summary>
     internal long BufferBytes => _output.HeldBytes + (_input.HoldsSlab ? BufferPool.SlabBytes : 0);

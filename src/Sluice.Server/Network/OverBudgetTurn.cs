@@ -28,15 +28,15 @@ internal sealed class OverBudgetTurn
     /// </summary>
     public void Continue(bool isBudgetExhausted, IEnumerable<ClientConnection> waiting, Instant now)
     {
-        if (_connection is { MinBytesWait: { } missing } current && isBudgetExhausted)
+        if (_connection is { MissingBytesCounter: { } missing } current && isBudgetExhausted)
         {
             if (missing < _missingBytes) (_missingBytes, _lastProgress) = (missing, now);
             if (now < _lastProgress.PlusMs(PatienceMs)) return;
             current.Close(CloseReason.SlowFrame);
         }
         _connection = isBudgetExhausted
-            ? waiting.Where(static one => one.MinBytesWait is not null).MinBy(static one => one.MinBytesWait)
+            ? waiting.Where(static one => one.MissingBytesCounter is not null).MinBy(static one => one.MissingBytesCounter)
             : null;
-        (_missingBytes, _lastProgress) = (_connection?.MinBytesWait ?? 0, now);
+        (_missingBytes, _lastProgress) = (_connection?.MissingBytesCounter ?? 0, now);
     }
 }

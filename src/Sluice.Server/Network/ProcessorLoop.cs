@@ -22,7 +22,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     private const int KeptFrames = 64;
     private const long MemoryRetryMs = 20;
 
-    private readonly ConnectionCounter _counter;
+    private readonly ConnectionAdmission _counter;
     private readonly HashSet<ClientConnection> _connections = [];
     private readonly Stack<ResponseFrame> _frames = new();
     private readonly BufferSweep _sweep;
@@ -44,7 +44,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     private Instant _clock;
 
     public ProcessorLoop(
-        string name, NetworkLimits limits, IRequestDispatcher dispatcher, ConnectionCounter counter, MemoryBudget memory, INetworkLog log)
+        string name, NetworkLimits limits, IRequestDispatcher dispatcher, ConnectionAdmission counter, MemoryBudget memory, INetworkLog log)
     {
         Name = name;
         Limits = limits;

@@ -52,8 +52,7 @@ internal sealed class ProducerStates(ProducerBudget budget)
             return ErrorCode.None;
         }
 
-        if (origin == AppendOrigin.Client && data.Epoch == batch.Epoch
-            && data.TryFindDuplicate(batch.FirstSequence, batch.LastSequence, out duplicate))
+        if (SequenceAndEpochChecks.IsDuplicate(in data, in batch, origin, ref duplicate))
         {
             isDuplicate = true;
             return ErrorCode.None;

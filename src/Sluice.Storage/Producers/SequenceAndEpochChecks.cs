@@ -15,6 +15,11 @@ internal static class SequenceAndEpochChecks
         return batch.CoordinatorEpoch < data.CoordinatorEpoch ? ErrorCode.TransactionCoordinatorFenced : ErrorCode.None;
     }
 
+    /// <summary>Returns true if a client repeats one of its last batches. <paramref name="original"/> is then that batch.</summary>
+    public static bool IsDuplicate(in ProducerData data, in ProducerBatch batch, AppendOrigin origin, ref BatchMetadata original) =>
+        origin == AppendOrigin.Client && data.Epoch == batch.Epoch
+        && data.TryFindDuplicate(batch.FirstSequence, batch.LastSequence, out original);
+
     public static ErrorCode CheckRecords(
         in ProducerData data, in ProducerBatch batch, AppendOrigin origin, TransactionVerifications verifications, bool verify)
     {

@@ -33,7 +33,7 @@ public sealed class ThrottleTests : IRequestDispatcher, IColdReader
         MemoryTransport transport = new MemoryNetwork().Host("node");
         var settings = new SettingReader(new ServerProperties());
         var limits = new NetworkLimits(NetworkSettings.Read(settings));
-        var quota = new ConnectionCounter(descriptors: 100);
+        var quota = new ConnectionAdmission(descriptors: 100);
         var log = new NetworkLog(new ListLogger());
         var loop = new ProcessorLoop("processor", limits, this, quota, new MemoryBudget(1 << 20), log) { ColdReader = this };
         loop.Start(_scheduler, transport, new LaneSettings("processor"), static (_, failure) => throw failure);

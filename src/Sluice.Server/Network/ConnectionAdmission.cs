@@ -7,7 +7,7 @@ namespace Sluice.Server.Network;
 /// connection is opened and once when it is closed.
 /// </summary>
 /// <param name="descriptors">The number of file descriptors that connections may use.</param>
-internal sealed class ConnectionCounter(int descriptors)
+internal sealed class ConnectionAdmission(int descriptors)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<IPAddress, int> _byAddress = [];

@@ -4,7 +4,7 @@ namespace Sluice.Server.Fetching;
 /// One wait of a fetch for new records. Its partitions report on any lane how many bytes became readable. When these are enough, the fetch
 /// continues on its own loop. If it has stopped waiting by then, or waits again, it ignores this wait.
 /// </summary>
-internal sealed class MinBytesWait(FetchOperation fetch, long missingBytes)
+internal sealed class MissingBytesCounter(FetchOperation fetch, long missingBytes)
 {
     private long _missingBytes = missingBytes;
     private int _isOver;

@@ -1,0 +1,92 @@
+using Sluice.Base.Lanes;
+using Sluice.Server.Requests;
+
+namespace Sluice.Server.Fetching;
+
+/// <content>Decides whether the fetch responds or waits for more bytes, and ends the wait.</content>
+internal sealed partial class FetchOperation
+{
+    /// <summary>Enough bytes arrived, or a partition changed its role. Ignores waits that ended before.</summary>
+    public void OnWaitOver(MissingBytesCounter wait)
+    {
+        if (!ReferenceEquals(_wait, wait)) return;
+        StopWaiting();
+        BrokerView view = _view.Current;
+        bool mayWait = Context.Loop.Lane.Now < Due;
+        foreach (ref FetchPartition target in Targets)
+        {
+            if (target.Partition is not { LeaderEpoch: < 0 }) continue;
+            FetchResolver.Resolve(view, ref target, UsesTopicIds, Parameters.ReplicaId);
+            mayWait = false; // the client must hear of the change
+        }
+        ReadAndRespond(mayWait);
+    }
+
+    /// <summary>The request's time is over.</summary>
+    public override void Fire(Lane lane)
+    {
+        StopWaiting();
+        ReadAndRespond(mayWait: false);
+    }
+
+    private void RespondOrWait(bool mayWait)
+    {
+        while (true)
+        {
+            FetchProgress read = FetchReader.Read(this);
+            if (read.IsCold && TryReadCold()) return;
+            if (!Parameters.IsConsumer && !_isReported) ReportFollower();
+            if (!mayWait || read.MustRespond || read.Bytes >= Parameters.MinBytes || !pool.MayWait(Count)) break;
+            foreach (ref FetchPartition target in Targets) target.ReleaseRecords();
+            if (!TryWait(Parameters.MinBytes - read.Bytes)) continue;
+            Context.ReleaseFrame(); // a large request would hold memory for minutes; its content is in Targets
+            return;
+        }
+        Context.Loop.Lane.Disarm(this);
+        if (!Parameters.IsConsumer) CountForReplicationThrottle();
+        if (IsThrottled()) LeaveOutRecords();
+        else ChooseIncluded();
+        Respond();
+    }
+
+    /// <summary>Waits for new records in all partitions. Returns false if one got some since it was read.</summary>
+    private bool TryWait(long missingBytes)
+    {
+        // Only the partitions count against the limit, and the array may come from a much larger request.
+        if (Capacity > 2 * (Count + SpareTargets)) Array.Resize(ref _targets, Count + SpareTargets);
+        var wait = new MissingBytesCounter(this, missingBytes);
+        _wait = wait;
+        pool.BeginWait(Count);
+        Context.Loop.Counters.OnFetchWaits(begins: true);
+        foreach (ref FetchPartition target in Targets)
+        {
+            if (target.Partition is not { } partition) continue;
+            var waiter = new FetchWaiter(Context.Loop.Lane, wait);
+            if (!partition.TryWait(waiter, !Parameters.IsConsumer, target.SeenEnd))
+            {
+                StopWaiting();
+                return false;
+            }
+            target.Waiter = waiter;
+        }
+        if (!IsArmed) Context.Loop.Lane.Arm(this, Context.ReceivedAt.PlusMs(Parameters.MaxWaitMs));
+        return true;
+    }
+
+    private void StopWaiting()
+    {
+        if (_wait is not null)
+        {
+            pool.EndWait(Count);
+            Context.Loop.Counters.OnFetchWaits(begins: false);
+        }
+        _wait = null;
+        _coldReadCount = 0;
+        foreach (ref FetchPartition target in Targets)
+        {
+            if (target.Waiter is not { } waiter) continue;
+            target.Partition!.StopWaiting(waiter);
+            target.Waiter = null;
+        }
+    }
+}
