@@ -31,6 +31,7 @@ public sealed class BrokerSettings
         Quorum = QuorumSettings.Read(_reader, NodeId, Roles);
         Cluster = ClusterSettings.Read(_reader);
         Replication = ReplicationSettings.Read(_reader);
+        UnstableApis = _reader.Boolean("unstable.api.versions.enable");
         UnstableFeatures = _reader.Boolean("unstable.feature.versions.enable");
         HttpListeners = ReadHttpListeners();
         HasClientTelemetry = _reader.Boolean(OwnSettings.ClientTelemetry);
@@ -69,6 +70,9 @@ public sealed class BrokerSettings
     public ClusterSettings Cluster { get; }
 
     public ReplicationSettings Replication { get; }
+
+    /// <summary><c>unstable.api.versions.enable</c>.</summary>
+    public bool UnstableApis { get; }
 
     /// <summary><c>unstable.feature.versions.enable</c>.</summary>
     public bool UnstableFeatures { get; }

@@ -35,7 +35,7 @@ internal static class SettingsWithoutEffect
         "share.coordinator.state.topic.compression.codec", "share.coordinator.state.topic.prune.interval.ms",
         "share.coordinator.threads", "share.coordinator.write.timeout.ms", "share.fetch.purgatory.purge.interval.requests",
         "transaction.max.timeout.ms", "transaction.state.log.load.buffer.size",
-        "transaction.two.phase.commit.enable", "transactional.id.expiration.ms", "unstable.api.versions.enable",
+        "transaction.two.phase.commit.enable", "transactional.id.expiration.ms",
     ];
 
     /// <summary>The settings without effect whose value is not the default.</summary>

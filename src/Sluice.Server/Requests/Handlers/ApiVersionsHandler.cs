@@ -44,7 +44,10 @@ internal sealed class ApiVersionsHandler(Func<ApiTable> table, Func<short> kraft
     {
         var response = new ApiVersionsResponse { FinalizedFeaturesEpoch = view.Image.Provenance.Offset };
         foreach (ApiEntry entry in table().All) response.ApiKeys.Add(ToWire(entry));
-        foreach ((string name, VersionRange range) in FeatureCatalog.Supported(view.Settings.UnstableFeatures))
+
+        // As in Kafka, the two kinds of listeners follow different settings.
+        bool isUnstable = context.Listener.Kind == ListenerKind.Controller ? view.Settings.UnstableApis : view.Settings.UnstableFeatures;
+        foreach ((string name, VersionRange range) in FeatureCatalog.Supported(isUnstable))
         {
             if (range.Min == 0 && context.ApiVersion < FirstVersionWithZeroMinimum) continue;
             response.SupportedFeatures.Add(new ApiVersionsResponseSupportedFeature

@@ -150,6 +150,21 @@ public sealed class RegistrationTests
     }
 
     [Theory]
+    [InlineData("unstable.feature.versions.enable", MetadataVersions.Unstable, MetadataVersions.Latest)]
+    [InlineData("unstable.api.versions.enable", MetadataVersions.Latest, MetadataVersions.Unstable)]
+    public void Brokers_and_controllers_need_different_settings_to_name_the_version_in_development(
+        string setting, short ofBroker, short ofController)
+    {
+        SteppedNode node = SteppedNode.Running(1, SteppedOptions.With((setting, "true")));
+        var request = new ApiVersionsRequest { ClientSoftwareName = "test", ClientSoftwareVersion = "1" };
+
+        Assert.Equal((ofBroker, ofController), (NewestAt(SteppedNode.Port), NewestAt(SteppedNode.ControllerPort)));
+
+        short NewestAt(int port) => node.Connect(port: port).Call<ApiVersionsResponse>(ApiKey.ApiVersions, 4, request)
+            .SupportedFeatures.Single(static feature => feature.Name == FeaturesImage.MetadataVersionName).MaxVersion;
+    }
+
+    [Theory]
     [InlineData(false, ErrorCode.InvalidUpdateVersion)]
     [InlineData(true, ErrorCode.None)]
     public void The_metadata_version_in_development_needs_a_setting(bool enabled, ErrorCode expected)
