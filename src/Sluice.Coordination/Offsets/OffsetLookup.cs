@@ -57,11 +57,7 @@ internal sealed class OffsetLookup(OffsetStore store, string group, bool hasTopi
         {
             PartitionIndex = partition,
             CommittedOffset = offset.Offset,
-
-            // The metadata may be older than the offset, for example from a backup. Clients would wait until the leader has that epoch.
-            CommittedLeaderEpoch = partition < topic.PartitionCount && offset.LeaderEpoch > topic.LeaderEpochOf(partition)
-                ? -1
-                : offset.LeaderEpoch,
+            CommittedLeaderEpoch = offset.LeaderEpoch,
 
             // A small request could get long metadata very often.
             Metadata = offset.Metadata.Length == 0 || _found.Add((topic.Name, partition)) ? offset.Metadata : "",

@@ -149,7 +149,7 @@ public sealed class OffsetStore
             if (!_shard.TryFind(id, out _)) _shard.Classic.CreateSimple(id); // otherwise nobody could see or delete its offsets
             foreach (TopicOffsets topic in group.Topics)
             {
-                if (decision.Cluster.FindTopic(topic.Topic) is { } info) topic.AddMissingIds(info.Id);
+                if (decision.Cluster.FindTopic(topic.Topic) is { } info) topic.OnLoaded(info);
             }
         }
         _cleaner.OnLoaded(decision);

@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Coordination.Shards;
 
 namespace Sluice.Coordination.Offsets;
 
@@ -33,12 +34,17 @@ public sealed class TopicOffsets(string topic)
         _offsets[index] = offset;
     }
 
-    /// <summary>Sets the topic id of the offsets that have none.</summary>
-    internal void AddMissingIds(Uuid topicId)
+    /// <summary>
+    /// Sets the topic id of the offsets that have none, and drops leader epochs that the partitions don't have yet. This happens if the
+    /// metadata was restored from a backup. Clients would wait until the leader has such an epoch.
+    /// </summary>
+    internal void OnLoaded(TopicInfo info)
     {
         foreach (ref CommittedOffset offset in _offsets.AsSpan(0, _count))
         {
-            if (offset.TopicId.IsZero) offset = offset with { TopicId = topicId };
+            if (offset.TopicId.IsZero) offset = offset with { TopicId = info.Id };
+            bool exists = offset.Partition >= 0 && offset.Partition < info.PartitionCount;
+            if (exists && offset.LeaderEpoch > info.LeaderEpochOf(offset.Partition)) offset = offset with { LeaderEpoch = -1 };
         }
     }
 

@@ -85,14 +85,17 @@ public sealed class OffsetFetchTests
     }
 
     [Theory]
-    [InlineData(6, 6)]
-    [InlineData(5, -1)] // the metadata was restored from a backup
-    public void A_leader_epoch_that_the_partition_does_not_have_yet_is_left_out(int epochOfLeader, int expected)
+    [InlineData(5, false, 6)]
+    [InlineData(6, true, 6)]
+    [InlineData(5, true, -1)] // the metadata was restored from a backup
+    public void A_leader_epoch_that_the_partition_does_not_have_yet_is_dropped_only_by_a_new_coordinator(
+        int epochOfLeader, bool isReloaded, int expected)
     {
         OffsetCommitRequest request = OffsetClient.Request("g", ("orders", 0, 5));
         request.Topics[0].Partitions[0].CommittedLeaderEpoch = 6;
         _shard.Commit(request);
         _shard.Cluster.LeaderEpoch = epochOfLeader;
+        if (isReloaded) _shard.Reload();
 
         Assert.Equal(expected, _shard.Fetch("g", ("orders", 0)).Topics[0].Partitions[0].CommittedLeaderEpoch);
     }
