@@ -138,10 +138,7 @@ public sealed class OffsetStore
         foreach ((OffsetKey key, CommittedOffset offset) in Pending.End(producerId, isCommitted)) Set(in key, in offset);
     }
 
-    /// <summary>
-    /// Records of Kafka 4.0 and earlier have no topic ids. Their offsets get those of the topics that exist now. Otherwise they would count
-    /// for another topic if theirs is deleted and created again before this shard looks.
-    /// </summary>
+    /// <summary>Makes the loaded offsets fit the topics that exist now.</summary>
     internal void OnLoaded(Decision decision)
     {
         foreach ((string id, GroupOffsets group) in _groups)

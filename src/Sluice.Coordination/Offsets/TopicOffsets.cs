@@ -35,8 +35,9 @@ public sealed class TopicOffsets(string topic)
     }
 
     /// <summary>
-    /// Sets the topic id of the offsets that have none, and drops leader epochs that the partitions don't have yet. This happens if the
-    /// metadata was restored from a backup. Clients would wait until the leader has such an epoch.
+    /// Sets the topic id of offsets from Kafka 4.0 and earlier, which have none. Otherwise they would count for a later topic of this name.
+    /// <para>Also drops leader epochs that the partitions don't have yet, because the metadata was restored from a backup. Clients would
+    /// wait until the leader has such an epoch.</para>
     /// </summary>
     internal void OnLoaded(TopicInfo info)
     {

@@ -2,7 +2,7 @@ namespace Sluice.Protocol.Messages;
 
 /// <summary>
 /// An API of the protocol, with the schemas of its request and response. If the highest version is unstable, it is neither advertised nor
-/// accepted unless <c>unstable.api.versions.enable</c> is set.
+/// accepted.
 /// </summary>
 public sealed record ApiInfo(ApiKey Key, string Name, MessageInfo Request, MessageInfo Response, bool HighestIsUnstable)
 {

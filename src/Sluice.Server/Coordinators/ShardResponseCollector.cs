@@ -21,11 +21,11 @@ internal sealed class ShardResponseCollector<TPart>
     public static void Run<TItem>(IReadOnlyList<TItem> items, Action<TItem, Action<TPart>> ask, Action<TPart[]> onComplete)
     {
         if (items.Count == 0) onComplete([]);
-        var gathering = new ShardResponseCollector<TPart>(items.Count, onComplete);
+        var collector = new ShardResponseCollector<TPart>(items.Count, onComplete);
         for (int i = 0; i < items.Count; i++)
         {
             int index = i;
-            ask(items[i], part => gathering.Set(index, part));
+            ask(items[i], part => collector.Set(index, part));
         }
     }
 

@@ -3,8 +3,8 @@ using System.Net;
 namespace Sluice.Server.Network;
 
 /// <summary>
-/// Counts the node's connections, in total and for each address. The acceptor and all loops share it. Its lock is taken once when a
-/// connection is opened and once when it is closed.
+/// Admits or refuses a new connection by the number of the node's connections, in total and from its address. The acceptor and all loops
+/// share it. Its lock is taken once when a connection is opened and once when it is closed.
 /// </summary>
 /// <param name="descriptors">The number of file descriptors that connections may use.</param>
 internal sealed class ConnectionAdmission(int descriptors)
