@@ -69,7 +69,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
         {
             _settings = _settings.With(image);
             if (delta.ChangedConfigs.Any(static resource => resource.Type == ConfigResourceType.Broker)) ReportIgnoredSettings();
-            _host.Configure(_settings, delta.ChangedConfigs);
+            _host.Configure(_settings, delta.ChangedConfigs, image.Topics);
         }
         if (_loader is null && _services.IsRegistered(image)) Load();
         if (_isLoaded) _host.Apply(image, delta.Topics, Lane);

@@ -128,15 +128,18 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
     /// </summary>
     public void WakeWaiters() => _wake.PostAll();
 
-    /// <summary>Applies changed settings: to some topics, or to all if a setting of the broker or the cluster has changed.</summary>
-    public void Configure(TopicLogSettings settings, IReadOnlyCollection<ConfigResource> changed)
+    /// <summary>
+    /// Applies changed settings: to some topics, or to all if a setting of the broker or the cluster has changed. A topic that is missing
+    /// from <paramref name="topics"/> keeps its settings, because requests still reach it until its deletion is applied.
+    /// </summary>
+    public void Configure(TopicLogSettings settings, IReadOnlyCollection<ConfigResource> changed, TopicsImage topics)
     {
         _settings = settings;
         settings.ApplyTo(services.Partitions);
         bool all = changed.Any(static resource => resource.Type == ConfigResourceType.Broker);
         foreach (HostedTopic topic in _hosted.Values)
         {
-            if (!all && !changed.Contains(ConfigResource.Topic(topic.Name))) continue;
+            if ((!all && !changed.Contains(ConfigResource.Topic(topic.Name))) || topics.Find(topic.Id) is null) continue;
             LogSettings ofTopic = settings.Of(topic.Name);
             foreach (Partition? partition in topic.Partitions) partition?.Configure(ofTopic);
         }

@@ -10,6 +10,20 @@ public sealed class TopicRecreationTests
     private const string Topic = "t";
     private readonly SteppedNode _node = SteppedNode.Running(options: SteppedOptions.With(("sluice.log.append.lane", "always")));
 
+    /// <summary>Otherwise a request that has just found the partition is checked against the defaults.</summary>
+    [Fact]
+    public void A_deleted_partition_keeps_the_settings_of_its_topic()
+    {
+        SteppedClient client = _node.Connect();
+        client.CreateTopic(Topic, 1, ("max.message.bytes", "5000000"));
+        var partition = _node.Node!.View.Topics.Find(Topic)![0]!;
+
+        client.DeleteTopic(Topic);
+
+        Assert.Null(_node.Node.View.Topics.Find(Topic));
+        Assert.Equal(5_000_000, partition.Rules.Batches.MaxMessageBytes);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
