@@ -102,8 +102,8 @@ internal sealed class VoterChanges(RaftNode node, LeaderRole leader)
         if (!node.AreVotersCommitted) return (RaftError.RequestTimedOut, "The last change of the voters is not committed yet.");
         return change switch
         {
-            RaftMessage.AddVoter add when now.Voters.Find(add.Voter.Key.Id) is not null =>
-                (RaftError.DuplicateVoter, Text($"Node {add.Voter.Key.Id} is a voter already.")),
+            RaftMessage.AddVoter add when now.Voters.Find(add.Voter.Key.Id) is not null => (RaftError.DuplicateVoter,
+                Text($"Node {add.Voter.Key.Id} is a voter already. If its disk was replaced, remove the old voter first.")),
             RaftMessage.RemoveVoter remove when !IsVoter(remove.Voter) => NotFound(remove.Voter),
             RaftMessage.RemoveVoter when now.Voters.Count == 1 => (RaftError.VoterNotFound, "The only voter can't be removed."),
             RaftMessage.UpdateVoter update when !IsVoter(update.Voter.Key) => NotFound(update.Voter.Key),

@@ -49,6 +49,9 @@ internal static class ClusterChanges
         if (topics.Find(change.TopicId) is not { } topic || topic.Partition(change.PartitionId) is not { } now) return null;
         return $"Partition {topic.Name}-{change.PartitionId} has {(now.HasLeader ? $"leader {now.Leader}" : "no leader")}. "
             + $"Replicas: [{string.Join(',', now.Replicas)}], in sync: [{string.Join(',', now.Isr)}]."
+            + (now.HasLeader || now.EligibleLeaderReplicas.IsEmpty
+                ? ""
+                : $" These replicas can lead if they return with their records: [{string.Join(',', now.EligibleLeaderReplicas)}].")
             + (now.AddingReplicas.Length + now.RemovingReplicas.Length > 0 ? " It is being reassigned." : "")
             + (IsUncleanElection(change) ? " The leader was not in sync, so records may be lost." : "");
     }

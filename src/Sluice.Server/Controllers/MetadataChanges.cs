@@ -8,8 +8,8 @@ using static Sluice.Server.Hosting.LogMessageText;
 namespace Sluice.Server.Controllers;
 
 /// <summary>
-/// Describes for the log what one request changes of topics, settings and quotas. Clients choose the names and values, so the number and
-/// the length of the lines are limited, and no text can begin a line of its own.
+/// Describes for the log what one request changes of topics, settings, quotas and features. Clients choose the names and values, so the
+/// number and the length of the lines are limited, and no text can begin a line of its own.
 /// </summary>
 internal static class MetadataChanges
 {
@@ -45,6 +45,7 @@ internal static class MetadataChanges
             $"Topic {Quote(topic.Name)} with the id {topic.Id} was deleted.",
         ConfigRecord setting => Describe(setting),
         ClientQuotaRecord quota => Describe(quota),
+        FeatureLevelRecord feature => $"The feature {Quote(feature.Name)} was set to level {feature.FeatureLevel}.",
         _ => null,
     };
 

@@ -37,7 +37,7 @@ internal static partial class QuorumLogMessages
     public static partial void OnlyVoter(this ILogger log, int count);
 
     [LoggerMessage(39, LogLevel.Warning, "This controller does not vote, because voter {NodeId} has another metadata directory. If its "
-        + "disk was replaced, run kafka-metadata-quorum remove-controller with --controller-directory-id {DirectoryId}, and then "
-        + "add-controller.")]
+        + "disk was replaced, run kafka-metadata-quorum remove-controller with --controller-id {NodeId} and "
+        + "--controller-directory-id {DirectoryId}, and then add-controller.")]
     public static partial void VoterHasOtherDirectory(this ILogger log, int nodeId, Uuid directoryId);
 }

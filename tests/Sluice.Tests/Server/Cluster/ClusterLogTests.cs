@@ -34,6 +34,7 @@ public sealed class ClusterLogTests
         WaitForLine("Partition t-0 has leader 2");
         _cluster.Members[1].Kill();
         WaitForLine("Partition t-0 has no leader");
+        WaitForLine("These replicas can lead if they return with their records: [2].");
 
         _cluster.Members[0].Start();
 

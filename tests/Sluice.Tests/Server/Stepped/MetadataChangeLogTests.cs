@@ -45,6 +45,17 @@ public sealed class MetadataChangeLogTests
     }
 
     [Fact]
+    public void A_change_of_a_feature_is_logged()
+    {
+        var downgrade = new UpdateFeaturesRequest { TimeoutMs = 1000 };
+        downgrade.FeatureUpdates.Add(new() { Feature = "group.version", MaxVersionLevel = 0, UpgradeType = 2 });
+
+        _client.Call<UpdateFeaturesResponse>(ApiKey.UpdateFeatures, 1, downgrade);
+
+        Assert.Contains("The feature \"group.version\" was set to level 0.", Lines);
+    }
+
+    [Fact]
     public void A_change_of_a_quota_is_logged()
     {
         _client.SetQuota("client-id", "app", "producer_byte_rate", 1000);
