@@ -44,7 +44,7 @@ internal static class ConfigChanges
                 ResourceName = resource.ResourceName,
             });
         }
-        return new(request.ValidateOnly ? [] : records, response, IsAtomic: false);
+        return new(request.ValidateOnly ? [] : records, response);
     }
 
     public static ControllerResult<AlterConfigsResponse> Decide(ControllerView view, AlterConfigsRequest request)
@@ -66,7 +66,7 @@ internal static class ConfigChanges
                 ResourceName = resource.ResourceName,
             });
         }
-        return new(request.ValidateOnly ? [] : records, response, IsAtomic: false);
+        return new(request.ValidateOnly ? [] : records, response);
     }
 
     private static ApiError CheckNumber(int resources, int times) =>

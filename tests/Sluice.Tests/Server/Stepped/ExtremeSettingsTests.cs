@@ -55,4 +55,16 @@ public sealed class ExtremeSettingsTests
         Assert.Equal(["a", "b"], client.ReadAll("t").Select(record => record.Value));
         node.Stop();
     }
+
+    /// <summary>Half of a change could delete records, for example <c>cleanup.policy=delete</c> without <c>retention.ms=-1</c>.</summary>
+    [Fact]
+    public void Settings_that_do_not_fit_into_one_batch_of_the_metadata_log_are_refused_together()
+    {
+        SteppedNode node = SteppedNode.Running();
+        (string, string?)[] settings = [.. Enumerable.Range(0, 300).Select(static i => ($"plugin.{i}", (string?)new string('x', 30_000)))];
+
+        Assert.Equal(ErrorCode.UnknownServerError, node.Connect().AlterBrokers(settings));
+
+        Assert.Equal(ErrorCode.None, node.Connect().AlterBrokers(settings[..100]));
+    }
 }
