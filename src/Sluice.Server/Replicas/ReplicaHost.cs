@@ -298,11 +298,12 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
         _beingDeleted[name] = _beingDeleted.GetValueOrDefault(name) + 1;
         _postponed.Remove(name);
         _missing.Remove(name);
+        long delayMs = _settings.Layers.Long("log.segment.delete.delay.ms"); // not the topic's, which nobody can change any more
         services.ForgetReplica(partition, () => lane.Post(_ =>
         {
             SubmitResult result = partition.Submit(new LogTask((deleted, _) =>
             {
-                _logs.Delete(deleted);
+                _logs.Delete(deleted, delayMs);
                 onDeleted(name);
             }), lane);
             if (result == SubmitResult.NoLog) onDeleted(name);

@@ -48,11 +48,11 @@ internal sealed class ReplicaLogs(ReplicaServices services, LogDirectoryChooser 
     }
 
     /// <summary>Renames the folder of a log, which is deleted later. Only for the writer of the log.</summary>
-    public void Delete(PartitionLog log)
+    public void Delete(PartitionLog log, long delayMs)
     {
         try
         {
-            services.Delete(log.RenameForDeletion());
+            services.Delete(log.RenameForDeletion(delayMs));
         }
         catch (DiskException failure) when (failure.Failure == DiskFailure.NotFound)
         {

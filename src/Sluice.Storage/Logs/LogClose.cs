@@ -32,12 +32,12 @@ internal static class LogClose
         state.IndexedEnd = active.BaseOffset;
     }
 
-    public static PendingDeletion RenameForDeletion(LogState state)
+    public static PendingDeletion RenameForDeletion(LogState state, long delayMs)
     {
         state.Origin = null; // The old folder of a move no longer has to wait for the metadata.
         state.Path = state.Directory.RenameToDeleted(state.Path, state.Partition);
         for (int i = 0; i < state.Segments.Count; i++) state.Segments[i].MovedTo(state.Path);
-        return new PendingDeletion(state.Path, IsDirectory: true, state.Settings.FileDeleteDelayMs);
+        return new PendingDeletion(state.Path, IsDirectory: true, delayMs);
     }
 
     /// <summary>Flushes the files of a segment.</summary>

@@ -382,7 +382,7 @@ public sealed class PartitionLog : IDisposable
     /// Writer: renames the replica's directory to its <c>-delete</c> name, and says when it may be removed. Who reads its files may go on.
     /// Throws <see cref="DiskException"/>.
     /// </summary>
-    public PendingDeletion RenameForDeletion() => LogClose.RenameForDeletion(_state);
+    public PendingDeletion RenameForDeletion(long delayMs) => LogClose.RenameForDeletion(_state, delayMs);
 
     /// <summary>Writer: releases everything without finishing anything.</summary>
     public void Dispose() => Close(clean: false);

@@ -24,6 +24,19 @@ public sealed class TopicRecreationTests
         Assert.Equal(5_000_000, partition.Rules.Batches.MaxMessageBytes);
     }
 
+    [Fact]
+    public void The_folder_of_a_deleted_topic_is_removed_after_the_delay_of_the_broker()
+    {
+        SteppedNode node = SteppedNode.Running(options: SteppedOptions.With(("log.segment.delete.delay.ms", "10")));
+        SteppedClient client = node.Connect();
+        client.CreateTopic(Topic, 1, ("file.delete.delay.ms", $"{long.MaxValue}"));
+        string directory = node.Node!.View.Topics.Find(Topic)![0]!.Directory!.Path;
+
+        client.DeleteTopic(Topic);
+
+        node.RunUntil(() => !node.Disk.List(directory).Any(static entry => entry.Name.StartsWith("t-0", StringComparison.Ordinal)));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

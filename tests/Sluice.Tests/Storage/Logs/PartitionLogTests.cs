@@ -341,7 +341,7 @@ public sealed class PartitionLogTests
         using var fixture = new LogFixture();
         fixture.AppendOk(new Batch());
         var region = fixture.Log.Read(0, 1000, true, 1).Region!.Value;
-        var deletion = fixture.Log.RenameForDeletion();
+        var deletion = fixture.Log.RenameForDeletion(delayMs: 60_000);
         Assert.Matches("^/data/t-0\\.[0-9a-f]{32}-delete$", deletion.Path);
         Assert.True(deletion.IsDirectory);
         Assert.False(fixture.Disk.DirectoryExists(fixture.Path));
