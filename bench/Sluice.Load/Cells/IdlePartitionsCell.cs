@@ -18,7 +18,8 @@ internal sealed record IdlePartitionsCell(string Name, int Partitions, int Secon
     {
         private readonly Topic _topic = new(server, place, cell.Partitions);
 
-        public void Warm(double seconds) => Thread.Sleep(TimeSpan.FromSeconds(seconds));
+        // The runtime compiles a method again after 30 calls, which takes minutes for those that an idle node calls.
+        public void Warm(double seconds) => Thread.Sleep(TimeSpan.FromSeconds(Math.Max(seconds, 180)));
 
         public Sample Run()
         {
