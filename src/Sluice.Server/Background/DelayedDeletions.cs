@@ -7,8 +7,7 @@ using Sluice.Storage.Logs;
 namespace Sluice.Server.Background;
 
 /// <summary>
-/// Deletes renamed files and folders after <c>file.delete.delay.ms</c>, so that requests that still read them can finish. Owned by the
-/// housekeeping lane.
+/// Deletes renamed files and folders after a delay, so that requests that still read them can finish. Owned by the housekeeping lane.
 /// </summary>
 internal sealed class DelayedDeletions(IReadOnlyList<LogDirectory> directories, ILogger log)
 {

@@ -53,6 +53,6 @@ internal sealed record ReplicaServices
     /// </summary>
     public required Action<Partition, LogDirectory, string> ContinueMove { get; init; }
 
-    /// <summary>Deletes a renamed folder after <c>file.delete.delay.ms</c>.</summary>
+    /// <summary>Deletes a renamed folder after its delay.</summary>
     public required Action<PendingDeletion> Delete { get; init; }
 }
