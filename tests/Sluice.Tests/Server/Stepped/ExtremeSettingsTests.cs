@@ -1,4 +1,5 @@
 using Sluice.Metadata.Configs;
+using Sluice.Metadata.Images;
 using Sluice.Server.Settings;
 using Xunit;
 
@@ -65,6 +66,8 @@ public sealed class ExtremeSettingsTests
 
         Assert.Equal(ErrorCode.UnknownServerError, node.Connect().AlterBrokers(settings));
 
+        Assert.Null(node.Node!.View.Image.Configs.Value(ConfigResource.ClusterDefault, "plugin.0"));
         Assert.Equal(ErrorCode.None, node.Connect().AlterBrokers(settings[..100]));
+        Assert.NotNull(node.Node.View.Image.Configs.Value(ConfigResource.ClusterDefault, "plugin.0"));
     }
 }
