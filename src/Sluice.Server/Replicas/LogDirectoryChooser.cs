@@ -15,18 +15,22 @@ internal sealed class LogDirectoryChooser(IReadOnlyList<LogDirectory> directorie
 
     /// <summary>
     /// Returns null if the replica may have a folder already, in a directory that is offline. While the node starts, this can be ruled out
-    /// only if the metadata assigns a directory that works, or if all directories work.
+    /// only if all directories work, or if the metadata assigns one that works to an only replica. Any other replica may have been moved
+    /// without a trace in that directory, before the controller heard of it.
     /// </summary>
-    /// <param name="assigned">The directory that the metadata assigns.</param>
+    /// <param name="state">The partition.</param>
+    /// <param name="nodeId">The id of this node.</param>
     /// <param name="settings">The settings, which say what directories are cordoned.</param>
     /// <param name="isStart">True while the node starts.</param>
     /// <param name="othersHaveRecords">True if the replica may begin again with an empty log when its directory is lost.</param>
-    public LogDirectory? ChooseDirectory(Uuid assigned, TopicLogSettings settings, bool isStart, bool othersHaveRecords)
+    public LogDirectory? ChooseDirectory(PartitionImage state, int nodeId, TopicLogSettings settings, bool isStart, bool othersHaveRecords)
     {
+        Uuid assigned = state.DirectoryOf(nodeId)!.Value;
         if (isStart && othersHaveRecords && IsLost(assigned)) assigned = ReplicaDirectories.Unassigned;
         bool isAssigned = assigned != ReplicaDirectories.Unassigned && assigned != ReplicaDirectories.Migrating;
+        bool mayBeElsewhere = isStart && !othersHaveRecords && (!isAssigned || state.Replicas.Length > 1);
+        if (mayBeElsewhere && (!isComplete || directories.Any(static directory => directory.IsOffline))) return null;
         if (isAssigned) return directories.FirstOrDefault(directory => directory.Id == assigned && !directory.IsOffline);
-        if (isStart && !othersHaveRecords && (!isComplete || directories.Any(static directory => directory.IsOffline))) return null;
         return directories.Where(static directory => !directory.IsOffline)
             .MinBy(directory => (CordonedDirectories.Contains(settings.Layers, directory), CountIn(directory)));
     }

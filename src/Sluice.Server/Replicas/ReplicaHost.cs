@@ -267,7 +267,7 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
 
     /// <summary>Returns false if the replica is in a directory that is offline, and may come back with its records.</summary>
     private bool HasDirectoryForCopy(PartitionImage state) =>
-        placement.ChooseDirectory(state.DirectoryOf(services.NodeId)!.Value, _settings, isStart: true, othersHaveRecords: true) is not null;
+        placement.ChooseDirectory(state, services.NodeId, _settings, isStart: true, othersHaveRecords: true) is not null;
 
     /// <summary>
     /// Creates the log of a new replica. Returns null if the replica must have had a log before, or if no directory is left for it.

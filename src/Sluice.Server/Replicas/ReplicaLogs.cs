@@ -14,9 +14,8 @@ internal sealed class ReplicaLogs(ReplicaServices services, LogDirectoryChooser 
     public PartitionLog? Create(
         TopicPartition name, Uuid topicId, PartitionImage state, TopicLogSettings settings, bool isStart, long nowMs)
     {
-        Uuid assigned = state.DirectoryOf(services.NodeId)!.Value;
         bool othersHaveRecords = LogDirectoryChooser.OthersHaveRecords(state, services.NodeId);
-        LogDirectory? directory = placement.ChooseDirectory(assigned, settings, isStart, othersHaveRecords);
+        LogDirectory? directory = placement.ChooseDirectory(state, services.NodeId, settings, isStart, othersHaveRecords);
         while (directory is not null)
         {
             try
@@ -41,7 +40,7 @@ internal sealed class ReplicaLogs(ReplicaServices services, LogDirectoryChooser 
             }
 
             // The first choice has shown that no directory has a log of this replica, also while the node starts.
-            directory = placement.ChooseDirectory(assigned, settings, isStart: false, othersHaveRecords);
+            directory = placement.ChooseDirectory(state, services.NodeId, settings, isStart: false, othersHaveRecords);
         }
         services.Log.ReplicaOffline(name, topicId);
         return null;

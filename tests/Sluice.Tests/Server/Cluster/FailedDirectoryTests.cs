@@ -1,6 +1,8 @@
+using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Server.Partitions;
 using Sluice.Stepped;
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Xunit;
@@ -49,6 +51,36 @@ public sealed class FailedDirectoryTests
         _cluster.Members[1].Start();
 
         Assert.True(_cluster.RunUntil(() => Enumerable.Range(0, 4).All(i => State(i)?.Isr.Length == 3)));
+    }
+
+    /// <summary>The replica was moved, and the broker was killed before the controller or a checkpoint knew of it.</summary>
+    [Fact]
+    public void No_empty_log_replaces_the_last_complete_replica_that_was_moved_to_a_disk_that_has_failed()
+    {
+        _cluster.Members[0].Connect().CreateTopic(Topic, partitions: 1, replicas: 2);
+        Assert.True(_cluster.RunUntil(() => State(0) is { } state && state.DirectoryOf(state.Leader) != ReplicaDirectories.Unassigned));
+        SteppedMember leader = _cluster.Members[State(0)!.Leader - 1];
+        SteppedMember follower = _cluster.Members[State(0)!.Replicas.Single(id => id != leader.Id) - 1];
+        follower.Kill();
+        Assert.True(_cluster.RunUntil(() => leader.Broker!.View.Image.Topics.Find(Topic)!.Partitions[0].Isr.Length == 1));
+        Assert.Equal(0, leader.Connect().Produce(Topic, 0, Batches.Of("kept")).ErrorCode);
+        leader.Kill();
+        leader.Disk.Rename($"/data/{Topic}-0", $"/more/{Topic}-0");
+        leader.Disk.DeleteFile($"/data/{OffsetCheckpointFile.RecoveryPointName}");
+        leader.Disk.DeleteFile("/data/replication-offset-checkpoint");
+        leader.Disk.Faults = new BrokenDirectory("/more");
+
+        leader.Start();
+        follower.Start();
+        ClusterFixture.WaitForBrokers(_cluster);
+        Assert.Null(leader.Broker!.View.Topics.Find(Topic)![0]!.Log);
+
+        leader.Kill();
+        leader.Disk.Faults = null;
+        leader.Start();
+        ClusterFixture.WaitForBrokers(_cluster);
+        Assert.True(_cluster.RunUntil(() => State(0)!.Isr.Length == 2));
+        Assert.Equal([(0, "kept")], leader.Connect().ReadAll(Topic));
     }
 
     private PartitionImage? State(int partition) => _cluster.Members[0].Broker!.View.Image.Topics.Find(Topic)?.Partitions[partition];
