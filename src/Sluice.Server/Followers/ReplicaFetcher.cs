@@ -186,6 +186,9 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
             case ErrorCode.None when fetched.Diverging.Epoch >= 0:
                 Truncate(followed, fetched.Diverging);
                 break;
+            case ErrorCode.None when followed.Partition.EndsWithUncheckedRecords(followed.LeaderEpoch, fetched.LogStartOffset):
+                DropUncheckedRecords(followed, fetched.LogStartOffset);
+                break;
             case ErrorCode.None when fetched.RecordsLength > 0:
                 Append(followed, fetched, response);
                 break;
@@ -274,6 +277,12 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     {
         int epoch = followed.LeaderEpoch;
         TruncateAndCheckpoint(followed, nowMs => followed.Partition.TruncateAtLoss(epoch, nowMs, services.Log));
+    }
+
+    private void DropUncheckedRecords(FollowedPartition followed, long leaderStart)
+    {
+        int epoch = followed.LeaderEpoch;
+        TruncateAndCheckpoint(followed, nowMs => followed.Partition.DropUncheckedRecords(epoch, leaderStart, nowMs));
     }
 
     /// <summary>Removes the end of the log, where the leader has other records.</summary>

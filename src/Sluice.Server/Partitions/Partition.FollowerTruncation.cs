@@ -46,4 +46,24 @@ internal sealed partial class Partition
         PartitionLog log = _log!;
         if (offset > log.LogEndOffset || log.LogStartOffset == log.LogEndOffset) log.TruncateFullyAndStartAt(offset, nowMs);
     }
+
+    /// <summary>
+    /// Returns true if the leader's log starts where this one ends, with records of an earlier leader that may never have been committed.
+    /// The leader has forgotten the epochs of what it has deleted, so it cannot say whether it had other records at their offsets.
+    /// </summary>
+    public bool EndsWithUncheckedRecords(int leaderEpoch, long leaderStart)
+    {
+        if (_log is not { } log || log.LogEndOffset != leaderStart) return false;
+        using var held = _lock.EnterScope();
+        return IsFollowing(leaderEpoch) && log.HighWatermark < log.LogEndOffset && log.LatestEpoch < leaderEpoch;
+    }
+
+    /// <summary>
+    /// Removes all records and forgets their producers. Otherwise, as a leader, this replica would acknowledge a batch that comes again
+    /// as a duplicate of one that was never committed. Only for <see cref="PartitionWork"/>.
+    /// </summary>
+    public void DropUncheckedRecords(int leaderEpoch, long leaderStart, long nowMs)
+    {
+        if (EndsWithUncheckedRecords(leaderEpoch, leaderStart)) _log!.TruncateFullyAndStartAt(leaderStart, nowMs);
+    }
 }

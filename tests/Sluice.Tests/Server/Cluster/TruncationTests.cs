@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Sluice.Tests.Server.Cluster;
 
-/// <summary>A follower loses records in a power cut, and must notice that so that it copies them again.</summary>
+/// <summary>A follower has other records than its leader, or has lost some in a power cut, and must notice that.</summary>
 public sealed class TruncationTests
 {
     private const string Topic = "t";
@@ -72,6 +72,31 @@ public sealed class TruncationTests
         // Without the recovery points, the gap may be an old one that the cleaner of Apache Kafka has left.
         string[] expected = hasRecoveryPoints ? ["a", "b", "c"] : ["a", "c"];
         Assert.Equal(expected, follower.Connect().ReadAll(Topic).Select(static record => record.Value));
+    }
+
+    /// <summary>The new leader no longer knows where the former one's epoch ended, because it has deleted all records since.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_batch_that_was_never_committed_is_no_duplicate_after_the_leader_has_deleted_its_offsets(int records)
+    {
+        _cluster.Members[0].Connect().CreateTopic(Topic, partitions: 1, replicas: 3);
+        Assert.True(_cluster.RunUntil(() => _cluster.Members.All(static one => one.Broker!.View.Topics.Find(Topic) is not null)));
+        Produce("a");
+        SteppedMember former = Leader();
+        foreach (SteppedMember other in _cluster.Members) Cut(former, other);
+        byte[] batch = Batches.Idempotent(producerId: 7, epoch: 0, sequence: 0, "repeated");
+        Assert.Equal(0, former.Connect().Produce(Topic, 0, batch, acks: 1).ErrorCode);
+        if (records > 1) Assert.Equal(0, former.Connect().Produce(Topic, 0, Batches.Of("lost"), acks: 1).ErrorCode);
+        Assert.True(_cluster.RunUntil(() => State().HasLeader && State().Leader != former.Id));
+        Produce("b");
+        Leader().Connect().DeleteRecords(Topic, 0, 2);
+        foreach (SteppedMember other in _cluster.Members) Repair(former, other);
+        Assert.True(_cluster.RunUntil(() => State().Isr.Length == 3 && HighWatermark(former) == 2));
+
+        Leader().Kill();
+        Assert.True(_cluster.RunUntil(() => former.Broker!.View.Topics.Find(Topic)![0]!.Leader is not null));
+        Assert.Equal(2, former.Connect().Produce(Topic, 0, batch).BaseOffset);
     }
 
     private static long NotedRecoveryPoint(SteppedMember member) =>
