@@ -11,6 +11,9 @@ namespace Sluice.Simulation.Clusters;
 /// </summary>
 internal sealed class ClusterGroups
 {
+    /// <summary>The faults must end after this time, so that the first member of the mixed group keeps its session.</summary>
+    public const int LongestFaultsMs = 45_000;
+
     private const string Classic = "classic";
     private const string Consumer = "consumer";
     private const string Mixed = "mixed";

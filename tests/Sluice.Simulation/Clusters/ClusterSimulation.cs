@@ -19,7 +19,6 @@ internal sealed class ClusterSimulation : IDisposable
     private const int StepsPerTurn = 10;
     private const int LongestStepMs = 40;
     private const int FewestOperations = 500;
-    private const int MostTurns = 2_000; // clients can do little while the cluster has no leader
 
     private readonly ClusterPlan _plan;
     private readonly ClusterWorld _world;
@@ -72,7 +71,8 @@ internal sealed class ClusterSimulation : IDisposable
     {
         _clients = Start();
         int turns = 50 + _world.Random.NextInt(150);
-        for (int turn = 0; turn < turns || (IsShort && turn < MostTurns); turn++)
+        long lastFaultMs = _world.Cluster.NowMs + ClusterGroups.LongestFaultsMs;
+        for (int turn = 0; (turn < turns || IsShort) && _world.Cluster.NowMs < lastFaultMs; turn++)
         {
             for (int step = 0; step < StepsPerTurn; step++) Step();
             _faults.Turn();
@@ -80,6 +80,7 @@ internal sealed class ClusterSimulation : IDisposable
         _clients.EndAdministration();
         _faults.Heal(StepUntil);
         long settledMs = _world.Cluster.NowMs + LateChangesMs;
+        StepUntil(() => !IsShort); // clients can do little while the cluster has no leader
         if (_world.Random.NextInt(3) == 0) WorkWithoutOneNode();
         _clients.BeginLast();
         StepUntil(() => _world.Cluster.NowMs >= settledMs);
