@@ -51,9 +51,10 @@ internal sealed class LogDirectoryChooser(IReadOnlyList<LogDirectory> directorie
 
     public void OnDeleted(LogDirectory directory) => _replicaCounts[directory] = CountIn(directory) - 1;
 
-    /// <summary>True if this node does not have the assigned directory any more, for example because it got a new disk.</summary>
-    private bool IsLost(Uuid assigned) => isComplete && assigned != ReplicaDirectories.Unassigned
-        && assigned != ReplicaDirectories.Migrating && directories.All(directory => directory.Id != assigned);
+    /// <summary>True if this node has reported the replica as lost, or no longer has its directory because of a new disk.</summary>
+    private bool IsLost(Uuid assigned) => assigned == ReplicaDirectories.Lost
+        || (isComplete && assigned != ReplicaDirectories.Unassigned && assigned != ReplicaDirectories.Migrating
+            && directories.All(directory => directory.Id != assigned));
 
     private int CountIn(LogDirectory directory) => _replicaCounts.GetValueOrDefault(directory);
 }

@@ -53,7 +53,6 @@ public sealed class FailedDirectoryTests
         Assert.True(_cluster.RunUntil(() => Enumerable.Range(0, 4).All(i => State(i)?.Isr.Length == 3)));
     }
 
-    /// <summary>The replica was moved, and the broker was killed before the controller or a checkpoint knew of it.</summary>
     [Fact]
     public void No_empty_log_replaces_the_last_complete_replica_that_was_moved_to_a_disk_that_has_failed()
     {
@@ -65,10 +64,7 @@ public sealed class FailedDirectoryTests
         Assert.True(_cluster.RunUntil(() => leader.Broker!.View.Image.Topics.Find(Topic)!.Partitions[0].Isr.Length == 1));
         Assert.Equal(0, leader.Connect().Produce(Topic, 0, Batches.Of("kept")).ErrorCode);
         leader.Kill();
-        leader.Disk.Rename($"/data/{Topic}-0", $"/more/{Topic}-0");
-        leader.Disk.DeleteFile($"/data/{OffsetCheckpointFile.RecoveryPointName}");
-        leader.Disk.DeleteFile("/data/replication-offset-checkpoint");
-        leader.Disk.Faults = new BrokenDirectory("/more");
+        MoveToBrokenDisk(leader);
 
         leader.Start();
         follower.Start();
@@ -81,6 +77,31 @@ public sealed class FailedDirectoryTests
         ClusterFixture.WaitForBrokers(_cluster);
         Assert.True(_cluster.RunUntil(() => State(0)!.Isr.Length == 2));
         Assert.Equal([(0, "kept")], leader.Connect().ReadAll(Topic));
+    }
+
+    [Fact]
+    public void An_eligible_replica_that_was_moved_to_a_disk_that_has_failed_is_copied_again_from_a_complete_one()
+    {
+        _cluster.Members[0].Connect().CreateTopic(Topic, partitions: 1, replicas: 3, ("min.insync.replicas", "3"));
+        Assert.True(_cluster.RunUntil(() => State(0) is { } state && state.DirectoryOf(2) != ReplicaDirectories.Unassigned));
+        SteppedMember member = _cluster.Members[1];
+        member.BeginStop();
+        Assert.True(_cluster.RunUntil(() => member.HasStopped && State(0)!.EligibleLeaderReplicas.Contains(2)));
+        member.Kill();
+        MoveToBrokenDisk(member);
+
+        member.Start();
+
+        Assert.True(_cluster.RunUntil(() => State(0)!.Isr.Length == 3));
+    }
+
+    /// <summary>Leaves the disks of a stopped broker as a move does that neither the controller nor a checkpoint knows of.</summary>
+    private static void MoveToBrokenDisk(SteppedMember member)
+    {
+        member.Disk.Rename($"/data/{Topic}-0", $"/more/{Topic}-0");
+        member.Disk.DeleteFile($"/data/{OffsetCheckpointFile.RecoveryPointName}");
+        member.Disk.DeleteFile("/data/replication-offset-checkpoint");
+        member.Disk.Faults = new BrokenDirectory("/more");
     }
 
     private PartitionImage? State(int partition) => _cluster.Members[0].Broker!.View.Image.Topics.Find(Topic)?.Partitions[partition];
