@@ -1,27 +1,41 @@
-using System.Diagnostics;
 using System.Globalization;
 using ClientBenchmarks;
+using Sluice;
 
-// Runs one client once: CLIENT produce|consume SIZE none|lz4 COUNT BOOTSTRAP TOPIC
-if (args.Length != 7)
+// Compares Sluice.Client with Confluent.Kafka in alternating runs, and prints a table for docs/performance.md.
+int runs = 5;
+if (args.Length is 0 or > 3 || (args.Length > 1 && !(int.TryParse(args[1], CultureInfo.InvariantCulture, out runs) && runs > 0)))
 {
-    Console.Error.WriteLine("usage: sluice|confluent produce|consume SIZE none|lz4 COUNT BOOTSTRAP TOPIC");
+    Console.Error.WriteLine("usage: BOOTSTRAP [RUNS [RECORDS]], for example: localhost:9092 5 \"1 KiB, lz4\"");
     return 2;
 }
-var run = new ClientRun(
-    args[5],
-    args[6],
-    int.Parse(args[2], CultureInfo.InvariantCulture),
-    int.Parse(args[4], CultureInfo.InvariantCulture),
-    IsCompressed: args[3] == "lz4");
-IBenchmarkedClient client = args[0] == "sluice" ? new SluiceRun(run) : new ConfluentRun(run);
-var watch = Stopwatch.StartNew();
-TimeSpan cpuBefore = Process.GetCurrentProcess().TotalProcessorTime;
-await (args[1] == "produce" ? client.ProduceAsync() : client.ConsumeAsync());
-double seconds = watch.Elapsed.TotalSeconds;
-double cpu = (Process.GetCurrentProcess().TotalProcessorTime - cpuBefore).TotalSeconds;
-long allocated = GC.GetTotalAllocatedBytes() / run.Count;
-Console.WriteLine(string.Create(
-    CultureInfo.InvariantCulture,
-    $"{string.Join(' ', args[..5])}: {run.Count / seconds:0}/s, {cpu / run.Count * 1e6:0.000} CPU-s per million, {allocated} B each"));
+await using var kafka = new KafkaClient(args[0]);
+IBenchmarkedClient[] clients = [new SluiceClient(), new ConfluentClient()];
+Console.WriteLine("| Records | Work | CPU-s per million, Sluice | librdkafka | Thousands per second, Sluice | librdkafka |");
+Console.WriteLine("|---|---|---|---|---|---|");
+foreach ((string name, int size, int count) in new[] { ("100 B", 100, 2_000_000), ("1 KiB", 1024, 500_000), ("10 KiB", 10240, 50_000) })
+{
+    await CompareAsync(name, size, count, isCompressed: false);
+    await CompareAsync($"{name}, lz4", size, count, isCompressed: true);
+}
 return 0;
+
+async Task CompareAsync(string name, int size, int count, bool isCompressed)
+{
+    if (args.Length > 2 && args[2] != name) return;
+    Measurements[] produced = [new(), new()];
+    Measurements[] consumed = [new(), new()];
+    byte[][] values = ClientRun.CreateValues(size);
+    for (int round = 0; round <= runs; round++)
+    {
+        // Each client is first in turn. Both read what the first one has written.
+        int[] order = round % 2 == 0 ? [0, 1] : [1, 0];
+        ClientRun[] work = [.. clients.Select(_ => new ClientRun(args[0], $"clients-{Guid.NewGuid():N}", values, count, isCompressed))];
+        foreach (ClientRun run in work) await kafka.Admin.CreateTopicAsync(run.Topic, partitions: 1);
+        foreach (int client in order) await produced[client].AddAsync(clients[client].ProduceAsync, work[client]);
+        foreach (int client in order) await consumed[client].AddAsync(clients[client].ConsumeAsync, work[order[0]]);
+        foreach (ClientRun run in work) await kafka.Admin.DeleteTopicAsync(run.Topic);
+    }
+    Console.WriteLine($"| {name} | produce | {produced[0].Cpu} | {produced[1].Cpu} | {produced[0].Rate} | {produced[1].Rate} |");
+    Console.WriteLine($"| {name} | consume | {consumed[0].Cpu} | {consumed[1].Cpu} | {consumed[0].Rate} | {consumed[1].Rate} |");
+}

@@ -2,9 +2,9 @@ using Confluent.Kafka;
 
 namespace ClientBenchmarks;
 
-internal sealed class ConfluentRun(ClientRun run) : IBenchmarkedClient
+internal sealed class ConfluentClient : IBenchmarkedClient
 {
-    public Task ProduceAsync()
+    public Task ProduceAsync(ClientRun run)
     {
         var config = new ProducerConfig
         {
@@ -18,9 +18,10 @@ internal sealed class ConfluentRun(ClientRun run) : IBenchmarkedClient
             CompressionType = run.IsCompressed ? CompressionType.Lz4 : CompressionType.None,
         };
         using IProducer<Null, byte[]> producer = new ProducerBuilder<Null, byte[]>(config).Build();
-        var message = new Message<Null, byte[]> { Value = run.CreateValue() };
+        var message = new Message<Null, byte[]>();
         for (int i = 0; i < run.Count; i++)
         {
+            message.Value = run.Values[i % run.Values.Length];
             while (true)
             {
                 try
@@ -38,13 +39,14 @@ internal sealed class ConfluentRun(ClientRun run) : IBenchmarkedClient
         return Task.CompletedTask;
     }
 
-    public Task ConsumeAsync()
+    public Task ConsumeAsync(ClientRun run)
     {
         var config = new ConsumerConfig
         {
             BootstrapServers = run.Bootstrap,
             GroupId = "benchmark",
             EnableAutoCommit = false,
+            FetchQueueBackoffMs = 1, // by default, it pauses for a second whenever its queue was full
         };
         using IConsumer<Ignore, byte[]> consumer = new ConsumerBuilder<Ignore, byte[]>(config).Build();
         consumer.Assign(new TopicPartitionOffset(run.Topic, 0, Offset.Beginning));

@@ -2,19 +2,18 @@ using Sluice;
 
 namespace ClientBenchmarks;
 
-internal sealed class SluiceRun(ClientRun run) : IBenchmarkedClient
+internal sealed class SluiceClient : IBenchmarkedClient
 {
-    public async Task ProduceAsync()
+    public async Task ProduceAsync(ClientRun run)
     {
         await using var kafka = new KafkaClient(run.Bootstrap);
         var config = new ProducerConfig { CompressionType = run.IsCompressed ? CompressionType.Lz4 : CompressionType.None };
         await using IProducer<Null, byte[]> producer = kafka.CreateProducer<Null, byte[]>(config);
-        byte[] value = run.CreateValue();
-        for (int i = 0; i < run.Count; i++) await producer.EnqueueAsync(run.Topic, null, value);
+        for (int i = 0; i < run.Count; i++) await producer.EnqueueAsync(run.Topic, null, run.Values[i % run.Values.Length]);
         await producer.FlushAsync();
     }
 
-    public async Task ConsumeAsync()
+    public async Task ConsumeAsync(ClientRun run)
     {
         await using var kafka = new KafkaClient(run.Bootstrap);
         await using IConsumer<Ignore, byte[]> consumer = kafka.CreateConsumer<Ignore, byte[]>();
