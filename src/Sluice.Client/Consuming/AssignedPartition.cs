@@ -10,22 +10,31 @@ namespace Sluice.Consuming;
 /// </remarks>
 internal sealed class AssignedPartition
 {
+    private readonly (Offset Offset, int LastEpoch, long? Timestamp) _start;
     private long _position;
     private long _processed;
 
     /// <param name="id">The partition.</param>
     /// <param name="start">Where to begin. It can be special.</param>
     /// <param name="lastEpoch">The leader epoch of the record before that, or −1.</param>
-    public AssignedPartition(TopicPartition id, Offset start, int lastEpoch = -1)
+    /// <param name="timestamp">The time at which to begin instead of the offset, or null.</param>
+    public AssignedPartition(TopicPartition id, Offset start, int lastEpoch = -1, long? timestamp = null)
     {
         Id = id;
-        Start(start, lastEpoch);
+        _start = (start, lastEpoch, timestamp);
+        Restart();
     }
 
     public TopicPartition Id { get; }
 
     /// <summary>The id of the topic when the partition was first looked for, or zero.</summary>
     public Uuid TopicId { get; set; }
+
+    /// <summary>
+    /// A broker has served a fetch or a commit for this partition. Until then, <see cref="TopicId"/> can be that of a topic that was
+    /// deleted before the consumer got the partition, because the client shares its metadata.
+    /// </summary>
+    public bool IsTopicConfirmed { get; set; }
 
     /// <summary>What to ask the leader for before fetching: −2 for the beginning, −1 for the end, or a time; null for nothing.</summary>
     public long? SoughtTimestamp { get; private set; }
@@ -130,9 +139,21 @@ internal sealed class AssignedPartition
         SoughtTimestamp = timestamp;
     }
 
-    /// <summary>Creates what replaces this object after a seek.</summary>
-    public AssignedPartition Seek(Offset offset, int lastEpoch = -1) =>
-        new(Id, offset, lastEpoch) { IsHeld = IsHeld, IsPaused = IsPaused, Committed = Committed };
+    /// <summary>Goes back to the start that this object was created with. The application must have no records of this object.</summary>
+    public void Restart()
+    {
+        if (_start.Timestamp is { } timestamp) StartAtTimestamp(timestamp);
+        else Start(_start.Offset, _start.LastEpoch);
+    }
+
+    /// <summary>Creates what replaces this object after a seek. A plain offset refers to the topic that was read so far.</summary>
+    public AssignedPartition Seek(Offset offset, int lastEpoch = -1, long? timestamp = null) => new(Id, offset, lastEpoch, timestamp)
+    {
+        IsHeld = IsHeld,
+        IsPaused = IsPaused,
+        Committed = Committed,
+        IsTopicConfirmed = IsTopicConfirmed && !offset.IsSpecial,
+    };
 
     /// <summary>
     /// The application is done with the records before an offset, also if it hasn't asked for the next one yet. Offsets that it hasn't

@@ -21,6 +21,7 @@ internal sealed class Assignment(long maxFetchedBytes)
     private readonly Queue<(KafkaException Reason, AssignedPartition? Partition)> _failures = new();
     private long _arrivals;
     private volatile int _version;
+    private volatile bool _isClosing;
 
     public AsyncSignal Changed { get; } = new();
 
@@ -112,7 +113,14 @@ internal sealed class Assignment(long maxFetchedBytes)
     public List<TopicPartitionOffset> FindProcessed() => FindUncommitted(static partition => partition.Processed);
 
     /// <summary>Returns the positions behind the last records that the application has got, if they aren't committed yet.</summary>
-    public List<TopicPartitionOffset> FindPositions() => FindUncommitted(static partition => partition.Position);
+    public List<TopicPartitionOffset> FindPositions() =>
+        _isClosing ? FindProcessed() : FindUncommitted(static partition => partition.Position);
+
+    /// <summary>
+    /// From now on, <see cref="FindPositions"/> leaves out what is not processed. A callback that commits while the consumer closes must
+    /// not include a record with which the application has failed.
+    /// </summary>
+    public void OnClosing() => _isClosing = true;
 
     /// <summary>Positions were committed. So the application is done with the records before them, also with the current one.</summary>
     public void OnCommitted(IEnumerable<TopicPartitionOffset> positions)
@@ -123,6 +131,7 @@ internal sealed class Assignment(long maxFetchedBytes)
             {
                 if (!_partitions.TryGetValue(position.TopicPartition, out AssignedPartition? partition)) continue;
                 partition.Committed = position.Offset;
+                partition.IsTopicConfirmed = true;
                 partition.MarkProcessed(position.Offset);
             }
         }

@@ -41,6 +41,15 @@ internal sealed class BrokerFetcher(
             bool hasIds = fetches.TrueForAll(static one => !one.TopicId.IsZero);
             short version = connection.Versions.Choose(
                 ApiKey.Fetch, hasIds ? FetchResponseReader.HighestVersion : FetchResponseReader.LastVersionWithNames, address);
+            if (EpochLookup.IsNeeded(connection, version, fetches))
+            {
+                foreach ((PlannedFetch fetch, ErrorCode refusal, long endOffset) in
+                    await EpochLookup.FindAsync(connection, settings, fetches, cancellationToken).ConfigureAwait(false))
+                {
+                    OnEpochEnd(fetch, refusal, endOffset);
+                }
+                return;
+            }
             RequestFrame request = Write(fetches, version);
             TimeSpan sentAt = runtime.Uptime;
             Task<ResponseFrame> response = await connection.SendAsync(
@@ -105,28 +114,28 @@ internal sealed class BrokerFetcher(
         Dictionary<TopicPartition, PlannedFetch> planned = fetches.ToDictionary(static one => one.Partition.Id);
         foreach (FetchResult result in results)
         {
-            if (!planned.TryGetValue(new TopicPartition(result.Topic, result.Partition), out PlannedFetch fetch)) continue;
+            if (!planned.Remove(new TopicPartition(result.Topic, result.Partition), out PlannedFetch fetch)) continue;
             if (result.Error != ErrorCode.None) OnError(fetch, result);
             else if (result.Divergence is { } divergence) OnDivergence(fetch, divergence.EndOffset);
             else OnRecords(fetch, result, frame);
         }
+        // In a session, the broker leaves out the partitions that it has served and that have nothing new.
+        assignment.Update(() =>
+        {
+            foreach (PlannedFetch idle in planned.Values) idle.Partition.IsTopicConfirmed |= idle.Partition.TopicId == idle.TopicId;
+        });
     }
 
     private void OnRecords(PlannedFetch fetch, FetchResult result, ResponseFrame frame)
     {
         AssignedPartition partition = fetch.Partition;
-        assignment.Update(() =>
+        if (!assignment.Read(_ => TryUpdate(fetch, result))) return;
+        if (result.PreferredReplica >= 0 && !metadata.View.Brokers.ContainsKey(result.PreferredReplica))
         {
-            partition.CheckedBy = fetch.LeaderEpoch;
-            partition.DoubtedUntil = null;
-            partition.LogStartOffset = result.LogStartOffset;
-            bool readsAll = settings.IsolationLevel == IsolationLevel.ReadUncommitted;
-            partition.LogEndOffset = readsAll ? result.HighWatermark : result.LastStableOffset;
-            if (result.PreferredReplica < 0) return;
-            // The leader names another replica instead of sending records.
-            partition.PreferredReplica = result.PreferredReplica;
-            partition.PreferredUntil = runtime.Uptime + settings.MetadataMaxAge;
-        });
+            // The leader would name this replica again at once.
+            metadata.RefreshInBackground(partition.Id.Topic);
+            assignment.Update(() => Postpone(partition));
+        }
         long next = fetch.Offset;
         int epoch = fetch.LastEpoch;
         ReadOnlySpan<byte> rest = result.Records.Span;
@@ -152,6 +161,24 @@ internal sealed class BrokerFetcher(
         {
             assignment.Update(() => Postpone(partition)); // the broker has sent only what comes before the offset, and may do so again
         }
+    }
+
+    /// <summary>Takes over what a response says about a partition. Returns false if the response is for a topic that was deleted.</summary>
+    private bool TryUpdate(PlannedFetch fetch, FetchResult result)
+    {
+        AssignedPartition partition = fetch.Partition;
+        if (partition.TopicId != fetch.TopicId) return false;
+        partition.IsTopicConfirmed = true;
+        partition.CheckedBy = fetch.LeaderEpoch;
+        partition.DoubtedUntil = null;
+        partition.LogStartOffset = result.LogStartOffset;
+        bool readsAll = settings.IsolationLevel == IsolationLevel.ReadUncommitted;
+        partition.LogEndOffset = readsAll ? result.HighWatermark : result.LastStableOffset;
+        if (result.PreferredReplica < 0) return true;
+        // The leader names another replica instead of sending records.
+        partition.PreferredReplica = result.PreferredReplica;
+        partition.PreferredUntil = runtime.Uptime + settings.MetadataMaxAge;
+        return true;
     }
 
     private static ConsumeException FindDamage(PlannedFetch fetch, ReadOnlySpan<byte> bytes)
@@ -196,6 +223,14 @@ internal sealed class BrokerFetcher(
         if (fetch.LeaderEpoch < 0 || fetch.LastEpoch <= fetch.LeaderEpoch) return false;
         fetch.Partition.DoubtedUntil ??= runtime.Uptime + settings.RequestTimeout;
         return runtime.Uptime < fetch.Partition.DoubtedUntil;
+    }
+
+    private void OnEpochEnd(PlannedFetch fetch, ErrorCode error, long endOffset)
+    {
+        if (error != ErrorCode.None) OnError(fetch, new FetchResult { Error = error });
+        else if (endOffset < 0 && IsFormerLeader(fetch)) OnError(fetch, new FetchResult { Error = ErrorCode.OffsetOutOfRange });
+        else if (endOffset >= 0 && endOffset < fetch.Offset) OnDivergence(fetch, endOffset);
+        else assignment.Update(() => fetch.Partition.CheckedBy = fetch.LeaderEpoch);
     }
 
     /// <summary>The log of the leader differs from what the consumer has read, from an offset on (KIP-320).</summary>

@@ -87,12 +87,8 @@ internal sealed class ConsumerCore : IAsyncDisposable
 
     public void Seek(StartFrom start) => Assignment.Change(all =>
     {
-        foreach (AssignedPartition partition in all.Values.ToArray())
-        {
-            AssignedPartition next = partition.Seek(start.Offset);
-            if (start.StartTime is { } time) next.StartAtTimestamp(Math.Max(0, time.ToUnixTimeMilliseconds()));
-            all[partition.Id] = next;
-        }
+        long? timestamp = start.StartTime is { } time ? Math.Max(0, time.ToUnixTimeMilliseconds()) : null;
+        foreach (AssignedPartition partition in all.Values.ToArray()) all[partition.Id] = partition.Seek(start.Offset, -1, timestamp);
     });
 
     public Offset GetPosition(TopicPartition partition)
@@ -110,6 +106,7 @@ internal sealed class ConsumerCore : IAsyncDisposable
     /// <param name="cancellationToken">Ends the waiting. The coordinator then notices later that the member is gone.</param>
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
+        Assignment.OnClosing();
         Task loopEnds = Work.Close();
         if (_group is null) return;
         Task leaving = _group.LeaveAsync();

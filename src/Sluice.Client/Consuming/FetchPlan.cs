@@ -62,7 +62,8 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now)
         }
         if (IsOfDeletedTopic(partition))
         {
-            if (partition.IsDone) StartAgain(partition);
+            if (!partition.IsTopicConfirmed) CorrectTopicId(partition);
+            else if (partition.IsDone) StartAgain(partition);
             return;
         }
         if (partition.SoughtTimestamp is not null) Add(Positions, leader.LeaderId, partition);
@@ -84,6 +85,15 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now)
         Uuid current = view.Topics[partition.Id.Topic].Id;
         if (partition.TopicId.IsZero) partition.TopicId = current;
         return !current.IsZero && partition.TopicId != current;
+    }
+
+    /// <summary>The consumer has read nothing of the old topic. So the start that was asked for counts in the new one.</summary>
+    private void CorrectTopicId(AssignedPartition partition)
+    {
+        partition.TopicId = view.Topics[partition.Id.Topic].Id;
+        partition.Committed = -1;
+        partition.Restart();
+        Add(partition);
     }
 
     private void StartAgain(AssignedPartition partition)

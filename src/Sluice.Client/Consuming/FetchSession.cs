@@ -7,7 +7,7 @@ namespace Sluice.Consuming;
 /// </summary>
 internal sealed class FetchSession
 {
-    private readonly Dictionary<Member, (long Offset, int LeaderEpoch)> _known = [];
+    private readonly Dictionary<Member, (long Offset, int LeaderEpoch, int LastEpoch)> _known = [];
     private int _id;
     private int _epoch; // 0 asks for a new session
     private bool _usesIds;
@@ -32,8 +32,8 @@ internal sealed class FetchSession
             TopicPartition id = fetch.Partition.Id;
             var member = new Member(id, usesIds ? fetch.TopicId : Uuid.Zero);
             wanted.Add(member);
-            (long, int) state = (fetch.Offset, fetch.LeaderEpoch);
-            if (fetch.LastEpoch < 0 && _known.TryGetValue(member, out (long, int) known) && known == state) continue;
+            (long, int, int) state = (fetch.Offset, fetch.LeaderEpoch, fetch.LastEpoch);
+            if (_known.TryGetValue(member, out (long, int, int) known) && known == state) continue;
             _known[member] = state;
             if (!topics.TryGetValue(id.Topic, out FetchRequestTopic? topic))
                 topics[id.Topic] = topic = new FetchRequestTopic { Topic = id.Topic, TopicId = member.TopicId };

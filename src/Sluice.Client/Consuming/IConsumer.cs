@@ -46,6 +46,10 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
     void Assign(params ReadOnlySpan<TopicPartitionOffset> partitions);
 
     /// <summary>Leaves the group, or stops reading fixed partitions.</summary>
+    /// <remarks>
+    /// A member keeps its partitions until a loop has revoked them, at most for <c>max.poll.interval.ms</c>. If no loop runs any more, call
+    /// <see cref="CloseAsync"/> instead.
+    /// </remarks>
     void Unsubscribe();
 
     /// <summary>
@@ -78,6 +82,7 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
     ValueTask<ConsumeResult<TKey, TValue>?> ConsumeOneAsync(TimeSpan timeout, CancellationToken cancellationToken = default);
 
     /// <summary>Commits everything that was returned so far, the current record included.</summary>
+    /// <remarks>While the consumer closes, this commits only what was processed, because the loop may have failed.</remarks>
     Task CommitAsync(CancellationToken cancellationToken = default);
 
     /// <summary>Commits everything in the record's partition up to this record.</summary>

@@ -23,7 +23,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
     /// <exception cref="ObjectDisposedException">The consumer was closed.</exception>
     public ValueTask<bool> MoveNextAsync(CancellationToken cancellationToken)
     {
-        bool isReady = _index >= 0 && _index + 1 < decoder.Count && _version == assignment.Version;
+        bool isReady = _isInHand && _index >= 0 && _index + 1 < decoder.Count && _version == assignment.Version;
         if (!isReady || _isAbandoned || cancellationToken.IsCancellationRequested) return TryMoveNextAsync(default, cancellationToken);
         work.Activity.Count();
         AssignedPartition partition = _source!.Partition;

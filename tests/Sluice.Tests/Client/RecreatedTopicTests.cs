@@ -53,6 +53,21 @@ public sealed class RecreatedTopicTests : IAsyncLifetime
         Assert.Equal("new0", (await consumer.ConsumeOneAsync(TimeSpan.FromMinutes(1), Token))?.Value);
     }
 
+    [Theory]
+    [InlineData(-2, "new0")] // the beginning
+    [InlineData(1, "new1")]
+    public async Task A_new_consumer_begins_where_it_was_told_although_its_client_knows_only_the_old_topic(long start, string first)
+    {
+        await WriteAsync("old", 3);
+        await RecreateAsync();
+        await using KafkaClient other = _cluster.CreateClient();
+        await using IProducer<string, string> producer = other.CreateProducer<string, string>();
+        await WriteAsync(producer, "new", 5);
+        await using IConsumer<string, string> consumer = _kafka.CreateConsumer<string, string>();
+        consumer.Assign(new TopicPartitionOffset(_topic, 0, start));
+        Assert.Equal(first, (await consumer.ConsumeOneAsync(TimeSpan.FromMinutes(1), Token))?.Value);
+    }
+
     /// <summary>No broker knows the sequence of the producer there. So it would write the second batch without the first.</summary>
     [Fact]
     public async Task A_producer_keeps_the_order_in_the_new_topic()

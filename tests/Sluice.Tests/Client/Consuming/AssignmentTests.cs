@@ -131,6 +131,7 @@ public sealed class AssignmentTests
         Start(0);
         Assert.Single(_assignment.Plan(View(new Uuid(1, 1)), TimeSpan.Zero).Fetches);
         Fetch(0, 1);
+        Partition.IsTopicConfirmed = true;
         FetchPlan last = _assignment.Plan(View(new Uuid(2, 2)), TimeSpan.Zero); // the application still has to read the old records
         Assert.Equal((0, 0), (last.Fetches.Count, last.Committed.Count));
         Read();

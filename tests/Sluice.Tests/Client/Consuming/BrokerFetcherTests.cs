@@ -68,6 +68,39 @@ public sealed class BrokerFetcherTests : IAsyncDisposable
         Assert.Equal(OffsetReset.End, _partition.SoughtTimestamp); // that is the default of auto.offset.reset
     }
 
+    [Fact]
+    public async Task A_preferred_replica_that_is_unknown_is_looked_for()
+    {
+        var partition = new FetchResponsePartition { PreferredReadReplica = 2 };
+        await FetchAsync(new FetchResponse { Responses = [new FetchResponseTopic { Topic = "t", Partitions = [partition] }] });
+        Assert.NotEqual(TimeSpan.Zero, _partition.NotBefore);
+        await GroupFixture.UntilAsync(() => _broker.Requests.OfType<MetadataRequest>().Any());
+    }
+
+    [Theory]
+    [InlineData(1, 2, 2, -1)]
+    [InlineData(1, 5, 5, 3)]
+    [InlineData(1, -1, 5, 3)]
+    [InlineData(7, -1, 5, -1)] // a former leader
+    public async Task A_broker_whose_fetches_do_not_report_truncation_is_asked_for_it(
+        int lastEpoch, long endOfEpoch, long fetchOffset, int checkedBy)
+    {
+        _broker.Limit(ApiKey.Fetch, 11);
+        _broker.On<OffsetForLeaderEpochRequest>(ApiKey.OffsetForLeaderEpoch, _ => new OffsetForLeaderEpochResponse
+        {
+            Topics = [new() { Topic = "t", Partitions = [new() { EndOffset = endOfEpoch }] }],
+        });
+        await FetchAsync(new FetchResponse(), lastEpoch);
+        Assert.Equal((fetchOffset, checkedBy), (_partition.FetchOffset, _partition.CheckedBy));
+    }
+
+    [Fact]
+    public async Task A_response_that_leaves_out_an_idle_partition_confirms_its_topic()
+    {
+        await FetchAsync(new FetchResponse());
+        Assert.True(_partition.IsTopicConfirmed);
+    }
+
     private async Task FetchAsync(FetchResponse response, int lastEpoch = -1)
     {
         _broker.On<FetchRequest>(ApiKey.Fetch, _ => response);

@@ -71,6 +71,15 @@ public sealed class FetchSessionTests
         Assert.Equal([1, 0], Partitions(request));
     }
 
+    [Fact]
+    public void The_broker_is_told_when_it_no_longer_has_to_check_the_epoch()
+    {
+        var partition = new AssignedPartition(new TopicPartition("t", 0), 10);
+        _session.Write(new FetchRequest(), [new PlannedFetch(partition, 10, 3, 2)], 1000, usesIds: false);
+        _session.OnResponse(ErrorCode.None, 7);
+        Assert.Equal([0], Partitions(Write((0, 10))));
+    }
+
     private static IEnumerable<int> Partitions(FetchRequest request) =>
         request.Topics.SelectMany(static topic => topic.Partitions).Select(static one => one.Partition);
 

@@ -33,6 +33,19 @@ public sealed class RecordLoopTests
     }
 
     [Fact]
+    public async Task A_record_that_fails_in_the_loop_after_a_canceled_one_comes_again()
+    {
+        _fixture.Fetch(0, "a", "b", "c");
+        await _fixture.Loop.MoveNextAsync(Token);
+        await Assert.ThrowsAsync<OperationCanceledException>(async () => await _fixture.Loop.MoveNextAsync(new CancellationToken(true)));
+        _fixture.Loop.End();
+        await _fixture.Loop.MoveNextAsync(Token);
+        _fixture.Loop.End();
+        Assert.False(await _fixture.TryMoveAsync(Token));
+        Assert.Equal((1, 1), (_fixture.Partition.FetchOffset, _fixture.Partition.Processed));
+    }
+
+    [Fact]
     public async Task The_record_at_which_a_loop_ends_comes_again_unless_it_was_stored()
     {
         _fixture.Fetch(0, "a", "b", "c");
