@@ -40,6 +40,11 @@ internal sealed class BatchOutcomes(
         Error error = ProduceErrors.Refused(batch, code, response.ErrorMessage);
         bool isSequenceRefused = settings.IsIdempotent
             && code is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId or ErrorCode.InvalidProducerEpoch;
+        if (isSequenceRefused && batch.MayBeDuplicate && batch.Partition.IsFirst(batch))
+        {
+            GiveUp(batch, error); // with a new identity, the records could be written twice
+            return;
+        }
         if (isSequenceRefused)
         {
             if (batch.Partition.OnSequenceRefused(batch)) identities.Replace(batch.Identity);
@@ -65,6 +70,10 @@ internal sealed class BatchOutcomes(
         batch.MayBePersisted |= wasSent;
         RepeatOrGiveUp(batch, failure.Error);
     }
+
+    /// <summary>A connection was lost while acks is 0. That is the only way in which a broker can say that it no longer leads.</summary>
+    public void OnReconnected(List<ProducerBatch> batches) =>
+        metadata.RefreshInBackground(batches.Select(static one => one.Partition.Topic));
 
     public void Deliver(ProducerBatch batch, long baseOffset, long appendTimeMs)
     {

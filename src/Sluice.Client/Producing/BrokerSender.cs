@@ -17,6 +17,7 @@ internal sealed class BrokerSender(
 
     private List<ProducerBatch> _collected = [];
     private int _collectedBytes;
+    private BrokerConnection? _lastConnection; // only the request that is being written uses it
     private volatile bool _isWriting;
     private int _underWay;
     private long _mutedUntilTicks;
@@ -66,6 +67,8 @@ internal sealed class BrokerSender(
             try
             {
                 connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
+                if (settings.Acks == 0 && _lastConnection is not null && _lastConnection != connection) outcomes.OnReconnected(batches);
+                _lastConnection = connection;
                 TimeSpan now = runtime.Uptime;
                 if (batches.Exists(batch => batch.Partition.IsExpired(batch, now)))
                 {

@@ -82,6 +82,8 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
         {
             // Another broker could get the next batch before the earlier ones.
             if (_sent.Count > 0 && (_failed.Count > 0 || _brokerId != brokerId || _identity != _acceptedIdentity)) return null;
+            // A broker remembers only five batches. With more, it could forget one that it has written and that comes a third time.
+            if (_sent.Exists(static one => one.Attempts > 0)) return null;
             if (_failed.Count == 0 && _full.Count == 0) Close();
             ProducerBatch? next = _failed.Count > 0 ? _failed[0] : _full.TryPeek(out ProducerBatch? full) ? full : null;
             if (next is null || next.Size > maxSize) return null;
@@ -146,10 +148,16 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     {
         lock (_lock)
         {
-            bool isFirst = _sent.TrueForAll(one => one.Number >= batch.Number) && _failed.TrueForAll(one => one.Number >= batch.Number);
+            bool isFirst = IsFirst(batch);
             _needsNewIdentity |= isFirst;
             return isFirst;
         }
+    }
+
+    /// <summary>Returns true if all earlier batches are done.</summary>
+    public bool IsFirst(ProducerBatch batch)
+    {
+        lock (_lock) return _sent.TrueForAll(one => one.Number >= batch.Number) && _failed.TrueForAll(one => one.Number >= batch.Number);
     }
 
     /// <summary>

@@ -235,6 +235,8 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         TopicQueues topic, in ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state, bool hasWaited)
     {
         SerializationScratch scratch = SerializationScratch.Rent();
+        int headerCount = record.Headers?.Count ?? 0;
+        bool isAppended = false;
         try
         {
             ReadOnlySpan<byte> key = _keys.Serialize(record.Key, record.Topic, record.Headers, scratch.Key, out bool keyIsNull);
@@ -244,10 +246,12 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
                 throw ProduceErrors.TooLarge(record.Topic, encoded.MaxSize, _settings.MaxRequestSize);
             int partition = ChoosePartition(topic, record.Partition, key, keyIsNull);
             long timestampMs = record.Timestamp?.ToUnixTimeMilliseconds() ?? _runtime.NowMs;
-            return _records.TryAppend(topic, partition, in encoded, timestampMs, onDelivery, state);
+            isAppended = _records.TryAppend(topic, partition, in encoded, timestampMs, onDelivery, state);
+            return isAppended;
         }
         finally
         {
+            if (!isAppended) record.Headers?.Truncate(headerCount); // the serializers add theirs again with the next attempt
             scratch.Return();
         }
     }

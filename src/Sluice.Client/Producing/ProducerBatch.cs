@@ -55,6 +55,9 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
     /// <summary>True if the batch was sent and nobody knows what became of it.</summary>
     public bool MayBePersisted { get; set; }
 
+    /// <summary>True if the batch is a part of one that a broker may have written. The broker doesn't recognize such a part.</summary>
+    public bool MayBeDuplicate { get; private set; }
+
     /// <summary>
     /// True if a failure is reported because the time was over, although the batch is still under way. The lock of the partition guards it.
     /// </summary>
@@ -101,7 +104,11 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
     }
 
     /// <summary>Takes the place in the sequence away, because no broker has accepted it.</summary>
-    public void ClearSequence() => SetSequence(ProducerIdentity.None, -1);
+    public void ClearSequence()
+    {
+        SetSequence(ProducerIdentity.None, -1);
+        MayBeDuplicate = false;
+    }
 
     /// <summary>Compresses the records and writes the header. The returned bytes don't change until the batch is done.</summary>
     public ArraySegment<byte> Seal(CompressionType codec, int level, BoundedBuffer scratch)
@@ -131,6 +138,7 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
         }
         if (!IsLate) second._deliveries = _deliveries.SplitAt(half); // otherwise, all of them are being reported
         (second.IsLate, second.Attempts, second.MayBePersisted, second.LastError) = (IsLate, Attempts, MayBePersisted, LastError);
+        second.MayBeDuplicate = MayBeDuplicate = MayBePersisted;
         ReturnMemory();
         (_bytes, _length, _codec, _isPacked, _isSealed) = (first._bytes, first._length, CompressionType.None, false, false);
         (_baseTimestamp, _maxTimestamp, RecordCount) = (first._baseTimestamp, first._maxTimestamp, half);

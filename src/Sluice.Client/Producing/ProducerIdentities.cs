@@ -10,17 +10,26 @@ internal sealed class ProducerIdentities(ClientRuntime runtime, ClusterMetadata 
     private readonly AnyBroker _anyBroker = new(runtime, connections);
     private readonly Lock _lock = new(); // for everything below
     private ProducerIdentity? _current;
+    private Error? _refusal;
     private bool _isAsking;
 
-    /// <summary>Why there will never be an identity, or null.</summary>
-    public KafkaException? Failure { get; private set; }
+    /// <summary>Returns why a broker has refused to give an identity, or null. Afterwards, <see cref="Find"/> asks again.</summary>
+    public Error? TakeRefusal()
+    {
+        lock (_lock)
+        {
+            Error? refusal = _refusal;
+            _refusal = null;
+            return refusal;
+        }
+    }
 
     /// <summary>Returns the identity. If there is none yet, it asks for one, and sets the signal when it has come.</summary>
     public ProducerIdentity? Find(CancellationToken cancellationToken)
     {
         lock (_lock)
         {
-            if (_current is null && !_isAsking && Failure is null)
+            if (_current is null && !_isAsking && _refusal is null)
             {
                 _isAsking = true;
                 _ = AskAsync(cancellationToken);
@@ -52,7 +61,7 @@ internal sealed class ProducerIdentities(ClientRuntime runtime, ClusterMetadata 
             }
             catch (KafkaException failure) when (!failure.IsRetriable)
             {
-                Failure = failure;
+                lock (_lock) (_refusal, _isAsking) = (failure.Error, false);
                 break;
             }
 #pragma warning disable CA1031 // The application can provide the way to the network, which then throws anything.

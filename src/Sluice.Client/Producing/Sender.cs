@@ -160,7 +160,8 @@ internal sealed class Sender : IAsyncDisposable
             _partitions.Add(woken);
         }
         ClusterView view = Refresh(now);
-        ProducerIdentity? identity = _settings.IsIdempotent ? _identities.Find(_disposal.Token) : ProducerIdentity.None;
+        Error? refusal = _identities.TakeRefusal();
+        ProducerIdentity? identity = refusal is null && _partitions.Count > 0 ? FindIdentity() : null;
         bool isHurried = Volatile.Read(ref _flushes) > 0 || _records.Memory.HasWaiters;
         TimeSpan next = TimeSpan.MaxValue;
         // A request may not have room for all, so that another partition comes first each time.
@@ -168,7 +169,7 @@ internal sealed class Sender : IAsyncDisposable
         for (int i = 0; i < _partitions.Count; i++)
         {
             PartitionQueue partition = _partitions[(first + i) % _partitions.Count];
-            Expire(partition, now);
+            Expire(partition, now, refusal);
             if (partition.FindDueTime(isHurried) is not { } due) partition.IsListed = !partition.IsEmpty;
             else if (due > now) next = Min(next, due);
             else if (identity is not null) next = Min(next, Offer(partition, view, identity.Value, now));
@@ -206,6 +207,8 @@ internal sealed class Sender : IAsyncDisposable
         return TimeSpan.MaxValue;
     }
 
+    private ProducerIdentity? FindIdentity() => _settings.IsIdempotent ? _identities.Find(_disposal.Token) : ProducerIdentity.None;
+
     private ClusterView Refresh(TimeSpan now)
     {
         if (_partitions.Count > 0) _metadata.RefreshIfOld(ref _lastRefresh, FindUsedTopics(now));
@@ -232,12 +235,12 @@ internal sealed class Sender : IAsyncDisposable
         }
     }
 
-    private void Expire(PartitionQueue partition, TimeSpan now)
+    /// <summary>Gives up the batches that have waited for too long, or all that wait if the producer was refused an identity.</summary>
+    private void Expire(PartitionQueue partition, TimeSpan now, Error? refusal = null)
     {
-        Error? failure = _identities.Failure?.Error; // without an identity, no record will ever be sent
-        partition.TakeExpired(failure is null ? now : TimeSpan.MaxValue, _expired);
+        partition.TakeExpired(refusal is null ? now : TimeSpan.MaxValue, _expired);
         foreach (ProducerBatch batch in _expired)
-            _outcomes.GiveUp(batch, failure ?? ProduceErrors.DeliveryTimedOut(_settings.DeliveryTimeout, batch));
+            _outcomes.GiveUp(batch, refusal ?? ProduceErrors.DeliveryTimedOut(_settings.DeliveryTimeout, batch));
         _expired.Clear();
         partition.FindLate(now, _late);
         foreach (ProducerBatch batch in _late) _outcomes.ReportLate(batch);

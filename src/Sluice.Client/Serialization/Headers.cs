@@ -107,6 +107,12 @@ public sealed class Headers : IReadOnlyList<Header>
         return _encoded.Length;
     }
 
+    /// <summary>Removes all but the first headers.</summary>
+    internal void Truncate(int count)
+    {
+        if (Count > count) List.RemoveRange(count, Count - count);
+    }
+
     private void ThrowIfReadOnly()
     {
         if (_encoded is null) return;

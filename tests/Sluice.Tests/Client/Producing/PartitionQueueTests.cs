@@ -204,6 +204,19 @@ public sealed class PartitionQueueTests
         Assert.Equal(0, _memory.Used);
     }
 
+    [Fact]
+    public void No_batch_follows_one_that_is_sent_again_until_its_outcome_is_known()
+    {
+        ProducerBatch batch = TakeBatch("a");
+        batch.Attempts++;
+        _queue.Repeat(batch);
+        Assert.Same(batch, Take());
+        Append("b");
+        Assert.Null(Take());
+        _queue.Remove(batch, wasAccepted: true);
+        Assert.NotNull(Take());
+    }
+
     private AppendStatus Append(string value, PartitionQueue? queue = null) => (queue ?? _queue).TryAppend(
         new EncodedRecord(default, true, Encoding.UTF8.GetBytes(value), false, null), 0, TimeSpan.Zero, opensBatch: true, null, null);
 
