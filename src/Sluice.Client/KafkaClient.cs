@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using Sluice.Administration;
+using Sluice.Configuration;
 using Sluice.Connections;
 using Sluice.Consuming;
 using Sluice.Metadata;
@@ -127,14 +128,31 @@ public sealed class KafkaClient : IAsyncDisposable
     public IProducer<TKey, TValue> CreateProducer<TKey, TValue>(
         ProducerConfig? config = null, ProducerOptions<TKey, TValue>? options = null) =>
         new Producer<TKey, TValue>(
-            Config.Combine<ProducerConfig>(config, _config).ToProducerSettings(), _runtime, _metadata, _serdes, options);
+            CheckCluster(Config.Combine<ProducerConfig>(config, _config).ToProducerSettings()), _runtime, _metadata, _serdes, options);
 
     /// <summary>Creates a consumer. What its settings don't say is taken from those of the client.</summary>
     /// <exception cref="ConfigException">Settings are wrong. The exception names all problems.</exception>
     public IConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(
-        ConsumerConfig? config = null, ConsumerOptions<TKey, TValue>? options = null) =>
-        new Consumer<TKey, TValue>(
-            Config.Combine<ConsumerConfig>(config, _config).ToConsumerSettings(), _runtime, _metadata, _connections, _serdes, options);
+        ConsumerConfig? config = null, ConsumerOptions<TKey, TValue>? options = null)
+    {
+        ConsumerSettings settings = CheckCluster(Config.Combine<ConsumerConfig>(config, _config).ToConsumerSettings());
+        return new Consumer<TKey, TValue>(settings, _runtime, _metadata, _connections, _serdes, options);
+    }
+
+    /// <summary>Producers and consumers use the metadata of the client, so that they can't reach another cluster.</summary>
+    private TSettings CheckCluster<TSettings>(TSettings settings) where TSettings : ClientSettings
+    {
+        IReadOnlyList<BrokerAddress> own = _runtime.Settings.BootstrapServers;
+        if (settings.BootstrapServers.All(own.Contains)) return settings;
+        string other = string.Join(',', settings.BootstrapServers);
+        throw new ConfigException([new ConfigProblem(
+            "SLU6024",
+            "bootstrap.servers",
+            other,
+            ConfigSeverity.Error,
+            $"bootstrap.servers={other} differs from that of the client, which is {string.Join(',', own)}.",
+            "Remove the setting, or create another KafkaClient with it.")]);
+    }
 
     /// <summary>Creates a producer for callers who await each record. They would wait for the lingering every time.</summary>
     private IProducer<string, TValue> CreateDirectProducer<TValue>() =>

@@ -44,4 +44,15 @@ public class KafkaClientTests
         Assert.Equal(["localhost:9092"], thrown.Attempts.Keys);
         Assert.Equal(thrown.Error, kafka.Status.LastError);
     }
+
+    [Fact]
+    public async Task Producers_and_consumers_cannot_name_another_cluster()
+    {
+        await using var kafka = new KafkaClient("one:9092,two:9092");
+        ConfigException thrown = Assert.Throws<ConfigException>(
+            () => kafka.CreateProducer<string, string>(new ProducerConfig { BootstrapServers = "other:9092" }));
+        Assert.Equal("SLU6024", Assert.Single(thrown.Problems).Id);
+        Assert.Throws<ConfigException>(() => kafka.CreateConsumer<string, string>(new ConsumerConfig { BootstrapServers = "other:9092" }));
+        await kafka.CreateProducer<string, string>(new ProducerConfig { BootstrapServers = "two:9092" }).DisposeAsync();
+    }
 }
