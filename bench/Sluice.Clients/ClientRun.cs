@@ -21,8 +21,9 @@ internal sealed record ClientRun(string Bootstrap, string Topic, byte[][] Values
         var text = new StringBuilder();
         while (text.Length < DistinctBytes)
         {
+            string state = states[random.Next(states.Length)];
             text.Append(FormattableString.Invariant(
-                $$"""{"order":{{random.Next()}},"customer":"c-{{random.Next(100_000)}}","state":"{{states[random.Next(states.Length)]}}"},"""));
+                $$"""{"order":{{random.Next()}},"customer":"c-{{random.Next(100_000)}}","state":"{{state}}"},"""));
         }
         return [.. Encoding.ASCII.GetBytes(text.ToString()).Chunk(size).Where(value => value.Length == size)];
     }

@@ -66,9 +66,7 @@ internal sealed class BrokerSender(
             BrokerConnection connection;
             try
             {
-                connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
-                if (settings.Acks == 0 && _lastConnection is not null && _lastConnection != connection) outcomes.OnReconnected(batches);
-                _lastConnection = connection;
+                connection = await ConnectAsync(address, batches, cancellationToken).ConfigureAwait(false);
                 TimeSpan now = runtime.Uptime;
                 if (batches.Exists(batch => batch.Partition.IsExpired(batch, now)))
                 {
@@ -115,6 +113,15 @@ internal sealed class BrokerSender(
             Interlocked.Decrement(ref _underWay);
             signal.Set();
         }
+    }
+
+    private async ValueTask<BrokerConnection> ConnectAsync(
+        BrokerAddress address, List<ProducerBatch> batches, CancellationToken cancellationToken)
+    {
+        BrokerConnection connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
+        if (settings.Acks == 0 && _lastConnection is not null && _lastConnection != connection) outcomes.OnReconnected(batches);
+        _lastConnection = connection;
+        return connection;
     }
 
     private void OnResponse(List<ProducerBatch> batches, ProduceResponse response)
