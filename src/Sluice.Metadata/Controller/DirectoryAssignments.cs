@@ -46,6 +46,10 @@ internal static class DirectoryAssignments
         if (view.Image.Topics.Find(topicId) is not { } topic) return ErrorCode.UnknownTopicId;
         if (topic.Partition(partitionId) is not { } partition) return ErrorCode.UnknownTopicOrPartition;
         if (!partition.Replicas.Contains(broker.Id)) return ErrorCode.NotLeaderOrFollower;
+
+        // The others may have left since the report was sent. Nobody can give the records back then, and the replica must lead again.
+        bool isLast = partition is { Isr: [], EligibleLeaderReplicas: [int last] } && last == broker.Id;
+        if (directory == ReplicaDirectories.Lost && isLast) return ErrorCode.None;
         bool isOnline = broker.HasOnlineDirectory(directory);
         var change = new PartitionChange(view, topic.Name, topic.Id, partitionId, partition)
         {

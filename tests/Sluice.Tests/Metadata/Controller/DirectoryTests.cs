@@ -100,6 +100,21 @@ public sealed class DirectoryTests
         Assert.False(harness.Image.Topics.Partition("alone", 0)!.HasLeader);
     }
 
+    [Fact]
+    public void The_last_eligible_replica_keeps_its_directory_when_it_is_reported_as_lost()
+    {
+        ControllerHarness harness = WithTwoDirectories();
+        Assign(harness, First);
+        harness.Heartbeat(2, fence: true);
+        harness.Heartbeat(1, fence: true);
+        Assert.Equal([1], harness.Image.Topics.Partition("t", 0)!.EligibleLeaderReplicas);
+
+        Assert.Equal(ErrorCode.None, Assign(harness, ReplicaDirectories.Lost));
+
+        harness.Heartbeat(1);
+        Assert.Equal(1, harness.Image.Topics.Partition("t", 0)!.Leader);
+    }
+
     private static ControllerHarness WithTwoDirectories()
     {
         var harness = new ControllerHarness();
