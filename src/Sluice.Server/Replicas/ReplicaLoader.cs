@@ -195,7 +195,10 @@ internal sealed class ReplicaLoader(
         if (isOnlyReplica && log.SizeBytes != other.SizeBytes) return log.SizeBytes > other.SizeBytes;
         Uuid? assigned = AssignedDirectory(log.Partition);
         if (other.Directory.Id == assigned) return false;
-        return log.Directory.Id == assigned || log.LogEndOffset > other.LogEndOffset;
+        if (log.Directory.Id == assigned) return true;
+
+        // A longer log of an earlier leader ends with records that were never committed.
+        return log.LatestEpoch == other.LatestEpoch ? log.LogEndOffset > other.LogEndOffset : log.LatestEpoch > other.LatestEpoch;
     }
 
     /// <summary>

@@ -95,6 +95,35 @@ public sealed class FailedDirectoryTests
         Assert.True(_cluster.RunUntil(() => State(0)!.Isr.Length == 3));
     }
 
+    [Fact]
+    public void Of_two_folders_that_the_controller_does_not_know_the_one_of_the_later_leader_is_kept()
+    {
+        SteppedCluster cluster = ClusterFixture.Run(3, settings: [("log.dirs", "/data,/more,/last")]);
+        cluster.Members[0].Connect().CreateTopic(Topic, partitions: 1, replicas: 2);
+        PartitionImage? Seen(SteppedMember member) => member.Broker!.View.Image.Topics.Find(Topic)?.Partitions[0];
+        Assert.True(cluster.RunUntil(() => cluster.Members.All(member => Seen(member) is not null)));
+        SteppedMember first = cluster.Members[Seen(cluster.Members[0])!.Leader - 1];
+        SteppedMember second = cluster.Members[Seen(first)!.Replicas[1] - 1];
+        Assert.True(cluster.RunUntil(() => Seen(first)!.DirectoryOf(first.Id) != ReplicaDirectories.Unassigned));
+        second.Process!.IsPaused = true;
+        for (int i = 0; i < 5; i++) Assert.Equal(0, first.Connect().Produce(Topic, 0, Batches.Of("uncommitted"), acks: 1).ErrorCode);
+        first.Kill();
+        first.Disk.Rename($"/data/{Topic}-0", "/old");
+        second.Process.IsPaused = false;
+        Assert.True(cluster.RunUntil(() => Seen(second)!.Leader == second.Id));
+        first.Start();
+        Assert.True(cluster.RunUntil(() => Seen(second)!.Isr.Length == 2));
+        Assert.Equal(0, second.Connect().Produce(Topic, 0, Batches.Of("kept")).ErrorCode);
+        first.Kill();
+        first.Disk.Rename("/old", $"/more/{Topic}-0");
+        first.Disk.Rename($"/data/{Topic}-0", $"/last/{Topic}-0");
+
+        first.Start();
+
+        ClusterFixture.WaitForBrokers(cluster);
+        Assert.Equal("/last", first.Broker!.View.Topics.Find(Topic)![0]!.Directory!.Path);
+    }
+
     /// <summary>Leaves the disks of a stopped broker as a move does that neither the controller nor a checkpoint knows of.</summary>
     private static void MoveToBrokenDisk(SteppedMember member)
     {
