@@ -8,18 +8,21 @@ using System.Runtime.Intrinsics.X86;
 namespace Sluice.Base;
 
 /// <summary>
-/// The checksum CRC-32C (Castagnoli). Long inputs use carry-less multiplication, which handles 256 bytes per step if the processor has
-/// VPCLMULQDQ, and 64 bytes with PCLMULQDQ. This is 5 or 1.5 times as fast as the crc32 instruction, which is used otherwise.
+/// The checksum CRC-32C (Castagnoli). Long inputs use carry-less multiplication, which handles 256 bytes per step with VPCLMULQDQ
+/// and AVX-512, 128 bytes with VPCLMULQDQ alone, and 64 bytes with PCLMULQDQ. Otherwise, the crc32 instruction is used, which is slower.
 /// </summary>
 public static class Crc32C
 {
     private const uint ReversedPolynomial = 0x82F63B78;
     private const int WideStep = 256;
+    private const int MediumStep = 128;
     private const int NarrowStep = 64;
 
     // To move 128 bits forward by D bits, multiply the low half by x^(D+31) and the high half by x^(D-33), modulo the polynomial.
     private static readonly Vector128<ulong> Fold2048 = FoldConstants(2048);
+    private static readonly Vector128<ulong> Fold1024 = FoldConstants(1024);
     private static readonly Vector128<ulong> Fold512 = FoldConstants(512);
+    private static readonly Vector128<ulong> Fold256 = FoldConstants(256);
     private static readonly Vector128<ulong> Fold128 = FoldConstants(128);
 
     /// <summary>Returns the checksum of the bytes.</summary>
@@ -31,6 +34,8 @@ public static class Crc32C
         uint state = ~crc;
         if (bytes.Length >= 2 * WideStep && Pclmulqdq.V512.IsSupported && Vector512.IsHardwareAccelerated)
             state = FoldWide(state, ref bytes);
+        else if (bytes.Length >= 2 * MediumStep && Pclmulqdq.V256.IsSupported)
+            state = FoldMedium(state, ref bytes);
         else if (bytes.Length >= 2 * NarrowStep && Pclmulqdq.IsSupported && Sse42.X64.IsSupported)
             state = FoldNarrow(state, ref bytes);
         return ~Scalar(state, bytes);
@@ -83,6 +88,30 @@ public static class Crc32C
         return (uint)crc;
     }
 
+    private static uint FoldMedium(uint state, ref ReadOnlySpan<byte> bytes)
+    {
+        ref byte source = ref MemoryMarshal.GetReference(bytes);
+        int steps = bytes.Length / MediumStep;
+        Vector256<ulong> by1024 = Vector256.Create(Fold1024);
+        Vector256<ulong> by256 = Vector256.Create(Fold256);
+        Vector256<ulong> a = Load256(ref source, 0) ^ Vector256.CreateScalar((ulong)state);
+        Vector256<ulong> b = Load256(ref source, 32);
+        Vector256<ulong> c = Load256(ref source, 64);
+        Vector256<ulong> d = Load256(ref source, 96);
+        for (int i = 1; i < steps; i++)
+        {
+            int at = i * MediumStep;
+            a = Fold(a, by1024) ^ Load256(ref source, at);
+            b = Fold(b, by1024) ^ Load256(ref source, at + 32);
+            c = Fold(c, by1024) ^ Load256(ref source, at + 64);
+            d = Fold(d, by1024) ^ Load256(ref source, at + 96);
+        }
+        d ^= Fold(Fold(Fold(a, by256) ^ b, by256) ^ c, by256);
+        bytes = bytes[(steps * MediumStep)..];
+        uint low = BitOperations.Crc32C(BitOperations.Crc32C(0u, d.GetElement(0)), d.GetElement(1));
+        return BitOperations.Crc32C(BitOperations.Crc32C(low, d.GetElement(2)), d.GetElement(3));
+    }
+
     private static uint FoldNarrow(uint state, ref ReadOnlySpan<byte> bytes)
     {
         ref byte source = ref MemoryMarshal.GetReference(bytes);
@@ -110,11 +139,18 @@ public static class Crc32C
         Pclmulqdq.V512.CarrylessMultiply(value, by, 0x00) ^ Pclmulqdq.V512.CarrylessMultiply(value, by, 0x11);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<ulong> Fold(Vector256<ulong> value, Vector256<ulong> by) =>
+        Pclmulqdq.V256.CarrylessMultiply(value, by, 0x00) ^ Pclmulqdq.V256.CarrylessMultiply(value, by, 0x11);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector128<ulong> Fold(Vector128<ulong> value, Vector128<ulong> by) =>
         Pclmulqdq.CarrylessMultiply(value, by, 0x00) ^ Pclmulqdq.CarrylessMultiply(value, by, 0x11);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector512<ulong> Load512(ref byte source, int at) => Vector512.LoadUnsafe(ref source, (nuint)at).AsUInt64();
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<ulong> Load256(ref byte source, int at) => Vector256.LoadUnsafe(ref source, (nuint)at).AsUInt64();
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector128<ulong> Load128(ref byte source, int at) => Vector128.LoadUnsafe(ref source, (nuint)at).AsUInt64();
