@@ -94,7 +94,7 @@ internal sealed class FetchedRecords : IDisposable
     {
         _plain ??= new BoundedBuffer(MaxPlainBytes);
         _plain.Clear();
-        if (Codecs.Decompress(_header.Codec, payload, _plain) != CodecStatus.Ok)
+        if (Codecs.DecompressAccepted(_header.Codec, payload, _plain) != CodecStatus.Ok)
             throw ConsumeErrors.Corrupt(Partition.Id, in _header, $"it can't be decompressed ({_header.Codec})");
     }
 }

@@ -15,10 +15,17 @@ public static class Codecs
         CompressionType.None => into.TryWrite(source) ? CodecStatus.Ok : CodecStatus.TooLarge,
         CompressionType.Gzip => GzipCodec.Decompress(source, into),
         CompressionType.Snappy => SnappyCodec.Decompress(source, into),
-        CompressionType.Lz4 => Lz4Codec.Decompress(source, into),
+        CompressionType.Lz4 => Lz4Codec.Decompress(source, into, isStrict: true),
         CompressionType.Zstd => ZstdCodec.Decompress(source, into),
         _ => CodecStatus.Unsupported,
     };
+
+    /// <summary>
+    /// Decompresses what a broker has accepted. An LZ4 match without a distance is not refused, as in liblz4, because the search for it
+    /// costs a quarter of a consumer's time.
+    /// </summary>
+    public static CodecStatus DecompressAccepted(CompressionType codec, ReadOnlySpan<byte> source, BoundedBuffer into) =>
+        codec == CompressionType.Lz4 ? Lz4Codec.Decompress(source, into, isStrict: false) : Decompress(codec, source, into);
 
     /// <summary>
     /// Returns false for data that decompresses without an error, but stops Java consumers. Only new batches are checked: those that are

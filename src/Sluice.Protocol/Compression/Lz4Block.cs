@@ -32,9 +32,10 @@ internal static class Lz4Block
 
     /// <summary>
     /// Appends the decompressed block, which is not larger than <paramref name="maxSize"/>. Its matches may refer to bytes of the buffer
-    /// from <paramref name="historyStart"/> on.
+    /// from <paramref name="historyStart"/> on. A match without a distance is refused only if <paramref name="isStrict"/> is true, but it
+    /// never shows what the buffer held before.
     /// </summary>
-    public static CodecStatus Decompress(ReadOnlySpan<byte> block, int maxSize, int historyStart, BoundedBuffer into)
+    public static CodecStatus Decompress(ReadOnlySpan<byte> block, int maxSize, int historyStart, BoundedBuffer into, bool isStrict)
     {
         // K4os reports an error for a block without content.
         if (block is [< 0x10]) return CodecStatus.Ok;
@@ -43,10 +44,12 @@ internal static class Lz4Block
         int room = (int)Math.Min(needed, into.Limit - into.Length);
         into.TryReserve(room);
         ReadOnlySpan<byte> history = into.Written[Math.Max(historyStart, into.Length - MaxDistance)..];
+        bool mayLackDistance = block.IndexOf("\0\0"u8) >= 0;
+        if (mayLackDistance && !isStrict) into.Free[..room].Clear();
         int size = LZ4Codec.Decode(block, into.Free[..room], history);
         // K4os doesn't tell whether the block is damaged or the room too small.
         if (size < 0) return room < needed ? CodecStatus.TooLarge : CodecStatus.Malformed;
-        if (HasMatchWithoutDistance(block)) return CodecStatus.Malformed;
+        if (mayLackDistance && isStrict && HasMatchWithoutDistance(block)) return CodecStatus.Malformed;
         into.Advance(size);
         return CodecStatus.Ok;
     }
@@ -57,8 +60,6 @@ internal static class Lz4Block
     /// </summary>
     private static bool HasMatchWithoutDistance(ReadOnlySpan<byte> block)
     {
-        // Most blocks are done here, without a look at their sequences.
-        if (block.IndexOf("\0\0"u8) < 0) return false;
         int at = 0;
         while (true)
         {

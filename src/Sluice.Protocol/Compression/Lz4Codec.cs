@@ -22,7 +22,7 @@ internal static class Lz4Codec
 
     private static ReadOnlySpan<byte> WrittenHeader => [0x04, 0x22, 0x4D, 0x18, 0x60, 0x40, 0x82];
 
-    public static CodecStatus Decompress(ReadOnlySpan<byte> source, BoundedBuffer into)
+    public static CodecStatus Decompress(ReadOnlySpan<byte> source, BoundedBuffer into, bool isStrict)
     {
         if (source.IsEmpty) return CodecStatus.Malformed;
         while (!source.IsEmpty)
@@ -37,7 +37,7 @@ internal static class Lz4Codec
                 continue;
             }
             if (magic != Magic) return CodecStatus.Malformed;
-            CodecStatus status = DecompressFrame(ref source, into);
+            CodecStatus status = DecompressFrame(ref source, into, isStrict);
             if (status != CodecStatus.Ok) return status;
         }
         return CodecStatus.Ok;
@@ -86,7 +86,7 @@ internal static class Lz4Codec
         return false;
     }
 
-    private static CodecStatus DecompressFrame(ref ReadOnlySpan<byte> source, BoundedBuffer into)
+    private static CodecStatus DecompressFrame(ref ReadOnlySpan<byte> source, BoundedBuffer into, bool isStrict)
     {
         if (!Lz4FrameHeader.TryRead(ref source, out Lz4FrameHeader header)) return CodecStatus.Malformed;
         int frameStart = into.Length;
@@ -105,7 +105,7 @@ internal static class Lz4Codec
             if (header.HasBlockChecksums && !TryMatchChecksum(ref source, block)) return CodecStatus.Malformed;
             CodecStatus status = (sizeField & UncompressedFlag) != 0
                 ? into.TryWrite(block) ? CodecStatus.Ok : CodecStatus.TooLarge
-                : Lz4Block.Decompress(block, header.MaxBlockSize, header.IsIndependent ? into.Length : frameStart, into);
+                : Lz4Block.Decompress(block, header.MaxBlockSize, header.IsIndependent ? into.Length : frameStart, into, isStrict);
             if (status != CodecStatus.Ok) return status;
         }
         ReadOnlySpan<byte> content = into.Written[frameStart..];

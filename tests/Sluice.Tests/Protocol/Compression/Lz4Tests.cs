@@ -37,6 +37,17 @@ public class Lz4Tests
     }
 
     [Fact]
+    public void A_consumer_never_sees_old_bytes_of_its_buffer_in_a_match_without_a_distance()
+    {
+        using var into = new BoundedBuffer(1000);
+        Assert.True(into.TryWrite(Enumerable.Repeat((byte)'#', 1000).ToArray()));
+        into.Clear();
+        byte[] block = [0x1F, (byte)'a', 0, 0, 200, 0xC0, .. "last literal"u8];
+        Assert.Equal(CodecStatus.Ok, Codecs.DecompressAccepted(CompressionType.Lz4, Frame(0x60, [], [1], block), into));
+        Assert.False(into.Written.Contains((byte)'#'));
+    }
+
+    [Fact]
     public void Zeros_among_the_literals_are_not_taken_for_a_distance()
     {
         byte[] plain = [.. Enumerable.Range(0, 5000).Select(i => (byte)(i % 7 == 0 ? i / 7 : 0))];
