@@ -47,7 +47,7 @@ internal sealed class ScriptedBrokers(Func<string, ApiKey, IMessage?> respond)
         ],
     };
 
-    private sealed class Connection : Stream
+    private sealed class Connection : ConnectionStream
     {
         private readonly string _host;
         private readonly ScriptedBrokers _brokers;
@@ -59,16 +59,6 @@ internal sealed class ScriptedBrokers(Func<string, ApiKey, IMessage?> respond)
             (_host, _brokers) = (host, brokers);
             _received = _responses.Reader.AsStream();
         }
-
-        public override bool CanRead => true;
-
-        public override bool CanWrite => true;
-
-        public override bool CanSeek => false;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
             _received.ReadAsync(buffer, cancellationToken);
@@ -92,18 +82,6 @@ internal sealed class ScriptedBrokers(Func<string, ApiKey, IMessage?> respond)
             writer.PatchInt32(0, writer.Length - sizeof(int));
             await _responses.Writer.WriteAsync(writer.Written.ToArray(), cancellationToken);
         }
-
-        public override void Flush()
-        {
-        }
-
-        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
-
-        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
         protected override void Dispose(bool disposing)
         {

@@ -4,22 +4,12 @@ using System.Threading.Channels;
 namespace Sluice.Tests.Client.Connections;
 
 /// <summary>A connection whose other end is the test. It isn't well-behaved: a read goes on when the stream is closed.</summary>
-internal sealed class ServerEnd : Stream
+internal sealed class ServerEnd : ConnectionStream
 {
     private readonly Channel<byte[]> _sent = Channel.CreateUnbounded<byte[]>();
     private readonly CancellationTokenSource _closed = new();
     private ReadOnlyMemory<byte> _rest;
     private int _readCount;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     /// <summary>How often the client has begun to read. It does that again when it has handled what came before.</summary>
     public int ReadCount => Volatile.Read(ref _readCount);
@@ -59,18 +49,6 @@ internal sealed class ServerEnd : Stream
         if (WriteFailure is not null) throw WriteFailure;
         if (IsFull) await Task.Delay(Timeout.InfiniteTimeSpan, _closed.Token);
     }
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

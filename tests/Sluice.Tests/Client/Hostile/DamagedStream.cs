@@ -5,7 +5,7 @@ using Sluice.Protocol;
 namespace Sluice.Tests.Client.Hostile;
 
 /// <summary>A connection to a broker whose responses are damaged on their way, and take a moment.</summary>
-internal sealed class DamagedStream(Stream broker, Damage damage, VirtualClock clock) : Stream
+internal sealed class DamagedStream(Stream broker, Damage damage, VirtualClock clock) : ConnectionStream
 {
     private static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(5);
 
@@ -15,16 +15,6 @@ internal sealed class DamagedStream(Stream broker, Damage damage, VirtualClock c
     private readonly ConcurrentQueue<(ApiKey Key, short Version)> _requests = new();
     private ReadOnlyMemory<byte> _rest;
     private int _unwritten; // of the request that the client is writing
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -54,18 +44,6 @@ internal sealed class DamagedStream(Stream broker, Damage damage, VirtualClock c
         _unwritten -= bytes.Length;
         return broker.WriteAsync(buffer, cancellationToken);
     }
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

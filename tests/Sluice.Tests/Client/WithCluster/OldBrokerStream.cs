@@ -7,7 +7,7 @@ using Sluice.Protocol.Wire;
 namespace Sluice.Tests.Client.WithCluster;
 
 /// <summary>A connection to a broker that offers only the versions of Apache Kafka 2.1. It responds to ApiVersions itself.</summary>
-internal sealed class OldBrokerStream(Stream broker) : Stream
+internal sealed class OldBrokerStream(Stream broker) : ConnectionStream
 {
     private static readonly Dictionary<ApiKey, short> HighestVersions = new()
     {
@@ -36,16 +36,6 @@ internal sealed class OldBrokerStream(Stream broker) : Stream
 
     private readonly Channel<byte[]> _ownResponses = Channel.CreateUnbounded<byte[]>();
     private bool _hasToldVersions;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -77,16 +67,6 @@ internal sealed class OldBrokerStream(Stream broker) : Stream
         if (_hasToldVersions) _ownResponses.Writer.Complete();
         return default;
     }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Flush() => broker.Flush();
 
     protected override void Dispose(bool disposing)
     {
