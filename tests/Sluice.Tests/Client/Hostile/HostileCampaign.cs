@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using Sluice.Tests.Client.Consuming.Groups;
 using Xunit;
 
@@ -15,12 +16,15 @@ public sealed class Alone;
 [Collection(nameof(Alone))]
 public class HostileCampaign
 {
-    private const int Runs = 15;
     private const int MostTimers = 20_000;
     private const int MostConnections = 1000;
     private const int MostKeptBytes = 256 << 20;
     private const long MostUsedBytes = 1L << 30;
 
+    /// <summary><c>./campaign hostile</c> sets more runs and another first seed.</summary>
+    private static readonly int Runs = Read("SLUICE_HOSTILE_ROUNDS", 15);
+
+    private static readonly int FirstSeed = Read("SLUICE_HOSTILE_SEED", 1);
     private static readonly TimeSpan LongestRun = TimeSpan.FromMinutes(5);
 
     [Fact]
@@ -54,6 +58,7 @@ public class HostileCampaign
         var config = new ConsumerConfig { GroupId = group };
         config.Set("auto.offset.reset", "earliest");
         config.Set("group.protocol", protocol);
+        config.Set("check.crcs", group is null ? "false" : "true"); // otherwise damage would never reach the codecs
         await using IConsumer<string, string> consumer = kafka.CreateConsumer<string, string>(config);
         if (group is not null) consumer.Subscribe("t");
         else consumer.Assign(new TopicPartitionOffset("t", 0, Offset.Beginning), new TopicPartitionOffset("t", 1, 5));
@@ -97,7 +102,7 @@ public class HostileCampaign
         TaskScheduler.UnobservedTaskException += observe;
         try
         {
-            for (int seed = 1; seed <= Runs; seed++)
+            for (int seed = FirstSeed; seed < FirstSeed + Runs; seed++)
             {
                 await RunAsync(seed, use);
                 Assert.True(GC.GetTotalMemory(forceFullCollection: false) - before < MostUsedBytes, $"Seed {seed} takes too much memory.");
@@ -145,4 +150,7 @@ public class HostileCampaign
         foreach (string name in (string[])["request.timeout.ms", "socket.connection.setup.timeout.ms"]) config.Set(name, "2000");
         return config;
     }
+
+    private static int Read(string variable, int otherwise) =>
+        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out int value) ? value : otherwise;
 }

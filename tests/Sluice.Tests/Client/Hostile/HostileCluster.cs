@@ -1,4 +1,5 @@
 using Sluice.Protocol;
+using Sluice.Protocol.Compression;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
 using Sluice.Protocol.Wire;
@@ -100,7 +101,9 @@ internal sealed class HostileCluster
 
     private static byte[] CreateBatch(long offset)
     {
-        using var builder = new RecordBatchBuilder(new RecordBatchSettings { BaseOffset = offset, PartitionLeaderEpoch = 0 });
+        CompressionType[] codecs = Enum.GetValues<CompressionType>();
+        using var builder = new RecordBatchBuilder(
+            new RecordBatchSettings { BaseOffset = offset, PartitionLeaderEpoch = 0, Codec = codecs[offset % codecs.Length] });
         for (int i = 0; i < RecordsPerBatch; i++) builder.Append(1_700_000_000_000, "key"u8.ToArray(), "value"u8.ToArray());
         return builder.Build();
     }
