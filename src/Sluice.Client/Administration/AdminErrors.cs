@@ -28,6 +28,11 @@ internal static class AdminErrors
         return error == ErrorCode.None ? null : Refused(action, error, message, error.IsRetriable() && !isFinal);
     }
 
+    /// <summary>Returns why a member was not removed, or null if it was.</summary>
+    public static Error? OfMember(string group, string member, short code) => (ErrorCode)code == ErrorCode.UnknownMemberId
+        ? new Error(ErrorCode.UnknownMemberId, "SLU4014", $"The group \"{group}\" has no member {member}. It may have left already.")
+        : OfBroker($"remove the member {member} of the group \"{group}\"", code);
+
     /// <summary>Throws if the response has an error.</summary>
     public static void ThrowIfAny(this Error? error)
     {
@@ -93,8 +98,8 @@ internal static class AdminErrors
             "SLU4008",
             $"{operation} did not succeed within {limit.TotalSeconds:0.#} s (default.api.timeout.ms). "
                 + (last is null ? "No broker has responded."
-                    : attempts == 1 ? last.Message
-                    : $"The last of {attempts} attempts failed: {last.Message}"),
+                    : attempts == 1 ? last.Error.Reason
+                    : $"The last of {attempts} attempts failed: {last.Error.Reason}"),
             IsRetriable: true),
         last)
     {

@@ -29,7 +29,9 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
         catch (Exception failure) when (failure is not OperationCanceledException)
 #pragma warning restore CA1031
         {
-            throw ClientErrors.CannotConnect(address, failure);
+            throw runtime.Settings.BootstrapServers.Contains(address)
+                ? ClientErrors.CannotConnect(address, failure)
+                : ClientErrors.CannotConnectToAdvertised(address, failure);
         }
         var connection = new BrokerConnection(stream, address, runtime.Time) { WriteTimeout = runtime.Settings.RequestTimeout };
         try

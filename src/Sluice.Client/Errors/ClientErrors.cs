@@ -7,7 +7,16 @@ namespace Sluice;
 internal static class ClientErrors
 {
     public static KafkaException CannotConnect(BrokerAddress address, Exception cause) => new(
-        new Error(ErrorCode.NetworkException, "SLU1001", $"Cannot connect to {address}: {cause.Message}", IsRetriable: true), cause);
+        new Error(ErrorCode.NetworkException, "SLU1001", $"Cannot connect to {address}: {Describe(cause)}", IsRetriable: true), cause);
+
+    public static KafkaException CannotConnectToAdvertised(BrokerAddress address, Exception cause) => new(
+        new Error(
+            ErrorCode.NetworkException,
+            "SLU1004",
+            $"The cluster tells clients to use {address}, but this one cannot connect to it: {Describe(cause)} If that broker is running, "
+                + "set its advertised.listeners to an address that this host can reach.",
+            IsRetriable: true),
+        cause);
 
     public static KafkaException ConnectTimedOut(BrokerAddress address, TimeSpan limit) => new(new Error(
         ErrorCode.NetworkException,
@@ -16,14 +25,17 @@ internal static class ClientErrors
         IsRetriable: true));
 
     public static KafkaException ConnectionLost(BrokerAddress address, Exception cause) => new(
-        new Error(ErrorCode.NetworkException, "SLU1003", $"The connection to {address} was lost: {cause.Message}", IsRetriable: true),
+        new Error(ErrorCode.NetworkException, "SLU1003", $"The connection to {address} was lost: {Describe(cause)}", IsRetriable: true),
         cause);
 
     public static KafkaException ConnectionClosed(BrokerAddress address) => new(
         new Error(ErrorCode.NetworkException, "SLU1005", $"The connection to {address} was closed by this client.", IsRetriable: true));
 
     public static KafkaException RequestTimedOut(BrokerAddress address) => new(new Error(
-        ErrorCode.RequestTimedOut, "SLU1006", $"{address} did not respond in time (request.timeout.ms).", IsRetriable: true));
+        ErrorCode.RequestTimedOut,
+        "SLU1006",
+        $"{address} did not respond in time. Check that the broker isn't overloaded or cut off, or raise request.timeout.ms.",
+        IsRetriable: true));
 
     public static KafkaException InvalidResponse(BrokerAddress address, ApiKey key, Exception cause) => new(
         new Error(
@@ -38,7 +50,10 @@ internal static class ClientErrors
         cause);
 
     public static KafkaException UnsupportedApi(BrokerAddress address, ApiKey key) => new(new Error(
-        ErrorCode.UnsupportedVersion, "SLU1009", $"The broker at {address} has no version of {key} that this client supports."));
+        ErrorCode.UnsupportedVersion,
+        "SLU1009",
+        $"The broker at {address} has no version of {key} that this client supports. Check that this is the port of a broker, not of a "
+            + "controller, or upgrade the broker."));
 
     public static BrokerUnreachableException Unreachable(IReadOnlyDictionary<string, string> attempts) => new(new Error(
         ErrorCode.NetworkException,
@@ -59,9 +74,18 @@ internal static class ClientErrors
         cause);
 
     public static KafkaException UnusableTopic(string topic, ErrorCode code) => new(
-        new Error(code, "SLU2005", $"The topic \"{topic}\" can't be used: {code.KafkaName()}. {code.Message()}"));
+        new Error(code, "SLU2005", $"The topic \"{topic}\" can't be used: {code.KafkaName()}. {code.Message()}{Advise(code)}"));
 
     /// <summary>An error code in a response that has no message of its own.</summary>
     public static KafkaException Refused(BrokerAddress address, ApiKey key, ErrorCode code) => new(
         new Error(code, "SLU1010", $"{address} refused {key}: {code.KafkaName()}. {code.Message()}", code.IsRetriable()));
+
+    private static string Describe(Exception cause) => $"{((cause as KafkaException)?.Error.Reason ?? cause.Message).TrimEnd('.')}.";
+
+    private static string Advise(ErrorCode code) => code switch
+    {
+        ErrorCode.InvalidTopicException => " A name has up to 249 letters, digits, dots, underscores and hyphens.",
+        ErrorCode.TopicAuthorizationFailed => " Grant Describe for the topic, and Read or Write.",
+        _ => "",
+    };
 }

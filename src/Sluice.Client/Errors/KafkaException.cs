@@ -4,7 +4,7 @@ namespace Sluice;
 /// The base of everything that the client throws, except <see cref="OperationCanceledException"/>, which is thrown only for the caller's
 /// own token, <c>ConfigException</c>, <see cref="ArgumentException"/> and <see cref="ObjectDisposedException"/>.
 /// </summary>
-public class KafkaException(Error error, Exception? innerException = null) : Exception(error.Reason, innerException)
+public class KafkaException(Error error, Exception? innerException = null) : Exception($"{error.Id} {error.Reason}", innerException)
 {
     public Error Error => error;
 

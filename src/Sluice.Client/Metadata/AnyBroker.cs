@@ -24,7 +24,7 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
             }
             catch (KafkaException failure) when (failure.IsRetriable)
             {
-                failures[address.ToString()] = failure.Message;
+                failures[address.ToString()] = failure.Error.Reason;
             }
             catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)
             {

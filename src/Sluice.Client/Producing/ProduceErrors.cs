@@ -58,7 +58,7 @@ internal static class ProduceErrors
     };
 
     public static DeliveryFailedException DeliveryFailed(long count, IReadOnlyList<ProduceException> first) => new(new Error(
-        first[0].Error.Code, "SLU2017", $"{count:N0} records were not delivered. The first failure: {first[0].Message}"))
+        first[0].Error.Code, "SLU2017", $"{count:N0} records were not delivered. The first failure: {first[0].Error.Reason}"))
     {
         FailedCount = count,
         First = first,

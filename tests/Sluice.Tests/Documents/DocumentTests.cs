@@ -34,6 +34,19 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
+    public void The_page_of_errors_lists_the_ids_of_the_source()
+    {
+        string[] used = FindIds(Repository.Files.Where(static file => file.StartsWith("src/", StringComparison.Ordinal)
+            && file.EndsWith(".cs", StringComparison.Ordinal)));
+        string[] listed = FindIds(["docs/errors.md"]);
+        Tidy.NoneOf("ids that docs/errors.md doesn't list", used.Except(listed));
+        Tidy.NoneOf("ids in docs/errors.md that are not used", listed.Except(used));
+
+        static string[] FindIds(IEnumerable<string> files) =>
+            [.. files.SelectMany(ReadLines).SelectMany(static line => ErrorId().Matches(line)).Select(static id => id.Value)];
+    }
+
+    [Fact]
     public void A_mistake_is_reported_with_its_line_even_if_a_block_continues_another()
     {
         string[] page =
@@ -56,4 +69,7 @@ public sealed partial class DocumentTests
     /// <summary>A link without a scheme. What follows a <c>#</c> names a heading.</summary>
     [GeneratedRegex(@"\]\(([^):#]+)(#[^)]*)?\)")]
     private static partial Regex FileLink();
+
+    [GeneratedRegex(@"SLU\d{4}")]
+    private static partial Regex ErrorId();
 }

@@ -54,7 +54,7 @@ public class ConfigNamesTests
     {
         var failed = new AdminResult<string, string>("item", "value", new Error(ErrorCode.InvalidConfig, "SLU4001", "Wrong."));
         Assert.Null(failed.Value);
-        Assert.Equal("Wrong.", Assert.Throws<KafkaException>(failed.EnsureSuccess).Message);
+        Assert.Equal("SLU4001 Wrong.", Assert.Throws<KafkaException>(failed.EnsureSuccess).Message);
         Assert.Equal("value", new AdminResult<string, string>("item", "value").EnsureSuccess());
     }
 }

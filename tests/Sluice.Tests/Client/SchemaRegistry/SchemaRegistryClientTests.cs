@@ -75,8 +75,8 @@ public sealed class SchemaRegistryClientTests
         _registry.Answer(Request, """{"error_code":409,"message":"The type of id changed."}""", HttpStatusCode.Conflict);
         var failure = await Assert.ThrowsAsync<SchemaRegistryException>(() => _registry.Connect().RegisterAsync("orders-value", Schema));
         Assert.Equal(
-            "Cannot register a schema of \"orders-value\": The type of id changed (409 from registry:8081). Make the schema compatible, or "
-                + "change the compatibility level of the subject.",
+            "SLU7006 Cannot register a schema of \"orders-value\": The type of id changed (409 from registry:8081). Make the schema "
+                + "compatible, or change the compatibility level of the subject.",
             failure.Message);
         Assert.Equal("orders-value", failure.Subject);
         Assert.Equal(HttpStatusCode.Conflict, failure.StatusCode);
