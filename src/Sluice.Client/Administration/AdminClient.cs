@@ -141,6 +141,10 @@ internal sealed class AdminClient : IAdminClient
     public Task<IReadOnlyList<AdminResult<string>>> DeleteGroupsAsync(IEnumerable<string> groups, CancellationToken cancellationToken) =>
         _groups.DeleteGroupsAsync(groups, cancellationToken);
 
+    public Task<IReadOnlyList<AdminResult<string>>> RemoveGroupMembersAsync(
+        string group, IEnumerable<GroupMember> members, CancellationToken cancellationToken) =>
+        _groups.RemoveGroupMembersAsync(group, members, cancellationToken);
+
     public Task<IReadOnlyList<TopicPartitionOffset>> ListGroupOffsetsAsync(
         string group, IEnumerable<TopicPartition>? partitions, CancellationToken cancellationToken) =>
         _offsets.ListGroupOffsetsAsync(group, partitions, cancellationToken);

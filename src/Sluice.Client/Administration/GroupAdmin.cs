@@ -42,6 +42,32 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
         return calls.RunForEachAsync(groups, (open, token) => DeleteAsync(open, unanswered, token), cancellationToken);
     }
 
+    public Task<IReadOnlyList<AdminResult<string>>> RemoveGroupMembersAsync(
+        string group, IEnumerable<GroupMember> members, CancellationToken cancellationToken)
+    {
+        Dictionary<string, GroupMember> byId = members.DistinctBy(static one => one.Id).ToDictionary(static one => one.Id);
+        var unanswered = new UnansweredRequests();
+        return calls.RunForEachAsync<string, AdminResult<string>>(byId.Keys, RemoveAsync, cancellationToken);
+
+        async Task<IEnumerable<AdminResult<string>>> RemoveAsync(IReadOnlyList<string> ids, CancellationToken token)
+        {
+            var request = new LeaveGroupRequest
+            {
+                GroupId = group,
+                Members = [.. ids.Select(id => new LeaveGroupRequestMember { MemberId = id, GroupInstanceId = byId[id].InstanceId })],
+            };
+            BrokerNode coordinator = (await requests.FindCoordinatorsAsync([group], token).ConfigureAwait(false)).Single();
+            var response = await requests.SendAsync<LeaveGroupResponse>(
+                coordinator, ApiKey.LeaveGroup, _ => unanswered.Send(request), token).ConfigureAwait(false);
+            unanswered.Receive();
+            AdminErrors.OfBroker($"remove members of the group \"{group}\"", response.ErrorCode).ThrowIfAny();
+
+            // The results are in the order of the request. Kafka doesn't repeat the ids of all kinds of members.
+            return ids.Zip(response.Members, (id, one) => new AdminResult<string>(id, AdminErrors.OfMember(
+                group, id, unanswered.Forgive(one.ErrorCode, ErrorCode.UnknownMemberId))));
+        }
+    }
+
     private async Task<IEnumerable<GroupListing>> ListAsync(BrokerNode broker, CancellationToken cancellationToken)
     {
         var response = await requests.SendAsync<ListGroupsResponse>(broker, ApiKey.ListGroups, new ListGroupsRequest(), cancellationToken)

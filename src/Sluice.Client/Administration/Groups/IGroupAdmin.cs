@@ -17,6 +17,17 @@ public interface IGroupAdmin
     /// <summary>Deletes groups with their offsets. They must not have members.</summary>
     Task<IReadOnlyList<AdminResult<string>>> DeleteGroupsAsync(IEnumerable<string> groups, CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Removes members from a group, so that others get their partitions before their sessions are over. This is for static members that
+    /// will not come back: a member that still runs joins again. It needs Kafka 2.4.
+    /// </summary>
+    /// <param name="group">The group.</param>
+    /// <param name="members">The members, as <see cref="DescribeGroupAsync"/> returns them.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    /// <returns>A result for the <see cref="GroupMember.Id"/> of each member.</returns>
+    Task<IReadOnlyList<AdminResult<string>>> RemoveGroupMembersAsync(
+        string group, IEnumerable<GroupMember> members, CancellationToken cancellationToken = default);
+
     /// <summary>Returns the committed offsets of a group, sorted by partition. Partitions without one are left out.</summary>
     /// <param name="group">The group.</param>
     /// <param name="partitions">The partitions, or null for all that have an offset.</param>

@@ -18,10 +18,8 @@ public sealed class AdministrationTests : ClusterTest
         Assert.Contains(target, await Admin.ListConfigTargetsAsync(ConfigTargetType.Topic, Token));
 
         // The broker learns of a change a moment after the controller has confirmed it.
-        async Task WaitForAsync(string policy)
-        {
-            while ((await Admin.DescribeConfigAsync(target, Token))["cleanup.policy"].Value != policy) await Task.Yield();
-        }
+        Task WaitForAsync(string policy) =>
+            WaitUntilAsync(async () => (await Admin.DescribeConfigAsync(target, Token))["cleanup.policy"].Value == policy);
     }
 
     [Fact]
@@ -78,6 +76,35 @@ public sealed class AdministrationTests : ClusterTest
         var levels = new Dictionary<string, short> { ["group.version"] = 0 };
         await Assert.ThrowsAnyAsync<KafkaException>(() => Admin.UpdateFeaturesAsync(levels, cancellationToken: Token));
         await Admin.UpdateFeaturesAsync(levels, FeatureChange.SafeDowngrade, cancellationToken: Token);
-        while ((await Admin.DescribeFeaturesAsync(Token)).Features["group.version"].Current != 0) await Task.Yield();
+        await WaitUntilAsync(async () => (await Admin.DescribeFeaturesAsync(Token)).Features["group.version"].Current == 0);
+    }
+
+    [Theory]
+    [InlineData(GroupProtocol.Classic)]
+    [InlineData(GroupProtocol.Consumer)]
+    public async Task A_static_member_that_does_not_come_back_can_be_removed(GroupProtocol protocol)
+    {
+        await WriteAsync("a");
+        var config = new ConsumerConfig
+        {
+            GroupId = "g", GroupInstanceId = "first", GroupProtocol = protocol, AutoOffsetReset = AutoOffsetReset.Earliest,
+        };
+        await using (IConsumer<string, string> consumer = Kafka.CreateConsumer<string, string>(config))
+        {
+            consumer.Subscribe(Topic);
+            await ReadOneAsync(consumer);
+        }
+        GroupMember member = Assert.Single((await Admin.DescribeGroupAsync("g", Token)).Members);
+
+        (await Admin.RemoveGroupMembersAsync("g", [member], Token))[0].EnsureSuccess();
+
+        Assert.Empty((await Admin.DescribeGroupAsync("g", Token)).Members);
+        Assert.Equal("SLU4014", (await Admin.RemoveGroupMembersAsync("g", [member], Token))[0].Error?.Id);
+    }
+
+    private static async Task WaitUntilAsync(Func<Task<bool>> condition)
+    {
+        long start = TimeProvider.System.GetTimestamp();
+        while (!await condition()) Assert.True(TimeProvider.System.GetElapsedTime(start) < Patience, "The change never arrived.");
     }
 }
