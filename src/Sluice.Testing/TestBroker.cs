@@ -113,7 +113,7 @@ public sealed class TestBroker
         _failure = null;
         if (!Disk.Memory.DirectoryExists(_settings.Disk.MetadataLogDir)) Format();
         var process = new SteppingProcess(_cluster.Thread.Scheduler);
-        var seams = new NodeSeams(Disk.Memory, _cluster.Network.Host(HostOf(Id)), process, new SystemRandom(), _loggers)
+        var seams = new NodeSeams(Disk.Memory, _cluster.Network.Memory.Host(Host), process, new SystemRandom(), _loggers)
         {
             LoopLimit = 1,
             MemoryBytes = MemoryBytes,
@@ -138,6 +138,8 @@ public sealed class TestBroker
         EndProcess();
         Disk.Memory.Kill();
     }
+
+    internal string Host => HostOf(Id);
 
     private SteppingProcess Process => _process ?? throw new InvalidOperationException($"Broker {Id} isn't running.");
 
@@ -168,7 +170,7 @@ public sealed class TestBroker
     private void EndProcess()
     {
         _process?.Kill();
-        _cluster.Network.Host(HostOf(Id)).CloseAll();
+        _cluster.Network.Memory.Host(Host).CloseAll();
         _process = null;
         _isStopping = false;
         _node = null;
@@ -192,7 +194,7 @@ public sealed class TestBroker
 
     private BrokerSettings ReadSettings()
     {
-        string host = HostOf(Id);
+        string host = Host;
         string controller = IsController ? $",CONTROLLER://{host}:{ControllerPort}" : "";
         string replicas = Math.Min(3, _cluster.Options.Brokers).ToString(CultureInfo.InvariantCulture);
         (string Name, string Value)[] settings =

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Sluice.Base.Transports;
-using Sluice.Base.Transports.Memory;
 
 namespace Sluice.Testing;
 
@@ -12,7 +11,6 @@ namespace Sluice.Testing;
 /// <example><code>await using TestCluster cluster = await TestCluster.StartAsync();</code></example>
 public sealed class TestCluster : IAsyncDisposable
 {
-    private const string ClientHost = "clients";
     private const int Controllers = 3;
     private const int TurnsOfClients = 8;
     private const int MaxTopicChars = 200;
@@ -37,6 +35,7 @@ public sealed class TestCluster : IAsyncDisposable
         Options = options;
         _gate = gate;
         Faults = new FaultPlan(_clock);
+        Network = new TestNetwork(this);
         ControllerIds = [.. Enumerable.Range(1, options.Brokers < Controllers ? 1 : Controllers)];
         Thread = new ClusterThread(_clock, Carry, EndAll);
         Brokers = [.. Enumerable.Range(1, options.Brokers).Select(id => new TestBroker(this, id))];
@@ -50,6 +49,9 @@ public sealed class TestCluster : IAsyncDisposable
 
     /// <summary>What goes wrong with requests.</summary>
     public FaultPlan Faults { get; }
+
+    /// <summary>What goes wrong with the links between brokers and clients.</summary>
+    public TestNetwork Network { get; }
 
     /// <summary>
     /// The clock of the cluster. Give it to the code under test, so that <see cref="AdvanceAsync"/> moves both.
@@ -65,8 +67,6 @@ public sealed class TestCluster : IAsyncDisposable
     internal TestClusterOptions Options { get; }
 
     internal ClusterThread Thread { get; }
-
-    internal MemoryNetwork Network { get; } = new();
 
     internal IReadOnlyList<int> ControllerIds { get; }
 
@@ -108,6 +108,13 @@ public sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Returns a view of a group of consumers.</summary>
     public TestGroup Group(string name) => new(this, name);
+
+    /// <summary>Returns the node that is the active controller, for example to kill it.</summary>
+    public async Task<TestBroker> GetControllerAsync(CancellationToken cancellationToken = default) =>
+        Brokers[(await Client.Admin.DescribeMetadataQuorumAsync(cancellationToken).ConfigureAwait(false)).LeaderId - 1];
+
+    /// <summary>Describes the brokers, topics and groups, for the output of a test that has failed.</summary>
+    public Task<string> DumpAsync(CancellationToken cancellationToken = default) => ClusterDump.WriteAsync(this, cancellationToken);
 
     /// <summary>Creates a topic that no other test uses, and returns its name.</summary>
     public async Task<string> NewTopicAsync(int partitions = 1, [CallerMemberName] string test = "")
@@ -200,7 +207,7 @@ public sealed class TestCluster : IAsyncDisposable
         RelayedConnection? connection = null;
         await Thread.RunAsync(() =>
         {
-            IConnection link = Network.Host(ClientHost).Connect(TestBroker.HostOf(broker), TestBroker.ClientPort);
+            IConnection link = Network.Memory.Host(TestNetwork.ClientHost).Connect(TestBroker.HostOf(broker), TestBroker.ClientPort);
             if (link.IsRefused) throw new IOException($"Broker {broker} isn't running.");
             connection = new RelayedConnection(link, Brokers[broker - 1], faults, Thread.Wake);
             _connections.Add(connection);

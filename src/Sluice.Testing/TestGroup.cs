@@ -17,6 +17,21 @@ public sealed class TestGroup
     public Task<GroupLag> GetLagAsync(CancellationToken cancellationToken = default) =>
         _cluster.Client.Admin.DescribeGroupLagAsync(Name, cancellationToken);
 
+    /// <summary>Returns the committed offsets. Partitions without one are left out.</summary>
+    public Task<IReadOnlyList<TopicPartitionOffset>> GetCommittedAsync(CancellationToken cancellationToken = default) =>
+        _cluster.Client.Admin.ListGroupOffsetsAsync(Name, partitions: null, cancellationToken);
+
+    /// <summary>
+    /// Removes all members, as if their sessions were over. They notice it at their next heartbeat, lose their partitions, and join again.
+    /// </summary>
+    /// <exception cref="KafkaException">The group doesn't exist.</exception>
+    public async Task RemoveMembersAsync(CancellationToken cancellationToken = default)
+    {
+        IAdminClient admin = _cluster.Client.Admin;
+        GroupDescription group = await admin.DescribeGroupAsync(Name, cancellationToken).ConfigureAwait(false);
+        await admin.RemoveGroupMembersAsync(Name, group.Members, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>
     /// Waits until the group has committed everything but this many records. Partitions without a committed offset count as a whole.
     /// </summary>

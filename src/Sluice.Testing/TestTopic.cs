@@ -4,6 +4,7 @@ namespace Sluice.Testing;
 public sealed class TestTopic
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
     private readonly TestCluster _cluster;
 
@@ -15,10 +16,29 @@ public sealed class TestTopic
     /// <exception cref="InvalidOperationException">There is no leader now.</exception>
     public async Task<TestBroker> GetLeaderAsync(int partition = 0, CancellationToken cancellationToken = default)
     {
-        TopicDescription topic = await _cluster.Client.Admin.DescribeTopicAsync(Name, cancellationToken).ConfigureAwait(false);
-        int leader = topic.Partitions[partition].Leader
+        int leader = (await DescribeAsync(partition, cancellationToken).ConfigureAwait(false)).Leader
             ?? throw new InvalidOperationException($"Partition {partition} of topic {Name} has no leader now.");
         return _cluster.Brokers[leader - 1];
+    }
+
+    /// <summary>Makes a broker the leader of a partition. If it has no replica, it takes that of the current leader.</summary>
+    /// <exception cref="TimeoutException">The broker doesn't lead after 10 seconds, for example because it isn't running.</exception>
+    public async Task MoveLeaderAsync(TestBroker to, int partition = 0, CancellationToken cancellationToken = default)
+    {
+        IAdminClient admin = _cluster.Client.Admin;
+        var id = new TopicPartition(Name, partition);
+        PartitionDescription state = await DescribeAsync(partition, cancellationToken).ConfigureAwait(false);
+        int replaced = state.Replicas.Contains(to.Id) ? to.Id : state.Leader ?? state.Replicas[0];
+        Dictionary<TopicPartition, IReadOnlyList<int>?> move = new() { [id] = [to.Id, .. state.Replicas.Where(one => one != replaced)] };
+        (await admin.AlterPartitionReassignmentsAsync(move, true, cancellationToken).ConfigureAwait(false))[0].EnsureSuccess();
+        long start = TimeProvider.System.GetTimestamp();
+        while ((await DescribeAsync(partition, cancellationToken).ConfigureAwait(false)).Leader != to.Id)
+        {
+            if (TimeProvider.System.GetElapsedTime(start) > Patience)
+                throw new TimeoutException($"Broker {to.Id} doesn't become the leader of {id}. Does it run, and reach the others?");
+            await admin.ElectLeadersAsync([id], cancellationToken: cancellationToken).ConfigureAwait(false); // fails until it is in sync
+            await Task.Delay(Pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Returns all records that the topic has now, one partition after the other.</summary>
@@ -55,6 +75,9 @@ public sealed class TestTopic
             throw new TimeoutException($"Topic {Name} has {records.Count} records, not {count}.");
         }
     }
+
+    private async Task<PartitionDescription> DescribeAsync(int partition, CancellationToken cancellationToken) =>
+        (await _cluster.Client.Admin.DescribeTopicAsync(Name, cancellationToken).ConfigureAwait(false)).Partitions[partition];
 
     private async Task ReadAsync<TValue>(
         TopicPartition partition, List<ConsumeResult<string?, TValue>> records, CancellationToken cancellationToken)
