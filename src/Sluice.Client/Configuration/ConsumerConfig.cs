@@ -54,7 +54,7 @@ public class ConsumerConfig : ClientConfig
     /// <remarks><c>fetch.max.wait.ms</c>, by default 500</remarks>
     public int? FetchMaxWaitMs { get => Read<int>(); set => Write(value); }
 
-    /// <summary>The most bytes that a broker responds with. A larger batch comes alone.</summary>
+    /// <summary>The most bytes that a consumer reads ahead, from all brokers together. A larger batch comes alone.</summary>
     /// <remarks><c>fetch.max.bytes</c>, by default 52428800</remarks>
     public int? FetchMaxBytes { get => Read<int>(); set => Write(value); }
 

@@ -75,6 +75,10 @@ public class ProducerConfig : ClientConfig
     /// <remarks><c>partitioner</c>, by default murmur2_random</remarks>
     public Partitioner? Partitioner { get => ReadChoice<Partitioner>(); set => Write(value); }
 
+    /// <summary>Whether records without a key avoid partitions whose broker is slow.</summary>
+    /// <remarks><c>partitioner.adaptive.partitioning.enable</c>, by default true</remarks>
+    public bool? PartitionerAdaptivePartitioningEnable { get => Read<bool>(); set => Write(value); }
+
     /// <summary>The name under which a producer continues its transactions after a restart.</summary>
     /// <remarks><c>transactional.id</c>, not supported yet</remarks>
     public string? TransactionalId { get => ReadText(); set => Write(value); }
@@ -106,6 +110,7 @@ public class ProducerConfig : ClientConfig
             MaxInFlight = Values.Int("max.in.flight.requests.per.connection"),
             Retries = Values.Int("retries"),
             Partitioner = Values.Choice<Partitioner>("partitioner"),
+            AvoidsSlowPartitions = Values.Flag("partitioner.adaptive.partitioning.enable"),
             DeliveryTimeout = Values.DurationOfAtLeast("delivery.timeout.ms", attempt),
         });
     }

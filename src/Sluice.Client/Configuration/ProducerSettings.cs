@@ -41,6 +41,9 @@ internal sealed record ProducerSettings : ClientSettings
     /// <summary><c>partitioner</c></summary>
     public Partitioner Partitioner { get; init; }
 
+    /// <summary><c>partitioner.adaptive.partitioning.enable</c></summary>
+    public bool AvoidsSlowPartitions { get; init; } = true;
+
     /// <summary><c>delivery.timeout.ms</c></summary>
     public TimeSpan DeliveryTimeout { get; init; } = TimeSpan.FromMinutes(2);
 }

@@ -9,8 +9,8 @@ internal enum AppendStatus
     /// <summary>The record is the first one of a batch, and the sender must be told.</summary>
     Opened,
 
-    /// <summary>There is no open batch with room for the record.</summary>
-    NeedsBatch,
+    /// <summary>Another partition must take records without a key now.</summary>
+    TurnIsOver,
 
     /// <summary><c>buffer.memory</c> is used up.</summary>
     NoMemory,

@@ -22,6 +22,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     private int _nextSequence;
     private int _brokerId = -1; // that of the batches in _sent
     private long _nextNumber;
+    private long _stickyBytes; // of the batches that were closed since the partition began to take records without a key
     private bool _needsNewIdentity;
 
     public string Topic => topic;
@@ -39,9 +40,27 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
         }
     }
 
-    /// <summary>Appends a record to the open batch, or opens one if that is allowed.</summary>
+    /// <summary>The number of batches that wait for the broker.</summary>
+    public int Backlog
+    {
+        get
+        {
+            lock (_lock) return _full.Count + _failed.Count;
+        }
+    }
+
+    /// <summary>The partition begins to take records without a key.</summary>
+    public void OnSticky()
+    {
+        lock (_lock) _stickyBytes = 0;
+    }
+
+    /// <summary>
+    /// Appends a record to the open batch, or opens one. If the record <paramref name="canMove"/> to another partition, no batch is opened
+    /// after this one has got its <c>batch.size</c> bytes.
+    /// </summary>
     public AppendStatus TryAppend(
-        in EncodedRecord record, long timestampMs, TimeSpan now, bool opensBatch, DeliveryHandler? handler, object? state)
+        in EncodedRecord record, long timestampMs, TimeSpan now, bool canMove, DeliveryHandler? handler, object? state)
     {
         lock (_lock)
         {
@@ -52,7 +71,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
                     return _open.TryAppend(in record, timestampMs, 0, handler, state) ? AppendStatus.Appended : AppendStatus.NoMemory;
                 Close();
             }
-            if (!opensBatch) return AppendStatus.NeedsBatch;
+            if (canMove && _stickyBytes + record.MaxSize > settings.BatchSize) return AppendStatus.TurnIsOver;
             var batch = new ProducerBatch(this, _nextNumber, now, memory);
             if (!batch.TryAppend(in record, timestampMs, _expectedSize, handler, state)) return AppendStatus.NoMemory;
             _nextNumber++;
@@ -220,6 +239,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     {
         if (_open is null) return;
         _expectedSize = Math.Min(_open.Capacity, _maxSize);
+        _stickyBytes += _open.Size;
         _full.Enqueue(_open);
         _open = null;
     }

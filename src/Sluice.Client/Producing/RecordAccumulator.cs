@@ -44,18 +44,19 @@ internal sealed class RecordAccumulator(ProducerSettings settings, ClientRuntime
     {
         TimeSpan now = runtime.Uptime;
         bool isSticky = partition < 0;
-        if (isSticky)
-        {
-            int sticky = topic.Sticky;
-            AppendStatus first = topic.Partitions[sticky].TryAppend(in record, timestampMs, now, opensBatch: false, handler, state);
-            if (first != AppendStatus.NeedsBatch) return first == AppendStatus.Appended;
-            topic.ChangeSticky(sticky);
-            partition = topic.Sticky;
-        }
+        if (isSticky) partition = topic.Sticky; // before the array is read, which the sender may just enlarge
         PartitionQueue queue = topic.Partitions[partition];
-        AppendStatus status = queue.TryAppend(in record, timestampMs, now, opensBatch: true, handler, state);
+        AppendStatus status = queue.TryAppend(in record, timestampMs, now, canMove: isSticky, handler, state);
+        bool hasMoved = status == AppendStatus.TurnIsOver;
+        if (hasMoved)
+        {
+            topic.ChangeSticky(partition);
+            partition = topic.Sticky;
+            queue = topic.Partitions[partition];
+            status = queue.TryAppend(in record, timestampMs, now, canMove: false, handler, state);
+        }
         if (status == AppendStatus.Opened) Woken.Enqueue(queue);
-        if (status == AppendStatus.Opened || isSticky) Signal.Set(); // the batch of the former partition may be full
+        if (status == AppendStatus.Opened || hasMoved) Signal.Set(); // the batch of the former partition may be full
         return status != AppendStatus.NoMemory;
     }
 }

@@ -31,7 +31,10 @@ internal sealed class TopicQueues
     /// <summary>When the sender last looked for the leader of a partition.</summary>
     public TimeSpan LastUse { get; set; }
 
-    /// <summary>The partition that takes records without a key now (KIP-794). It changes with each batch.</summary>
+    /// <summary>
+    /// The partition that takes records without a key now. It changes after <c>batch.size</c> bytes (KIP-794). If it changed with each
+    /// batch, a slow broker would get the most records, because its batches stay open for longer.
+    /// </summary>
     public int Sticky => _sticky;
 
     /// <summary>Takes over what is new about the topic. Only the sender calls this.</summary>
@@ -50,26 +53,36 @@ internal sealed class TopicQueues
                     .Select(index => new PartitionQueue(topic.Name, index, _settings, _memory)),
             ];
         }
-        if (added > 0 || _sticky >= topic.Partitions.Count) ChangeSticky(_sticky);
+        if (added > 0 || _sticky >= topic.Partitions.Count || topic.Partitions[_sticky].LeaderId < 0) ChangeSticky(_sticky);
     }
 
     /// <summary>Chooses another partition, unless somebody has just done that. Partitions without a leader are passed over.</summary>
     public void ChangeSticky(int seen)
     {
         if (seen != _sticky) return;
+        int next = FindRandom(except: seen);
+        // The better of two random choices is nearly as good as the best of all, and costs the same for any number of partitions.
+        int other = _settings.AvoidsSlowPartitions ? FindRandom(except: -1) : next;
+        if (_partitions[other].Backlog < _partitions[next].Backlog) next = other;
+        _partitions[next].OnSticky();
+        _sticky = next;
+    }
+
+    private int FindRandom(int except)
+    {
         IReadOnlyList<PartitionView> partitions = Topic.Partitions;
         int count = Math.Min(_partitions.Length, partitions.Count);
 #pragma warning disable CA5394 // Nobody gains anything by guessing it.
         int first = Random.Shared.Next(count);
 #pragma warning restore CA5394
-        int next = first;
+        int found = first;
         for (int i = 0; i < count; i++)
         {
             int candidate = (first + i) % count;
             if (partitions[candidate].LeaderId < 0) continue;
-            next = candidate;
-            if (candidate != seen) break; // the same again only if no other one has a leader
+            found = candidate;
+            if (candidate != except) break; // the exception only if no other one has a leader
         }
-        _sticky = next;
+        return found;
     }
 }

@@ -218,7 +218,7 @@ public sealed class PartitionQueueTests
     }
 
     private AppendStatus Append(string value, PartitionQueue? queue = null) => (queue ?? _queue).TryAppend(
-        new EncodedRecord(default, true, Encoding.UTF8.GetBytes(value), false, null), 0, TimeSpan.Zero, opensBatch: true, null, null);
+        new EncodedRecord(default, true, Encoding.UTF8.GetBytes(value), false, null), 0, TimeSpan.Zero, canMove: false, null, null);
 
     private ProducerBatch? Take() => _queue.TryTake(First, Leader, int.MaxValue);
 

@@ -19,7 +19,7 @@ public sealed class TopicQueuesTests
     }
 
     [Fact]
-    public void Records_without_a_key_go_to_another_partition_with_each_batch()
+    public void Records_without_a_key_go_to_another_partition_that_has_a_leader()
     {
         TopicQueues topic = Create(5, -1, 5);
         for (int i = 0; i < 100; i++)
@@ -28,6 +28,29 @@ public sealed class TopicQueuesTests
             topic.ChangeSticky(before);
             Assert.Equal(2 - before, topic.Sticky);
         }
+    }
+
+    [Fact]
+    public void Records_without_a_key_leave_a_partition_that_has_lost_its_leader()
+    {
+        TopicQueues topic = Create(5, -1);
+        topic.Update(ViewOf(-1, 5));
+        Assert.Equal(1, topic.Sticky);
+    }
+
+    [Fact]
+    public void A_partition_whose_batches_wait_is_chosen_less_often()
+    {
+        TopicQueues topic = Create(5, 6, 7);
+        var large = new EncodedRecord(default, true, new byte[200_000], false, null);
+        for (int i = 0; i < 3; i++) topic.Partitions[0].TryAppend(large, 0, TimeSpan.Zero, canMove: false, null, null);
+        int slow = 0;
+        for (int i = 0; i < 10_000; i++)
+        {
+            topic.ChangeSticky(topic.Sticky);
+            if (topic.Sticky == 0) slow++;
+        }
+        Assert.InRange(slow, 1, 2000); // 3,300 without a preference
     }
 
     [Fact]

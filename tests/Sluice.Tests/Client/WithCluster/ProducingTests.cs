@@ -132,4 +132,38 @@ public sealed class ProducingTests : ClusterTest
             context.Headers?.Add("label", data);
         }
     }
+
+    [Fact]
+    public async Task Records_without_a_key_stay_at_a_partition_for_the_size_of_a_batch()
+    {
+        string topic = await Cluster.NewTopicAsync(partitions: 2);
+        await using IProducer<Null, byte[]> producer = Kafka.CreateProducer<Null, byte[]>(new() { BatchSize = 3500, LingerMs = 0 });
+        var partitions = new List<int>();
+        for (int i = 0; i < 6; i++) partitions.Add((await producer.ProduceAsync(topic, null, new byte[1000], null, Token)).Partition);
+        int first = partitions[0];
+        Assert.Equal([first, first, first, 1 - first, 1 - first, 1 - first], partitions);
+    }
+
+    [Fact]
+    public async Task Records_are_written_without_allocating_for_each()
+    {
+        const int Count = 5000;
+        await using IProducer<Null, long> producer = Kafka.CreateProducer<Null, long>();
+        CancellationToken token = Token;
+        long least = long.MaxValue;
+        for (int round = 0; round < 20; round++) // in the first ones, the pool has no memory for batches yet
+        {
+            long bytes = 0;
+            for (long i = 0; i < Count; i++)
+            {
+                long before = GC.GetAllocatedBytesForCurrentThread();
+                ValueTask added = producer.EnqueueAsync(Topic, null, i, cancellationToken: token);
+                bytes += GC.GetAllocatedBytesForCurrentThread() - before;
+                await added;
+            }
+            await producer.FlushAsync(token);
+            least = Math.Min(least, bytes / Count);
+        }
+        Assert.InRange(least, 0, 8); // the smallest object has 24 bytes
+    }
 }
