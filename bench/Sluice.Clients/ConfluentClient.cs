@@ -46,6 +46,7 @@ internal sealed class ConfluentClient : IBenchmarkedClient
             BootstrapServers = run.Bootstrap,
             GroupId = "benchmark",
             EnableAutoCommit = false,
+            CheckCrcs = true, // as Sluice's and Java's consumers do by default
             FetchQueueBackoffMs = 1, // by default, it pauses for a second whenever its queue was full
         };
         using IConsumer<Ignore, byte[]> consumer = new ConsumerBuilder<Ignore, byte[]>(config).Build();

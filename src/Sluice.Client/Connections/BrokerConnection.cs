@@ -77,7 +77,8 @@ internal sealed class BrokerConnection : IAsyncDisposable
         PendingResponse? pending = null;
         try
         {
-            pending = _responses.TryAdd(timeout) ?? throw Lost();
+            // Records are checked while they are in the cache of this processor, and no other thread has to wake up for it.
+            pending = _responses.TryAdd(timeout, continuesInline: request.Key == ApiKey.Fetch) ?? throw Lost();
             await WriteAsync(request, pending.CorrelationId).ConfigureAwait(false);
             return pending.Task;
         }

@@ -12,7 +12,7 @@ namespace Sluice.Connections;
 internal sealed class ResponseFrame : IDisposable
 {
     /// <summary>Larger arrays are left to the garbage collector, because the pool would keep them for each processor.</summary>
-    private const int MaxPooledBytes = 4 << 20;
+    public const int MaxPooledBytes = 4 << 20;
 
     /// <summary>A response may have many more elements than a request. What they take is limited by the size of the response.</summary>
     private const int MaxElements = 20_000_000;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Net.Sockets;
 
 namespace Sluice.Connections;
 
@@ -16,8 +17,10 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
     private const int MaxUnprovenBytes = 16 << 20;
 
     private const int ProvenPart = 16;
+    private const int MaxLowWaterBytes = 1 << 20;
 
     private readonly byte[] _buffer = new byte[BufferBytes];
+    private Socket? _socket = OperatingSystem.IsLinux() ? (stream as NetworkStream)?.Socket : null; // null if it has no low-water mark
     private int _start;
     private int _end;
 
@@ -34,7 +37,7 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
                 _start = 0;
             }
             int read = await stream.ReadAsync(_buffer.AsMemory(_end), closed).ConfigureAwait(false);
-            if (read == 0) throw new EndOfStreamException("The broker closed the connection.");
+            if (read == 0) throw ClosedByBroker();
             _end += read;
         }
         return (BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(_start)),
@@ -67,6 +70,33 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
         int buffered = Math.Min(target.Length, _end - _start);
         _buffer.AsMemory(_start, buffered).CopyTo(target);
         _start += buffered;
-        if (buffered < target.Length) await stream.ReadExactlyAsync(target[buffered..], closed).ConfigureAwait(false);
+        target = target[buffered..];
+        bool isLarge = target.Length > BufferBytes;
+        while (!target.IsEmpty)
+        {
+            if (isLarge) WakeAfter(target.Length);
+            int read = await stream.ReadAsync(target, closed).ConfigureAwait(false);
+            if (read == 0) throw ClosedByBroker();
+            target = target[read..];
+        }
+        if (isLarge) WakeAfter(1);
     }
+
+    /// <summary>
+    /// Lets a read wait until so many bytes have arrived. Otherwise, each piece of a large response wakes a thread of the pool, which then
+    /// spins for longer than the piece takes to copy.
+    /// </summary>
+    private void WakeAfter(int bytes)
+    {
+        try
+        {
+            _socket?.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReceiveLowWater, Math.Min(bytes, MaxLowWaterBytes));
+        }
+        catch (SocketException)
+        {
+            _socket = null; // some emulations of Linux don't have the option
+        }
+    }
+
+    private static EndOfStreamException ClosedByBroker() => new("The broker closed the connection.");
 }

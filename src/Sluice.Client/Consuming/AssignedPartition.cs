@@ -77,6 +77,9 @@ internal sealed class AssignedPartition
     /// <summary>The number of responses that the application hasn't read to their end.</summary>
     public int FetchedCount { get; set; }
 
+    /// <summary>The size of these responses.</summary>
+    public long FetchedBytes { get; set; }
+
     /// <summary>Tells which partition has got records last: it has the highest number.</summary>
     public long LastArrival { get; set; }
 

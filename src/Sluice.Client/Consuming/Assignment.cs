@@ -12,16 +12,14 @@ namespace Sluice.Consuming;
 /// </summary>
 internal sealed class Assignment(long maxFetchedBytes)
 {
-    /// <summary>While the application reads one response, the next one can arrive.</summary>
-    private const int MaxFetchedPerPartition = 2;
-
     private readonly Lock _lock = new(); // for everything below
     private readonly Dictionary<TopicPartition, AssignedPartition> _partitions = [];
     private readonly List<FetchedRecords> _fetched = []; // in the order of arrival
     private readonly Queue<(KafkaException Reason, AssignedPartition? Partition)> _failures = new();
     private long _arrivals;
+    private bool _isFetcherWaiting; // until the application has read more
     private volatile int _version;
-    private volatile bool _isClosing;
+    private volatile bool _isLeaving;
 
     public AsyncSignal Changed { get; } = new();
 
@@ -29,6 +27,12 @@ internal sealed class Assignment(long maxFetchedBytes)
 
     /// <summary>Counts what the consumer does, or null.</summary>
     public ConsumerMetrics? Metrics { get; init; }
+
+    /// <summary>
+    /// While this is true, <see cref="FindPositions"/> leaves out what is not processed. A callback that commits while the consumer closes
+    /// or unsubscribes must not include a record with which the application has failed.
+    /// </summary>
+    public bool IsLeaving { get => _isLeaving; set => _isLeaving = value; }
 
     /// <summary>Changes whenever the loop has to look for something else than the records that it has decoded.</summary>
     public int Version => _version;
@@ -114,13 +118,7 @@ internal sealed class Assignment(long maxFetchedBytes)
 
     /// <summary>Returns the positions behind the last records that the application has got, if they aren't committed yet.</summary>
     public List<TopicPartitionOffset> FindPositions() =>
-        _isClosing ? FindProcessed() : FindUncommitted(static partition => partition.Position);
-
-    /// <summary>
-    /// From now on, <see cref="FindPositions"/> leaves out what is not processed. A callback that commits while the consumer closes must
-    /// not include a record with which the application has failed.
-    /// </summary>
-    public void OnClosing() => _isClosing = true;
+        _isLeaving ? FindProcessed() : FindUncommitted(static partition => partition.Position);
 
     /// <summary>Positions were committed. So the application is done with the records before them, also with the current one.</summary>
     public void OnCommitted(IEnumerable<TopicPartitionOffset> positions)
@@ -209,7 +207,11 @@ internal sealed class Assignment(long maxFetchedBytes)
     public void OnRead(FetchedRecords records)
     {
         Metrics?.OnRead(records);
-        lock (_lock) Release(records);
+        lock (_lock)
+        {
+            Release(records);
+            if (!_isFetcherWaiting) return;
+        }
         Changed.Set();
     }
 
@@ -221,6 +223,7 @@ internal sealed class Assignment(long maxFetchedBytes)
             AssignedPartition partition = records.Partition;
             _fetched.Add(records);
             partition.FetchedCount++;
+            partition.FetchedBytes += records.Size;
             if (!IsCurrent(partition) || partition.FetchOffset != offset)
             {
                 Discard(_fetched.Count - 1);
@@ -250,17 +253,12 @@ internal sealed class Assignment(long maxFetchedBytes)
     /// <summary>Decides what to ask for now.</summary>
     public FetchPlan Plan(ClusterView view, TimeSpan now)
     {
-        var plan = new FetchPlan(view, now);
+        var plan = new FetchPlan(view, now, maxFetchedBytes);
         lock (_lock)
         {
-            // What is paused doesn't count: other partitions would wait for it.
-            long bytes = _fetched.Where(static one => !one.Partition.IsPaused).Sum(static one => (long)one.Size);
-            if (bytes >= maxFetchedBytes) plan.StopFetches();
-            foreach (AssignedPartition partition in _partitions.Values)
-            {
-                if (!partition.IsPaused && partition.FetchedCount >= MaxFetchedPerPartition) plan.StopFetches(partition);
-            }
+            foreach (AssignedPartition partition in _partitions.Values) plan.Count(partition);
             foreach (AssignedPartition partition in _partitions.Values) plan.Add(partition);
+            _isFetcherWaiting = plan.WaitsForApplication;
         }
         return plan;
     }
@@ -293,6 +291,7 @@ internal sealed class Assignment(long maxFetchedBytes)
     private static void Release(FetchedRecords records)
     {
         records.Partition.FetchedCount--;
+        records.Partition.FetchedBytes -= records.Size;
         records.Dispose();
     }
 }

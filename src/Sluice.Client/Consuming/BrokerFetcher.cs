@@ -12,6 +12,10 @@ internal sealed class BrokerFetcher(
 {
     private const int MagicAt = 16; // in batches of every format
 
+    /// <summary>Larger responses would be garbage for the oldest generation. The rest of the memory is for the other fields.</summary>
+    private const int PooledRecordBytes = ResponseFrame.MaxPooledBytes - (256 << 10);
+
+    private readonly int _maxResponseBytes = Math.Max(PooledRecordBytes, Math.Max(settings.MaxPartitionFetchBytes, settings.FetchMinBytes));
     private readonly FetchSession _session = new();
     private readonly Backoff _backoff = new(settings.RetryBackoff, settings.RetryBackoffMax);
     private volatile bool _isBusy;
@@ -26,13 +30,13 @@ internal sealed class BrokerFetcher(
     public Task LastFetch { get; private set; } = Task.CompletedTask;
 
     /// <summary>Sends a request, in the background.</summary>
-    public void Fetch(BrokerAddress address, List<PlannedFetch> fetches, CancellationToken cancellationToken)
+    public void Fetch(BrokerAddress address, List<PlannedFetch> fetches, int maxBytes, CancellationToken cancellationToken)
     {
         _isBusy = true;
-        LastFetch = FetchAsync(address, fetches, cancellationToken);
+        LastFetch = FetchAsync(address, fetches, maxBytes, cancellationToken);
     }
 
-    private async Task FetchAsync(BrokerAddress address, List<PlannedFetch> fetches, CancellationToken cancellationToken)
+    private async Task FetchAsync(BrokerAddress address, List<PlannedFetch> fetches, int maxBytes, CancellationToken cancellationToken)
     {
         try
         {
@@ -50,7 +54,7 @@ internal sealed class BrokerFetcher(
                 }
                 return;
             }
-            RequestFrame request = Write(fetches, version);
+            RequestFrame request = Write(fetches, maxBytes, version);
             TimeSpan sentAt = runtime.Uptime;
             Task<ResponseFrame> response = await connection.SendAsync(
                 request, settings.RequestTimeout + settings.FetchMaxWait, cancellationToken).ConfigureAwait(false);
@@ -81,18 +85,18 @@ internal sealed class BrokerFetcher(
         finally
         {
             _isBusy = false;
-            assignment.Changed.Set();
+            assignment.Changed.SetAndRun(); // the next fetch is sent without waking another thread
         }
     }
 
-    private RequestFrame Write(List<PlannedFetch> fetches, short version)
+    private RequestFrame Write(List<PlannedFetch> fetches, int maxBytes, short version)
     {
         var request = new FetchRequest
         {
             ReplicaId = -1,
             MaxWaitMs = (int)settings.FetchMaxWait.TotalMilliseconds,
             MinBytes = settings.FetchMinBytes,
-            MaxBytes = settings.FetchMaxBytes,
+            MaxBytes = Math.Min(maxBytes, _maxResponseBytes),
             IsolationLevel = (sbyte)settings.IsolationLevel,
             RackId = settings.ClientRack,
         };

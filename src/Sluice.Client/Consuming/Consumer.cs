@@ -52,7 +52,23 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
 
     public void Assign(params ReadOnlySpan<TopicPartitionOffset> partitions) => _core.Assign(partitions.ToArray());
 
-    public void Unsubscribe() => _core.Unsubscribe();
+    public async Task UnsubscribeAsync()
+    {
+        ObjectDisposedException.ThrowIf(_isClosed, this);
+        if (Interlocked.Exchange(ref _isLooping, true))
+        {
+            _core.UnsubscribeInLoop();
+            return;
+        }
+        try
+        {
+            await _core.UnsubscribeAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            Volatile.Write(ref _isLooping, false);
+        }
+    }
 
     public IAsyncEnumerable<ConsumeResult<TKey, TValue>> ConsumeAsync(CancellationToken cancellationToken = default) =>
         new RecordSequence<TKey, TValue>(this, cancellationToken);

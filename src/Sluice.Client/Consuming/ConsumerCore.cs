@@ -65,11 +65,28 @@ internal sealed class ConsumerCore : IAsyncDisposable
         Group.Subscribe(subscription);
     }
 
-    /// <summary>Leaves the group, or stops reading fixed partitions.</summary>
-    public void Unsubscribe()
+    /// <summary>Leaves the group, or stops reading fixed partitions. A loop is running, and revokes them at its next step.</summary>
+    public void UnsubscribeInLoop()
     {
         if (_group is { HasSubscription: true }) _group.Subscribe(new GroupSubscription([]));
-        else Assign([]);
+        else Assignment.Change(static all => all.Clear());
+    }
+
+    /// <summary>Leaves the group, or stops reading fixed partitions. No loop is running, so this does its work.</summary>
+    public async Task UnsubscribeAsync()
+    {
+        Work.Enter();
+        Assignment.IsLeaving = true;
+        try
+        {
+            if (_group is not null) await Work.DoUntilAsync(_group.LeaveAsync(), CancellationToken.None).ConfigureAwait(false);
+        }
+        finally
+        {
+            Assignment.Change(static all => all.Clear());
+            Assignment.IsLeaving = false;
+            Work.Leave();
+        }
     }
 
     /// <summary>The application's loop begins.</summary>
@@ -106,7 +123,7 @@ internal sealed class ConsumerCore : IAsyncDisposable
     /// <param name="cancellationToken">Ends the waiting. The coordinator then notices later that the member is gone.</param>
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
-        Assignment.OnClosing();
+        Assignment.IsLeaving = true;
         Task loopEnds = Work.Close();
         if (_group is null) return;
         Task leaving = _group.LeaveAsync();

@@ -3,8 +3,16 @@ using Sluice.Metadata;
 namespace Sluice.Consuming;
 
 /// <summary>What a consumer has to ask for now. It is made under the lock of the <see cref="Assignment"/>.</summary>
-internal sealed class FetchPlan(ClusterView view, TimeSpan now)
+/// <remarks>
+/// Each broker has an equal share of the budget, for what was fetched from it and for the one request that is under way. So a fetch that
+/// waits at an idle broker keeps no memory from the others.
+/// </remarks>
+internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes)
 {
+    /// <summary>While the application reads one response, the next one can arrive.</summary>
+    private const int MaxFetchedPerPartition = 2;
+
+    private readonly Dictionary<int, long> _fetchedBytes = []; // by broker
     private readonly HashSet<int> _stopped = []; // brokers
 
     /// <summary>Partitions whose committed offset is needed.</summary>
@@ -22,21 +30,27 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now)
     /// <summary>A leader is unknown.</summary>
     public bool NeedsMetadata { get; private set; }
 
+    /// <summary>Something is left out until the application has read what was fetched.</summary>
+    public bool WaitsForApplication { get; private set; }
+
     /// <summary>When to make another plan, if nothing happens before.</summary>
     public TimeSpan Next { get; private set; } = TimeSpan.MaxValue;
 
     public void WaitUntil(TimeSpan time) => Next = time < Next ? time : Next;
 
-    /// <summary>Fetches nothing.</summary>
-    public void StopFetches() => _stopped.UnionWith(view.Brokers.Keys);
+    /// <summary>Returns how many bytes a fetch may ask a broker for.</summary>
+    public int FindRoom(int broker) => (int)Math.Max(0, Math.Max(1, budgetBytes / _fetchedBytes.Count) - _fetchedBytes[broker]);
 
-    /// <summary>
-    /// Fetches nothing from the broker of a partition that has enough records. A fetch for its other partitions could wait there while the
-    /// application reads everything that is here.
-    /// </summary>
-    public void StopFetches(AssignedPartition partition)
+    /// <summary>Counts what was fetched for a partition. Call this for all partitions before any is added.</summary>
+    public void Count(AssignedPartition partition)
     {
-        if (FindLeader(partition) is { } leader) _stopped.Add(FindSource(partition, leader));
+        // What is paused doesn't count, because other partitions would wait for it.
+        if (partition.IsPaused || FindLeader(partition) is not { } leader) return;
+        int broker = FindSource(partition, leader);
+        _fetchedBytes[broker] = _fetchedBytes.GetValueOrDefault(broker) + partition.FetchedBytes;
+
+        // A fetch for the other partitions of the broker could wait there while the application reads everything that is here.
+        if (partition.FetchedCount >= MaxFetchedPerPartition) _stopped.Add(broker);
     }
 
     /// <summary>Adds what a partition needs next.</summary>
@@ -64,16 +78,21 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now)
         {
             if (!partition.IsTopicConfirmed) CorrectTopicId(partition);
             else if (partition.IsDone) StartAgain(partition);
+            else WaitsForApplication = true;
             return;
         }
         if (partition.SoughtTimestamp is not null) Add(Positions, leader.LeaderId, partition);
-        else if (!partition.IsPaused && (partition.IsDone || !partition.HasProblemAhead)) AddFetch(partition, leader);
+        else if (!partition.IsPaused) AddFetch(partition, leader);
     }
 
     private void AddFetch(AssignedPartition partition, PartitionView leader)
     {
         int broker = FindSource(partition, leader);
-        if (_stopped.Contains(broker)) return;
+        if (_stopped.Contains(broker) || FindRoom(broker) == 0 || (partition.HasProblemAhead && !partition.IsDone))
+        {
+            WaitsForApplication = true;
+            return;
+        }
         bool checksEpoch = partition.LastEpoch >= 0 && partition.CheckedBy != leader.LeaderEpoch;
         Add(Fetches, broker, new PlannedFetch(
             partition, partition.FetchOffset, leader.LeaderEpoch, checksEpoch ? partition.LastEpoch : -1));

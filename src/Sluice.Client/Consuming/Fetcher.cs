@@ -108,7 +108,7 @@ internal sealed class Fetcher : IAsyncDisposable
                 _brokers[broker] = fetcher = new BrokerFetcher(_settings, _runtime, _metadata, _connections, _assignment);
             if (fetcher.IsBusy) continue;
             if (fetcher.NotBefore > _runtime.Uptime) plan.WaitUntil(fetcher.NotBefore);
-            else fetcher.Fetch(view.Brokers[broker], fetches, _disposal.Token);
+            else fetcher.Fetch(view.Brokers[broker], fetches, plan.FindRoom(broker), _disposal.Token);
         }
         return plan.Next;
     }

@@ -26,9 +26,10 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     private readonly ILogger _log;
     private readonly CancellationTokenSource _disposal = new();
     private readonly Task _committing;
-    private readonly Lock _lock = new(); // for both below
+    private readonly Lock _lock = new(); // for everything below
     private GroupSubscription? _subscription;
     private IGroupMembership? _membership;
+    private Task? _leaving;
 
     public GroupLink(
         ConsumerSettings settings,
@@ -76,16 +77,14 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         }
     }
 
-    /// <summary>Leaves the group for good. Somebody must do the work of the application's loop meanwhile.</summary>
+    /// <summary>Ends the subscription and the membership. Somebody must do the work of the application's loop meanwhile.</summary>
     public Task LeaveAsync()
     {
-        IGroupMembership? membership;
         lock (_lock)
         {
             _subscription = null; // a loop that begins at this moment must not join
-            membership = _membership;
+            return _membership is { } membership ? _leaving ??= Task.Run(() => EndAsync(membership)) : Task.CompletedTask;
         }
-        return membership?.LeaveAsync(_settings.RequestTimeout) ?? Task.CompletedTask;
     }
 
     /// <exception cref="CommitFailedException">Offsets were refused.</exception>
@@ -148,9 +147,28 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     {
         await _disposal.CancelAsync().ConfigureAwait(false);
         await _committing.ConfigureAwait(false);
-        if (_membership is not null) await _membership.DisposeAsync().ConfigureAwait(false);
+        await DisposeMembershipAsync().ConfigureAwait(false);
         await _coordinator.DisposeAsync().ConfigureAwait(false);
         _disposal.Dispose();
+    }
+
+    private async Task EndAsync(IGroupMembership membership)
+    {
+        try
+        {
+            await membership.LeaveAsync(_settings.RequestTimeout).ConfigureAwait(false);
+        }
+        finally
+        {
+            await DisposeMembershipAsync().ConfigureAwait(false);
+        }
+    }
+
+    private ValueTask DisposeMembershipAsync()
+    {
+        IGroupMembership? membership;
+        lock (_lock) (membership, _membership, _leaving) = (_membership, null, null);
+        return membership?.DisposeAsync() ?? default;
     }
 
     private async Task CommitAsync(Func<IReadOnlyCollection<TopicPartitionOffset>> find, CancellationToken cancellationToken)

@@ -47,10 +47,10 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
 
     /// <summary>Leaves the group, or stops reading fixed partitions.</summary>
     /// <remarks>
-    /// A member keeps its partitions until a loop has revoked them, at most for <c>max.poll.interval.ms</c>. If no loop runs any more, call
-    /// <see cref="CloseAsync"/> instead.
+    /// If no loop is running, the task ends when the partitions are revoked, at most after <c>request.timeout.ms</c> and the time of the
+    /// callbacks. Otherwise it ends at once, and the loop revokes them when it is asked for the next record.
     /// </remarks>
-    void Unsubscribe();
+    Task UnsubscribeAsync();
 
     /// <summary>
     /// Returns the records, and waits for more at the end. A record counts as processed when the next one is asked for, and only processed

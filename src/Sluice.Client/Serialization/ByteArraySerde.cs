@@ -9,5 +9,14 @@ internal sealed class ByteArraySerde : ISerde<byte[]>, IMemorySerializer<byte[]>
 
     public ReadOnlySpan<byte> GetBytes(byte[] data) => data;
 
-    public byte[] Deserialize(ReadOnlySpan<byte> data, bool isNull, SerializationContext context) => isNull ? null! : data.ToArray();
+    public byte[] Deserialize(ReadOnlySpan<byte> data, bool isNull, SerializationContext context) => isNull ? null! : Copy(data);
+
+    /// <summary>Copies bytes into an array that isn't cleared first.</summary>
+    public static byte[] Copy(ReadOnlySpan<byte> data)
+    {
+        if (data.IsEmpty) return [];
+        byte[] copy = GC.AllocateUninitializedArray<byte>(data.Length);
+        data.CopyTo(copy);
+        return copy;
+    }
 }

@@ -11,7 +11,7 @@ internal sealed class MemorySerde : ISerde<ReadOnlyMemory<byte>>, IMemorySeriali
 
     // Null must not become empty. Otherwise, a program that copies a compacted topic would replace its tombstones by empty values.
     public ReadOnlyMemory<byte> Deserialize(ReadOnlySpan<byte> data, bool isNull, SerializationContext context) =>
-        isNull ? throw UnexpectedBytes.Null<ReadOnlyMemory<byte>>(context) : data.ToArray();
+        isNull ? throw UnexpectedBytes.Null<ReadOnlyMemory<byte>>(context) : ByteArraySerde.Copy(data);
 }
 
 /// <summary>Writes memory as it is, and reads null as null.</summary>

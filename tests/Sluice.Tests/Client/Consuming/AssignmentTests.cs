@@ -67,6 +67,40 @@ public sealed class AssignmentTests
     }
 
     [Fact]
+    public void Brokers_share_the_budget_for_what_was_fetched_and_what_is_asked_for()
+    {
+        Start(0);
+        Assert.Equal(2 * RecordBatchHeader.Size, Plan().FindRoom(Leader));
+        Fetch(0, 1);
+        Assert.Equal(RecordBatchHeader.Size, Plan().FindRoom(Leader));
+
+        _assignment.Change(static all =>
+            all[OtherId] = new AssignedPartition(OtherId, 0) { PreferredReplica = Follower, PreferredUntil = TimeSpan.MaxValue });
+
+        Assert.Equal([Follower], Plan().Fetches.Keys);
+        Assert.Equal(RecordBatchHeader.Size, Plan().FindRoom(Follower));
+    }
+
+    [Fact]
+    public void Reading_wakes_the_fetcher_only_if_it_has_waited_for_that()
+    {
+        Start(0);
+        Fetch(0, 1);
+        Fetch(1, 2);
+        Assert.True(WakesFetcher());
+        Assert.False(WakesFetcher());
+
+        bool WakesFetcher()
+        {
+            Plan();
+            _assignment.Changed.Clear();
+            Assert.True(_assignment.TryTake(out FetchedRecords? records));
+            _assignment.OnRead(records);
+            return _assignment.Changed.WaitAsync().AsTask().IsCompleted;
+        }
+    }
+
+    [Fact]
     public void What_is_kept_for_paused_partitions_does_not_keep_others_from_being_fetched()
     {
         Start(0);

@@ -104,7 +104,7 @@ public sealed class BrokerFetcherTests : IAsyncDisposable
     private async Task FetchAsync(FetchResponse response, int lastEpoch = -1)
     {
         _broker.On<FetchRequest>(ApiKey.Fetch, _ => response);
-        _fetcher.Fetch(Address, [new PlannedFetch(_partition, 5, 3, lastEpoch)], TestContext.Current.CancellationToken);
+        _fetcher.Fetch(Address, [new PlannedFetch(_partition, 5, 3, lastEpoch)], 1 << 20, TestContext.Current.CancellationToken);
         await _fetcher.LastFetch;
     }
 }

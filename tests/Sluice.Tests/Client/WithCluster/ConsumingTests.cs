@@ -66,24 +66,87 @@ public sealed class ConsumingTests : ClusterTest
     [Theory]
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Consumer)]
-    public async Task After_unsubscribing_the_loop_revokes_the_partitions(GroupProtocol protocol)
+    public async Task Unsubscribing_revokes_the_partitions_and_the_consumer_can_subscribe_again(GroupProtocol protocol)
+    {
+        await WriteAsync("good", "bad");
+        await using IConsumer<string, string> consumer = Create(
+            protocol, new() { OnRevoked = static async (self, _, token) => await self.CommitAsync(token) });
+        consumer.Subscribe(Topic);
+        await foreach (ConsumeResult<string, string> record in consumer.ConsumeAsync(Token))
+        {
+            if (record.Value == "bad") break;
+        }
+
+        await consumer.UnsubscribeAsync();
+
+        Assert.Empty(consumer.Assignment);
+        Assert.Empty((await Kafka.Admin.DescribeGroupAsync("g", Token)).Members);
+        Assert.Equal(1, await FindCommittedAsync());
+        consumer.Subscribe(Topic);
+        Assert.Equal("bad", await ReadOneAsync(consumer));
+    }
+
+    [Fact]
+    public async Task A_loop_that_unsubscribes_revokes_the_partitions_at_its_next_step()
     {
         await WriteAsync("paid");
-        var revoked = new List<TopicPartition>();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        await using IConsumer<string, string> consumer = Create(
+            GroupProtocol.Consumer, new() { OnRevoked = async (_, _, _) => await stop.CancelAsync() });
+        consumer.Subscribe(Topic);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
+        {
+            await foreach (ConsumeResult<string, string> _ in consumer.ConsumeAsync(stop.Token)) await consumer.UnsubscribeAsync();
+        });
+        Assert.Empty(consumer.Assignment);
+        Assert.Equal(1, await FindCommittedAsync());
+    }
+
+    [Theory]
+    [InlineData(GroupProtocol.Classic)]
+    [InlineData(GroupProtocol.Consumer)]
+    public async Task A_member_that_was_removed_loses_its_partitions_and_joins_again(GroupProtocol protocol)
+    {
+        await WriteAsync("paid");
+        var lost = new List<TopicPartition>();
         await using IConsumer<string, string> consumer = Create(protocol, new()
         {
-            OnRevoked = (_, partitions, _) =>
+            OnLost = (_, partitions, _) =>
             {
-                revoked.AddRange(partitions);
+                lost.AddRange(partitions);
                 return default;
             },
         });
         consumer.Subscribe(Topic);
         await ReadOneAsync(consumer);
-        consumer.Unsubscribe();
-        while (consumer.Assignment.Count > 0) await consumer.ConsumeOneAsync(TimeSpan.FromMilliseconds(10), Token);
-        Assert.Equal([Partition], revoked);
-        Assert.Equal(1, await FindCommittedAsync());
+
+        await Cluster.Group("g").RemoveMembersAsync(Token);
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(6), Token);
+
+        Assert.Equal("paid", await ReadOneAsync(consumer));
+        Assert.Equal([Partition], lost);
+    }
+
+    [Fact]
+    public async Task Records_are_read_without_allocating_for_each()
+    {
+        const int Count = 100_000;
+        await using (IProducer<Null, long> producer = Kafka.CreateProducer<Null, long>())
+        {
+            for (long i = 0; i < Count; i++) await producer.EnqueueAsync(Topic, null, i, cancellationToken: Token);
+        }
+        await using IConsumer<Ignore, long> consumer = Kafka.CreateConsumer<Ignore, long>();
+        consumer.Assign(new TopicPartitionOffset(Topic, 0, Offset.Beginning));
+        await using IAsyncEnumerator<ConsumeResult<Ignore, long>> records = consumer.ConsumeAsync(Token).GetAsyncEnumerator(Token);
+        long bytes = 0;
+        for (int i = 0; i < Count; i++)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            ValueTask<bool> next = records.MoveNextAsync();
+            bytes += GC.GetAllocatedBytesForCurrentThread() - before;
+            await next;
+        }
+        Assert.InRange(bytes / Count, 0, 8); // the smallest object has 24 bytes
     }
 
     private IConsumer<string, string> Create(GroupProtocol protocol, ConsumerOptions<string, string>? options = null) =>
