@@ -139,6 +139,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
         lock (_lock)
         {
             if (_sent.Remove(batch)) InsertFailed(batch);
+            EndTurn();
         }
     }
 
@@ -201,6 +202,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
         {
             expired.Add(batch);
             _sent.Add(batch);
+            EndTurn();
         }
     }
 
@@ -234,6 +236,9 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     }
 
     private static int Add(int sequence, int records) => (int)(((long)sequence + records) & int.MaxValue);
+
+    /// <summary>Lets the next batch of records without a key go to another partition, because this leader may be unreachable.</summary>
+    private void EndTurn() => _stickyBytes = settings.BatchSize;
 
     private void Close()
     {

@@ -53,7 +53,8 @@ internal sealed class TopicQueues
                     .Select(index => new PartitionQueue(topic.Name, index, _settings, _memory)),
             ];
         }
-        if (added > 0 || _sticky >= topic.Partitions.Count || topic.Partitions[_sticky].LeaderId < 0) ChangeSticky(_sticky);
+        int sticky = _sticky; // other threads can change it
+        if (added > 0 || sticky >= topic.Partitions.Count || topic.Partitions[sticky].LeaderId < 0) ChangeSticky(sticky);
     }
 
     /// <summary>Chooses another partition, unless somebody has just done that. Partitions without a leader are passed over.</summary>

@@ -217,6 +217,18 @@ public sealed class PartitionQueueTests
         Assert.NotNull(Take());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Records_without_a_key_leave_a_partition_whose_batch_has_failed(bool wasSent)
+    {
+        Append("a");
+        if (wasSent) _queue.Repeat(Take()!);
+        else _queue.TakeExpired(TimeSpan.MaxValue, []);
+        var record = new EncodedRecord(default, true, "b"u8, false, null);
+        Assert.Equal(AppendStatus.TurnIsOver, _queue.TryAppend(record, 0, TimeSpan.Zero, canMove: true, null, null));
+    }
+
     private AppendStatus Append(string value, PartitionQueue? queue = null) => (queue ?? _queue).TryAppend(
         new EncodedRecord(default, true, Encoding.UTF8.GetBytes(value), false, null), 0, TimeSpan.Zero, canMove: false, null, null);
 
