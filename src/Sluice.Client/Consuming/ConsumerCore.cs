@@ -48,6 +48,8 @@ internal sealed class ConsumerCore : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The consumer is a member of its group.</exception>
     public void Assign(TopicPartitionOffset[] positions)
     {
+        if (Assignment.IsLeaving)
+            throw new InvalidOperationException("The consumer is closed or still unsubscribes. Await UnsubscribeAsync first.");
         if (_group is { HasSubscription: true })
             throw new InvalidOperationException("The consumer has subscribed to topics. Create another one to read fixed partitions.");
         Assignment.Change(all =>
@@ -65,9 +67,10 @@ internal sealed class ConsumerCore : IAsyncDisposable
         Group.Subscribe(subscription);
     }
 
-    /// <summary>Leaves the group, or stops reading fixed partitions. A loop is running, and revokes them at its next step.</summary>
+    /// <summary>Leaves the group, or stops reading fixed partitions. A loop is running, and revokes them between two records.</summary>
     public void UnsubscribeInLoop()
     {
+        if (Assignment.IsLeaving) return; // an earlier call is still at work, and needs the partitions for its commit
         if (_group is { HasSubscription: true }) _group.Subscribe(new GroupSubscription([]));
         else Assignment.Change(static all => all.Clear());
     }
@@ -79,7 +82,9 @@ internal sealed class ConsumerCore : IAsyncDisposable
         Assignment.IsLeaving = true;
         try
         {
-            if (_group is not null) await Work.DoUntilAsync(_group.LeaveAsync(), CancellationToken.None).ConfigureAwait(false);
+            if (_group is null) return;
+            await Work.DoUntilAsync(_group.LeaveAsync(), CancellationToken.None).ConfigureAwait(false);
+            await _group.CommitProcessedAsync(CancellationToken.None).ConfigureAwait(false); // of fixed partitions
         }
         finally
         {

@@ -48,7 +48,8 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
     /// <summary>Leaves the group, or stops reading fixed partitions.</summary>
     /// <remarks>
     /// If no loop is running, the task ends when the partitions are revoked, at most after <c>request.timeout.ms</c> and the time of the
-    /// callbacks. Otherwise it ends at once, and the loop revokes them when it is asked for the next record.
+    /// callbacks. Otherwise it ends at once, and the loop may return more records until it has revoked them. Call this again after the
+    /// loop if you want to <see cref="Assign"/> partitions then.
     /// </remarks>
     Task UnsubscribeAsync();
 

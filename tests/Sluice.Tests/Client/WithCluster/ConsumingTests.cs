@@ -87,7 +87,32 @@ public sealed class ConsumingTests : ClusterTest
     }
 
     [Fact]
-    public async Task A_loop_that_unsubscribes_revokes_the_partitions_at_its_next_step()
+    public async Task Unsubscribing_commits_what_was_processed_of_fixed_partitions_and_other_calls_do_not_disturb_it()
+    {
+        await WriteAsync("paid");
+        await using IConsumer<string, string> consumer = Create(GroupProtocol.Consumer);
+        consumer.Assign(new TopicPartitionOffset(Topic, 0, 0));
+        consumer.StoreOffset((await consumer.ConsumeOneAsync(Patience, Token))!.Value);
+        FaultGate gate = Cluster.Faults.On(ApiKey.OffsetCommit).Hold();
+
+        Task leaving = consumer.UnsubscribeAsync();
+        try
+        {
+            Assert.Throws<InvalidOperationException>(() => consumer.Subscribe(Topic));
+            await consumer.UnsubscribeAsync();
+            Assert.NotEmpty(consumer.Assignment);
+        }
+        finally
+        {
+            gate.Release();
+        }
+
+        await leaving;
+        Assert.Equal(1, await FindCommittedAsync());
+    }
+
+    [Fact]
+    public async Task A_loop_that_unsubscribes_revokes_the_partitions_itself()
     {
         await WriteAsync("paid");
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
