@@ -63,12 +63,15 @@ internal sealed class Fetcher : IAsyncDisposable
     {
         while (true)
         {
-            await _assignment.Changed.WaitAsync().ConfigureAwait(false);
+            // The last step may have run on the receive loop of a connection, which must get its thread back.
+            ValueTask change = _assignment.Changed.WaitAsync();
+            if (change.IsCompleted) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            await change.ConfigureAwait(false);
             _assignment.Changed.Clear();
             if (_disposal.IsCancellationRequested) return;
             TimeSpan next = TryStep();
-            TimeSpan wait = next == TimeSpan.MaxValue ? Timeout.InfiniteTimeSpan : next - _runtime.Uptime;
-            _timer.Change(wait < TimeSpan.Zero && wait != Timeout.InfiniteTimeSpan ? TimeSpan.Zero : wait, Timeout.InfiniteTimeSpan);
+            var wait = new TimeSpan(Math.Max(0, (next - _runtime.Uptime).Ticks));
+            _timer.Change(next == TimeSpan.MaxValue ? Timeout.InfiniteTimeSpan : wait, Timeout.InfiniteTimeSpan);
         }
     }
 
