@@ -5,9 +5,7 @@ namespace Sluice.Testing;
 /// <summary>Describes a cluster as text. It does not throw if the cluster is broken, because it is needed most then.</summary>
 internal static class ClusterDump
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
-
-    public static async Task<string> WriteAsync(TestCluster cluster, CancellationToken cancellationToken)
+    public static async Task<string> WriteAsync(TestCluster cluster, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var text = new StringWriter(CultureInfo.InvariantCulture);
         foreach (TestBroker broker in cluster.Brokers)
@@ -17,7 +15,7 @@ internal static class ClusterDump
         }
         if (!cluster.Brokers.Any(static broker => broker.IsRunning)) return text.ToString();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(timeout);
         try
         {
             await WriteTopicsAsync(cluster.Client.Admin, text, limit.Token).ConfigureAwait(false);

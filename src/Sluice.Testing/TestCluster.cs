@@ -114,7 +114,8 @@ public sealed class TestCluster : IAsyncDisposable
         Brokers[(await Client.Admin.DescribeMetadataQuorumAsync(cancellationToken).ConfigureAwait(false)).LeaderId - 1];
 
     /// <summary>Describes the brokers, topics and groups, for the output of a test that has failed.</summary>
-    public Task<string> DumpAsync(CancellationToken cancellationToken = default) => ClusterDump.WriteAsync(this, cancellationToken);
+    public Task<string> DumpAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        ClusterDump.WriteAsync(this, timeout ?? Waiting.Patience, cancellationToken);
 
     /// <summary>Creates a topic that no other test uses, and returns its name.</summary>
     public async Task<string> NewTopicAsync(int partitions = 1, [CallerMemberName] string test = "")
@@ -207,8 +208,13 @@ public sealed class TestCluster : IAsyncDisposable
         RelayedConnection? connection = null;
         await Thread.RunAsync(() =>
         {
-            IConnection link = Network.Memory.Host(TestNetwork.ClientHost).Connect(TestBroker.HostOf(broker), TestBroker.ClientPort);
-            if (link.IsRefused) throw new IOException($"Broker {broker} isn't running.");
+            string host = faults is null ? TestNetwork.OwnClientHost : TestNetwork.ClientHost;
+            IConnection link = Network.Memory.Host(host).Connect(TestBroker.HostOf(broker), TestBroker.ClientPort);
+            if (link.IsRefused)
+            {
+                link.Dispose();
+                throw new IOException($"Broker {broker} isn't running.");
+            }
             connection = new RelayedConnection(link, Brokers[broker - 1], faults, Thread.Wake);
             _connections.Add(connection);
         }).ConfigureAwait(false);
@@ -217,13 +223,14 @@ public sealed class TestCluster : IAsyncDisposable
 
     private bool Carry()
     {
-        bool hasMoved = false;
-        foreach (RelayedConnection connection in _connections) hasMoved |= connection.Carry();
-        _connections.RemoveAll(static connection => connection.HasEnded);
+        // The time of a write must be over before a client gets its response.
         foreach (TestBroker broker in Brokers)
         {
             if (broker.Disk.TakeDelay() is var delay && delay > TimeSpan.Zero) _clock.Skip(delay);
         }
+        bool hasMoved = false;
+        foreach (RelayedConnection connection in _connections) hasMoved |= connection.Carry();
+        _connections.RemoveAll(static connection => connection.HasEnded);
         if (hasMoved) Interlocked.Increment(ref _traffic);
         return hasMoved;
     }

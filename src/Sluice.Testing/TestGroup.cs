@@ -3,9 +3,6 @@ namespace Sluice.Testing;
 /// <summary>A group of consumers in a <see cref="TestCluster"/>, as a test looks at it.</summary>
 public sealed class TestGroup
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
-
     private readonly TestCluster _cluster;
 
     internal TestGroup(TestCluster cluster, string name) => (_cluster, Name) = (cluster, name);
@@ -62,15 +59,8 @@ public sealed class TestGroup
         cancellationToken);
 
     /// <summary>Waits until a condition has nothing more to complain about. The group may not exist yet.</summary>
-    private async Task WaitAsync(Func<Task<string?>> check, TimeSpan? timeout, CancellationToken cancellationToken)
-    {
-        long start = TimeProvider.System.GetTimestamp();
-        while (await FindComplaintAsync(check).ConfigureAwait(false) is { } complaint)
-        {
-            if (TimeProvider.System.GetElapsedTime(start) > (timeout ?? Patience)) throw new TimeoutException(complaint);
-            await Task.Delay(Pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
-        }
-    }
+    private Task WaitAsync(Func<Task<string?>> check, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Waiting.RepeatAsync(() => FindComplaintAsync(check), timeout, cancellationToken);
 
     private async Task<string?> FindComplaintAsync(Func<Task<string?>> check)
     {

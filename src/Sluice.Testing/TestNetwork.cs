@@ -10,6 +10,9 @@ public sealed class TestNetwork
 {
     internal const string ClientHost = "clients";
 
+    /// <summary>The client of the cluster itself has another host, so that no fault affects it.</summary>
+    internal const string OwnClientHost = "cluster";
+
     private readonly TestCluster _cluster;
     private readonly Links _links = new(); // only for the thread of the cluster
 

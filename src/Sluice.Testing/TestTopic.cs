@@ -3,9 +3,6 @@ namespace Sluice.Testing;
 /// <summary>A topic of a <see cref="TestCluster"/>, as a test looks at it.</summary>
 public sealed class TestTopic
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
-
     private readonly TestCluster _cluster;
 
     internal TestTopic(TestCluster cluster, string name) => (_cluster, Name) = (cluster, name);
@@ -22,8 +19,9 @@ public sealed class TestTopic
     }
 
     /// <summary>Makes a broker the leader of a partition. If it has no replica, it takes that of the current leader.</summary>
-    /// <exception cref="TimeoutException">The broker doesn't lead after 10 seconds, for example because it isn't running.</exception>
-    public async Task MoveLeaderAsync(TestBroker to, int partition = 0, CancellationToken cancellationToken = default)
+    /// <exception cref="TimeoutException">The broker doesn't lead after the timeout, which is 10 seconds by default.</exception>
+    public async Task MoveLeaderAsync(
+        TestBroker to, int partition = 0, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         IAdminClient admin = _cluster.Client.Admin;
         var id = new TopicPartition(Name, partition);
@@ -31,13 +29,14 @@ public sealed class TestTopic
         int replaced = state.Replicas.Contains(to.Id) ? to.Id : state.Leader ?? state.Replicas[0];
         Dictionary<TopicPartition, IReadOnlyList<int>?> move = new() { [id] = [to.Id, .. state.Replicas.Where(one => one != replaced)] };
         (await admin.AlterPartitionReassignmentsAsync(move, true, cancellationToken).ConfigureAwait(false))[0].EnsureSuccess();
-        long start = TimeProvider.System.GetTimestamp();
-        while ((await DescribeAsync(partition, cancellationToken).ConfigureAwait(false)).Leader != to.Id)
+        await Waiting.RepeatAsync(ElectAsync, timeout, cancellationToken).ConfigureAwait(false);
+
+        async Task<string?> ElectAsync()
         {
-            if (TimeProvider.System.GetElapsedTime(start) > Patience)
-                throw new TimeoutException($"Broker {to.Id} doesn't become the leader of {id}. Does it run, and reach the others?");
             await admin.ElectLeadersAsync([id], cancellationToken: cancellationToken).ConfigureAwait(false); // fails until it is in sync
-            await Task.Delay(Pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            return (await DescribeAsync(partition, cancellationToken).ConfigureAwait(false)).Leader == to.Id
+                ? null
+                : $"Broker {to.Id} doesn't become the leader of {id}. Does it run, and reach the others?";
         }
     }
 
@@ -58,7 +57,7 @@ public sealed class TestTopic
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(timeout ?? Patience);
+        limit.CancelAfter(timeout ?? Waiting.Patience);
         List<ConsumeResult<string?, TValue>> records = [];
         try
         {

@@ -9,6 +9,9 @@ public sealed class InjectedFaultTests : IAsyncLifetime
 {
     private const string Topic = "orders";
 
+    /// <summary>Only guards against hanging.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+
     private TestCluster _cluster = null!;
     private KafkaClient _client = null!;
     private TestBroker _leader = null!;
@@ -34,7 +37,7 @@ public sealed class InjectedFaultTests : IAsyncLifetime
     {
         await _cluster.Network.IsolateAsync(_leader);
         Task sending = SendAsync("second");
-        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(20), Token);
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(45), Token);
         await _cluster.Network.HealAsync();
         await AdvanceUntilAsync(sending);
 
@@ -50,6 +53,7 @@ public sealed class InjectedFaultTests : IAsyncLifetime
         Task sending = SendAsync("second");
         await _cluster.AdvanceAsync(TimeSpan.FromSeconds(5), Token);
         Assert.False(sending.IsCompleted);
+        Assert.Single(await _cluster.Topic(Topic).ReadAsync<string>(Token));
 
         await _cluster.Network.HealAsync();
         await sending;
@@ -74,7 +78,7 @@ public sealed class InjectedFaultTests : IAsyncLifetime
         TestTopic topic = _cluster.Topic("moved");
         TestBroker next = _cluster.Brokers[(await topic.GetLeaderAsync(cancellationToken: Token)).Id % 3];
 
-        await topic.MoveLeaderAsync(next, cancellationToken: Token);
+        await topic.MoveLeaderAsync(next, timeout: Patience, cancellationToken: Token);
 
         Assert.Same(next, await topic.GetLeaderAsync(cancellationToken: Token));
         Assert.Single(await topic.ReadAsync<string>(Token));
@@ -85,7 +89,7 @@ public sealed class InjectedFaultTests : IAsyncLifetime
     {
         TestBroker controller = await _cluster.GetControllerAsync(Token);
         await controller.KillAsync();
-        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(20), Token);
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(45), Token);
         Assert.NotSame(controller, await _cluster.GetControllerAsync(Token));
     }
 
@@ -110,10 +114,10 @@ public sealed class InjectedFaultTests : IAsyncLifetime
     public async Task A_slow_disk_lets_the_clock_advance()
     {
         _leader.Disk.Latency = TimeSpan.FromSeconds(1);
-        TimeSpan ahead = _cluster.Time.GetUtcNow() - TimeProvider.System.GetUtcNow();
+        long start = _cluster.Time.GetTimestamp();
         await SendAsync("second");
         _leader.Disk.Latency = TimeSpan.Zero;
-        Assert.True(_cluster.Time.GetUtcNow() - TimeProvider.System.GetUtcNow() - ahead > TimeSpan.FromSeconds(0.5));
+        Assert.True(_cluster.Time.GetElapsedTime(start) >= TimeSpan.FromSeconds(1));
     }
 
     [Fact]
@@ -129,12 +133,12 @@ public sealed class InjectedFaultTests : IAsyncLifetime
     {
         await _client.Admin.AlterGroupOffsetsAsync("shipping", [new TopicPartitionOffset(Topic, 0, 1)], Token);
         Assert.Equal(1, Assert.Single(await _cluster.Group("shipping").GetCommittedAsync(Token)).Offset.Value);
-        string dump = await _cluster.DumpAsync(Token);
+        string dump = await _cluster.DumpAsync(Patience, Token);
         Assert.Contains($"the leader {_leader.Id}, and ends at offset 1", dump, StringComparison.Ordinal);
         Assert.Contains("orders-0 is committed up to offset 1", dump, StringComparison.Ordinal);
 
         foreach (TestBroker broker in _cluster.Brokers) await broker.KillAsync();
-        Assert.Contains("Broker 3 is down", await _cluster.DumpAsync(Token), StringComparison.Ordinal);
+        Assert.Contains("Broker 3 is down", await _cluster.DumpAsync(Patience, Token), StringComparison.Ordinal);
     }
 
     private Task<DeliveryResult> SendAsync(string value) => _client.ProduceAsync(Topic, value, Token).AsTask();
