@@ -108,12 +108,8 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
         PartitionImage? state = StateOn(member, partition);
         PartitionLog? log = Find(member, partition)?.Log;
         return $"{member.Id} ({(member.IsServing ? "serving" : "not serving")}) has {log?.HighWatermark}/{log?.LogEndOffset}, "
-            + $"knows {(state is null ? "nothing" : Describe(state))}";
+            + $"knows {(state is null ? "nothing" : state.Describe())}";
     }
-
-    private static string Describe(PartitionImage state) =>
-        $"leader {state.Leader} in epoch {state.LeaderEpoch}.{state.PartitionEpoch}, ISR [{string.Join(' ', state.Isr)}] "
-        + $"of [{string.Join(' ', state.Replicas)}], adds [{string.Join(' ', state.AddingReplicas)}]";
 
     private static PartitionImage? StateOn(SteppedMember member, ClusterPartition partition) =>
         member.Broker?.View.Image.Topics.Find(partition.Topic)?.Partition(partition.Index);
@@ -165,7 +161,6 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
             if (known is not null) CheckMoveEnd(name, known, state);
             _newest[name] = state;
             CountMove(name, state);
-            world.Trace.Add($"{name} has {Describe(state)}");
         }
         if (_newest.TryGetValue(name, out PartitionImage? newest)) CheckLeaderWaits(partition, newest);
         long committed = _committed.GetValueOrDefault(name);
@@ -183,7 +178,7 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
         if (!state.HasLeader || Find(world.Cluster.Members[state.Leader - 1], partition)?.Leader is not { } leader) return;
         if (leader.LeaderEpoch != state.LeaderEpoch || leader.PartitionEpoch > state.PartitionEpoch) return;
         foreach (int id in state.Isr.Where(id => !leader.InSync.MayContain(id)))
-            throw new ViolationException("unknown-in-sync-replica", $"{partition.Model.Name} has {Describe(state)}, but ignores {id}");
+            throw new ViolationException("unknown-in-sync-replica", $"{partition.Model.Name} has {state.Describe()}, but ignores {id}");
     }
 
     /// <summary>A move to other brokers ends when they have all records, unless it is cancelled.</summary>
@@ -192,7 +187,7 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
         bool isEnd = before.IsReassigning && !after.IsReassigning && after.PartitionEpoch == before.PartitionEpoch + 1;
         if (!isEnd || !before.AddingReplicas.All(added => after.Replicas.Contains(added))) return;
         if (before.AddingReplicas.All(added => after.Isr.Contains(added))) return;
-        throw new ViolationException("early-end-of-move", $"{name} had {Describe(before)}, and then {Describe(after)}");
+        throw new ViolationException("early-end-of-move", $"{name} had {before.Describe()}, and then {after.Describe()}");
     }
 
     private void CountMove(string name, PartitionImage state)

@@ -50,6 +50,9 @@ internal sealed class ClusterConsumer(ClusterWorld world, string name, ClusterPa
             return;
         }
         FetchRequest request = SteppedRequests.FetchOf(Partition.Topic, (Partition.Index, _next));
+
+        // A broker that leads again in a later epoch refuses this. Otherwise the consumer could go from there to a leader in between.
+        request.Topics[0].Partitions[0].CurrentLeaderEpoch = LeaderEpoch;
         request.MaxWaitMs = World.Random.NextInt(500);
         Ask<FetchResponse>(leader, ApiKey.Fetch, SteppedRequests.FetchVersion, request, response =>
         {
@@ -62,7 +65,8 @@ internal sealed class ClusterConsumer(ClusterWorld world, string name, ClusterPa
     {
         var error = (ErrorCode)told.ErrorCode;
         bool isDamaged = World.EverDamaged.Contains(Leader!) && (error == ErrorCode.CorruptMessage || HasWrongChecksum(told.Records));
-        if (isDamaged || error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition or ErrorCode.KafkaStorageError)
+        if (isDamaged || error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition or ErrorCode.KafkaStorageError
+            or ErrorCode.FencedLeaderEpoch or ErrorCode.UnknownLeaderEpoch)
         {
             Leader = null;
             return;

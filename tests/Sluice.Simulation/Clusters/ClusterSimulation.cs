@@ -26,6 +26,7 @@ internal sealed class ClusterSimulation : IDisposable
     private readonly List<ClusterPartition> _partitions; // those of temporary topics only in the end
     private readonly ClusterChecker _checker;
     private readonly MetadataChecker _metadata;
+    private readonly ClusterHistory _history;
     private ClusterClients? _clients; // once the topic exists
 
     private ClusterSimulation(ulong seed, bool isTraced)
@@ -41,6 +42,7 @@ internal sealed class ClusterSimulation : IDisposable
             }))];
         _checker = new ClusterChecker(_world, _partitions);
         _metadata = new MetadataChecker(_world);
+        _history = new ClusterHistory(_world);
         _faults = new ClusterFaults(_world, new Prng(seed, "faults"), _plan.Losses, _plan.HasWildClocks);
     }
 
@@ -112,7 +114,7 @@ internal sealed class ClusterSimulation : IDisposable
     private void WorkWithoutOneNode()
     {
         _clients!.AreProducersPaused = true;
-        StepUntil(() => AreServing() && _world.AreAllInSync && _metadata.AreEqual() && _world.Cluster.Leader is not null);
+        StepUntilHealthy();
         _clients.AreProducersPaused = false;
         SteppedMember away = _world.Cluster.Members[_world.Random.NextInt(_world.Cluster.Size)];
         VoterSet voters = _world.Cluster.Leader!.Metadata!.Node.Membership.Voters;
@@ -124,6 +126,17 @@ internal sealed class ClusterSimulation : IDisposable
         long[] ends = [.. _partitions.Select(static one => one.Model.End)];
         StepUntil(() => _partitions.All(one => one.Model.End > ends[one.Index] || !HasEnoughInSync(one)));
         _faults.Heal(StepUntil);
+    }
+
+    /// <summary>One healthy moment is not enough. A controller may be about to commit what it has decided during the faults.</summary>
+    private void StepUntilHealthy()
+    {
+        long sinceMs = _world.Cluster.NowMs;
+        StepUntil(() =>
+        {
+            if (!AreServing() || !_world.AreAllInSync || _world.Cluster.Leader is null) sinceMs = _world.Cluster.NowMs;
+            return _world.Cluster.NowMs - sinceMs >= LateChangesMs && _metadata.AreEqual();
+        });
     }
 
     private void StepUntil(Func<bool> isDone)
@@ -140,6 +153,7 @@ internal sealed class ClusterSimulation : IDisposable
     private void Step()
     {
         _world.Cluster.Scheduler.RunFor(1 + _world.Random.NextInt(LongestStepMs), int.MaxValue);
+        _history.Update();
         _checker.Check();
         _metadata.Check();
         _clients!.Turn();

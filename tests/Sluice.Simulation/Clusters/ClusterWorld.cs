@@ -12,6 +12,8 @@ namespace Sluice.Simulation.Clusters;
 /// <summary>What the parts of a simulated cluster share.</summary>
 internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace Trace, Tally Tally) : IDisposable
 {
+    private int _tracedLines;
+
     /// <summary>The members that are brokers.</summary>
     public SteppedMember[] Brokers { get; } = [.. Cluster.Members.Where(static one => one.IsBroker)];
 
@@ -31,6 +33,9 @@ internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace T
 
     /// <summary>The brokers that had a damaged batch at some time. Their responses may still be on the way.</summary>
     public HashSet<SteppedMember> EverDamaged { get; } = [];
+
+    /// <summary>The ids of the brokers that have got an empty disk.</summary>
+    public HashSet<int> WithNewDisk { get; } = [];
 
     /// <summary>The registrations of brokers that were killed while they served clients.</summary>
     public HashSet<(int Broker, long Epoch)> KilledEpochs { get; } = [];
@@ -62,13 +67,21 @@ internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace T
         }
     }
 
+    /// <summary>Adds to the trace what the nodes have logged since the last call.</summary>
+    public void TraceLog()
+    {
+        if (!Trace.IsOn) return;
+        foreach (string line in Cluster.Log.Lines.Skip(_tracedLines))
+        {
+            Trace.Add($"logged: {line}");
+            _tracedLines++;
+        }
+    }
+
     /// <summary>Ends a run, and adds what the scheduler has counted.</summary>
     public SimulationResult Finish(Exception? failure)
     {
-        if (failure is not null)
-        {
-            foreach (string line in Cluster.Log.Lines) Trace.Add($"logged: {line}");
-        }
+        TraceLog();
         Tally.Count(Counter.SimulatedMs, Cluster.Time.Now.Nanoseconds / 1_000_000);
         Tally.Count(Counter.Steps, Cluster.Scheduler.Steps);
         Tally.Count(Counter.Interleavings, Cluster.Scheduler.Interleavings);

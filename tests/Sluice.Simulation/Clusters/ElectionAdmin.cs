@@ -14,9 +14,14 @@ internal sealed class ElectionAdmin(ClusterWorld world, string name) : ClusterCl
 
     protected override void Act()
     {
-        foreach (TopicImage topic in World.NewestImage?.Topics.ByName.Values ?? [])
+        if (World.NewestImage is not { } image) return;
+        foreach (TopicImage topic in image.Topics.ByName.Values)
         {
-            if (topic.Partitions[0] is not { HasLeader: false, LeaderEpoch: 1, EligibleLeaderReplicas: [], LastKnownElr: [_] }) continue;
+            if (topic.Partitions[0] is not { HasLeader: false, LeaderEpoch: 1, EligibleLeaderReplicas: [], LastKnownElr: [int last] })
+                continue;
+
+            // A broker that is only away brings its records back.
+            if (!World.WithNewDisk.Contains(last) || !image.Cluster.IsActive(last)) continue;
             if (topic.Name == ClusterPlan.Topic) continue; // it was created while all brokers ran
             var request = new ElectLeadersRequest
             {

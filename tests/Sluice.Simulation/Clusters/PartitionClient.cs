@@ -9,12 +9,13 @@ internal abstract class PartitionClient(ClusterWorld world, string name, Cluster
 {
     private const short MetadataVersion = 12;
 
-    private int _leaderEpoch;
-
     protected ClusterPartition Partition => partition;
 
     /// <summary>The broker that leads the partition, as far as the client knows.</summary>
     protected SteppedMember? Leader { get; set; }
+
+    /// <summary>The highest leader epoch that the client has heard of, or -1.</summary>
+    protected int LeaderEpoch { get; private set; } = -1;
 
     protected sealed override void Act()
     {
@@ -40,8 +41,8 @@ internal abstract class PartitionClient(ClusterWorld world, string name, Cluster
         bool isKnown = (ErrorCode)found.ErrorCode == ErrorCode.None && found.LeaderId > 0;
 
         // A broker that was cut off may still name a former leader, and real clients don't go back either (KIP-320).
-        if (!isKnown || found.LeaderEpoch < _leaderEpoch) return;
-        _leaderEpoch = found.LeaderEpoch;
+        if (!isKnown || found.LeaderEpoch < LeaderEpoch) return;
+        LeaderEpoch = found.LeaderEpoch;
         Leader = World.Cluster.Members[found.LeaderId - 1];
     }
 }

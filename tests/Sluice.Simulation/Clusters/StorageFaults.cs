@@ -105,6 +105,7 @@ internal sealed class StorageFaults(ClusterWorld world, Prng random, LossGuard g
         world.Tally.Count(FaultKind.EmptyDisk);
         one.Kill();
         one.ReplaceDisk();
+        world.WithNewDisk.Add(one.Id);
         one.Disk.Faults = world.Disks[one.Id - 1];
         world.Damaged = null;
     }
