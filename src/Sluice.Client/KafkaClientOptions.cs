@@ -15,6 +15,7 @@ public sealed class KafkaClientOptions
     public SerdeRegistry Serdes { get; set; } = SerdeRegistry.Default;
 
     /// <summary>Opens the connections instead of TCP, such as those to a cluster in the memory of a test.</summary>
+    /// <remarks>Neither the function nor the asynchronous methods of its streams may block. They run on the client's own loops.</remarks>
     public Func<string, int, CancellationToken, ValueTask<Stream>>? Dial { get; set; }
 
     /// <summary>The meter and the activity source. Tests replace them, so that they don't see other clients.</summary>

@@ -23,14 +23,14 @@ public sealed class TestCluster : IAsyncDisposable
 
     private readonly TestClock _clock = new();
     private readonly List<RelayedConnection> _connections = []; // only for the thread of the cluster
-    private readonly TcpGate? _gate;
+    private readonly LoopbackListeners? _gate;
     private readonly Lazy<KafkaClient> _client;
     private readonly SemaphoreSlim _advancing = new(1, 1);
     private long _traffic; // grows when clients and brokers exchange something
     private int _createdTopics;
     private bool _isDisposed;
 
-    private TestCluster(TestClusterOptions options, TcpGate? gate)
+    private TestCluster(TestClusterOptions options, LoopbackListeners? gate)
     {
         Options = options;
         _gate = gate;
@@ -170,7 +170,7 @@ public sealed class TestCluster : IAsyncDisposable
 
     private static async Task<TestCluster> CreateAsync(TestClusterOptions options)
     {
-        TcpGate? gate = options.UseTcp ? new TcpGate(options.Brokers) : null;
+        LoopbackListeners? gate = options.UseTcp ? new LoopbackListeners(options.Brokers) : null;
         try
         {
             return new TestCluster(options, gate);

@@ -24,7 +24,7 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
         TimeSpan limit = runtime.Settings.ApiTimeout;
         TimeSpan left = start is { } common ? limit - runtime.Time.GetElapsedTime(common) : limit;
         long? firstUnknownTopic = null; // as a timestamp
-        var backoff = new Backoff(runtime.Settings.RetryBackoff, runtime.Settings.RetryBackoffMax);
+        Backoff backoff = runtime.Settings.Retry;
         using var deadline = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero, runtime.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         KafkaException? last = null;

@@ -38,6 +38,9 @@ internal record ClientSettings
     /// <summary><c>retry.backoff.max.ms</c></summary>
     public TimeSpan RetryBackoffMax { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>The pauses between the attempts of a request.</summary>
+    public Backoff Retry => new(RetryBackoff, RetryBackoffMax);
+
     /// <summary>
     /// <c>allow.auto.create.topics</c>. That of the client counts whenever it asks for the leaders of topics, also for its producers.
     /// </summary>

@@ -52,7 +52,7 @@ internal sealed class AssignedPartition
     public bool IsHeld { get; set; }
 
     /// <summary>A request that finds the position is under way.</summary>
-    public bool IsSeeking { get; set; }
+    public bool IsFindingPosition { get; set; }
 
     /// <summary>The application will be told why the partition can't be read. Nothing is asked for until then.</summary>
     public bool HasFailed { get; set; }

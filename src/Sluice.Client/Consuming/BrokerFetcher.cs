@@ -17,7 +17,6 @@ internal sealed class BrokerFetcher(
 
     private readonly int _maxResponseBytes = Math.Max(PooledRecordBytes, Math.Max(settings.MaxPartitionFetchBytes, settings.FetchMinBytes));
     private readonly FetchSession _session = new();
-    private readonly Backoff _backoff = new(settings.RetryBackoff, settings.RetryBackoffMax);
     private volatile bool _isBusy;
     private int _failures;
     private TimeSpan _notBefore;
@@ -66,7 +65,7 @@ internal sealed class BrokerFetcher(
             int failures = _session.OnResponse(error, sessionId) ? 0 : _failures + 1;
             // The broker keeps to its quotas itself. So an absurd time can be cut without harm.
             double throttle = Math.Clamp(throttleTimeMs, 0, settings.RequestTimeout.TotalMilliseconds);
-            _notBefore = runtime.Uptime + TimeSpan.FromMilliseconds(throttle) + _backoff.After(failures - 1);
+            _notBefore = runtime.Uptime + TimeSpan.FromMilliseconds(throttle) + settings.Retry.After(failures - 1);
             _failures = failures;
             if (failures == 0) OnResults(fetches, results, frame);
         }
@@ -80,7 +79,7 @@ internal sealed class BrokerFetcher(
             if (!cancellationToken.IsCancellationRequested)
                 metadata.RefreshInBackground(fetches.Select(static one => one.Partition.Id.Topic));
             assignment.FailUnlessRetriable(failure);
-            _notBefore = runtime.Uptime + _backoff.After(++_failures);
+            _notBefore = runtime.Uptime + settings.Retry.After(++_failures);
         }
         finally
         {
@@ -252,5 +251,5 @@ internal sealed class BrokerFetcher(
         assignment.Fail(reason, partition);
     }
 
-    private void Postpone(AssignedPartition partition) => partition.NotBefore = runtime.Uptime + _backoff.After(1);
+    private void Postpone(AssignedPartition partition) => partition.NotBefore = runtime.Uptime + settings.Retry.After(1);
 }

@@ -51,7 +51,7 @@ internal sealed class ConsumerCore : IAsyncDisposable
         if (Assignment.IsLeaving)
             throw new InvalidOperationException("The consumer is closed or still unsubscribes. Await UnsubscribeAsync first.");
         if (_group is { HasSubscription: true })
-            throw new InvalidOperationException("The consumer has subscribed to topics. Create another one to read fixed partitions.");
+            throw new InvalidOperationException("The consumer has a subscription. End its loop, and await UnsubscribeAsync first.");
         Assignment.Change(all =>
         {
             all.Clear();

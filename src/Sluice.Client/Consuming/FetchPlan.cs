@@ -56,7 +56,7 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
     /// <summary>Adds what a partition needs next.</summary>
     public void Add(AssignedPartition partition)
     {
-        if (partition.IsSeeking || partition.IsHeld || partition.HasFailed) return;
+        if (partition.IsFindingPosition || partition.IsHeld || partition.HasFailed) return;
         if (partition.NotBefore > now)
         {
             WaitUntil(partition.NotBefore);

@@ -23,7 +23,6 @@ internal sealed class Fetcher : IAsyncDisposable
     private readonly CommittedOffsets? _committed;
     private readonly BrokerConnections _connections;
     private readonly OffsetLookup _offsets;
-    private readonly Backoff _backoff;
     private readonly Dictionary<int, BrokerFetcher> _brokers = [];
     private readonly CancellationTokenSource _disposal = new();
     private readonly ITimer _timer;
@@ -41,7 +40,6 @@ internal sealed class Fetcher : IAsyncDisposable
         _committed = committed;
         _connections = new BrokerConnections(runtime);
         _offsets = new OffsetLookup(settings, metadata, _connections);
-        _backoff = new Backoff(settings.RetryBackoff, settings.RetryBackoffMax);
         _lastRefresh = runtime.Time.GetTimestamp();
         _timer = runtime.Time.CreateTimer(
             static signal => ((AsyncSignal)signal!).Set(), assignment.Changed, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -118,7 +116,7 @@ internal sealed class Fetcher : IAsyncDisposable
 
     private List<AssignedPartition> Begin(List<AssignedPartition> partitions)
     {
-        _assignment.Update(() => partitions.ForEach(static partition => partition.IsSeeking = true));
+        _assignment.Update(() => partitions.ForEach(static partition => partition.IsFindingPosition = true));
         return partitions;
     }
 
@@ -207,13 +205,13 @@ internal sealed class Fetcher : IAsyncDisposable
         _assignment.Fail(reason, partition);
     }
 
-    private void Postpone(AssignedPartition partition) => partition.NotBefore = _runtime.Uptime + _backoff.After(1);
+    private void Postpone(AssignedPartition partition) => partition.NotBefore = _runtime.Uptime + _settings.Retry.After(1);
 
     private void End(List<AssignedPartition> partitions, Action<AssignedPartition> apply) => _assignment.Change(_ =>
     {
         foreach (AssignedPartition partition in partitions)
         {
-            partition.IsSeeking = false;
+            partition.IsFindingPosition = false;
             apply(partition);
         }
     });

@@ -3,7 +3,7 @@ using Sluice.Protocol.Messages;
 
 namespace Sluice;
 
-/// <summary>All errors that the client itself finds. Their identifiers never change and are never used again.</summary>
+/// <summary>The errors of connections and metadata. Their identifiers never change and are never used again.</summary>
 internal static class ClientErrors
 {
     public static KafkaException CannotConnect(BrokerAddress address, Exception cause) => new(

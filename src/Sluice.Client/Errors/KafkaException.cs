@@ -1,8 +1,8 @@
 namespace Sluice;
 
 /// <summary>
-/// The base of everything that the client throws, except <see cref="OperationCanceledException"/>, which is thrown only for the caller's
-/// own token, <c>ConfigException</c>, <see cref="ArgumentException"/> and <see cref="ObjectDisposedException"/>.
+/// Thrown if an operation on a cluster fails. Wrong settings throw <see cref="ConfigException"/> instead, and wrong calls throw the usual
+/// exceptions of .NET. <see cref="OperationCanceledException"/> is thrown only for the caller's own token.
 /// </summary>
 public class KafkaException(Error error, Exception? innerException = null) : Exception($"{error.Id} {error.Reason}", innerException)
 {

@@ -152,7 +152,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
         lock (_lock) before = _running;
         if (before is not null) await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         // The first repetition comes at once, because a new leader is usually known by then.
-        var backoff = new Backoff(runtime.Settings.RetryBackoff, runtime.Settings.RetryBackoffMax);
+        Backoff backoff = runtime.Settings.Retry;
         TimeSpan pause = _lastRequest == 0
             ? TimeSpan.Zero
             : backoff.After(Math.Max(_failures, 1)) - runtime.Time.GetElapsedTime(_lastRequest);

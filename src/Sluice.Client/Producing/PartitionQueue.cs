@@ -11,7 +11,7 @@ namespace Sluice.Producing;
 internal sealed class PartitionQueue(string topic, int index, ProducerSettings settings, BufferMemory memory)
 {
     private readonly Lock _lock = new(); // for everything below
-    private readonly List<ProducerBatch> _sent = []; // also those that are just being given up
+    private readonly List<ProducerBatch> _taken = []; // by the sender: they are under way, or are being given up
     private readonly List<ProducerBatch> _failed = [];
     private readonly Queue<ProducerBatch> _full = new();
     private ProducerBatch? _open;
@@ -20,7 +20,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     private int _expectedSize;
     private int _maxSize = settings.BatchSize; // less if the topic doesn't take batches that are so large
     private int _nextSequence;
-    private int _brokerId = -1; // that of the batches in _sent
+    private int _brokerId = -1; // that of the batches in _taken
     private long _nextNumber;
     private long _stickyBytes; // of the batches that were closed since the partition began to take records without a key
     private bool _needsNewIdentity;
@@ -36,7 +36,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     {
         get
         {
-            lock (_lock) return _open is null && _full.Count == 0 && _failed.Count == 0 && _sent.Count == 0;
+            lock (_lock) return _open is null && _full.Count == 0 && _failed.Count == 0 && _taken.Count == 0;
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     {
         lock (_lock)
         {
-            if (_failed.Count > 0) return _sent.Count > 0 ? null : _failed[0].NotBefore;
+            if (_failed.Count > 0) return _taken.Count > 0 ? null : _failed[0].NotBefore;
             if (_full.Count > 0 || (isHurried && _open is not null)) return TimeSpan.Zero;
             return _open?.OpenedAt + settings.Linger;
         }
@@ -100,17 +100,17 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
         lock (_lock)
         {
             // Another broker could get the next batch before the earlier ones.
-            if (_sent.Count > 0 && (_failed.Count > 0 || _brokerId != brokerId || _identity != _acceptedIdentity)) return null;
+            if (_taken.Count > 0 && (_failed.Count > 0 || _brokerId != brokerId || _identity != _acceptedIdentity)) return null;
             // A broker remembers only five batches. With more, it could forget one that it has written and that comes a third time.
-            if (_sent.Exists(static one => one.Attempts > 0)) return null;
+            if (_taken.Exists(static one => one.Attempts > 0)) return null;
             if (_failed.Count == 0 && _full.Count == 0) Close();
             ProducerBatch? next = _failed.Count > 0 ? _failed[0] : _full.TryPeek(out ProducerBatch? full) ? full : null;
             if (next is null || next.Size > maxSize) return null;
             if (_failed.Count > 0) _failed.RemoveAt(0);
             else _full.Dequeue();
-            if (identity != ProducerIdentity.None) Number(next, identity);
+            if (identity != ProducerIdentity.None) AssignSequence(next, identity);
             _brokerId = brokerId;
-            _sent.Add(next);
+            _taken.Add(next);
             return next;
         }
     }
@@ -122,7 +122,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     {
         lock (_lock)
         {
-            _sent.Remove(batch);
+            _taken.Remove(batch);
             if (wasAccepted) _acceptedIdentity = batch.Identity;
         }
     }
@@ -138,7 +138,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     {
         lock (_lock)
         {
-            if (_sent.Remove(batch)) InsertFailed(batch);
+            if (_taken.Remove(batch)) InsertFailed(batch);
             EndTurn();
         }
     }
@@ -150,10 +150,10 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     {
         lock (_lock)
         {
-            _sent.Remove(batch);
+            _taken.Remove(batch);
             ProducerBatch second = batch.SplitInHalf();
             _maxSize = Math.Min(_maxSize, Math.Max(batch.Size, second.Size));
-            if (batch.Sequence >= 0) second.SetSequence(batch.Identity, Add(batch.Sequence, batch.RecordCount));
+            if (batch.Sequence >= 0) second.SetSequence(batch.Identity, AddToSequence(batch.Sequence, batch.RecordCount));
             InsertFailed(second);
             InsertFailed(batch);
         }
@@ -177,7 +177,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     /// <summary>Returns true if all earlier batches are done.</summary>
     public bool IsFirst(ProducerBatch batch)
     {
-        lock (_lock) return _sent.TrueForAll(one => one.Number >= batch.Number) && _failed.TrueForAll(one => one.Number >= batch.Number);
+        lock (_lock) return _taken.TrueForAll(one => one.Number >= batch.Number) && _failed.TrueForAll(one => one.Number >= batch.Number);
     }
 
     /// <summary>
@@ -201,7 +201,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
         void Take(ProducerBatch batch)
         {
             expired.Add(batch);
-            _sent.Add(batch);
+            _taken.Add(batch);
             EndTurn();
         }
     }
@@ -211,7 +211,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     {
         lock (_lock)
         {
-            foreach (ProducerBatch batch in _sent)
+            foreach (ProducerBatch batch in _taken)
             {
                 if (batch.IsLate || !IsExpired(batch, now)) continue;
                 batch.IsLate = true;
@@ -228,14 +228,14 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     {
         lock (_lock)
         {
-            batches.AddRange(_sent);
+            batches.AddRange(_taken);
             batches.AddRange(_failed);
             batches.AddRange(_full);
             if (_open is not null) batches.Add(_open);
         }
     }
 
-    private static int Add(int sequence, int records) => (int)(((long)sequence + records) & int.MaxValue);
+    private static int AddToSequence(int sequence, int records) => (int)(((long)sequence + records) & int.MaxValue);
 
     /// <summary>Lets the next batch of records without a key go to another partition, because this leader may be unreachable.</summary>
     private void EndTurn() => _stickyBytes = settings.BatchSize;
@@ -255,9 +255,9 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
         _failed.Insert(at < 0 ? _failed.Count : at, batch);
     }
 
-    private void Number(ProducerBatch next, ProducerIdentity identity)
+    private void AssignSequence(ProducerBatch next, ProducerIdentity identity)
     {
-        bool canChange = _sent.Count == 0 && (_needsNewIdentity || (next.Sequence < 0 && _failed.Count == 0));
+        bool canChange = _taken.Count == 0 && (_needsNewIdentity || (next.Sequence < 0 && _failed.Count == 0));
         if (canChange && identity != _identity)
         {
             _identity = identity;
@@ -268,6 +268,6 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
         }
         if (next.Sequence >= 0) return;
         next.SetSequence(_identity, _nextSequence);
-        _nextSequence = Add(_nextSequence, next.RecordCount);
+        _nextSequence = AddToSequence(_nextSequence, next.RecordCount);
     }
 }

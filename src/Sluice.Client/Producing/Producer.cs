@@ -75,13 +75,16 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
             : AppendAsync(in record, onDelivery, state, cancellationToken);
 
     public bool TryEnqueue(in ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery = null, object? state = null) =>
-        _spans.AreWanted ? TryAppendNow(_spans.Announce(in record), onDelivery, state) : TryAppendNow(in record, onDelivery, state);
+        _spans.AreWanted
+            ? TryAppendOrPrepare(_spans.Announce(in record), onDelivery, state)
+            : TryAppendOrPrepare(in record, onDelivery, state);
 
     private ValueTask AppendAsync(
         in ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state, CancellationToken cancellationToken) =>
         TryAppend(in record, onDelivery, state) ? default : EnqueueLaterAsync(record, onDelivery, state, cancellationToken);
 
-    private bool TryAppendNow(in ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state)
+    /// <summary>Appends a record. If its topic or a serializer is not ready, prepares that for a later call.</summary>
+    private bool TryAppendOrPrepare(in ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         if (_waiting.Has(record.Topic)) return false;
@@ -90,19 +93,19 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         {
             if (_metadata.View.Topics.GetValueOrDefault(record.Topic) is not { Error: ErrorCode.None } found)
             {
-                _metadata.RefreshInBackground(record.Topic); // for a later call
+                _metadata.RefreshInBackground(record.Topic);
                 return false;
             }
             topic = _records.Add(found);
         }
         try
         {
-            return TryAppend(topic, in record, onDelivery, state, hasWaited: false);
+            return TrySerializeAndAppend(topic, in record, onDelivery, state, hasWaited: false);
         }
         catch (NotReadyException missing)
         {
             if (!_preparation.IsCompleted) return false;
-            Task preparation = Task.Run(() => missing.PrepareAsync()); // for a later call
+            Task preparation = Task.Run(() => missing.PrepareAsync());
             preparation.Ignore();
             _preparation = preparation;
             return false;
@@ -181,7 +184,7 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         {
             try
             {
-                if (!TryAppend(topic, in record, onDelivery, state, hasWaited: false))
+                if (!TrySerializeAndAppend(topic, in record, onDelivery, state, hasWaited: false))
                     await WaitForRoomAsync(record.Topic, TryAgain, start, cancellationToken).ConfigureAwait(false);
                 return;
             }
@@ -194,7 +197,7 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         bool TryAgain()
         {
             ObjectDisposedException.ThrowIf(_records.Memory.IsClosed, this);
-            return TryAppend(topic, in record, onDelivery, state, hasWaited: true);
+            return TrySerializeAndAppend(topic, in record, onDelivery, state, hasWaited: true);
         }
     }
 
@@ -223,7 +226,7 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         if (_waiting.Has(record.Topic) || _records.Find(record.Topic) is not { } topic) return false;
         try
         {
-            return TryAppend(topic, in record, onDelivery, state, hasWaited: false);
+            return TrySerializeAndAppend(topic, in record, onDelivery, state, hasWaited: false);
         }
         catch (NotReadyException)
         {
@@ -231,7 +234,7 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         }
     }
 
-    private bool TryAppend(
+    private bool TrySerializeAndAppend(
         TopicQueues topic, in ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state, bool hasWaited)
     {
         SerializationScratch scratch = SerializationScratch.Rent();

@@ -49,7 +49,7 @@ internal sealed class ProducerIdentities(ClientRuntime runtime, ClusterMetadata 
 
     private async Task AskAsync(CancellationToken cancellationToken)
     {
-        var backoff = new Backoff(runtime.Settings.RetryBackoff, runtime.Settings.RetryBackoffMax);
+        Backoff backoff = runtime.Settings.Retry;
         for (int failures = 0; !cancellationToken.IsCancellationRequested; failures++)
         {
             try

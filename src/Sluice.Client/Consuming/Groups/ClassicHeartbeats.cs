@@ -78,7 +78,7 @@ internal sealed class ClassicHeartbeats : IAsyncDisposable
     /// <summary>Returns when the member isn't in the group any more.</summary>
     private async Task BeatAsync(CancellationToken cancellationToken)
     {
-        var backoff = new Backoff(_group.Settings.RetryBackoff, _group.Settings.RetryBackoffMax);
+        Backoff backoff = _group.Settings.Retry;
         int failures = 0;
         while (true)
         {

@@ -34,7 +34,7 @@ internal sealed class ClassicMembership : BackgroundMembership
     protected override async Task StayAsync(CancellationToken cancellationToken)
     {
         string? reason = null;
-        var backoff = new Backoff(Group.Settings.RetryBackoff, Group.Settings.RetryBackoffMax);
+        Backoff backoff = Group.Settings.Retry;
         int retreats = 0;
         while (true)
         {

@@ -22,7 +22,7 @@ internal sealed class Retries(ClientRuntime runtime, ILogger log)
     public async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> attempt, TimeSpan limit, CancellationToken cancellationToken)
     {
         long start = runtime.Time.GetTimestamp();
-        var backoff = new Backoff(runtime.Settings.RetryBackoff, runtime.Settings.RetryBackoffMax);
+        Backoff backoff = runtime.Settings.Retry;
         for (int failures = 1; ; failures++)
         {
             try

@@ -6,10 +6,9 @@ using Sluice.Consuming.Groups;
 using Sluice.Metadata;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
-using Sluice.Tests.Client.Consuming.Groups;
 using Xunit;
 
-namespace Sluice.Tests.Client.Consuming;
+namespace Sluice.Tests.Client.Consuming.Groups;
 
 public sealed class GroupLinkTests : IAsyncDisposable
 {

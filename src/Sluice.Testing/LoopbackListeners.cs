@@ -3,15 +3,15 @@ using System.Net.Sockets;
 
 namespace Sluice.Testing;
 
-/// <summary>Lets clients from outside of the memory in: a port on 127.0.0.1 for each broker.</summary>
-internal sealed class TcpGate : IAsyncDisposable
+/// <summary>Listens on 127.0.0.1, with a port for each broker, so that clients can connect with TCP.</summary>
+internal sealed class LoopbackListeners : IAsyncDisposable
 {
     private readonly TcpListener[] _listeners;
     private readonly CancellationTokenSource _closing = new();
     private readonly List<Task> _tasks = []; // its own lock guards it
 
     /// <summary>Opens the ports, because brokers tell clients their numbers.</summary>
-    public TcpGate(int brokers)
+    public LoopbackListeners(int brokers)
     {
         _listeners = [.. Enumerable.Range(0, brokers).Select(static _ => new TcpListener(IPAddress.Loopback, 0))];
         foreach (TcpListener listener in _listeners) listener.Start();

@@ -1,10 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Configuration;
 using Sluice.Connections;
-using Sluice.Consuming.Groups;
 using Sluice.Metadata;
 
-namespace Sluice.Consuming;
+namespace Sluice.Consuming.Groups;
 
 /// <summary>The callbacks of the application for partitions that come and go.</summary>
 internal sealed record RebalanceCallbacks(
