@@ -119,6 +119,7 @@ internal sealed class ProcessFaults(ClusterWorld world, Prng random, LossGuard g
     private void Stop(SteppedMember one)
     {
         if (one is not { Process: not null, HasStopped: false, IsStopping: false }) return;
+        if (!one.IsServing && !guard.MayEnd(one)) return; // a stop during the start does not count as clean, as in Kafka
         world.Trace.Add($"{one.Id} stops");
         world.Tally.Count(FaultKind.OrderlyStop);
         one.BeginStop();
