@@ -15,7 +15,8 @@ internal sealed class BrokerFetcher(
     /// <summary>Larger responses would be garbage for the oldest generation. The rest of the memory is for the other fields.</summary>
     private const int PooledRecordBytes = ResponseFrame.MaxPooledBytes - (256 << 10);
 
-    private readonly int _maxResponseBytes = Math.Max(PooledRecordBytes, Math.Max(settings.MaxPartitionFetchBytes, settings.FetchMinBytes));
+    private readonly long _maxResponseBytes =
+        Math.Max(Math.Max(PooledRecordBytes, settings.MaxPartitionFetchBytes), 2L * settings.FetchMinBytes);
     private readonly FetchSession _session = new();
     private volatile bool _isBusy;
     private int _failures;
@@ -90,12 +91,14 @@ internal sealed class BrokerFetcher(
 
     private RequestFrame Write(List<PlannedFetch> fetches, int maxBytes, short version)
     {
+        // Responses have whole batches, and so less than their limit. A minimum close to it would make each fetch of a backlog wait.
+        int limit = (int)Math.Min(maxBytes, _maxResponseBytes);
         var request = new FetchRequest
         {
             ReplicaId = -1,
             MaxWaitMs = (int)settings.FetchMaxWait.TotalMilliseconds,
-            MinBytes = settings.FetchMinBytes,
-            MaxBytes = Math.Min(maxBytes, _maxResponseBytes),
+            MinBytes = Math.Min(settings.FetchMinBytes, Math.Max(1, limit / 2)),
+            MaxBytes = limit,
             IsolationLevel = (sbyte)settings.IsolationLevel,
             RackId = settings.ClientRack,
         };

@@ -166,6 +166,22 @@ public sealed class FetchTests : IAsyncLifetime
         Assert.All(_broker.Requests.OfType<MetadataRequest>(), static request => Assert.False(request.AllowAutoTopicCreation));
     }
 
+    [Theory]
+    [InlineData(1, 50 << 20, 1)]
+    [InlineData(5 << 20, 50 << 20, 5 << 20)]
+    [InlineData(5 << 20, 6 << 20, 3 << 20)]
+    public async Task A_fetch_waits_for_half_of_its_limit_at_most(int minBytes, int budget, int expected)
+    {
+        byte[] records = LoopFixture.Build(0, "a");
+        _broker.On<FetchRequest>(ApiKey.Fetch, _ => Respond(new FetchResponsePartition { Records = records }));
+        _consumer = _kafka.CreateConsumer<Ignore, string>(new ConsumerConfig { FetchMinBytes = minBytes, FetchMaxBytes = budget });
+        _consumer.Assign(new TopicPartitionOffset("t", 0, 0));
+        await ReadAsync("a");
+        FetchRequest first = _broker.Requests.OfType<FetchRequest>().First();
+        Assert.Equal(expected, first.MinBytes);
+        Assert.InRange(first.MaxBytes, 2 * expected, budget);
+    }
+
     /// <summary>Starts a consumer.</summary>
     /// <param name="reset">What it does about offsets that are lost.</param>
     /// <param name="problem">What the broker responds behind the records.</param>
