@@ -23,17 +23,17 @@ public sealed class TestCluster : IAsyncDisposable
 
     private readonly TestClock _clock = new();
     private readonly List<RelayedConnection> _connections = []; // only for the thread of the cluster
-    private readonly LoopbackListeners? _gate;
+    private readonly LoopbackListeners? _listeners;
     private readonly Lazy<KafkaClient> _client;
     private readonly SemaphoreSlim _advancing = new(1, 1);
     private long _traffic; // grows when clients and brokers exchange something
     private int _createdTopics;
     private bool _isDisposed;
 
-    private TestCluster(TestClusterOptions options, LoopbackListeners? gate)
+    private TestCluster(TestClusterOptions options, LoopbackListeners? listeners)
     {
         Options = options;
-        _gate = gate;
+        _listeners = listeners;
         Faults = new FaultPlan(_clock);
         Network = new TestNetwork(this);
         ControllerIds = [.. Enumerable.Range(1, options.Brokers < Controllers ? 1 : Controllers)];
@@ -41,7 +41,7 @@ public sealed class TestCluster : IAsyncDisposable
         Brokers = [.. Enumerable.Range(1, options.Brokers).Select(id => new TestBroker(this, id))];
         _client = new Lazy<KafkaClient>(() => NewClient(configure: null, faults: null));
         Thread.Start();
-        gate?.Start(id => ConnectAsync(id, Faults));
+        listeners?.Start(id => ConnectAsync(id, Faults));
     }
 
     /// <summary>The brokers, with the ids from 1 on.</summary>
@@ -140,11 +140,11 @@ public sealed class TestCluster : IAsyncDisposable
         if (Interlocked.Exchange(ref _isDisposed, true)) return;
         if (_client.IsValueCreated) await _client.Value.DisposeAsync().ConfigureAwait(false);
         await Thread.EndAsync().ConfigureAwait(false);
-        if (_gate is not null) await _gate.DisposeAsync().ConfigureAwait(false);
+        if (_listeners is not null) await _listeners.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>The address that a broker tells clients.</summary>
-    internal (string Host, int Port) AddressOf(int id) => _gate?.AddressOf(id) ?? (TestBroker.HostOf(id), TestBroker.ClientPort);
+    internal (string Host, int Port) AddressOf(int id) => _listeners?.AddressOf(id) ?? (TestBroker.HostOf(id), TestBroker.ClientPort);
 
     /// <summary>Starts brokers together, because a majority of the controllers must run before any broker can work.</summary>
     internal async Task StartBrokersAsync(IReadOnlyList<TestBroker> brokers, CancellationToken cancellationToken)
@@ -170,14 +170,14 @@ public sealed class TestCluster : IAsyncDisposable
 
     private static async Task<TestCluster> CreateAsync(TestClusterOptions options)
     {
-        LoopbackListeners? gate = options.UseTcp ? new LoopbackListeners(options.Brokers) : null;
+        LoopbackListeners? listeners = options.UseTcp ? new LoopbackListeners(options.Brokers) : null;
         try
         {
-            return new TestCluster(options, gate);
+            return new TestCluster(options, listeners);
         }
         catch
         {
-            if (gate is not null) await gate.DisposeAsync().ConfigureAwait(false); // a setting is wrong
+            if (listeners is not null) await listeners.DisposeAsync().ConfigureAwait(false); // a setting is wrong
             throw;
         }
     }

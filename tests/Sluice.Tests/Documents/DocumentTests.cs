@@ -4,13 +4,14 @@ using Xunit;
 
 namespace Sluice.Tests.Documents;
 
-/// <summary>The README and all pages in <c>docs</c>.</summary>
+/// <summary>The READMEs that users read, and all pages in <c>docs</c>.</summary>
 public sealed partial class DocumentTests
 {
     private static readonly string[] Pages =
     [
         .. Repository.Files.Where(static file => file.EndsWith(".md", StringComparison.Ordinal)
-            && (file == "README.md" || file.StartsWith("docs/", StringComparison.Ordinal))),
+            && (file is "README.md" or "src/Sluice.Client/README.md" or "src/Sluice.Testing/README.md"
+                || file.StartsWith("docs/", StringComparison.Ordinal))),
     ];
 
     [Fact]
