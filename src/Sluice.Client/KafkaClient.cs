@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Sluice.Administration;
 using Sluice.Configuration;
@@ -17,7 +18,10 @@ namespace Sluice;
 /// <example><code>await using var kafka = new KafkaClient("localhost:9092");</code></example>
 public sealed class KafkaClient : IAsyncDisposable
 {
-    private readonly ClientConfig _config;
+    private readonly ProducerConfig _producerDefaults; // copies, because the application may change its configuration later
+    private readonly ConsumerConfig _consumerDefaults;
+    private readonly IReadOnlyList<ConfigProblem> _warnings;
+    private readonly ILogger _log;
     private readonly ClientRuntime _runtime;
     private readonly SerdeRegistry _serdes;
     private readonly BrokerConnections _connections;
@@ -33,7 +37,8 @@ public sealed class KafkaClient : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(config);
         options ??= new KafkaClientOptions();
-        _config = config;
+        _producerDefaults = Config.Combine<ProducerConfig>(config);
+        _consumerDefaults = Config.Combine<ConsumerConfig>(config);
         _serdes = options.Serdes;
         _runtime = new ClientRuntime(
             config.ToClientSettings(),
@@ -41,6 +46,9 @@ public sealed class KafkaClient : IAsyncDisposable
             options.LoggerFactory ?? NullLoggerFactory.Instance,
             options.Dial is { } dial ? new Dialer(dial) : TcpDialer.DialAsync)
         { Telemetry = options.Telemetry };
+        _log = _runtime.CreateLogger("Sluice.Client");
+        _warnings = config.Check();
+        foreach (ConfigProblem warning in _warnings) _log.SettingIsDoubtful(warning);
         _connections = new BrokerConnections(_runtime);
         _metadata = new ClusterMetadata(_runtime, _connections);
         Admin = new AdminClient(_runtime, _metadata, _connections);
@@ -126,17 +134,29 @@ public sealed class KafkaClient : IAsyncDisposable
     /// <summary>Creates a producer. What its settings don't say is taken from those of the client.</summary>
     /// <exception cref="ConfigException">Settings are wrong. The exception names all problems.</exception>
     public IProducer<TKey, TValue> CreateProducer<TKey, TValue>(
-        ProducerConfig? config = null, ProducerOptions<TKey, TValue>? options = null) =>
-        new Producer<TKey, TValue>(
-            CheckCluster(Config.Combine<ProducerConfig>(config, _config).ToProducerSettings()), _runtime, _metadata, _serdes, options);
+        ProducerConfig? config = null, ProducerOptions<TKey, TValue>? options = null)
+    {
+        var combined = Config.Combine<ProducerConfig>(config, _producerDefaults);
+        ProducerSettings settings = CheckCluster(combined.ToProducerSettings());
+        LogWarnings(combined);
+        return new Producer<TKey, TValue>(settings, _runtime, _metadata, _serdes, options);
+    }
 
     /// <summary>Creates a consumer. What its settings don't say is taken from those of the client.</summary>
     /// <exception cref="ConfigException">Settings are wrong. The exception names all problems.</exception>
     public IConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(
         ConsumerConfig? config = null, ConsumerOptions<TKey, TValue>? options = null)
     {
-        ConsumerSettings settings = CheckCluster(Config.Combine<ConsumerConfig>(config, _config).ToConsumerSettings());
+        var combined = Config.Combine<ConsumerConfig>(config, _consumerDefaults);
+        ConsumerSettings settings = CheckCluster(combined.ToConsumerSettings());
+        LogWarnings(combined);
         return new Consumer<TKey, TValue>(settings, _runtime, _metadata, _connections, _serdes, options);
+    }
+
+    /// <summary>Leaves out the warnings that were logged when the client was created.</summary>
+    private void LogWarnings(Config config)
+    {
+        foreach (ConfigProblem warning in config.Check().Except(_warnings)) _log.SettingIsDoubtful(warning);
     }
 
     /// <summary>Producers and consumers use the metadata of the client, so that they can't reach another cluster.</summary>
@@ -156,7 +176,7 @@ public sealed class KafkaClient : IAsyncDisposable
 
     /// <summary>Creates a producer for callers who await each record. They would wait for the lingering every time.</summary>
     private IProducer<string, TValue> CreateDirectProducer<TValue>() =>
-        CreateProducer<string, TValue>(_config.IsSet("linger.ms") ? null : new ProducerConfig { LingerMs = 0 });
+        CreateProducer<string, TValue>(_producerDefaults.IsSet("linger.ms") ? null : new ProducerConfig { LingerMs = 0 });
 
     /// <summary>Delivers what was sent with <c>ProduceAsync</c>, and closes the connections.</summary>
     public async ValueTask DisposeAsync()

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Numerics;
+using Microsoft.Extensions.Logging;
 
 namespace Sluice.Connections;
 
@@ -12,6 +14,7 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
     internal const int MaxBrokers = 1000;
 
     private readonly ConnectionOpener _opener = new(runtime);
+    private readonly ILogger _log = runtime.CreateLogger("Sluice.Connections");
     private readonly ConcurrentDictionary<BrokerAddress, Slot> _slots = new();
     private readonly CancellationTokenSource _disposal = new();
 
@@ -84,6 +87,8 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
         catch (KafkaException failure)
         {
             slot.OnAttempt(runtime.Time.GetTimestamp(), failure);
+            // Callers repeat their requests in silence, some for minutes. So the reason is logged, but more and more rarely.
+            if (BitOperations.IsPow2(slot.Failures)) _log.ConnectingFailed(failure.Message, slot.Failures);
             throw;
         }
     }

@@ -12,6 +12,8 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
 {
     private readonly long _start = Time.GetTimestamp();
 
+    private ILoggerFactory Loggers { get; } = Loggers;
+
     /// <summary>The meter and the activity source to which the client reports.</summary>
     public ClientTelemetry Telemetry { get; init; } = ClientTelemetry.Shared;
 

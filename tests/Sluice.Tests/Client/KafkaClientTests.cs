@@ -55,4 +55,14 @@ public class KafkaClientTests
         Assert.Throws<ConfigException>(() => kafka.CreateConsumer<string, string>(new ConsumerConfig { BootstrapServers = "other:9092" }));
         await kafka.CreateProducer<string, string>(new ProducerConfig { BootstrapServers = "two:9092" }).DisposeAsync();
     }
+
+    [Fact]
+    public async Task Changing_the_configuration_later_does_not_change_the_client()
+    {
+        var config = new ClientConfig { BootstrapServers = "one:9092" };
+        await using var kafka = new KafkaClient(config);
+        config.BootstrapServers = "other:9092";
+        await kafka.CreateProducer<string, string>().DisposeAsync();
+        await kafka.CreateConsumer<string, string>().DisposeAsync();
+    }
 }

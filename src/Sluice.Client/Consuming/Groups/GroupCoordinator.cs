@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Sluice.Connections;
 using Sluice.Metadata;
 using Sluice.Protocol.Messages;
@@ -21,7 +20,7 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
 
     public string GroupId => groupId;
 
-    public Retries Retries { get; } = new(runtime, runtime.Loggers.CreateLogger<GroupCoordinator>());
+    public Retries Retries { get; } = new(runtime, runtime.CreateLogger("Sluice.Consumer"));
 
     /// <summary>
     /// Held by the commit that is under way. So a commit that has to be repeated never overwrites a later one, and who gets it knows that

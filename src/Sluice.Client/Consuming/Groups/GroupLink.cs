@@ -43,7 +43,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         _assignment = consumer.Assignment;
         _work = consumer.Work;
         _callbacks = callbacks;
-        _log = runtime.Loggers.CreateLogger("Sluice.Consumer");
+        _log = runtime.CreateLogger("Sluice.Consumer");
         _coordinator = new GroupCoordinator(runtime, metadata, shared, settings.GroupId!);
         _offsets = new GroupOffsets(_coordinator, settings) { FindTopicId = _assignment.FindTopicId };
         _join = subscription => GroupMemberships.Create(settings, runtime, metadata, shared, _coordinator, this, subscription);

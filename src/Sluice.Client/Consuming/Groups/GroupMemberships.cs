@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Sluice.Configuration;
 using Sluice.Connections;
 using Sluice.Metadata;
@@ -21,7 +20,7 @@ internal static class GroupMemberships
         GroupSubscription subscription)
     {
         var topics = new GroupTopics(runtime, settings, metadata, connections, coordinator.Retries);
-        var group = new GroupContext(runtime, settings, coordinator, topics, consumer, runtime.Loggers.CreateLogger<GroupCoordinator>());
+        var group = new GroupContext(runtime, settings, coordinator, topics, consumer, runtime.CreateLogger("Sluice.Consumer"));
         return settings.GroupProtocol switch
         {
             GroupProtocol.Classic => new ClassicMembership(group, subscription),
