@@ -47,6 +47,7 @@ internal sealed class ConfluentClient : IBenchmarkedClient
             GroupId = "benchmark",
             EnableAutoCommit = false,
             CheckCrcs = true, // as Sluice's and Java's consumers do by default
+            MaxPartitionFetchBytes = 3 << 20, // Sluice's default
             FetchQueueBackoffMs = 1, // by default, it pauses for a second whenever its queue was full
         };
         using IConsumer<Ignore, byte[]> consumer = new ConsumerBuilder<Ignore, byte[]>(config).Build();

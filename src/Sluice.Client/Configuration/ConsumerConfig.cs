@@ -59,7 +59,7 @@ public class ConsumerConfig : ClientConfig
     public int? FetchMaxBytes { get => Read<int>(); set => Write(value); }
 
     /// <summary>The most bytes that a response has for one partition. A larger batch comes alone.</summary>
-    /// <remarks><c>max.partition.fetch.bytes</c>, by default 1048576</remarks>
+    /// <remarks><c>max.partition.fetch.bytes</c>, by default 3145728</remarks>
     public int? MaxPartitionFetchBytes { get => Read<int>(); set => Write(value); }
 
     /// <summary>How many records a batch has at most, unless the call says it.</summary>

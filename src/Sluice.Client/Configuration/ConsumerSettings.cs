@@ -41,7 +41,7 @@ internal sealed record ConsumerSettings : ClientSettings
     public int FetchMaxBytes { get; init; } = 50 << 20;
 
     /// <summary><c>max.partition.fetch.bytes</c></summary>
-    public int MaxPartitionFetchBytes { get; init; } = 1 << 20;
+    public int MaxPartitionFetchBytes { get; init; } = 3 << 20;
 
     /// <summary><c>max.poll.records</c>: the default size of batches.</summary>
     public int MaxPollRecords { get; init; } = 500;

@@ -17,7 +17,7 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
     private const int MaxUnprovenBytes = 16 << 20;
 
     private const int ProvenPart = 16;
-    private const int MaxLowWaterBytes = 1 << 20;
+    private const int MaxLowWaterBytes = 4 << 20;
 
     private readonly byte[] _buffer = new byte[BufferBytes];
     private Socket? _socket = OperatingSystem.IsLinux() ? (stream as NetworkStream)?.Socket : null; // null if it has no low-water mark
