@@ -14,6 +14,7 @@ public sealed class SettingTableTests
         ["client.id"] = "sluice",
         ["enable.metrics.push"] = "false",
         ["group.protocol"] = "auto",
+        ["max.partition.fetch.bytes"] = "3145728",
     };
 
     public static TheoryData<string> KafkaScopes => ["Producer", "Consumer", "Admin"];
