@@ -5,19 +5,17 @@ namespace Sluice.Metadata;
 
 /// <summary>
 /// Knows the brokers, and the leaders of the topics that are in use. It asks when something is unknown, when somebody found it to be wrong,
-/// and when it is old.
+/// and when it is old. A request names only the topics that somebody has just asked for, because brokers may create them: a topic that was
+/// deleted must not come back only because it was once used.
 /// </summary>
 internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections connections) : IDisposable
 {
-    /// <summary>A topic that nobody has used for so long is forgotten.</summary>
-    private static readonly TimeSpan MaxIdle = TimeSpan.FromMinutes(5);
-
     /// <summary>Earlier versions of Metadata always create topics, if the broker may.</summary>
     private const short OptionalCreationVersion = 4;
 
     private readonly CancellationTokenSource _disposal = new();
     private readonly Lock _lock = new(); // for the next three
-    private readonly Dictionary<string, long> _lastUse = new(StringComparer.Ordinal);
+    private HashSet<string> _wanted = []; // the topics for the next request
     private Task? _running;
     private Task? _queued;
     private long _lastResponse;
@@ -36,25 +34,30 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     /// <summary>Ends the requests. The source isn't disposed, because loops can still ask for something.</summary>
     public void Dispose() => _disposal.Cancel();
 
-    /// <summary>Returns a topic that has partitions. Waits for it if it doesn't exist yet, because a producer may just create it.</summary>
+    /// <summary>
+    /// Asks for a topic, because what is known of it may be of any age. Waits until it has partitions, because it may just be created.
+    /// If the time is over first, what is known must do.
+    /// </summary>
     /// <exception cref="KafkaException">The topic didn't appear within the time, or can't be used.</exception>
     public async ValueTask<TopicView> FindTopicAsync(string name, TimeSpan limit, CancellationToken cancellationToken)
     {
+        TopicName.ThrowIfUnusable(name);
         long start = runtime.Time.GetTimestamp();
         KafkaException? last = null;
         bool isNews = false;
         while (true)
         {
-            Touch(name);
+            TimeSpan left = limit - runtime.Time.GetElapsedTime(start);
+            bool isLate = left <= TimeSpan.Zero;
+            if (isLate && !isNews) RefreshInBackground(name); // for a later call, which may have no time either
             TopicView? topic = _view.Topics.GetValueOrDefault(name);
-            if (topic is { Error: ErrorCode.None }) return topic;
+            if (topic is { Error: ErrorCode.None } && (isNews || isLate)) return topic;
             // What an earlier call has found out may not be true any more, such as that the client has no permission.
             if (isNews && topic is not null && !topic.Error.IsRetriable()) throw ClientErrors.UnusableTopic(name, topic.Error);
-            TimeSpan left = limit - runtime.Time.GetElapsedTime(start);
-            if (left <= TimeSpan.Zero) throw last is BrokerUnreachableException ? last : ClientErrors.UnknownTopic(name, limit, last);
+            if (isLate) throw last is BrokerUnreachableException ? last : ClientErrors.UnknownTopic(name, limit, last);
             try
             {
-                await RefreshAsync().WaitAsync(left, runtime.Time, cancellationToken).ConfigureAwait(false);
+                await RefreshAsync(name).WaitAsync(left, runtime.Time, cancellationToken).ConfigureAwait(false);
                 isNews = true;
                 last = null;
             }
@@ -86,10 +89,12 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     /// Asks a broker again. Callers that come while a request is under way share the next one, because the response may be older than what
     /// they have found out.
     /// </summary>
-    public Task RefreshAsync()
+    public Task RefreshAsync(params IEnumerable<string> topics)
     {
+        string[] names = [.. topics]; // finding them may need other locks
         lock (_lock)
         {
+            _wanted.UnionWith(names);
             if (_queued is not null) return _queued;
             _queued = RefreshNextAsync();
             _queued.Ignore(); // those who wait can give up before it fails
@@ -98,16 +103,12 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     }
 
     /// <summary>Asks for the leaders of topics again, without anybody who waits for it.</summary>
-    public void RefreshInBackground(params IEnumerable<string> topics)
-    {
-        foreach (string topic in topics) Touch(topic);
-        _ = RefreshAsync();
-    }
+    public void RefreshInBackground(params IEnumerable<string> topics) => _ = RefreshAsync(topics);
 
     /// <summary>Asks for the topics again if what is known is older than <c>metadata.max.age.ms</c>. Loops call this often.</summary>
     /// <param name="lastCall">
     /// When the loop last asked for its topics, as a timestamp of the clock. The last response alone doesn't tell how old they are: it may
-    /// have come for others, without topics that nobody has asked for lately.
+    /// have come for others, without these topics.
     /// </param>
     /// <param name="topics">The topics of the loop.</param>
     public void RefreshIfOld(ref long lastCall, IEnumerable<string> topics)
@@ -138,12 +139,6 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
                 : throw ClientErrors.UnsupportedApi(connection.Address, ApiKey.Metadata);
     }
 
-    /// <summary>Keeps a topic from being forgotten.</summary>
-    private void Touch(string topic)
-    {
-        lock (_lock) _lastUse[topic] = runtime.Time.GetTimestamp();
-    }
-
     private async Task RefreshNextAsync()
     {
         // The caller still has to store the task.
@@ -162,8 +157,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
         {
             _running = _queued;
             _queued = null;
-            Forget();
-            topics = [.. _lastUse.Keys];
+            (topics, _wanted) = (_wanted, []);
         }
         bool isComplete = false;
         try
@@ -178,6 +172,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
         catch (KafkaException failure)
         {
             _health = _health with { LastError = failure.Error };
+            lock (_lock) _wanted.UnionWith(topics); // those who have asked in the background don't hear of the failure
             throw;
         }
         finally
@@ -185,15 +180,5 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
             _failures = isComplete ? 0 : _failures + 1;
             _lastRequest = runtime.Time.GetTimestamp();
         }
-    }
-
-    private void Forget()
-    {
-        List<string>? idle = null;
-        foreach ((string topic, long lastUse) in _lastUse)
-        {
-            if (runtime.Time.GetElapsedTime(lastUse) > MaxIdle) (idle ??= []).Add(topic);
-        }
-        foreach (string topic in idle ?? []) _lastUse.Remove(topic);
     }
 }

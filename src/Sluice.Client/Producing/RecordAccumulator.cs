@@ -29,7 +29,13 @@ internal sealed class RecordAccumulator(ProducerSettings settings, ClientRuntime
         return _topics.GetValueOrDefault(topic);
     }
 
-    public TopicQueues Add(TopicView topic) => _topics.GetOrAdd(topic.Name, _ => new TopicQueues(topic, settings, Memory));
+    /// <summary>Adds a topic, or its new partitions.</summary>
+    public TopicQueues Add(TopicView topic)
+    {
+        TopicQueues queues = _topics.GetOrAdd(topic.Name, _ => new TopicQueues(topic, settings, Memory));
+        if (topic.Id == queues.Topic.Id && topic.Partitions.Count > queues.Count) queues.Update(topic);
+        return queues;
+    }
 
     /// <summary>Appends a record.</summary>
     /// <param name="topic">The topic.</param>

@@ -8,6 +8,7 @@ internal sealed class TopicQueues
 {
     private readonly ProducerSettings _settings;
     private readonly BufferMemory _memory;
+    private readonly Lock _updating = new();
     private volatile PartitionQueue[] _partitions = [];
     private volatile int _sticky;
 
@@ -19,7 +20,7 @@ internal sealed class TopicQueues
         Update(topic);
     }
 
-    /// <summary>The topic as the sender last saw it.</summary>
+    /// <summary>The topic as it was last seen.</summary>
     public TopicView Topic { get; private set; }
 
     /// <summary>One for each partition that the topic has, or had before it was deleted and created again.</summary>
@@ -37,24 +38,27 @@ internal sealed class TopicQueues
     /// </summary>
     public int Sticky => _sticky;
 
-    /// <summary>Takes over what is new about the topic. Only the sender calls this.</summary>
+    /// <summary>Takes over what is new about the topic.</summary>
     public void Update(TopicView topic)
     {
-        bool isOther = topic.Id != Topic.Id;
-        Topic = topic;
-        if (isOther) Array.ForEach(_partitions, static one => one.OnNewTopic());
-        int added = topic.Partitions.Count - _partitions.Length;
-        if (added > 0)
+        lock (_updating)
         {
-            _partitions =
-            [
-                .. _partitions,
-                .. Enumerable.Range(_partitions.Length, added)
-                    .Select(index => new PartitionQueue(topic.Name, index, _settings, _memory)),
-            ];
+            bool isOther = topic.Id != Topic.Id;
+            Topic = topic;
+            if (isOther) Array.ForEach(_partitions, static one => one.OnNewTopic());
+            int added = topic.Partitions.Count - _partitions.Length;
+            if (added > 0)
+            {
+                _partitions =
+                [
+                    .. _partitions,
+                    .. Enumerable.Range(_partitions.Length, added)
+                        .Select(index => new PartitionQueue(topic.Name, index, _settings, _memory)),
+                ];
+            }
+            int sticky = _sticky; // other threads can change it
+            if (added > 0 || sticky >= topic.Partitions.Count || topic.Partitions[sticky].LeaderId < 0) ChangeSticky(sticky);
         }
-        int sticky = _sticky; // other threads can change it
-        if (added > 0 || sticky >= topic.Partitions.Count || topic.Partitions[sticky].LeaderId < 0) ChangeSticky(sticky);
     }
 
     /// <summary>Chooses another partition, unless somebody has just done that. Partitions without a leader are passed over.</summary>

@@ -76,7 +76,8 @@ public sealed class RecreatedTopicTests : IAsyncLifetime
             new ProducerConfig { LingerMs = 0, BatchSize = 1 });
         await producer.ProduceAsync(_topic, null, "old", cancellationToken: Token);
         await RecreateAsync();
-        await _kafka.PingAsync(Token); // now the client knows the new topic
+        var lost = new ProducerRecord<string, string>(_topic, null, "") { Partition = 9 };
+        await Assert.ThrowsAsync<ProduceException>(() => producer.ProduceAsync(lost, Token).AsTask()); // now it knows the new topic
         _cluster.Faults.On(ApiKey.Produce).FailWith(ErrorCode.NotEnoughReplicas);
         await WriteAsync(producer, "", 5);
         Assert.Equal(["0", "1", "2", "3", "4"], (await _cluster.Topic(_topic).ReadAsync<string>(Token)).Select(static one => one.Value));

@@ -97,6 +97,14 @@ public sealed class ClusterMetadataTests : IAsyncDisposable
         _metadata.RefreshInBackground("t");
     }
 
+    [Fact]
+    public async Task A_call_without_time_lets_a_later_one_succeed()
+    {
+        await Assert.ThrowsAnyAsync<KafkaException>(() => _metadata.FindTopicAsync("t", TimeSpan.Zero, CancellationToken.None).AsTask());
+        await _metadata.RefreshAsync();
+        Assert.Single((await _metadata.FindTopicAsync("t", TimeSpan.Zero, CancellationToken.None)).Partitions);
+    }
+
     private static MetadataResponse Describe(ErrorCode error) => new()
     {
         Brokers = [new MetadataResponseBroker { NodeId = 1, Host = "broker", Port = 1 }],
