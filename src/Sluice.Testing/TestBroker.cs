@@ -101,7 +101,8 @@ public sealed class TestBroker
     /// <summary>Lets the process go on.</summary>
     public Task ResumeAsync() => _cluster.Thread.RunAsync(() => Process.IsPaused = false);
 
-    internal static string HostOf(int id) => string.Create(CultureInfo.InvariantCulture, $"broker-{id}");
+    /// <summary>Clients that try to resolve the name show it in their errors.</summary>
+    internal static string HostOf(int id) => string.Create(CultureInfo.InvariantCulture, $"broker-{id}.needs-UseTcp.invalid");
 
     /// <summary>Returns the name of a topic, or null if the broker doesn't know it.</summary>
     internal string? FindTopicName(Uuid id) => (_node as Node)?.FindTopicName(id);
@@ -213,12 +214,17 @@ public sealed class TestBroker
             ("offsets.topic.replication.factor", replicas),
             ("default.replication.factor", replicas),
             ("group.initial.rebalance.delay.ms", "0"),
+            ("group.consumer.assignment.interval.ms", "0"), // otherwise a member that joins soon after another waits for a heartbeat
             ("initial.broker.registration.timeout.ms", "86400000"), // the test decides when the other controllers start
         ];
         var properties = new ServerProperties();
         foreach ((string name, string value) in settings) properties.Set(name, value, nameof(TestCluster));
         foreach ((string name, string value) in _cluster.Options.BrokerConfig)
             properties.Set(name, value, nameof(TestClusterOptions.BrokerConfig));
-        return BrokerSettings.Read(properties, host);
+        var read = BrokerSettings.Read(properties, host);
+
+        // A broker only warns of a misspelt name. A test would then pass without the setting.
+        SettingProblem[] ignored = [.. read.Warnings.Where(one => one.Message.StartsWith("Unknown setting", StringComparison.Ordinal))];
+        return ignored.Length == 0 ? read : throw new ArgumentException(string.Join(' ', ignored.AsEnumerable()));
     }
 }

@@ -39,7 +39,7 @@ public sealed class TestCluster : IAsyncDisposable
         ControllerIds = [.. Enumerable.Range(1, options.Brokers < Controllers ? 1 : Controllers)];
         Thread = new ClusterThread(_clock, Carry, EndAll);
         Brokers = [.. Enumerable.Range(1, options.Brokers).Select(id => new TestBroker(this, id))];
-        _client = new Lazy<KafkaClient>(() => NewClient(configure: null, faults: null));
+        _client = new Lazy<KafkaClient>(() => NewClient(static config => config.Set("allow.auto.create.topics", "false"), faults: null));
         Thread.Start();
         listeners?.Start(id => ConnectAsync(id, Faults));
     }
@@ -184,6 +184,7 @@ public sealed class TestCluster : IAsyncDisposable
 
     private KafkaClient NewClient(Action<ClientConfig>? configure, FaultPlan? faults)
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         var config = new ClientConfig { BootstrapServers = BootstrapServers };
         configure?.Invoke(config);
         return new KafkaClient(config, CreateOptions(faults));

@@ -71,7 +71,8 @@ public sealed class TestTopic
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"Topic {Name} has {records.Count} records, not {count}.");
+            string state = await _cluster.DumpAsync(TimeSpan.FromSeconds(1), cancellationToken).ConfigureAwait(false);
+            throw new TimeoutException($"{records.Count} of {count} records could be read from topic {Name}. The cluster:\n{state}");
         }
     }
 
