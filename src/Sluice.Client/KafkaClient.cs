@@ -26,9 +26,12 @@ public sealed class KafkaClient : IAsyncDisposable
     private readonly SerdeRegistry _serdes;
     private readonly BrokerConnections _connections;
     private readonly ClusterMetadata _metadata;
-    private readonly ConcurrentDictionary<Type, Lazy<IAsyncDisposable>> _producers = new(); // those of ProduceAsync
+    private readonly ConcurrentDictionary<Type, Lazy<IAsyncDisposable>> _directProducers = new(); // those of ProduceAsync
+    private readonly OpenClients _producers = new();
+    private readonly OpenClients _consumers = new();
 
-    public KafkaClient(string bootstrapServers = "localhost:9092") : this(new ClientConfig { BootstrapServers = bootstrapServers })
+    public KafkaClient(string bootstrapServers = "localhost:9092")
+        : this(new ClientConfig { BootstrapServers = bootstrapServers ?? throw new ArgumentNullException(nameof(bootstrapServers)) })
     {
     }
 
@@ -96,7 +99,7 @@ public sealed class KafkaClient : IAsyncDisposable
     public ValueTask<DeliveryResult> ProduceAsync<TValue>(
         string topic, string? key, TValue? value, Headers? headers = null, CancellationToken cancellationToken = default)
     {
-        var producer = (IProducer<string, TValue>)_producers.GetOrAdd(
+        var producer = (IProducer<string, TValue>)_directProducers.GetOrAdd(
             typeof(TValue), _ => new Lazy<IAsyncDisposable>(CreateDirectProducer<TValue>)).Value;
         return producer.ProduceAsync(topic, key, value, headers, cancellationToken);
     }
@@ -139,7 +142,10 @@ public sealed class KafkaClient : IAsyncDisposable
         var combined = Config.Combine<ProducerConfig>(config, _producerDefaults);
         ProducerSettings settings = CheckCluster(combined.ToProducerSettings());
         LogWarnings(combined);
-        return new Producer<TKey, TValue>(settings, _runtime, _metadata, _serdes, options);
+        _producers.ThrowIfClosed();
+        var producer = new Producer<TKey, TValue>(settings, _runtime, _metadata, _serdes, options);
+        producer.OnDisposed = _producers.Add(producer);
+        return producer;
     }
 
     /// <summary>Creates a consumer. What its settings don't say is taken from those of the client.</summary>
@@ -150,7 +156,10 @@ public sealed class KafkaClient : IAsyncDisposable
         var combined = Config.Combine<ConsumerConfig>(config, _consumerDefaults);
         ConsumerSettings settings = CheckCluster(combined.ToConsumerSettings());
         LogWarnings(combined);
-        return new Consumer<TKey, TValue>(settings, _runtime, _metadata, _connections, _serdes, options);
+        _consumers.ThrowIfClosed();
+        var consumer = new Consumer<TKey, TValue>(settings, _runtime, _metadata, _connections, _serdes, options);
+        consumer.OnDisposed = _consumers.Add(consumer);
+        return consumer;
     }
 
     /// <summary>Leaves out the warnings that were logged when the client was created.</summary>
@@ -178,15 +187,16 @@ public sealed class KafkaClient : IAsyncDisposable
     private IProducer<string, TValue> CreateDirectProducer<TValue>() =>
         CreateProducer<string, TValue>(_producerDefaults.IsSet("linger.ms") ? null : new ProducerConfig { LingerMs = 0 });
 
-    /// <summary>Delivers what was sent with <c>ProduceAsync</c>, and closes the connections.</summary>
+    /// <summary>Closes the consumers that are still open, lets the producers deliver their records, and closes the connections.</summary>
+    /// <exception cref="DeliveryFailedException">Records were not delivered, and nobody has heard of that.</exception>
     public async ValueTask DisposeAsync()
     {
-        foreach (Lazy<IAsyncDisposable> producer in _producers.Values)
-        {
-            // Without a serde for its type, there is no producer, and asking for it would throw that again.
-            if (producer.IsValueCreated) await producer.Value.DisposeAsync().ConfigureAwait(false);
-        }
+        Task consumers = _consumers.CloseAsync(); // first, because their callbacks may send records
+        await consumers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Task producers = _producers.CloseAsync();
+        await producers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _metadata.Dispose();
         await _connections.DisposeAsync().ConfigureAwait(false);
+        await Task.WhenAll(producers, consumers).ConfigureAwait(false);
     }
 }

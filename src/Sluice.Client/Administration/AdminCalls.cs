@@ -67,6 +67,7 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
         where TResult : AdminResult<TItem>
     {
         TItem[] all = [.. items.Distinct()];
+        foreach (TItem item in all) ArgumentNullException.ThrowIfNull(item, nameof(items));
         if (all.Length == 0) return [];
         var results = new Dictionary<TItem, TResult>();
         try
@@ -106,6 +107,7 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
         where TResult : AdminResult<TItem> => RunAsync(
             async token =>
             {
+                ArgumentNullException.ThrowIfNull(item);
                 IEnumerable<TResult> results = await attempt([item], token).ConfigureAwait(false);
                 TResult result = results.FirstOrDefault(one => one.Item.Equals(item)) ?? throw AdminErrors.IncompleteResponse(operation);
                 result.EnsureSuccess();

@@ -80,7 +80,7 @@ internal static class AdminErrors
         $"The topic \"{topic}\" exists now. Perhaps this call has created it: the response to its first request was lost.");
 
     public static KafkaException TooOld(BrokerAddress address, ApiKey key, Exception cause) => new(
-        new Error(ErrorCode.UnsupportedVersion, "SLU4007", $"The broker at {address} is too old for this use of {key}: {cause.Message}"),
+        new Error(ErrorCode.UnsupportedVersion, "SLU4007", $"This {key} can't be sent to the broker at {address}: {cause.Message}"),
         cause);
 
     public static KafkaException TooOldForOffset(OffsetSpec at) => new(new Error(

@@ -147,6 +147,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     /// <summary>Returns the coordinators of groups.</summary>
     public async Task<Routes<string>> FindCoordinatorsAsync(IReadOnlyList<string> groups, CancellationToken cancellationToken)
     {
+        foreach (string group in groups) ArgumentNullException.ThrowIfNull(group);
         var routes = new Routes<string>();
         IEnumerable<string> open = groups;
         while (open.FirstOrDefault() is { } first)

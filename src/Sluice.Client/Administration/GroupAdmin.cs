@@ -45,16 +45,19 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
     public Task<IReadOnlyList<AdminResult<string>>> RemoveGroupMembersAsync(
         string group, IEnumerable<GroupMember> members, CancellationToken cancellationToken)
     {
-        Dictionary<string, GroupMember> byId = members.DistinctBy(static one => one.Id).ToDictionary(static one => one.Id);
+        Dictionary<string, GroupMember> byId = members.DistinctBy(KeyOf).ToDictionary(KeyOf);
         var unanswered = new UnansweredRequests();
         return calls.RunForEachAsync<string, AdminResult<string>>(byId.Keys, RemoveAsync, cancellationToken);
+
+        static string KeyOf(GroupMember member) => member is { Id: "", InstanceId: { } instance } ? instance : member.Id;
 
         async Task<IEnumerable<AdminResult<string>>> RemoveAsync(IReadOnlyList<string> ids, CancellationToken token)
         {
             var request = new LeaveGroupRequest
             {
                 GroupId = group,
-                Members = [.. ids.Select(id => new LeaveGroupRequestMember { MemberId = id, GroupInstanceId = byId[id].InstanceId })],
+                Members = [.. from id in ids
+                              select new LeaveGroupRequestMember { MemberId = byId[id].Id, GroupInstanceId = byId[id].InstanceId }],
             };
             BrokerNode coordinator = (await requests.FindCoordinatorsAsync([group], token).ConfigureAwait(false)).Single();
             var response = await requests.SendAsync<LeaveGroupResponse>(

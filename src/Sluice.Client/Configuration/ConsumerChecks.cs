@@ -1,3 +1,5 @@
+using Sluice.Metadata;
+
 namespace Sluice.Configuration;
 
 /// <summary>Checks how the settings of a consumer go together (SLU62xx).</summary>
@@ -28,6 +30,8 @@ internal static class ConsumerChecks
                 "Set partition.assignment.strategy instead.");
         }
         CheckFetch(values, problems);
+        if (values.Text("group.instance.id") is { } instance && !TopicName.IsValid(instance))
+            problems.AddError("SLU6211", "group.instance.id", $"{values.Show("group.instance.id")} is not valid.", TopicName.Rule);
         if (values.Text("group.id") is null && values.IsSet("enable.auto.commit") && values.Flag("enable.auto.commit"))
         {
             problems.AddWarning("SLU6209", "enable.auto.commit", "enable.auto.commit=true has no effect without a group.", "Set group.id.");

@@ -49,12 +49,12 @@ internal static class ConsumeErrors
         code, "SLU3007", $"The broker refused to read {partition}: {code.KafkaName()}. {code.Message()}", code.IsRetriable()));
 
     public static DeserializationException Undecodable(
-        TopicPartitionOffset position, MessageComponentType component, RawRecord record, Exception cause) => new(
+        TopicPartitionOffset position, MessageComponentType component, Type type, RawRecord record, Exception cause) => new(
         new Error(
             ErrorCode.InvalidRecord,
             "SLU3005",
-            $"The {(component == MessageComponentType.Key ? "key" : "value")} of {position} can't be read: {cause.Message} To skip it, "
-                + "ask the same consumer for the next record."),
+            $"The {(component == MessageComponentType.Key ? "key" : "value")} of {position} can't be read as {type.Name}: "
+                + $"{cause.Message} To skip it, catch this exception around the loop of a consumer from CreateConsumer, and loop again."),
         cause)
         {
             Position = position,

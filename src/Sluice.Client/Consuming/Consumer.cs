@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
 using Sluice.Configuration;
 using Sluice.Connections;
 using Sluice.Consuming.Groups;
@@ -36,6 +37,9 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
         _loop = new RecordLoop<TKey, TValue>(_core.Assignment, decoder, _core.Work);
     }
 
+    /// <summary>Is called when the consumer has ended.</summary>
+    public Action? OnDisposed { get; set; }
+
     public IReadOnlySet<TopicPartition> Assignment => _core.Assignment.Ids;
 
     public ConsumerGroupMetadata Group => _core.Group.Member;
@@ -46,11 +50,29 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
 
     public Activity? StartProcessing(ConsumeBatch<TKey, TValue> batch) => _spans.StartProcessing(batch);
 
-    public void Subscribe(params ReadOnlySpan<string> topics) => _core.Subscribe(new GroupSubscription(topics.ToArray()));
+    public void Subscribe(params ReadOnlySpan<string> topics)
+    {
+        if (topics.IsEmpty) throw new ArgumentException("Name at least one topic. To read none, call UnsubscribeAsync.", nameof(topics));
+        foreach (string topic in topics) TopicName.ThrowIfInvalid(topic, nameof(topics));
+        _core.Subscribe(new GroupSubscription(topics.ToArray()));
+    }
 
-    public void SubscribePattern(string pattern) => _core.Subscribe(new GroupSubscription([], pattern));
+    public void SubscribePattern(string pattern)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(pattern);
+        _ = new Regex(pattern); // throws if it is malformed
+        _core.Subscribe(new GroupSubscription([], pattern));
+    }
 
-    public void Assign(params ReadOnlySpan<TopicPartitionOffset> partitions) => _core.Assign(partitions.ToArray());
+    public void Assign(params ReadOnlySpan<TopicPartitionOffset> partitions)
+    {
+        foreach (TopicPartitionOffset one in partitions)
+        {
+            TopicName.ThrowIfInvalid(one.Topic, nameof(partitions));
+            ArgumentOutOfRangeException.ThrowIfNegative(one.Partition, nameof(partitions));
+        }
+        _core.Assign(partitions.ToArray());
+    }
 
     public async Task UnsubscribeAsync()
     {
@@ -106,8 +128,16 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
         return _core.Group.CommitAsync([position with { Offset = position.Offset.Value + 1 }], cancellationToken);
     }
 
-    public Task CommitAsync(IEnumerable<TopicPartitionOffset> next, CancellationToken cancellationToken = default) =>
-        _core.Group.CommitAsync([.. next], cancellationToken);
+    public Task CommitAsync(IEnumerable<TopicPartitionOffset> next, CancellationToken cancellationToken = default)
+    {
+        TopicPartitionOffset[] positions = [.. next];
+        foreach (TopicPartitionOffset one in positions)
+        {
+            // A broker would accept it, and the group would have no offset any more.
+            if (one.Offset.IsSpecial) throw new ArgumentException($"{one} is not a position, so it can't be committed.", nameof(next));
+        }
+        return _core.Group.CommitAsync(positions, cancellationToken);
+    }
 
     public void StoreOffset(ConsumeResult<TKey, TValue> processed) =>
         _core.Assignment.OnProcessed(processed.TopicPartition, processed.Offset + 1);
@@ -137,6 +167,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
         finally
         {
             await _core.DisposeAsync().ConfigureAwait(false);
+            OnDisposed?.Invoke();
         }
     }
 

@@ -52,11 +52,17 @@ internal sealed class ConsumerCore : IAsyncDisposable
             throw new InvalidOperationException("The consumer is closed or still unsubscribes. Await UnsubscribeAsync first.");
         if (_group is { HasSubscription: true })
             throw new InvalidOperationException("The consumer has a subscription. End its loop, and await UnsubscribeAsync first.");
+        HashSet<TopicPartition> named = [.. positions.Select(static one => one.TopicPartition)];
+        _group?.CommitInBackground(Assignment.FindProcessed().FindAll(one => !named.Contains(one.TopicPartition)));
         Assignment.Change(all =>
         {
-            all.Clear();
+            foreach (TopicPartition id in all.Keys.Except(named).ToArray()) all.Remove(id);
             foreach (TopicPartitionOffset position in positions)
-                all[position.TopicPartition] = new AssignedPartition(position.TopicPartition, position.Offset, position.LeaderEpoch);
+            {
+                TopicPartition id = position.TopicPartition;
+                if (!all.TryGetValue(id, out AssignedPartition? known)) all[id] = new(id, position.Offset, position.LeaderEpoch);
+                else if (position.Offset != Offset.Stored) all[id] = known.Seek(position.Offset, position.LeaderEpoch);
+            }
         });
     }
 
@@ -131,6 +137,7 @@ internal sealed class ConsumerCore : IAsyncDisposable
         Assignment.IsLeaving = true;
         Task loopEnds = Work.Close();
         if (_group is null) return;
+        _group.OnClosing();
         Task leaving = _group.LeaveAsync();
         await Task.WhenAny(loopEnds, leaving).WaitAsync(cancellationToken).ConfigureAwait(false);
         await Work.DoUntilAsync(leaving, cancellationToken).ConfigureAwait(false);

@@ -38,10 +38,12 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
     /// <summary>Reads these topics as a member of the group, instead of what was subscribed before. It joins when a loop begins.</summary>
     void Subscribe(params ReadOnlySpan<string> topics);
 
-    /// <summary>Reads all topics whose names match a regular expression, also those that are created later.</summary>
+    /// <summary>Reads all topics whose whole names match a regular expression, also those that are created later.</summary>
+    /// <remarks>Use only the syntax that .NET and RE2 share, because brokers do the matching in groups of the new protocol.</remarks>
     void SubscribePattern([StringSyntax(StringSyntaxAttribute.Regex)] string pattern);
 
     /// <summary>Reads fixed partitions, without joining the group. Offsets can be special, as <see cref="Offset.Beginning"/> is.</summary>
+    /// <remarks>A partition that is already read goes on where it is, if its offset is <see cref="Offset.Stored"/>.</remarks>
     /// <exception cref="InvalidOperationException">The consumer has subscribed to topics before.</exception>
     void Assign(params ReadOnlySpan<TopicPartitionOffset> partitions);
 
@@ -115,7 +117,7 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
 
     /// <summary>
     /// Commits what was processed, if that is automatic, and leaves the group. A loop that waits for records ends with an
-    /// <see cref="ObjectDisposedException"/>.
+    /// <see cref="ObjectDisposedException"/>. Without a coordinator, this gives up after <c>request.timeout.ms</c>.
     /// </summary>
     /// <exception cref="InvalidOperationException">A callback for partitions calls this.</exception>
     Task CloseAsync(CancellationToken cancellationToken = default);

@@ -103,8 +103,9 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
                 reader.ValueIsNull ? null : reader.Value.ToArray(),
                 headers,
                 new Timestamp(reader.Timestamp, header.TimestampType));
-            return ConsumeErrors.Undecodable(
-                new TopicPartitionOffset(id.Topic, id.Partition, reader.Offset, header.PartitionLeaderEpoch), component, record, cause);
+            var position = new TopicPartitionOffset(id.Topic, id.Partition, reader.Offset, header.PartitionLeaderEpoch);
+            Type type = component == MessageComponentType.Key ? typeof(TKey) : typeof(TValue);
+            return ConsumeErrors.Undecodable(position, component, type, record, cause);
         }
     }
 }

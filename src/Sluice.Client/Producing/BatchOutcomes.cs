@@ -15,7 +15,6 @@ internal sealed class BatchOutcomes(
     ProducerIdentities identities,
     UnobservedFailures unobserved)
 {
-    private readonly Backoff _backoff = new(settings.RetryBackoff, settings.RetryBackoffMax);
     private readonly ILogger _log = runtime.CreateLogger("Sluice.Producer");
     private readonly HandlerQueue _handlers = new();
 
@@ -37,7 +36,7 @@ internal sealed class BatchOutcomes(
             return;
         }
         batch.MayBePersisted |= CanFollowAppend(code);
-        Error error = ProduceErrors.Refused(batch, code, response.ErrorMessage);
+        Error error = ProduceErrors.Refused(batch, response);
         bool isSequenceRefused = settings.IsIdempotent
             && code is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId or ErrorCode.InvalidProducerEpoch;
         if (isSequenceRefused && batch.MayBeDuplicate && batch.Partition.IsFirst(batch))
@@ -140,7 +139,7 @@ internal sealed class BatchOutcomes(
         Metrics.OnRepeat(batch);
         batch.LastError = error;
         batch.Attempts++;
-        batch.NotBefore = runtime.Uptime + _backoff.After(batch.Attempts);
+        batch.NotBefore = runtime.Uptime + settings.Retry.After(batch.Attempts);
         batch.Partition.Repeat(batch);
     }
 }

@@ -1,13 +1,21 @@
+using Sluice.Protocol.Messages;
+
 namespace Sluice.Producing;
 
 /// <summary>The errors of producers.</summary>
 internal static class ProduceErrors
 {
-    public static Error Refused(ProducerBatch batch, ErrorCode code, string? message) => new(
-        code,
-        "SLU2012",
-        $"The broker refused records for {batch.Partition.Topic}-{batch.Partition.Index}: {code.KafkaName()}. {message ?? code.Message()}",
-        code.IsRetriable());
+    public static Error Refused(ProducerBatch batch, ProduceResponsePartitionResponse response)
+    {
+        var code = (ErrorCode)response.ErrorCode;
+        string reason = code == ErrorCode.MessageTooLarge
+            ? $"The batch has {batch.Size:N0} bytes before compression. Raise max.message.bytes of the topic, or send smaller records."
+            : response.RecordErrors is [{ BatchIndexErrorMessage: { } first }, ..]
+                ? $"The whole batch is refused because of a record in it: {first}"
+                : response.ErrorMessage ?? code.Message();
+        string partition = $"{batch.Partition.Topic}-{batch.Partition.Index}";
+        return new(code, "SLU2012", $"The broker refused records for {partition}: {code.KafkaName()}. {reason}", code.IsRetriable());
+    }
 
     public static Error DeliveryTimedOut(TimeSpan limit, ProducerBatch batch) => new(
         ErrorCode.RequestTimedOut,
@@ -58,7 +66,10 @@ internal static class ProduceErrors
     };
 
     public static DeliveryFailedException DeliveryFailed(long count, IReadOnlyList<ProduceException> first) => new(new Error(
-        first[0].Error.Code, "SLU2017", $"{count:N0} records were not delivered. The first failure: {first[0].Error.Reason}"))
+        first[0].Error.Code,
+        "SLU2017",
+        (count == 1 ? "A record was not delivered: " : $"{count:N0} records were not delivered. The first failure: ")
+            + first[0].Error.Reason))
     {
         FailedCount = count,
         First = first,

@@ -41,6 +41,9 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         _runtime.Telemetry.Add(_records.Memory, settings.ClientId);
     }
 
+    /// <summary>Is called when the producer has delivered its records and ended.</summary>
+    public Action? OnDisposed { get; set; }
+
     public ProducerStatus Status => new(_records.Memory.Used, _settings.BufferMemory, _unobserved.Count);
 
     public IReadOnlyDictionary<string, double> GetMetrics() => _sender.Metrics.Read(_records.Memory);
@@ -91,11 +94,10 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         TopicQueues? topic = _records.Find(record.Topic);
         if (topic is null)
         {
-            if (_metadata.View.Topics.GetValueOrDefault(record.Topic) is not { Error: ErrorCode.None } found)
-            {
-                _metadata.RefreshInBackground(record.Topic);
-                return false;
-            }
+            TopicName.ThrowIfUnusable(record.Topic);
+            _metadata.RefreshInBackground(record.Topic);
+            if (_metadata.View.Topics.GetValueOrDefault(record.Topic) is not { } found || found.Error.IsRetriable()) return false;
+            if (found.Error != ErrorCode.None) throw ClientErrors.UnusableTopic(record.Topic, found.Error);
             topic = _records.Add(found);
         }
         try
@@ -149,6 +151,7 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _records.Memory.Close(); // what a thread is just adding is either flushed too, or refused
         await _sender.DisposeAsync().ConfigureAwait(false);
+        OnDisposed?.Invoke();
         _unobserved.ThrowIfAny();
     }
 
@@ -177,8 +180,9 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state, Task earlier, CancellationToken cancellationToken)
     {
         TimeSpan start = _runtime.Uptime;
-        TopicQueues topic = _records.Find(record.Topic)
-            ?? _records.Add(await _metadata.FindTopicAsync(record.Topic, _settings.MaxBlock, cancellationToken).ConfigureAwait(false));
+        TopicQueues? topic = _records.Find(record.Topic);
+        if (topic is null || record.Partition >= topic.Count) // the partition may just have been added
+            topic = _records.Add(await _metadata.FindTopicAsync(record.Topic, _settings.MaxBlock, cancellationToken).ConfigureAwait(false));
         await earlier.WaitAsync(cancellationToken).ConfigureAwait(false);
         while (true)
         {
@@ -223,7 +227,7 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
     private bool TryAppend(in ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        if (_waiting.Has(record.Topic) || _records.Find(record.Topic) is not { } topic) return false;
+        if (_waiting.Has(record.Topic) || _records.Find(record.Topic) is not { } topic || record.Partition >= topic.Count) return false;
         try
         {
             return TrySerializeAndAppend(topic, in record, onDelivery, state, hasWaited: false);
@@ -249,6 +253,8 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
                 throw ProduceErrors.TooLarge(record.Topic, encoded.MaxSize, _settings.MaxRequestSize);
             int partition = ChoosePartition(topic, record.Partition, key, keyIsNull);
             long timestampMs = record.Timestamp?.ToUnixTimeMilliseconds() ?? _runtime.NowMs;
+            if (timestampMs < 0)
+                throw new ArgumentOutOfRangeException(nameof(record), record.Timestamp, "A timestamp must not be before 1970.");
             isAppended = _records.TryAppend(topic, partition, in encoded, timestampMs, onDelivery, state);
             return isAppended;
         }
@@ -263,7 +269,7 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
     {
         int count = topic.Count;
         int partition = wanted ?? _partitioner?.Invoke(topic.Topic.Name, count, key, keyIsNull) ?? -1;
-        if (partition >= count || wanted < 0)
+        if (partition >= count || partition < -1 || wanted < 0)
         {
             // The partition may just have been added. The sender learns of it for a later call.
             _metadata.RefreshInBackground(topic.Topic.Name);

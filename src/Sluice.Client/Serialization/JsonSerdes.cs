@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -56,9 +57,20 @@ internal sealed class JsonSerdes
 
     private static JsonSerde<T> Create<T>(JsonSerializerOptions options)
     {
-        if (options.TryGetTypeInfo(typeof(T), out JsonTypeInfo? type)) return new JsonSerde<T>((JsonTypeInfo<T>)type);
+        if (options.TryGetTypeInfo(typeof(T), out JsonTypeInfo? type))
+        {
+            if (!HasOnlyIgnoredFields(type)) return new JsonSerde<T>((JsonTypeInfo<T>)type);
+            throw new InvalidOperationException(
+                $"{typeof(T)} has fields but no properties, so its JSON would be empty. Use a record or a class with properties, "
+                + "or pass options with IncludeFields to SerdeRegistry.UseJson.");
+        }
         throw new InvalidOperationException(
             $"There is no JSON type information for {typeof(T)}. Add [JsonSerializable(typeof({typeof(T).Name}))] to a "
             + "JsonSerializerContext and pass the context to SerdeRegistry.UseJson, or add a serde for the type with SerdeRegistry.Add.");
     }
+
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "If the fields were trimmed, only this check is lost.")]
+    private static bool HasOnlyIgnoredFields(JsonTypeInfo type) =>
+        type is { Kind: JsonTypeInfoKind.Object, Properties.Count: 0, PolymorphismOptions: null }
+        && type.Type.GetFields(BindingFlags.Public | BindingFlags.Instance).Length > 0;
 }

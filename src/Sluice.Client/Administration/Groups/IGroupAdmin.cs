@@ -24,7 +24,7 @@ public interface IGroupAdmin
     /// <param name="group">The group.</param>
     /// <param name="members">The members, as <see cref="DescribeGroupAsync"/> returns them.</param>
     /// <param name="cancellationToken">Ends the call.</param>
-    /// <returns>A result for the <see cref="GroupMember.Id"/> of each member.</returns>
+    /// <returns>A result for the <see cref="GroupMember.Id"/> of each member, or for its instance id if that is all it has.</returns>
     Task<IReadOnlyList<AdminResult<string>>> RemoveGroupMembersAsync(
         string group, IEnumerable<GroupMember> members, CancellationToken cancellationToken = default);
 

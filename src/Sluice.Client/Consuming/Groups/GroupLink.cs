@@ -23,7 +23,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     private readonly Func<GroupSubscription, IGroupMembership> _join;
     private readonly GroupOffsets _offsets;
     private readonly ILogger _log;
-    private readonly CancellationTokenSource _disposal = new();
+    private readonly CancellationTokenSource _disposal; // ends the automatic commits
     private readonly Task _committing;
     private readonly Lock _lock = new(); // for everything below
     private GroupSubscription? _subscription;
@@ -43,6 +43,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         _assignment = consumer.Assignment;
         _work = consumer.Work;
         _callbacks = callbacks;
+        _disposal = new CancellationTokenSource(Timeout.InfiniteTimeSpan, runtime.Time);
         _log = runtime.CreateLogger("Sluice.Consumer");
         _coordinator = new GroupCoordinator(runtime, metadata, shared, settings.GroupId!);
         _offsets = new GroupOffsets(_coordinator, settings) { FindTopicId = _assignment.FindTopicId };
@@ -104,18 +105,17 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     }
 
     /// <summary>Commits what the application has processed, if that is automatic.</summary>
-    public async Task CommitProcessedAsync(CancellationToken cancellationToken)
+    public Task CommitProcessedAsync(CancellationToken cancellationToken) =>
+        CommitAutomaticallyAsync(_assignment.FindProcessed, cancellationToken);
+
+    /// <summary>Commits the positions of fixed partitions that are given up, if that is automatic. Later commits wait for it.</summary>
+    public void CommitInBackground(IReadOnlyCollection<TopicPartitionOffset> processed)
     {
-        if (!_settings.CommitsAutomatically) return;
-        try
-        {
-            await CommitAsync(_assignment.FindProcessed, cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception failure) when (failure is KafkaException or ObjectDisposedException) // the client can be closed first
-        {
-            _log.AutomaticCommitFailed(_settings.GroupId!, failure.Message);
-        }
+        if (processed.Count > 0) _ = CommitAutomaticallyAsync(() => processed, CancellationToken.None);
     }
+
+    /// <summary>From now on, all automatic commits together get the time of one request. The application wants to end.</summary>
+    public void OnClosing() => _disposal.CancelAfter(_settings.RequestTimeout);
 
     Task IGroupedConsumer.RevokeAsync(IReadOnlyList<TopicPartition> partitions, CancellationToken cancellationToken) =>
         _work.RunAsync(token => RemoveAsync(partitions, CommitAndTellAsync, token), cancellationToken);
@@ -168,6 +168,24 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         IGroupMembership? membership;
         lock (_lock) (membership, _membership, _leaving) = (_membership, null, null);
         return membership?.DisposeAsync() ?? default;
+    }
+
+    private async Task CommitAutomaticallyAsync(Func<IReadOnlyCollection<TopicPartitionOffset>> find, CancellationToken cancellationToken)
+    {
+        if (!_settings.CommitsAutomatically) return;
+        try
+        {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _disposal.Token);
+            await CommitAsync(find, either.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is KafkaException or ObjectDisposedException)
+        {
+            _log.AutomaticCommitFailed(_settings.GroupId!, failure.Message);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            _log.AutomaticCommitFailed(_settings.GroupId!, "The consumer was closed before the coordinator responded.");
+        }
     }
 
     private async Task CommitAsync(Func<IReadOnlyCollection<TopicPartitionOffset>> find, CancellationToken cancellationToken)
