@@ -142,10 +142,7 @@ public sealed class KafkaClient : IAsyncDisposable
         var combined = Config.Combine<ProducerConfig>(config, _producerDefaults);
         ProducerSettings settings = CheckCluster(combined.ToProducerSettings());
         LogWarnings(combined);
-        _producers.ThrowIfClosed();
-        var producer = new Producer<TKey, TValue>(settings, _runtime, _metadata, _serdes, options);
-        producer.OnDisposed = _producers.Add(producer);
-        return producer;
+        return _producers.Open(() => new Producer<TKey, TValue>(settings, _runtime, _metadata, _serdes, options));
     }
 
     /// <summary>Creates a consumer. What its settings don't say is taken from those of the client.</summary>
@@ -156,10 +153,7 @@ public sealed class KafkaClient : IAsyncDisposable
         var combined = Config.Combine<ConsumerConfig>(config, _consumerDefaults);
         ConsumerSettings settings = CheckCluster(combined.ToConsumerSettings());
         LogWarnings(combined);
-        _consumers.ThrowIfClosed();
-        var consumer = new Consumer<TKey, TValue>(settings, _runtime, _metadata, _connections, _serdes, options);
-        consumer.OnDisposed = _consumers.Add(consumer);
-        return consumer;
+        return _consumers.Open(() => new Consumer<TKey, TValue>(settings, _runtime, _metadata, _connections, _serdes, options));
     }
 
     /// <summary>Leaves out the warnings that were logged when the client was created.</summary>

@@ -1,29 +1,50 @@
-using System.Collections.Concurrent;
-
 namespace Sluice;
 
+/// <summary>A producer or consumer.</summary>
+internal interface IOpenClient : IAsyncDisposable
+{
+    /// <summary>Ends when the first call to dispose the client has ended, and never fails. Later calls don't wait for that.</summary>
+    Task Closed { get; }
+}
+
 /// <summary>
-/// The producers or consumers of a <see cref="KafkaClient"/> that were not disposed yet. They end with it, so that no record is lost if the
+/// The producers or consumers of a <see cref="KafkaClient"/> that have not ended yet. They end with it, so that no record is lost if the
 /// application forgets one.
 /// </summary>
 internal sealed class OpenClients
 {
-    private readonly ConcurrentDictionary<IAsyncDisposable, bool> _open = new();
-    private volatile bool _isClosed;
+    private readonly Lock _lock = new(); // for everything below
+    private readonly HashSet<IOpenClient> _open = [];
+    private bool _isClosed;
 
-    public void ThrowIfClosed() => ObjectDisposedException.ThrowIf(_isClosed, typeof(KafkaClient));
-
-    /// <summary>Returns what must be called when the client was disposed.</summary>
-    public Action Add(IAsyncDisposable client)
+    /// <exception cref="ObjectDisposedException">The clients were closed.</exception>
+    public TClient Open<TClient>(Func<TClient> create) where TClient : IOpenClient
     {
-        _open[client] = true;
-        return () => _open.TryRemove(client, out _);
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_isClosed, typeof(KafkaClient));
+            TClient client = create();
+            _open.Add(client);
+            _ = RemoveLaterAsync(client);
+            return client;
+        }
     }
 
-    /// <summary>Disposes all at the same time.</summary>
+    /// <summary>Disposes all at the same time, and waits also for those that the application is just disposing.</summary>
     public Task CloseAsync()
     {
-        _isClosed = true;
-        return Task.WhenAll(_open.Keys.Select(static client => client.DisposeAsync().AsTask()));
+        IOpenClient[] open;
+        lock (_lock) (_isClosed, open) = (true, [.. _open]);
+        return Task.WhenAll(open.Select(static async client =>
+        {
+            await client.DisposeAsync().ConfigureAwait(false);
+            await client.Closed.ConfigureAwait(false);
+        }));
+    }
+
+    private async Task RemoveLaterAsync(IOpenClient client)
+    {
+        await client.Closed.ConfigureAwait(false);
+        lock (_lock) _open.Remove(client);
     }
 }

@@ -10,12 +10,13 @@ using Sluice.Telemetry;
 namespace Sluice.Consuming;
 
 /// <summary>A consumer with the types of its records: the application's loop over what the <see cref="ConsumerCore"/> provides.</summary>
-internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
+internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenClient
 {
     private readonly ConsumerCore _core;
     private readonly RecordLoop<TKey, TValue> _loop;
     private readonly ConsumerSpans _spans;
     private readonly int _maxPollRecords;
+    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isLooping;
     private bool _isClosed;
 
@@ -37,8 +38,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
         _loop = new RecordLoop<TKey, TValue>(_core.Assignment, decoder, _core.Work);
     }
 
-    /// <summary>Is called when the consumer has ended.</summary>
-    public Action? OnDisposed { get; set; }
+    public Task Closed => _closed.Task;
 
     public IReadOnlySet<TopicPartition> Assignment => _core.Assignment.Ids;
 
@@ -166,8 +166,10 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
         }
         finally
         {
-            await _core.DisposeAsync().ConfigureAwait(false);
-            OnDisposed?.Invoke();
+            Task disposal = _core.DisposeAsync().AsTask();
+            await disposal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _closed.SetResult();
+            await disposal.ConfigureAwait(false);
         }
     }
 

@@ -36,7 +36,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
 
     /// <summary>
     /// Asks for a topic, because what is known of it may be of any age. Waits until it has partitions, because it may just be created.
-    /// If the time is over first, what is known must do.
+    /// If no broker responds, or the time is over first, what is known must do.
     /// </summary>
     /// <exception cref="KafkaException">The topic didn't appear within the time, or can't be used.</exception>
     public async ValueTask<TopicView> FindTopicAsync(string name, TimeSpan limit, CancellationToken cancellationToken)
@@ -51,7 +51,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
             bool isLate = left <= TimeSpan.Zero;
             if (isLate && !isNews) RefreshInBackground(name); // for a later call, which may have no time either
             TopicView? topic = _view.Topics.GetValueOrDefault(name);
-            if (topic is { Error: ErrorCode.None } && (isNews || isLate)) return topic;
+            if (topic is { Error: ErrorCode.None } && (isNews || isLate || last is not null)) return topic;
             // What an earlier call has found out may not be true any more, such as that the client has no permission.
             if (isNews && topic is not null && !topic.Error.IsRetriable()) throw ClientErrors.UnusableTopic(name, topic.Error);
             if (isLate) throw last is BrokerUnreachableException ? last : ClientErrors.UnknownTopic(name, limit, last);

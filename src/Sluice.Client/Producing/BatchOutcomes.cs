@@ -71,8 +71,8 @@ internal sealed class BatchOutcomes(
     }
 
     /// <summary>A connection was lost while acks is 0. That is the only way in which a broker can say that it no longer leads.</summary>
-    public void OnReconnected(List<ProducerBatch> batches) =>
-        metadata.RefreshInBackground(batches.Select(static one => one.Partition.Topic));
+    /// <param name="topics">All topics that were sent on the connection.</param>
+    public void OnReconnected(IEnumerable<string> topics) => metadata.RefreshInBackground(topics);
 
     public void Deliver(ProducerBatch batch, long baseOffset, long appendTimeMs)
     {

@@ -15,9 +15,10 @@ internal sealed class BrokerSender(
     /// <summary>A broker that wants more silence gets a request all the same. It can read that later.</summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(1);
 
+    private readonly HashSet<string> _sentTopics = []; // on _lastConnection
     private List<ProducerBatch> _collected = [];
     private int _collectedBytes;
-    private BrokerConnection? _lastConnection; // only the request that is being written uses it
+    private BrokerConnection? _lastConnection; // only with acks=0, and only the request that is being written uses it
     private volatile bool _isWriting;
     private int _underWay;
     private long _mutedUntilTicks;
@@ -119,8 +120,14 @@ internal sealed class BrokerSender(
         BrokerAddress address, List<ProducerBatch> batches, CancellationToken cancellationToken)
     {
         BrokerConnection connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
-        if (settings.Acks == 0 && _lastConnection is not null && _lastConnection != connection) outcomes.OnReconnected(batches);
+        if (settings.Acks != 0) return connection;
+        if (_lastConnection is not null && _lastConnection != connection)
+        {
+            outcomes.OnReconnected(_sentTopics);
+            _sentTopics.Clear();
+        }
         _lastConnection = connection;
+        foreach (ProducerBatch batch in batches) _sentTopics.Add(batch.Partition.Topic);
         return connection;
     }
 

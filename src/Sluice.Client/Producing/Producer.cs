@@ -6,7 +6,7 @@ using Sluice.Telemetry;
 namespace Sluice.Producing;
 
 /// <summary>Serializes records and puts them into batches. The <see cref="Sender"/> does the rest.</summary>
-internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
+internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>, IOpenClient
 {
     private readonly ProducerSettings _settings;
     private readonly ClientRuntime _runtime;
@@ -19,6 +19,7 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
     private readonly ComponentSerializer<TValue> _values;
     private readonly PartitionerDelegate? _partitioner;
     private readonly ProducerSpans _spans;
+    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Task _preparation = Task.CompletedTask; // of a serializer, for TryEnqueue
     private bool _isDisposed;
 
@@ -41,8 +42,7 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         _runtime.Telemetry.Add(_records.Memory, settings.ClientId);
     }
 
-    /// <summary>Is called when the producer has delivered its records and ended.</summary>
-    public Action? OnDisposed { get; set; }
+    public Task Closed => _closed.Task;
 
     public ProducerStatus Status => new(_records.Memory.Used, _settings.BufferMemory, _unobserved.Count);
 
@@ -96,8 +96,7 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         {
             TopicName.ThrowIfUnusable(record.Topic);
             _metadata.RefreshInBackground(record.Topic);
-            if (_metadata.View.Topics.GetValueOrDefault(record.Topic) is not { } found || found.Error.IsRetriable()) return false;
-            if (found.Error != ErrorCode.None) throw ClientErrors.UnusableTopic(record.Topic, found.Error);
+            if (_metadata.View.Topics.GetValueOrDefault(record.Topic) is not { Error: ErrorCode.None } found) return false;
             topic = _records.Add(found);
         }
         try
@@ -145,13 +144,19 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, true)) return;
-        _runtime.Telemetry.Remove(_records.Memory);
-        // They have no more time than that, but a serializer that isn't ready can take longer.
-        await _waiting.WhenAppendedAsync().WaitAsync(_settings.MaxBlock, _runtime.Time)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _records.Memory.Close(); // what a thread is just adding is either flushed too, or refused
-        await _sender.DisposeAsync().ConfigureAwait(false);
-        OnDisposed?.Invoke();
+        try
+        {
+            _runtime.Telemetry.Remove(_records.Memory);
+            // They have no more time than that, but a serializer that isn't ready can take longer.
+            await _waiting.WhenAppendedAsync().WaitAsync(_settings.MaxBlock, _runtime.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _records.Memory.Close(); // what a thread is just adding is either flushed too, or refused
+            await _sender.DisposeAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            _closed.SetResult();
+        }
         _unobserved.ThrowIfAny();
     }
 

@@ -33,7 +33,7 @@ internal sealed class RecordAccumulator(ProducerSettings settings, ClientRuntime
     public TopicQueues Add(TopicView topic)
     {
         TopicQueues queues = _topics.GetOrAdd(topic.Name, _ => new TopicQueues(topic, settings, Memory));
-        if (topic.Id == queues.Topic.Id && topic.Partitions.Count > queues.Count) queues.Update(topic);
+        queues.Grow(topic);
         return queues;
     }
 

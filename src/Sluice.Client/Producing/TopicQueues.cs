@@ -61,6 +61,15 @@ internal sealed class TopicQueues
         }
     }
 
+    /// <summary>Takes over a view only if it has more partitions, because the sender may have seen a newer one.</summary>
+    public void Grow(TopicView topic)
+    {
+        lock (_updating)
+        {
+            if (topic.Id == Topic.Id && topic.Partitions.Count > Count) Update(topic);
+        }
+    }
+
     /// <summary>Chooses another partition, unless somebody has just done that. Partitions without a leader are passed over.</summary>
     public void ChangeSticky(int seen)
     {

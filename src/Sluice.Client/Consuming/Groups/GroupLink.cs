@@ -25,6 +25,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     private readonly ILogger _log;
     private readonly CancellationTokenSource _disposal; // ends the automatic commits
     private readonly Task _committing;
+    private volatile Task _lastInBackground = Task.CompletedTask;
     private readonly Lock _lock = new(); // for everything below
     private GroupSubscription? _subscription;
     private IGroupMembership? _membership;
@@ -96,6 +97,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     {
         try
         {
+            await _lastInBackground.WaitAsync(cancellationToken).ConfigureAwait(false); // its partitions may be assigned again
             return await _offsets.FetchAsync(partitions, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException end) when (!cancellationToken.IsCancellationRequested)
@@ -106,12 +108,20 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
 
     /// <summary>Commits what the application has processed, if that is automatic.</summary>
     public Task CommitProcessedAsync(CancellationToken cancellationToken) =>
-        CommitAutomaticallyAsync(_assignment.FindProcessed, cancellationToken);
+        CommitAutomaticallyAsync(token => CommitAsync(_assignment.FindProcessed, token), cancellationToken);
 
-    /// <summary>Commits the positions of fixed partitions that are given up, if that is automatic. Later commits wait for it.</summary>
+    /// <summary>
+    /// Commits the positions of fixed partitions that are about to be given up, if that is automatic. Later commits wait for it. By then,
+    /// the partitions are gone and the consumer may be a member, so it uses what is true now.
+    /// </summary>
     public void CommitInBackground(IReadOnlyCollection<TopicPartitionOffset> processed)
     {
-        if (processed.Count > 0) _ = CommitAutomaticallyAsync(() => processed, CancellationToken.None);
+        if (processed.Count == 0) return;
+        var topicIds = processed.ToDictionary(static one => one.TopicPartition, one => _assignment.FindTopicId(one.TopicPartition));
+        var offsets = new GroupOffsets(_coordinator, _settings) { FindTopicId = id => topicIds[id] };
+        ConsumerGroupMetadata member = Member;
+        _lastInBackground = CommitAutomaticallyAsync(
+            token => offsets.CommitAsync(() => member, () => processed, static _ => { }, token), CancellationToken.None);
     }
 
     /// <summary>From now on, all automatic commits together get the time of one request. The application wants to end.</summary>
@@ -170,13 +180,13 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         return membership?.DisposeAsync() ?? default;
     }
 
-    private async Task CommitAutomaticallyAsync(Func<IReadOnlyCollection<TopicPartitionOffset>> find, CancellationToken cancellationToken)
+    private async Task CommitAutomaticallyAsync(Func<CancellationToken, Task> commit, CancellationToken cancellationToken)
     {
         if (!_settings.CommitsAutomatically) return;
         try
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _disposal.Token);
-            await CommitAsync(find, either.Token).ConfigureAwait(false);
+            await commit(either.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is KafkaException or ObjectDisposedException)
         {

@@ -1,3 +1,5 @@
+using Sluice.Protocol;
+using Sluice.Testing;
 using Xunit;
 
 namespace Sluice.Tests.Client.WithCluster;
@@ -62,6 +64,59 @@ public sealed class ChangeTests : ClusterTest
         Task closing = consumer.CloseAsync(Token);
         await Cluster.AdvanceAsync(TimeSpan.FromSeconds(40), Token);
         await closing.WaitAsync(Patience, Token);
+    }
+
+    [Fact]
+    public async Task A_partition_that_comes_back_goes_on_behind_what_was_processed()
+    {
+        await WriteAsync("a", "b");
+        IConsumer<string, string> consumer = CreateConsumer();
+        consumer.Assign(new TopicPartitionOffset(Topic, 0, Offset.Stored));
+        await ReadOneAsync(consumer);
+        await ReadOneAsync(consumer);
+        Cluster.Faults.On(ApiKey.OffsetCommit).FailWith(ErrorCode.CoordinatorLoadInProgress);
+        consumer.Assign();
+        consumer.Assign(new TopicPartitionOffset(Topic, 0, Offset.Stored));
+        Assert.Equal("b", await ReadOneAsync(consumer));
+    }
+
+    [Fact]
+    public async Task A_client_waits_for_a_producer_that_is_just_being_disposed()
+    {
+        IProducer<string, string> producer = Kafka.CreateProducer<string, string>();
+        FaultGate gate = Cluster.Faults.On(ApiKey.Produce).Hold();
+        await producer.EnqueueAsync(Topic, null, "a", cancellationToken: Token);
+        Task flush = producer.DisposeAsync().AsTask();
+        await gate.Entered;
+        Task disposal = Kafka.DisposeAsync().AsTask();
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(1), Token);
+        Assert.False(disposal.IsCompleted);
+        gate.Release();
+        await Task.WhenAll(flush, disposal);
+    }
+
+    [Fact]
+    public async Task A_producer_without_acknowledgements_finds_the_new_leader_of_a_topic_that_it_rarely_uses()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(static options => options.Brokers = 2, Token);
+        TestTopic busy = cluster.Topic(await cluster.NewTopicAsync());
+        TestTopic rare = cluster.Topic(await cluster.NewTopicAsync());
+        foreach (TestTopic topic in new[] { busy, rare }) await topic.MoveLeaderAsync(cluster.Brokers[0], 0, Patience, Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        IProducer<string, string> producer = kafka.CreateProducer<string, string>(
+            new ProducerConfig { Acks = Acks.None, EnableIdempotence = false, LingerMs = 0 });
+        await producer.ProduceAsync(rare.Name, null, "a", cancellationToken: Token);
+        await rare.WaitForAsync<string>(1, Patience, Token);
+        await rare.MoveLeaderAsync(cluster.Brokers[1], 0, Patience, Token);
+        for (int round = 0; (await rare.ReadAsync<string>(Token)).Count < 2; round++)
+        {
+            Assert.InRange(round, 0, 100);
+            await producer.ProduceAsync(rare.Name, null, "b", cancellationToken: Token);
+            int before = (await busy.ReadAsync<string>(Token)).Count;
+            while ((await busy.ReadAsync<string>(Token)).Count == before)
+                await producer.ProduceAsync(busy.Name, null, "c", cancellationToken: Token);
+            await cluster.AdvanceAsync(TimeSpan.FromSeconds(1), Token);
+        }
     }
 
     private IConsumer<string, string> CreateConsumer(TimeSpan? apiTimeout = null)
