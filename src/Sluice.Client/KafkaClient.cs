@@ -127,8 +127,8 @@ public sealed class KafkaClient : IAsyncDisposable
         }
         else
         {
-            TopicView view = await _metadata.FindTopicAsync(topic, _runtime.Settings.ApiTimeout, cancellationToken).ConfigureAwait(false);
-            consumer.Assign([.. Enumerable.Range(0, view.Partitions.Count).Select(i => new TopicPartitionOffset(topic, i, Offset.Stored))]);
+            int count = await _metadata.CountPartitionsAsync(topic, cancellationToken).ConfigureAwait(false);
+            consumer.Assign([.. Enumerable.Range(0, count).Select(i => new TopicPartitionOffset(topic, i, Offset.Stored))]);
         }
         await foreach (ConsumeResult<string?, TValue> record in consumer.ConsumeAsync(cancellationToken).ConfigureAwait(false))
             yield return record;

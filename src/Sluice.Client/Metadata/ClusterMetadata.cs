@@ -36,10 +36,11 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
 
     /// <summary>
     /// Asks for a topic, because what is known of it may be of any age. Waits until it has partitions, because it may just be created.
-    /// If no broker responds, or the time is over first, what is known must do.
+    /// If no broker responds in time, <paramref name="mayBeOld"/> decides whether what is known will do.
     /// </summary>
     /// <exception cref="KafkaException">The topic didn't appear within the time, or can't be used.</exception>
-    public async ValueTask<TopicView> FindTopicAsync(string name, TimeSpan limit, CancellationToken cancellationToken)
+    public async ValueTask<TopicView> FindTopicAsync(
+        string name, TimeSpan limit, Predicate<TopicView>? mayBeOld, CancellationToken cancellationToken)
     {
         TopicName.ThrowIfUnusable(name);
         long start = runtime.Time.GetTimestamp();
@@ -49,9 +50,10 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
         {
             TimeSpan left = limit - runtime.Time.GetElapsedTime(start);
             bool isLate = left <= TimeSpan.Zero;
-            if (isLate && !isNews) RefreshInBackground(name); // for a later call, which may have no time either
             TopicView? topic = _view.Topics.GetValueOrDefault(name);
-            if (topic is { Error: ErrorCode.None } && (isNews || isLate || last is not null)) return topic;
+            if (isLate && !isNews) RefreshInBackground(name); // for a later call, which may have no time either
+            bool isStuck = isLate || last is not null;
+            if (topic is { Error: ErrorCode.None } && (isNews || (isStuck && mayBeOld?.Invoke(topic) == true))) return topic;
             // What an earlier call has found out may not be true any more, such as that the client has no permission.
             if (isNews && topic is not null && !topic.Error.IsRetriable()) throw ClientErrors.UnusableTopic(name, topic.Error);
             if (isLate) throw last is BrokerUnreachableException ? last : ClientErrors.UnknownTopic(name, limit, last);
@@ -75,6 +77,10 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
             }
         }
     }
+
+    /// <summary>Asks how many partitions a topic has now, and waits for it as <see cref="FindTopicAsync"/> does.</summary>
+    public async ValueTask<int> CountPartitionsAsync(string topic, CancellationToken cancellationToken) =>
+        (await FindTopicAsync(topic, runtime.Settings.ApiTimeout, null, cancellationToken).ConfigureAwait(false)).Partitions.Count;
 
     /// <summary>Returns the address of a broker. Asks for it if it is unknown.</summary>
     /// <exception cref="KafkaException">The cluster has no such broker now.</exception>

@@ -71,7 +71,7 @@ internal sealed class BatchOutcomes(
     }
 
     /// <summary>A connection was lost while acks is 0. That is the only way in which a broker can say that it no longer leads.</summary>
-    /// <param name="topics">All topics that were sent on the connection.</param>
+    /// <param name="topics">The topics that were lately sent on the connection.</param>
     public void OnReconnected(IEnumerable<string> topics) => metadata.RefreshInBackground(topics);
 
     public void Deliver(ProducerBatch batch, long baseOffset, long appendTimeMs)

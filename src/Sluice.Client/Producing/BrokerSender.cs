@@ -15,7 +15,7 @@ internal sealed class BrokerSender(
     /// <summary>A broker that wants more silence gets a request all the same. It can read that later.</summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(1);
 
-    private readonly HashSet<string> _sentTopics = []; // on _lastConnection
+    private readonly Dictionary<string, TimeSpan> _sentTopics = []; // on _lastConnection, with the time of their last batch
     private List<ProducerBatch> _collected = [];
     private int _collectedBytes;
     private BrokerConnection? _lastConnection; // only with acks=0, and only the request that is being written uses it
@@ -121,13 +121,15 @@ internal sealed class BrokerSender(
     {
         BrokerConnection connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
         if (settings.Acks != 0) return connection;
+        TimeSpan now = runtime.Uptime;
         if (_lastConnection is not null && _lastConnection != connection)
         {
-            outcomes.OnReconnected(_sentTopics);
+            // Asking for a topic that is no longer used would bring it back if it was deleted.
+            outcomes.OnReconnected(from one in _sentTopics where now - one.Value <= settings.MetadataMaxAge select one.Key);
             _sentTopics.Clear();
         }
         _lastConnection = connection;
-        foreach (ProducerBatch batch in batches) _sentTopics.Add(batch.Partition.Topic);
+        foreach (ProducerBatch batch in batches) _sentTopics[batch.Partition.Topic] = now;
         return connection;
     }
 

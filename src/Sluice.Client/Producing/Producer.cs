@@ -187,7 +187,11 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>, IOpenCli
         TimeSpan start = _runtime.Uptime;
         TopicQueues? topic = _records.Find(record.Topic);
         if (topic is null || record.Partition >= topic.Count) // the partition may just have been added
-            topic = _records.Add(await _metadata.FindTopicAsync(record.Topic, _settings.MaxBlock, cancellationToken).ConfigureAwait(false));
+        {
+            topic = _records.Add(await _metadata.FindTopicAsync(
+                record.Topic, _settings.MaxBlock, mayBeOld: known => (record.Partition ?? 0) < known.Partitions.Count, cancellationToken)
+                .ConfigureAwait(false));
+        }
         await earlier.WaitAsync(cancellationToken).ConfigureAwait(false);
         while (true)
         {

@@ -44,7 +44,7 @@ public sealed class ClusterMetadataTests : IAsyncDisposable
     [Fact]
     public async Task A_broker_that_lacks_an_API_is_passed_over()
     {
-        Assert.Single((await _metadata.FindTopicAsync("t", Patience, CancellationToken.None)).Partitions);
+        Assert.Single((await _metadata.FindTopicAsync("t", Patience, null, CancellationToken.None)).Partitions);
         Assert.Equal(["old", "broker"], _dialed);
     }
 
@@ -98,11 +98,15 @@ public sealed class ClusterMetadataTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_call_without_time_lets_a_later_one_succeed()
+    public async Task A_call_without_time_lets_a_later_one_succeed_if_that_takes_what_is_known()
     {
-        await Assert.ThrowsAnyAsync<KafkaException>(() => _metadata.FindTopicAsync("t", TimeSpan.Zero, CancellationToken.None).AsTask());
+        await Assert.ThrowsAnyAsync<KafkaException>(() => FindNowAsync(mayBeOld: true));
         await _metadata.RefreshAsync();
-        Assert.Single((await _metadata.FindTopicAsync("t", TimeSpan.Zero, CancellationToken.None)).Partitions);
+        Assert.Single((await FindNowAsync(mayBeOld: true)).Partitions);
+        await Assert.ThrowsAnyAsync<KafkaException>(() => FindNowAsync(mayBeOld: false));
+
+        async Task<TopicView> FindNowAsync(bool mayBeOld) =>
+            await _metadata.FindTopicAsync("t", TimeSpan.Zero, _ => mayBeOld, CancellationToken.None);
     }
 
     private static MetadataResponse Describe(ErrorCode error) => new()
@@ -119,7 +123,7 @@ public sealed class ClusterMetadataTests : IAsyncDisposable
         ],
     };
 
-    private async Task<TopicView> FindAsync() => await _metadata.FindTopicAsync("t", Patience, CancellationToken.None);
+    private async Task<TopicView> FindAsync() => await _metadata.FindTopicAsync("t", Patience, null, CancellationToken.None);
 
     private ValueTask<Stream> DialAsync(string host, int port, CancellationToken cancellationToken)
     {
