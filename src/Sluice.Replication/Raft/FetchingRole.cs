@@ -26,6 +26,11 @@ internal abstract class FetchingRole(RaftNode node) : RaftRole(node)
     {
     }
 
+    /// <summary>A fetch has got no response in time, or its connection has failed.</summary>
+    protected virtual void OnFetchLost(Instant now)
+    {
+    }
+
     /// <summary>Called from time to time if this node is a controller: tells the leader what it does not know about this node.</summary>
     protected abstract void SendVoterRequest(in RaftStep step);
 
@@ -44,6 +49,7 @@ internal abstract class FetchingRole(RaftNode node) : RaftRole(node)
         }
 
         if (_nextFetchAt > step.Now) return;
+        if (_underWay) OnFetchLost(step.Now);
         _underWay = false;
         Fetch(step);
     }
@@ -59,6 +65,7 @@ internal abstract class FetchingRole(RaftNode node) : RaftRole(node)
     {
         if (reply is not RaftMessage.FetchReply fetched) return;
         _underWay = false;
+        if (fetched.Error == RaftError.BrokerNotAvailable) OnFetchLost(step.Now);
         if (fetched.Error == RaftError.None) Node.LeaderHeardAt = step.Now;
         if (fetched.Error != RaftError.None || from != Node.LeaderId)
         {

@@ -64,6 +64,9 @@ public sealed class RaftNode
     /// <summary>When the leader has last responded to a fetch of this node.</summary>
     public Instant LeaderHeardAt { get; internal set; }
 
+    /// <summary>The leader that this observer avoids for a moment, also in a later epoch that has no leader yet.</summary>
+    internal (int Id, Instant Until)? SilentLeader { get; set; }
+
     /// <summary>True from the BecameLeader effect on, when proposals of this epoch are accepted.</summary>
     public bool IsActiveLeader => _role is LeaderRole { IsActive: true };
 

@@ -1,6 +1,8 @@
 using Sluice.Replication.Raft;
+using Sluice.Server.Settings;
 using Sluice.Stepped;
 using Sluice.Storage.Disks.Memory;
+using Sluice.Tests.Server.Cluster;
 using Xunit;
 
 namespace Sluice.Tests.Server.Quorum;
@@ -107,6 +109,26 @@ public sealed class QuorumOverNetworkTests
 
         Assert.True(quorum.RunUntil(() => QuotaChange.Read(away.Metadata!.Image, User) == 100));
         Assert.True(away.Metadata!.Node.Log.StartOffset > end);
+    }
+
+    /// <summary>A broker that waits for the silent leader again may lose its session with the next one.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Brokers_soon_find_the_successor_of_a_leader_that_is_silent(bool isDynamic)
+    {
+        SteppedCluster cluster = ClusterFixture.Run(12, static id => id <= 3 ? ProcessRoles.Controller : ProcessRoles.Broker, isDynamic);
+        SteppedMember old = cluster.Leader!;
+        foreach (SteppedMember other in cluster.Members)
+        {
+            cluster.Links.Cut(other.Host, old.Host);
+            cluster.Links.Cut(old.Host, other.Host);
+        }
+
+        Assert.True(cluster.RunUntil(() => cluster.Leader is { } next && next != old));
+
+        int leader = cluster.Leader!.Id;
+        Assert.True(cluster.RunUntil(() => cluster.Members.All(one => one == old || one.Metadata!.LeaderId == leader), maxMs: 600));
     }
 
     private static SteppedCluster Run(bool isDynamic = false, IReadOnlyList<(string, string)>? more = null)
