@@ -22,7 +22,7 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
 
     private readonly Schema? _schema;
     private readonly GenericWriter<T>? _writer;
-    private readonly ConcurrentDictionary<int, Func<T, Decoder, T>> _readers = new();
+    private readonly ConcurrentDictionary<int, Reader> _readers = new();
 
     // A buffer that no thread uses at the moment.
     private MemoryStream? _spare;
@@ -81,13 +81,17 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
 
     protected override T Read(ReadOnlySpan<byte> data, int schemaId)
     {
-        if (!_readers.TryGetValue(schemaId, out Func<T, Decoder, T>? read))
-            read = _readers.GetOrAdd(schemaId, CreateReader(Schema.Parse(GetWriterSchema(schemaId).Text)));
+        if (!_readers.TryGetValue(schemaId, out Reader? reader))
+            reader = _readers.GetOrAdd(schemaId, CreateReader(Schema.Parse(GetWriterSchema(schemaId).Text)));
+        var bytes = new MemoryStream(data.ToArray());
+        AvroLimits.Check(reader.Written, bytes);
         // Without an object to fill, Avro would look for a class with the full name of the schema.
         T? empty = IsGeneric ? null : Activator.CreateInstance<T>();
-        return read(empty!, new BinaryDecoder(new MemoryStream(data.ToArray())));
+        return reader.Read(empty!, new BinaryDecoder(bytes));
     }
 
-    private Func<T, Decoder, T> CreateReader(Schema written) =>
-        IsGeneric ? new GenericReader<T>(written, _schema ?? written).Read : new SpecificReader<T>(written, _schema).Read;
+    private Reader CreateReader(Schema written) =>
+        new(written, IsGeneric ? new GenericReader<T>(written, _schema ?? written).Read : new SpecificReader<T>(written, _schema).Read);
+
+    private sealed record Reader(Schema Written, Func<T, Decoder, T> Read);
 }

@@ -52,6 +52,55 @@ public sealed class AvroSerdeTests
         Assert.Equal(["GET http://registry:8081/schemas/ids/258"], _registry.Requests);
     }
 
+    [Theory]
+    [InlineData("""["null","R"]""", "02", 50_000)] // a list that is too deep for the stack
+    [InlineData("\"R\"", "", 0)] // a record that contains itself
+    [InlineData("""{"type":"array","items":"null"}""", "FEFFFFFFFFFFFFFFFF01", 1)]
+    [InlineData("""{"type":"array","items":"string"}""", "FEFFFFFFFFFFFFFFFF0101", 1)] // a length of −1
+    [InlineData("""{"type":"array","items":"int"}""", "8088DEBE01", 1)] // 200 million items
+    [InlineData("""{"type":"array","items":"int"}""", "0200", 500_000)] // a block for each item
+    [InlineData("\"bytes\"", "8088DEBE01", 1)]
+    public async Task Data_that_would_cost_too_much_is_refused(string fieldType, string hex, int repetitions)
+    {
+        _registry.AnswerSchema(1, $$"""{"type":"record","name":"R","fields":[{"name":"f","type":{{fieldType}}}]}""");
+        var serde = new AvroSerde<GenericRecord>(_registry.Connect());
+        byte[] data = Convert.FromHexString($"0000000001{string.Concat(Enumerable.Repeat(hex, repetitions))}00");
+        await Assert.Throws<SchemaNotReadyException>(() => serde.Deserialize(data)).PrepareAsync();
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Throws<AvroException>(() => serde.Deserialize(data));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
+    }
+
+    /// <summary>The library throws again at each level, and each of these exceptions takes more of the stack.</summary>
+    [Fact]
+    public async Task A_wrong_value_at_the_greatest_depth_fails_only_its_record()
+    {
+        _registry.AnswerSchema(1, """{"type":"record","name":"R","fields":[{"name":"f","type":["boolean","R"]}]}""");
+        var serde = new AvroSerde<GenericRecord>(_registry.Connect());
+        byte[] data = Convert.FromHexString($"0000000001{string.Concat(Enumerable.Repeat("02", 63))}0007");
+        await Assert.Throws<SchemaNotReadyException>(() => serde.Deserialize(data)).PrepareAsync();
+        Assert.Contains("boolean", Assert.Throws<AvroException>(() => serde.Deserialize(data)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Data_of_every_type_passes_the_limits()
+    {
+        const string Text = """
+            {"type":"record","name":"R","fields":[
+              {"name":"a","type":"boolean"},{"name":"b","type":"float"},{"name":"c","type":"double"},{"name":"d","type":"bytes"},
+              {"name":"e","type":{"type":"fixed","name":"F","size":2}},{"name":"f","type":{"type":"enum","name":"E","symbols":["X","Y"]}},
+              {"name":"g","type":{"type":"map","values":"long"}},{"name":"h","type":{"type":"array","items":["null","int"]}},
+              {"name":"i","type":{"type":"int","logicalType":"date"}},{"name":"last","type":"string"}]}
+            """;
+        _registry.AnswerSchema(1, Text);
+        var serde = new AvroSerde<GenericRecord>(_registry.Connect());
+        // The array has a block with its size.
+        byte[] data = Convert.FromHexString(
+            "0000000001" + "01" + "0000803F" + "000000000000F03F" + "02FF" + "ABCD" + "02" + "02026B0400" + "030600020800" + "02" + "027A");
+        await Assert.Throws<SchemaNotReadyException>(() => serde.Deserialize(data)).PrepareAsync();
+        Assert.Equal("z", serde.Deserialize(data)["last"]);
+    }
+
     [Fact]
     public async Task Generic_records_are_read_as_they_were_written()
     {
