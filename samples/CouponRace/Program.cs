@@ -15,7 +15,8 @@ if (builder.Configuration["load"] is { } servers)
 // By default, Kafka deletes old records. Here, that would be the claims of the winners.
 var keepForever = new Dictionary<string, string> { ["retention.ms"] = "-1", ["retention.bytes"] = "-1" };
 await kafka.Admin.EnsureTopicAsync(topic, partitions: 1, configs: keepForever);
-await using IProducer<string, string> producer = kafka.CreateProducer<string, string>();
+var impatient = new ProducerConfig { RequestTimeoutMs = 5000, DeliveryTimeoutMs = 10_000, MaxBlockMs = 5000 }; // users claim again
+await using IProducer<string, string> producer = kafka.CreateProducer<string, string>(impatient);
 await using IConsumer<string, string> consumer = kafka.CreateConsumer<string, string>();
 var race = new Race(producer, consumer, topic, new Judge(stock));
 
@@ -39,4 +40,4 @@ app.MapPut("/claims/{user}", async (string user, CancellationToken cancellationT
 });
 app.MapGet("/standing", (CancellationToken cancellationToken) => TypedResults.ServerSentEvents(race.WatchAsync(cancellationToken)));
 await app.RunAsync();
-return 0;
+return race.ExecuteTask is { IsFaulted: true } ? 1 : 0;

@@ -20,7 +20,9 @@ internal sealed class Race(IProducer<string, string> producer, IConsumer<string,
         try
         {
             // The judge reads only partition 0, even if somebody has created the topic with more.
-            await producer.ProduceAsync(new ProducerRecord<string, string>(topic, user, id) { Partition = 0 }, cancellationToken);
+            var claim = new ProducerRecord<string, string>(topic, user, id) { Partition = 0 };
+            // A record in the buffer can't be withdrawn. The request ends all the same if its user has gone.
+            await producer.ProduceAsync(claim, cancellationToken).AsTask().WaitAsync(cancellationToken);
             return await decision.Task.WaitAsync(cancellationToken);
         }
         finally
