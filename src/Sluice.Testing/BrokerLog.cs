@@ -11,14 +11,14 @@ internal sealed class BrokerLog(ILogger logger) : ILogger
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
-    public bool IsEnabled(LogLevel logLevel) => logger.IsEnabled(logLevel);
+    public bool IsEnabled(LogLevel logLevel) => true; // Log asks the test's logger, where it may throw
 
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
         try
         {
-            logger.Log(logLevel, eventId, state, exception, formatter);
+            if (logger.IsEnabled(logLevel)) logger.Log(logLevel, eventId, state, exception, formatter);
         }
 #pragma warning disable CA1031 // The logger belongs to the test.
         catch (Exception)

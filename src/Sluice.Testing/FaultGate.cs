@@ -6,12 +6,10 @@ public sealed class FaultGate
     private readonly TaskCompletionSource _entered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    internal FaultGate()
-    {
-    }
+    internal FaultGate(Task clusterEnded) => Entered = Task.WhenAny(_entered.Task, clusterEnded).Unwrap();
 
-    /// <summary>Ends when the first request has arrived.</summary>
-    public Task Entered => _entered.Task;
+    /// <summary>Ends when the first request has arrived. It is canceled if the cluster is disposed before.</summary>
+    public Task Entered { get; }
 
     /// <summary>Lets the requests go on.</summary>
     public void Release() => _released.TrySetResult();

@@ -10,8 +10,12 @@ public sealed class FaultPlan
     private readonly TestClock _clock;
     private readonly List<FaultRule> _rules = [];
     private readonly Dictionary<(ApiKey Api, string Topic), int> _counts = [];
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     internal FaultPlan(TestClock clock) => _clock = clock;
+
+    /// <summary>Is canceled when the cluster is disposed.</summary>
+    internal Task Ended => _ended.Task;
 
     /// <summary>Begins a rule for the next request of this kind. It counts when it was told what goes wrong.</summary>
     public FaultRule On(ApiKey api) => new(this, api);
@@ -29,6 +33,8 @@ public sealed class FaultPlan
         if (topic is not null) RequestTopics.ThrowIfUnknown(api);
         lock (_gate) return _counts.GetValueOrDefault((api, topic ?? AllTopics));
     }
+
+    internal void End() => _ended.TrySetCanceled();
 
     internal void Add(FaultRule rule)
     {

@@ -40,6 +40,7 @@ public sealed class FaultRule
     /// <summary>Lets some requests pass first.</summary>
     public FaultRule Skip(int requests)
     {
+        ArgumentOutOfRangeException.ThrowIfNegative(requests);
         _skipped = requests;
         return this;
     }
@@ -47,6 +48,7 @@ public sealed class FaultRule
     /// <summary>How many requests are affected; <see cref="int.MaxValue"/> for all.</summary>
     public FaultRule Times(int requests)
     {
+        ArgumentOutOfRangeException.ThrowIfNegative(requests);
         _times = requests;
         return this;
     }
@@ -64,12 +66,17 @@ public sealed class FaultRule
     public void DropConnection(DropPoint at = DropPoint.BeforeProcessing) => Add(_ => InjectedFault.None with { Drop = at });
 
     /// <summary>Lets the requests wait, and all that follow on the same connection.</summary>
-    public void Delay(TimeSpan by) => Add(clock => new InjectedFault(Task.Delay(by, clock)));
+    public void Delay(TimeSpan by)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(by, Timeout.InfiniteTimeSpan);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(by, TestClock.LongestTimer);
+        Add(clock => new InjectedFault(Task.Delay(by, clock)));
+    }
 
     /// <summary>Lets the requests wait until the test releases them, so that it can bring about a race without waiting for time.</summary>
     public FaultGate Hold()
     {
-        var gate = new FaultGate();
+        var gate = new FaultGate(_plan.Ended);
         Add(_ => new InjectedFault(gate.Enter()));
         return gate;
     }

@@ -24,6 +24,7 @@ internal sealed class RelayedConnection
     private readonly byte[] _size = new byte[sizeof(int)]; // of the response that begins
     private ClientRequest? _request; // that is on its way
     private InjectedFault? _fault; // that must be over before the request is sent
+    private bool _endsAfterRequest; // which has no response that could be dropped
     private int _sent;
     private int _sizeBytes;
     private int _responseLeft;
@@ -93,6 +94,7 @@ internal sealed class RelayedConnection
         if (fault.Drop == DropPoint.BeforeProcessing || (fault.Error is not null && !request.HasResponse)) End();
         else if (fault.Error is { } error) Refuse(request, error);
         else if (request.HasResponse) _expected.Enqueue(new ExpectedResponse(null, fault.Drop == DropPoint.AfterProcessing));
+        else _endsAfterRequest = fault.Drop == DropPoint.AfterProcessing;
         return true;
     }
 
@@ -121,6 +123,7 @@ internal sealed class RelayedConnection
         _sent += result.Bytes;
         if (_sent < request.Bytes.Length) return true;
         (_request, _sent) = (null, 0);
+        if (_endsAfterRequest) End();
         return true;
     }
 

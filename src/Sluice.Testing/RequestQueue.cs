@@ -10,6 +10,7 @@ internal sealed class RequestQueue
 {
     private const int SizeBytes = sizeof(int);
     private const int MaxRequestBytes = 128 << 20; // brokers take 100 MiB
+    private const int BufferBytes = 4 << 20; // as those of a socket
 
     private readonly Lock _gate = new();
     private readonly Queue<byte[]> _requests = new();
@@ -17,6 +18,8 @@ internal sealed class RequestQueue
     private byte[] _next = []; // empty until its size is known
     private int _filled;
     private bool _hasEnded;
+    private long _queuedBytes;
+    private TaskCompletionSource? _room; // if the client waits for it
 
     /// <summary>True if no request is left, and none will come.</summary>
     public bool IsOver
@@ -25,6 +28,15 @@ internal sealed class RequestQueue
         {
             lock (_gate) return _hasEnded && _requests.Count == 0;
         }
+    }
+
+    private bool HasRoom => _hasEnded || _queuedBytes < BufferBytes;
+
+    /// <summary>Waits until the client may add more. Otherwise, a client that needs no responses could fill the memory.</summary>
+    public Task WaitForRoomAsync()
+    {
+        lock (_gate)
+            return HasRoom ? Task.CompletedTask : (_room ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
     }
 
     /// <summary>Adds bytes. Returns false if the connection has ended.</summary>
@@ -49,13 +61,30 @@ internal sealed class RequestQueue
     /// <summary>Takes the next request, with its size at the beginning.</summary>
     public bool TryTake([MaybeNullWhen(false)] out byte[] request)
     {
-        lock (_gate) return _requests.TryDequeue(out request);
+        lock (_gate)
+        {
+            if (!_requests.TryDequeue(out request)) return false;
+            _queuedBytes -= request.Length;
+            WakeClient();
+            return true;
+        }
     }
 
     /// <summary>No more will come. The requests that are complete can still be taken.</summary>
     public void End()
     {
-        lock (_gate) _hasEnded = true;
+        lock (_gate)
+        {
+            _hasEnded = true;
+            WakeClient();
+        }
+    }
+
+    private void WakeClient()
+    {
+        if (!HasRoom) return;
+        _room?.SetResult();
+        _room = null;
     }
 
     private void Begin()
@@ -73,6 +102,7 @@ internal sealed class RequestQueue
     private void Complete()
     {
         _requests.Enqueue(_next);
+        _queuedBytes += _next.Length;
         _next = [];
         _filled = 0;
     }

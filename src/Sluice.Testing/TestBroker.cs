@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Metadata.Configs;
 using Sluice.Server.Formatting;
 using Sluice.Server.Hosting;
 using Sluice.Server.Settings;
@@ -223,8 +224,9 @@ public sealed class TestBroker
             properties.Set(name, value, nameof(TestClusterOptions.BrokerConfig));
         var read = BrokerSettings.Read(properties, host);
 
-        // A broker only warns of a misspelt name. A test would then pass without the setting.
-        SettingProblem[] ignored = [.. read.Warnings.Where(one => one.Message.StartsWith("Unknown setting", StringComparison.Ordinal))];
+        // A broker only warns of a name that it can't use. A test would then pass without the setting.
+        SettingProblem[] ignored =
+            [.. read.Warnings.Where(static one => SettingCatalog.Instance.FindBroker(one.Setting) is null or { IsDynamicOnly: true })];
         return ignored.Length == 0 ? read : throw new ArgumentException(string.Join(' ', ignored.AsEnumerable()));
     }
 }

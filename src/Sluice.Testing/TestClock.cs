@@ -5,6 +5,9 @@ namespace Sluice.Testing;
 /// </summary>
 internal sealed class TestClock : TimeProvider
 {
+    /// <summary>The real clock has this limit too. It is about 49 days.</summary>
+    public static readonly TimeSpan LongestTimer = TimeSpan.FromMilliseconds(uint.MaxValue - 1);
+
     private readonly Lock _gate = new();
     private readonly HashSet<Timer> _running = [];
     private readonly long _start = System.GetTimestamp();
@@ -81,6 +84,8 @@ internal sealed class TestClock : TimeProvider
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(dueTime, LongestTimer);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(period, LongestTimer);
             lock (_clock._gate)
             {
                 if (_isDisposed) return false;
@@ -94,7 +99,7 @@ internal sealed class TestClock : TimeProvider
         public void Schedule()
         {
             double leftMs = Math.Ceiling((Due - _clock.Elapsed).TotalMilliseconds);
-            _real.Change(TimeSpan.FromMilliseconds(Math.Max(0, leftMs)), Timeout.InfiniteTimeSpan);
+            _real.Change(TimeSpan.FromMilliseconds(Math.Clamp(leftMs, 0, int.MaxValue)), Timeout.InfiniteTimeSpan);
         }
 
         public void Dispose()

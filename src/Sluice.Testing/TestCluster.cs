@@ -138,6 +138,7 @@ public sealed class TestCluster : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, true)) return;
+        Faults.End();
         if (_client.IsValueCreated) await _client.Value.DisposeAsync().ConfigureAwait(false);
         await Thread.EndAsync().ConfigureAwait(false);
         if (_listeners is not null) await _listeners.DisposeAsync().ConfigureAwait(false);
@@ -252,7 +253,7 @@ public sealed class TestCluster : IAsyncDisposable
             TimeSpan end = _clock.Elapsed + by;
             while (true)
             {
-                long traffic = await SettleAsync(isOver).ConfigureAwait(false);
+                long traffic = await SettleAsync(isOver).WaitAsync(cancellationToken).ConfigureAwait(false);
                 cancellationToken.ThrowIfCancellationRequested();
                 if (isOver()) return true;
                 if (_clock.Elapsed >= end) return false;

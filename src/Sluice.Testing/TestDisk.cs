@@ -1,3 +1,4 @@
+using Sluice.Metadata.Controller;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 
@@ -19,6 +20,7 @@ public sealed class TestDisk
     public bool IsBroken { get; set; }
 
     /// <summary>How long a write or flush takes. The clock of the cluster advances by it, but the test doesn't wait.</summary>
+    /// <remarks>The metadata log stays fast. Brokers write to it twice a second, so the clock would never stop advancing.</remarks>
     public TimeSpan Latency { get; set; }
 
     internal MemoryDisk Memory { get; }
@@ -31,7 +33,8 @@ public sealed class TestDisk
         public DiskFault Before(in DiskOperation operation)
         {
             if (disk.IsBroken) return new DiskFault(DiskFailure.Io);
-            bool isSlow = operation.Kind is DiskOperationKind.Write or DiskOperationKind.Flush;
+            bool isSlow = operation.Kind is DiskOperationKind.Write or DiskOperationKind.Flush
+                && !operation.Path.Contains(TopicNames.ClusterMetadata, StringComparison.Ordinal);
             return isSlow ? new DiskFault(null, DelayNs: disk.Latency.Ticks * TimeSpan.NanosecondsPerTick) : default;
         }
     }

@@ -84,7 +84,8 @@ public sealed class TestTopic
     {
         Offset end = await FindAsync(partition, OffsetSpec.Latest, cancellationToken).ConfigureAwait(false);
         if (await FindAsync(partition, OffsetSpec.Earliest, cancellationToken).ConfigureAwait(false) == end) return;
-        await using IConsumer<string?, TValue> consumer = _cluster.Client.CreateConsumer<string?, TValue>();
+        IConsumer<string?, TValue> consumer = _cluster.Client.CreateConsumer<string?, TValue>();
+        await using var closing = consumer.ConfigureAwait(false);
         consumer.Assign(new TopicPartitionOffset(partition.Topic, partition.Partition, Offset.Beginning));
         while (consumer.GetPosition(partition) is var position && (position == Offset.Unset || position < end))
         {

@@ -8,15 +8,29 @@ internal static class Waiting
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>How long a check may go on after the time is over. So even the shortest timeout looks once.</summary>
+    private static readonly TimeSpan LastCheck = TimeSpan.FromSeconds(1);
+
     /// <summary>Repeats a check until it returns null. Any other result says what is still missing.</summary>
     /// <exception cref="TimeoutException">The time is over. The message is the last result.</exception>
     public static async Task RepeatAsync(Func<Task<string?>> check, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         long start = TimeProvider.System.GetTimestamp();
-        while (await check().ConfigureAwait(false) is { } missing)
+        TimeSpan limit = timeout ?? Patience;
+        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        if (limit < TestClock.LongestTimer - LastCheck) late.CancelAfter(limit + LastCheck);
+        string? missing = "The cluster doesn't respond. Is a broker paused, or a request held?";
+        try
         {
-            if (TimeProvider.System.GetElapsedTime(start) > (timeout ?? Patience)) throw new TimeoutException(missing);
-            await Task.Delay(Pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            while ((missing = await check().WaitAsync(late.Token).ConfigureAwait(false)) is not null)
+            {
+                if (TimeProvider.System.GetElapsedTime(start) > limit) throw new TimeoutException(missing);
+                await Task.Delay(Pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (late.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            throw new TimeoutException(missing);
         }
     }
 }

@@ -43,4 +43,17 @@ public sealed class RequestQueueTests
         Assert.False(_queue.TryAdd("GET / HTTP/1.1\r\n"u8));
         Assert.True(_queue.IsOver);
     }
+
+    [Fact]
+    public async Task A_client_waits_while_the_broker_takes_no_requests()
+    {
+        var queue = new RequestQueue();
+        byte[] request = new byte[4 + (5 << 20)];
+        request[1] = 5 << 4; // the size
+        queue.TryAdd(request);
+        Task room = queue.WaitForRoomAsync();
+        Assert.False(room.IsCompleted);
+        queue.TryTake(out _);
+        await room;
+    }
 }

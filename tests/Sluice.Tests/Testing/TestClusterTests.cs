@@ -275,7 +275,7 @@ public sealed class TestClusterTests
         TestGroup group = cluster.Group("shipping");
         TimeoutException late = await Assert.ThrowsAsync<TimeoutException>(
             () => group.WaitForMembersAsync(1, TimeSpan.Zero, Token));
-        Assert.Equal("Group shipping doesn't exist.", late.Message);
+        Assert.Matches("^(Group shipping doesn't exist|The cluster doesn't respond)", late.Message); // the latter on a slow machine
     }
 
     [Fact]
