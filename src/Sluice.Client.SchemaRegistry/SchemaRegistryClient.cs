@@ -11,7 +11,7 @@ namespace Sluice;
 public sealed class SchemaRegistryClient : IDisposable
 {
     private readonly RegistryHttp _http;
-    private readonly AnswerCache<int, RegistrySchema> _schemas;
+    private readonly ResponseCache<int, RegistrySchema> _schemas;
 
     /// <param name="url">The address, such as http://localhost:8081. If there are several servers, commas separate them.</param>
     /// <param name="options">User, password and time limits.</param>
@@ -19,7 +19,7 @@ public sealed class SchemaRegistryClient : IDisposable
     {
         ArgumentNullException.ThrowIfNull(url);
         _http = new RegistryHttp(url, options ?? new SchemaRegistryOptions());
-        _schemas = new AnswerCache<int, RegistrySchema>(LoadSchemaAsync);
+        _schemas = new ResponseCache<int, RegistrySchema>(LoadSchemaAsync);
     }
 
     /// <summary>Makes a schema the latest version of a subject, unless the subject has it already. Returns its ID.</summary>

@@ -15,7 +15,7 @@ public abstract class SchemaSerde<T> : ISerde<T>
 {
     private readonly SchemaRegistryClient _registry;
     private readonly SchemaSerdeOptions _options;
-    private readonly AnswerCache<(string Topic, MessageComponentType Component), int> _ids;
+    private readonly ResponseCache<(string Topic, MessageComponentType Component), int> _ids;
     private readonly ConcurrentDictionary<int, SchemaRegistryException> _missing = new();
 
     protected SchemaSerde(SchemaRegistryClient registry, SchemaSerdeOptions? options)
@@ -23,7 +23,7 @@ public abstract class SchemaSerde<T> : ISerde<T>
         ArgumentNullException.ThrowIfNull(registry);
         _registry = registry;
         _options = options ?? new SchemaSerdeOptions();
-        _ids = new AnswerCache<(string Topic, MessageComponentType Component), int>(FindIdAsync);
+        _ids = new ResponseCache<(string Topic, MessageComponentType Component), int>(FindIdAsync);
     }
 
     /// <summary>The full name of the type in its schema. It can be a part of the subject.</summary>

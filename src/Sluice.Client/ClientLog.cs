@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Sluice.Connections;
 
 namespace Sluice;
 
@@ -19,4 +20,22 @@ internal static partial class ClientLog
 
     [LoggerMessage(11, LogLevel.Error, "Sending records failed and is tried again. Please report this mistake of the client.")]
     public static partial void SendingFailed(this ILogger log, Exception exception);
+
+    [LoggerMessage(12, LogLevel.Warning, "A batch for {Topic}-{Partition} is sent again after attempt {Attempt}: {Reason}")]
+    public static partial void SendingAgain(this ILogger log, string topic, int partition, int attempt, string reason);
+
+    [LoggerMessage(13, LogLevel.Warning, "{Partition} is fetched again after attempt {Attempt}. The broker refused it: {Error}.")]
+    public static partial void FetchingAgain(this ILogger log, TopicPartition partition, int attempt, string error);
+
+    [LoggerMessage(14, LogLevel.Warning, "{Partition} has no offset {Offset}. The consumer goes on where auto.offset.reset says.")]
+    public static partial void PositionWasReset(this ILogger log, TopicPartition partition, long offset);
+
+    [LoggerMessage(15, LogLevel.Warning, "{Partition} was truncated. The consumer goes back from offset {Offset} to {End}.")]
+    public static partial void LogWasTruncated(this ILogger log, TopicPartition partition, long offset, long end);
+
+    [LoggerMessage(16, LogLevel.Warning, "The topic of {Partition} was deleted and created again. The consumer reads it from the start.")]
+    public static partial void TopicWasReplaced(this ILogger log, TopicPartition partition);
+
+    [LoggerMessage(17, LogLevel.Warning, "Fetching from {Broker} has failed {Attempts} times in a row, and is tried again: {Reason}")]
+    public static partial void FetchingFailed(this ILogger log, BrokerAddress broker, int attempts, string reason);
 }

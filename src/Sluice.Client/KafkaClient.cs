@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -26,7 +25,7 @@ public sealed class KafkaClient : IAsyncDisposable
     private readonly SerdeRegistry _serdes;
     private readonly BrokerConnections _connections;
     private readonly ClusterMetadata _metadata;
-    private readonly ConcurrentDictionary<Type, Lazy<IAsyncDisposable>> _directProducers = new(); // those of ProduceAsync
+    private readonly DirectProducers _direct;
     private readonly OpenClients _producers = new();
     private readonly OpenClients _consumers = new();
 
@@ -54,6 +53,9 @@ public sealed class KafkaClient : IAsyncDisposable
         foreach (ConfigProblem warning in _warnings) _log.SettingIsDoubtful(warning);
         _connections = new BrokerConnections(_runtime);
         _metadata = new ClusterMetadata(_runtime, _connections);
+        // Callers of ProduceAsync usually await each record. They would wait for the lingering every time.
+        ProducerConfig? direct = _producerDefaults.IsSet("linger.ms") ? null : new() { LingerMs = 0 };
+        _direct = new DirectProducers(() => OpenProducer(direct, partitioner: null), _serdes);
         Admin = new AdminClient(_runtime, _metadata, _connections);
     }
 
@@ -91,23 +93,22 @@ public sealed class KafkaClient : IAsyncDisposable
 
     /// <summary>Sends a value without a key, and waits until the cluster has it.</summary>
     /// <exception cref="ProduceException">The record was not delivered.</exception>
+    /// <exception cref="KafkaException">No broker can be reached, or the topic can't be used. The record was not sent.</exception>
     public ValueTask<DeliveryResult> ProduceAsync<TValue>(string topic, TValue? value, CancellationToken cancellationToken = default) =>
         ProduceAsync(topic, null, value, null, cancellationToken);
 
     /// <summary>Sends a record and waits until the cluster has it. A null value is a tombstone.</summary>
     /// <exception cref="ProduceException">The record was not delivered.</exception>
+    /// <exception cref="KafkaException">No broker can be reached, or the topic can't be used. The record was not sent.</exception>
     public ValueTask<DeliveryResult> ProduceAsync<TValue>(
-        string topic, string? key, TValue? value, Headers? headers = null, CancellationToken cancellationToken = default)
-    {
-        var producer = (IProducer<string, TValue>)_directProducers.GetOrAdd(
-            typeof(TValue), _ => new Lazy<IAsyncDisposable>(CreateDirectProducer<TValue>)).Value;
-        return producer.ProduceAsync(topic, key, value, headers, cancellationToken);
-    }
+        string topic, string? key, TValue? value, Headers? headers = null, CancellationToken cancellationToken = default) =>
+        _direct.Get<TValue>().ProduceAsync(topic, key, value, headers, cancellationToken);
 
     /// <summary>
     /// Reads a topic, and waits for more at its end. Without a group, that is every partition, and nothing is committed. With one, the
     /// consumer is a member of it, and a record is committed after the next one was asked for.
     /// </summary>
+    /// <remarks>Without a group, partitions that are added later are found within <c>metadata.max.age.ms</c>, and read in full.</remarks>
     /// <param name="topic">The topic.</param>
     /// <param name="group">The group, or null.</param>
     /// <param name="from">Where to start. In a group, this counts only for partitions without a committed offset.</param>
@@ -118,9 +119,10 @@ public sealed class KafkaClient : IAsyncDisposable
         StartFrom from = default,
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        var config = new ConsumerConfig { GroupId = group };
-        if (from != default) config.Set("auto.offset.reset", from.ToReset(_runtime.Time));
-        await using IConsumer<string?, TValue> consumer = CreateConsumer<string?, TValue>(config);
+        ConsumerSettings settings = ReadSettings(new ConsumerConfig { GroupId = group });
+        settings = settings with { ResetTimestamp = from.ToTimestamp(), WholeTopic = group is null ? topic : null };
+        Consumer<string?, TValue> consumer = OpenConsumer<string?, TValue>(settings, null);
+        await using ConfiguredAsyncDisposable closing = consumer.ConfigureAwait(false);
         if (group is not null)
         {
             consumer.Subscribe(topic);
@@ -139,21 +141,35 @@ public sealed class KafkaClient : IAsyncDisposable
     public IProducer<TKey, TValue> CreateProducer<TKey, TValue>(
         ProducerConfig? config = null, ProducerOptions<TKey, TValue>? options = null)
     {
-        var combined = Config.Combine<ProducerConfig>(config, _producerDefaults);
-        ProducerSettings settings = CheckCluster(combined.ToProducerSettings());
-        LogWarnings(combined);
-        return _producers.Open(() => new Producer<TKey, TValue>(settings, _runtime, _metadata, _serdes, options));
+        ISerializer<TKey> keys = options?.KeySerializer ?? _serdes.Get<TKey>();
+        ISerializer<TValue> values = options?.ValueSerializer ?? _serdes.Get<TValue>();
+        return new Producer<TKey, TValue>(OpenProducer(config, options?.Partitioner), keys, values);
     }
 
     /// <summary>Creates a consumer. What its settings don't say is taken from those of the client.</summary>
     /// <exception cref="ConfigException">Settings are wrong. The exception names all problems.</exception>
     public IConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(
-        ConsumerConfig? config = null, ConsumerOptions<TKey, TValue>? options = null)
+        ConsumerConfig? config = null, ConsumerOptions<TKey, TValue>? options = null) => OpenConsumer(ReadSettings(config), options);
+
+    private ProducerCore OpenProducer(ProducerConfig? config, PartitionerDelegate? partitioner)
+    {
+        var combined = Config.Combine<ProducerConfig>(config, _producerDefaults);
+        ProducerSettings settings = combined.ToProducerSettings();
+        ClientChecks.ThrowIfOtherCluster(settings, _runtime.Settings);
+        LogWarnings(combined);
+        return _producers.Open(() => new ProducerCore(settings, _runtime, _metadata, partitioner));
+    }
+
+    private Consumer<TKey, TValue> OpenConsumer<TKey, TValue>(ConsumerSettings settings, ConsumerOptions<TKey, TValue>? options) =>
+        _consumers.Open(() => new Consumer<TKey, TValue>(settings, _runtime, _metadata, _connections, _serdes, options));
+
+    private ConsumerSettings ReadSettings(ConsumerConfig? config)
     {
         var combined = Config.Combine<ConsumerConfig>(config, _consumerDefaults);
-        ConsumerSettings settings = CheckCluster(combined.ToConsumerSettings());
+        ConsumerSettings settings = combined.ToConsumerSettings();
+        ClientChecks.ThrowIfOtherCluster(settings, _runtime.Settings);
         LogWarnings(combined);
-        return _consumers.Open(() => new Consumer<TKey, TValue>(settings, _runtime, _metadata, _connections, _serdes, options));
+        return settings;
     }
 
     /// <summary>Leaves out the warnings that were logged when the client was created.</summary>
@@ -161,25 +177,6 @@ public sealed class KafkaClient : IAsyncDisposable
     {
         foreach (ConfigProblem warning in config.Check().Except(_warnings)) _log.SettingIsDoubtful(warning);
     }
-
-    /// <summary>Producers and consumers use the metadata of the client, so that they can't reach another cluster.</summary>
-    private TSettings CheckCluster<TSettings>(TSettings settings) where TSettings : ClientSettings
-    {
-        IReadOnlyList<BrokerAddress> own = _runtime.Settings.BootstrapServers;
-        if (settings.BootstrapServers.All(own.Contains)) return settings;
-        string other = string.Join(',', settings.BootstrapServers);
-        throw new ConfigException([new ConfigProblem(
-            "SLU6024",
-            "bootstrap.servers",
-            other,
-            ConfigSeverity.Error,
-            $"bootstrap.servers={other} differs from that of the client, which is {string.Join(',', own)}.",
-            "Remove the setting, or create another KafkaClient with it.")]);
-    }
-
-    /// <summary>Creates a producer for callers who await each record. They would wait for the lingering every time.</summary>
-    private IProducer<string, TValue> CreateDirectProducer<TValue>() =>
-        CreateProducer<string, TValue>(_producerDefaults.IsSet("linger.ms") ? null : new ProducerConfig { LingerMs = 0 });
 
     /// <summary>Closes the consumers that are still open, lets the producers deliver their records, and closes the connections.</summary>
     /// <exception cref="DeliveryFailedException">Records were not delivered, and nobody has heard of that.</exception>

@@ -33,14 +33,14 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
     public Task UnregisterBrokerAsync(int broker, CancellationToken cancellationToken)
     {
         var request = new UnregisterBrokerRequest { BrokerId = broker };
-        var unanswered = new UnansweredRequests();
+        var missing = new MissingResponses();
         return calls.RunAsync(
             async token =>
             {
                 var response = await requests.SendToControllerAsync<UnregisterBrokerResponse>(
-                    ApiKey.UnregisterBroker, _ => unanswered.Send(request), token).ConfigureAwait(false);
-                unanswered.Receive();
-                short code = unanswered.Forgive(response.ErrorCode, ErrorCode.BrokerIdNotRegistered);
+                    ApiKey.UnregisterBroker, _ => missing.OnSending(request), token).ConfigureAwait(false);
+                missing.OnResponse();
+                short code = missing.IgnoreIfRepeated(response.ErrorCode, ErrorCode.BrokerIdNotRegistered);
                 AdminErrors.OfController($"unregister broker {broker}", code, response.ErrorMessage).ThrowIfAny();
                 return true;
             },

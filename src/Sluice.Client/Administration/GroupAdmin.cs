@@ -32,21 +32,21 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
 
     public Task DeleteGroupAsync(string group, CancellationToken cancellationToken)
     {
-        var unanswered = new UnansweredRequests();
-        return calls.RunForOneAsync(group, (groups, token) => DeleteAsync(groups, unanswered, token), cancellationToken);
+        var missing = new MissingResponses();
+        return calls.RunForOneAsync(group, (groups, token) => DeleteAsync(groups, missing, token), cancellationToken);
     }
 
     public Task<IReadOnlyList<AdminResult<string>>> DeleteGroupsAsync(IEnumerable<string> groups, CancellationToken cancellationToken)
     {
-        var unanswered = new UnansweredRequests();
-        return calls.RunForEachAsync(groups, (open, token) => DeleteAsync(open, unanswered, token), cancellationToken);
+        var missing = new MissingResponses();
+        return calls.RunForEachAsync(groups, (open, token) => DeleteAsync(open, missing, token), cancellationToken);
     }
 
     public Task<IReadOnlyList<AdminResult<string>>> RemoveGroupMembersAsync(
         string group, IEnumerable<GroupMember> members, CancellationToken cancellationToken)
     {
         Dictionary<string, GroupMember> byId = members.DistinctBy(KeyOf).ToDictionary(KeyOf);
-        var unanswered = new UnansweredRequests();
+        var missing = new MissingResponses();
         return calls.RunForEachAsync<string, AdminResult<string>>(byId.Keys, RemoveAsync, cancellationToken);
 
         static string KeyOf(GroupMember member) => member is { Id: "", InstanceId: { } instance } ? instance : member.Id;
@@ -61,13 +61,13 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
             };
             BrokerNode coordinator = (await requests.FindCoordinatorsAsync([group], token).ConfigureAwait(false)).Single();
             var response = await requests.SendAsync<LeaveGroupResponse>(
-                coordinator, ApiKey.LeaveGroup, _ => unanswered.Send(request), token).ConfigureAwait(false);
-            unanswered.Receive();
+                coordinator, ApiKey.LeaveGroup, _ => missing.OnSending(request), token).ConfigureAwait(false);
+            missing.OnResponse();
             AdminErrors.OfBroker($"remove members of the group \"{group}\"", response.ErrorCode).ThrowIfAny();
 
             // The results are in the order of the request. Kafka doesn't repeat the ids of all kinds of members.
             return ids.Zip(response.Members, (id, one) => new AdminResult<string>(id, AdminErrors.OfMember(
-                group, id, unanswered.Forgive(one.ErrorCode, ErrorCode.UnknownMemberId))));
+                group, id, missing.IgnoreIfRepeated(one.ErrorCode, ErrorCode.UnknownMemberId))));
         }
     }
 
@@ -162,17 +162,17 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
     }
 
     private async Task<IEnumerable<AdminResult<string>>> DeleteAsync(
-        IReadOnlyList<string> groups, UnansweredRequests unanswered, CancellationToken cancellationToken)
+        IReadOnlyList<string> groups, MissingResponses missing, CancellationToken cancellationToken)
     {
-        bool isRepeated = unanswered.Any;
+        bool isRepeated = missing.Any;
         Routes<string> coordinators = await requests.FindCoordinatorsAsync(groups, cancellationToken).ConfigureAwait(false);
         return await coordinators.SendAsync(
             async (broker, some) =>
             {
                 var request = new DeleteGroupsRequest { GroupsNames = [.. some] };
                 var response = await requests.SendAsync<DeleteGroupsResponse>(
-                    broker, ApiKey.DeleteGroups, _ => unanswered.Send(request), cancellationToken).ConfigureAwait(false);
-                unanswered.Receive();
+                    broker, ApiKey.DeleteGroups, _ => missing.OnSending(request), cancellationToken).ConfigureAwait(false);
+                missing.OnResponse();
                 return response.Results.Select(one => new AdminResult<string>(
                     one.GroupId,
                     one.ErrorCode == (short)ErrorCode.GroupIdNotFound && isRepeated

@@ -68,7 +68,7 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
     public Task<IReadOnlyList<AdminResult<TopicPartition>>> DeleteGroupOffsetsAsync(
         string group, IEnumerable<TopicPartition> deleted, CancellationToken cancellationToken)
     {
-        var unanswered = new UnansweredRequests();
+        var missing = new MissingResponses();
         return calls.RunForEachAsync(deleted, DeleteAsync, cancellationToken);
 
         async Task<IEnumerable<AdminResult<TopicPartition>>> DeleteAsync(IReadOnlyList<TopicPartition> open, CancellationToken token)
@@ -87,10 +87,10 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
             };
             BrokerNode coordinator = await FindCoordinatorAsync(group, token).ConfigureAwait(false);
             var response = await requests.SendAsync<OffsetDeleteResponse>(
-                coordinator, ApiKey.OffsetDelete, _ => unanswered.Send(request), token).ConfigureAwait(false);
-            unanswered.Receive();
+                coordinator, ApiKey.OffsetDelete, _ => missing.OnSending(request), token).ConfigureAwait(false);
+            missing.OnResponse();
             // A group without members ends with its last offset.
-            if (response.ErrorCode == (short)ErrorCode.GroupIdNotFound && unanswered.Any)
+            if (response.ErrorCode == (short)ErrorCode.GroupIdNotFound && missing.Any)
                 return open.Select(static one => new AdminResult<TopicPartition>(one));
             AdminErrors.OfBroker($"delete offsets of the group \"{group}\"", response.ErrorCode).ThrowIfAny();
             return from topic in response.Topics

@@ -44,14 +44,14 @@ internal sealed class QuorumAdmin(AdminCalls calls, AdminRequests requests)
             ],
             TimeoutMs = requests.TimeoutMs,
         };
-        var unanswered = new UnansweredRequests();
+        var missing = new MissingResponses();
         return calls.RunAsync(
             async token =>
             {
                 var response = await requests.SendToControllerAsync<AddRaftVoterResponse>(
-                    ApiKey.AddRaftVoter, _ => unanswered.Send(request), token).ConfigureAwait(false);
-                unanswered.Receive();
-                short code = unanswered.Forgive(response.ErrorCode, ErrorCode.DuplicateVoter);
+                    ApiKey.AddRaftVoter, _ => missing.OnSending(request), token).ConfigureAwait(false);
+                missing.OnResponse();
+                short code = missing.IgnoreIfRepeated(response.ErrorCode, ErrorCode.DuplicateVoter);
                 AdminErrors.OfController($"make node {controller} a voter", code, response.ErrorMessage).ThrowIfAny();
                 return true;
             },
@@ -61,14 +61,14 @@ internal sealed class QuorumAdmin(AdminCalls calls, AdminRequests requests)
     public Task RemoveVoterAsync(int controller, Uuid directoryId, CancellationToken cancellationToken)
     {
         var request = new RemoveRaftVoterRequest { ClusterId = null, VoterId = controller, VoterDirectoryId = directoryId };
-        var unanswered = new UnansweredRequests();
+        var missing = new MissingResponses();
         return calls.RunAsync(
             async token =>
             {
                 var response = await requests.SendToControllerAsync<RemoveRaftVoterResponse>(
-                    ApiKey.RemoveRaftVoter, _ => unanswered.Send(request), token).ConfigureAwait(false);
-                unanswered.Receive();
-                short code = unanswered.Forgive(response.ErrorCode, ErrorCode.VoterNotFound);
+                    ApiKey.RemoveRaftVoter, _ => missing.OnSending(request), token).ConfigureAwait(false);
+                missing.OnResponse();
+                short code = missing.IgnoreIfRepeated(response.ErrorCode, ErrorCode.VoterNotFound);
                 AdminErrors.OfController($"remove the voter {controller}", code, response.ErrorMessage).ThrowIfAny();
                 return true;
             },

@@ -47,7 +47,7 @@ internal sealed class ReplicaAdmin(AdminCalls calls, AdminRequests requests)
         IReadOnlyDictionary<TopicPartition, IReadOnlyList<int>?> replicas, bool allowReplicationFactorChange,
         CancellationToken cancellationToken)
     {
-        var unanswered = new UnansweredRequests();
+        var missing = new MissingResponses();
         return calls.RunForEachAsync(replicas.Keys, AlterAsync, cancellationToken);
 
         async Task<IEnumerable<AdminResult<TopicPartition>>> AlterAsync(IReadOnlyList<TopicPartition> open, CancellationToken token)
@@ -72,13 +72,13 @@ internal sealed class ReplicaAdmin(AdminCalls calls, AdminRequests requests)
                 TimeoutMs = requests.TimeoutMs,
             };
             var response = await requests.SendToControllerAsync<AlterPartitionReassignmentsResponse>(
-                ApiKey.AlterPartitionReassignments, _ => unanswered.Send(request), token).ConfigureAwait(false);
-            unanswered.Receive();
+                ApiKey.AlterPartitionReassignments, _ => missing.OnSending(request), token).ConfigureAwait(false);
+            missing.OnResponse();
             AdminErrors.OfController("move partitions", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
             return from topic in response.Responses
                    from one in topic.Partitions
                    let partition = new TopicPartition(topic.Name, one.PartitionIndex)
-                   let code = unanswered.Forgive(one.ErrorCode, ErrorCode.NoReassignmentInProgress) // of a move that was to be canceled
+                   let code = missing.IgnoreIfRepeated(one.ErrorCode, ErrorCode.NoReassignmentInProgress)
                    select new AdminResult<TopicPartition>(
                        partition, AdminErrors.OfController($"move the partition {partition}", code, one.ErrorMessage));
         }

@@ -15,8 +15,8 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
         CancellationToken cancellationToken)
     {
         var topic = new NewTopic(name, partitions, replicationFactor) { Configs = configs };
-        var unanswered = new UnansweredRequests();
-        return calls.RunForOneAsync(name, (_, token) => CreateAsync([topic], validateOnly: false, unanswered, token), cancellationToken);
+        var missing = new MissingResponses();
+        return calls.RunForOneAsync(name, (_, token) => CreateAsync([topic], validateOnly: false, missing, token), cancellationToken);
     }
 
     public async Task<bool> EnsureTopicAsync(
@@ -45,23 +45,23 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
         IEnumerable<NewTopic> topics, bool validateOnly, CancellationToken cancellationToken)
     {
         Dictionary<string, NewTopic> byName = topics.ToDictionary(static topic => topic.Name, StringComparer.Ordinal);
-        var unanswered = new UnansweredRequests();
+        var missing = new MissingResponses();
         return calls.RunForEachAsync(
             byName.Keys,
-            (open, token) => CreateAsync(open.Select(name => byName[name]), validateOnly, unanswered, token),
+            (open, token) => CreateAsync(open.Select(name => byName[name]), validateOnly, missing, token),
             cancellationToken);
     }
 
     public Task DeleteTopicAsync(string name, CancellationToken cancellationToken)
     {
-        var unanswered = new UnansweredRequests();
-        return calls.RunForOneAsync(name, (names, token) => DeleteAsync(names, unanswered, token), cancellationToken);
+        var missing = new MissingResponses();
+        return calls.RunForOneAsync(name, (names, token) => DeleteAsync(names, missing, token), cancellationToken);
     }
 
     public Task<IReadOnlyList<AdminResult<string>>> DeleteTopicsAsync(IEnumerable<string> names, CancellationToken cancellationToken)
     {
-        var unanswered = new UnansweredRequests();
-        return calls.RunForEachAsync(names, (open, token) => DeleteAsync(open, unanswered, token), cancellationToken);
+        var missing = new MissingResponses();
+        return calls.RunForEachAsync(names, (open, token) => DeleteAsync(open, missing, token), cancellationToken);
     }
 
     public Task<IReadOnlyList<string>> ListTopicsAsync(bool includeInternal, CancellationToken cancellationToken) => calls.RunAsync(
@@ -105,16 +105,16 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
             TimeoutMs = requests.TimeoutMs,
             ValidateOnly = validateOnly,
         };
-        var unanswered = new UnansweredRequests();
+        var missing = new MissingResponses();
         return calls.RunForOneAsync(topic, SendAsync, cancellationToken);
 
         async Task<IEnumerable<AdminResult<string>>> SendAsync(IReadOnlyList<string> topics, CancellationToken token)
         {
             var response = await requests.SendToControllerAsync<CreatePartitionsResponse>(
-                ApiKey.CreatePartitions, _ => unanswered.Send(request), token).ConfigureAwait(false);
-            unanswered.Receive();
+                ApiKey.CreatePartitions, _ => missing.OnSending(request), token).ConfigureAwait(false);
+            missing.OnResponse();
             // The controller refuses the number that a topic already has, also if it comes from an earlier request of this call.
-            bool isDone = !validateOnly && unanswered.Any
+            bool isDone = !validateOnly && missing.Any
                 && response.Results.Exists(static one => one.ErrorCode == (short)ErrorCode.InvalidPartitions)
                 && !await HasMorePartitionsAsync(topic, count, token).ConfigureAwait(false);
             return response.Results.Select(one => new AdminResult<string>(
@@ -131,19 +131,19 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
     }
 
     private async Task<IEnumerable<AdminResult<string, CreatedTopic>>> CreateAsync(
-        IEnumerable<NewTopic> topics, bool validateOnly, UnansweredRequests unanswered, CancellationToken cancellationToken)
+        IEnumerable<NewTopic> topics, bool validateOnly, MissingResponses missing, CancellationToken cancellationToken)
     {
         var request = new CreateTopicsRequest
         {
             Topics = [.. topics.Select(Write)], TimeoutMs = requests.TimeoutMs, ValidateOnly = validateOnly,
         };
         var response = await requests.SendToControllerAsync<CreateTopicsResponse>(
-            ApiKey.CreateTopics, version => unanswered.Send(Ask(version)), cancellationToken).ConfigureAwait(false);
-        unanswered.Receive();
+            ApiKey.CreateTopics, version => missing.OnSending(Ask(version)), cancellationToken).ConfigureAwait(false);
+        missing.OnResponse();
         return response.Topics.Select(one => new AdminResult<string, CreatedTopic>(
             one.Name,
             new CreatedTopic(one.Name, one.TopicId, one.NumPartitions, one.ReplicationFactor),
-            one.ErrorCode == (short)ErrorCode.TopicAlreadyExists && unanswered.Any && !validateOnly
+            one.ErrorCode == (short)ErrorCode.TopicAlreadyExists && missing.Any && !validateOnly
                 ? AdminErrors.PerhapsCreated(one.Name)
                 : AdminErrors.OfController($"create the topic \"{one.Name}\"", one.ErrorCode, one.ErrorMessage)));
 
@@ -172,14 +172,14 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
     };
 
     private async Task<IEnumerable<AdminResult<string>>> DeleteAsync(
-        IReadOnlyList<string> names, UnansweredRequests unanswered, CancellationToken cancellationToken)
+        IReadOnlyList<string> names, MissingResponses missing, CancellationToken cancellationToken)
     {
         var response = await requests.SendToControllerAsync<DeleteTopicsResponse>(
-            ApiKey.DeleteTopics, version => unanswered.Send(Ask(version)), cancellationToken).ConfigureAwait(false);
-        unanswered.Receive();
+            ApiKey.DeleteTopics, version => missing.OnSending(Ask(version)), cancellationToken).ConfigureAwait(false);
+        missing.OnResponse();
         return response.Responses.Select(one => new AdminResult<string>(
             one.Name ?? "",
-            one.ErrorCode == (short)ErrorCode.UnknownTopicOrPartition && unanswered.Any
+            one.ErrorCode == (short)ErrorCode.UnknownTopicOrPartition && missing.Any
                 ? null
                 : AdminErrors.OfController($"delete the topic \"{one.Name}\"", one.ErrorCode, one.ErrorMessage)));
 

@@ -6,5 +6,7 @@ public enum AutoOffsetReset
     Earliest,
     Latest,
     None,
+
+    /// <summary>The property returns this, but can't be set to it. Call <c>Set("auto.offset.reset", "by_duration:PT1H")</c>.</summary>
     ByDuration,
 }

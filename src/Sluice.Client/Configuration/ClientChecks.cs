@@ -10,6 +10,20 @@ internal static class ClientChecks
         CheckOrder(values, problems, "SLU6023", "request.timeout.ms", "default.api.timeout.ms");
     }
 
+    /// <summary>Producers and consumers use the metadata of their client, so they can't reach another cluster.</summary>
+    public static void ThrowIfOtherCluster(ClientSettings settings, ClientSettings ofClient)
+    {
+        if (settings.BootstrapServers.All(ofClient.BootstrapServers.Contains)) return;
+        string other = string.Join(',', settings.BootstrapServers);
+        throw new ConfigException([new ConfigProblem(
+            "SLU6024",
+            "bootstrap.servers",
+            other,
+            ConfigSeverity.Error,
+            $"bootstrap.servers={other} differs from that of the client, which is {string.Join(',', ofClient.BootstrapServers)}.",
+            "Remove the setting, or create another KafkaClient with it.")]);
+    }
+
     /// <summary>The second setting follows the first if the user didn't set it.</summary>
     private static void CheckOrder(SettingValues values, ProblemList problems, string id, string lower, string upper)
     {

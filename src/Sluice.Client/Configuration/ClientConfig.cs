@@ -110,17 +110,15 @@ public class ClientConfig : Config
             BootstrapServers = (IReadOnlyList<BrokerAddress>)Values.Effective("bootstrap.servers")!,
             ClientId = Values.Text("client.id")!,
             ClientRack = Values.Text("client.rack") ?? "",
-            RequestTimeout = Shorter(Values.Duration("request.timeout.ms"), apiTimeout),
+            RequestTimeout = Durations.Min(Values.Duration("request.timeout.ms"), apiTimeout),
             ApiTimeout = apiTimeout,
             MetadataMaxAge = Values.Duration("metadata.max.age.ms"),
             ConnectTimeout = Values.Duration("socket.connection.setup.timeout.ms"),
-            ReconnectBackoff = Shorter(Values.Duration("reconnect.backoff.ms"), reconnectBackoffMax),
+            ReconnectBackoff = Durations.Min(Values.Duration("reconnect.backoff.ms"), reconnectBackoffMax),
             ReconnectBackoffMax = reconnectBackoffMax,
-            RetryBackoff = Shorter(Values.Duration("retry.backoff.ms"), retryBackoffMax),
+            RetryBackoff = Durations.Min(Values.Duration("retry.backoff.ms"), retryBackoffMax),
             RetryBackoffMax = retryBackoffMax,
             CreatesTopics = Values.Flag("allow.auto.create.topics"),
         };
     }
-
-    private static TimeSpan Shorter(TimeSpan left, TimeSpan right) => left < right ? left : right;
 }

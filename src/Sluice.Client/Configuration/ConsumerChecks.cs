@@ -19,8 +19,8 @@ internal static class ConsumerChecks
     public static void Run(SettingValues values, ProblemList problems)
     {
         var protocol = values.Choice<GroupProtocol>("group.protocol");
-        if (protocol == GroupProtocol.Consumer) CheckNewProtocol(values, problems);
-        else CheckSession(values, problems);
+        if (protocol != GroupProtocol.Classic) CheckNewProtocol(values, problems, isCertain: protocol == GroupProtocol.Consumer);
+        if (protocol != GroupProtocol.Consumer) CheckSession(values, problems);
         if (protocol == GroupProtocol.Classic && values.IsSet("group.remote.assignor"))
         {
             problems.AddWarning(
@@ -38,11 +38,13 @@ internal static class ConsumerChecks
         }
     }
 
-    private static void CheckNewProtocol(SettingValues values, ProblemList problems)
+    private static void CheckNewProtocol(SettingValues values, ProblemList problems, bool isCertain)
     {
+        if (!isCertain && values.IsSet("partition.assignment.strategy")) return; // other assignors select the classic protocol
+        string when = isCertain ? "with group.protocol=consumer" : "on brokers with the newer protocol, unless group.protocol=classic";
         foreach ((string id, string name, string instead) in OnlyClassic)
         {
-            if (values.IsSet(name)) problems.AddWarning(id, name, $"{name} has no effect with group.protocol=consumer.", instead);
+            if (values.IsSet(name)) problems.AddWarning(id, name, $"{name} has no effect {when}.", instead);
         }
     }
 
@@ -104,13 +106,5 @@ internal static class ConsumerChecks
                 $"{values.Show("fetch.max.bytes")} is more than this client takes at once. It asks for {MaxFetchBytes}.",
                 "Lower it.");
         }
-        int wait = values.Int("fetch.max.wait.ms");
-        int request = values.Int("request.timeout.ms");
-        if (wait < request) return;
-        problems.AddError(
-            "SLU6208",
-            "fetch.max.wait.ms",
-            $"{values.Show("fetch.max.wait.ms")} must be less than {values.Show("request.timeout.ms")}, or fetches without records fail.",
-            "Change one of them.");
     }
 }

@@ -25,6 +25,12 @@ internal sealed record ConsumerSettings : ClientSettings
     /// <summary>How far back to start, for <see cref="AutoOffsetReset.ByDuration"/>.</summary>
     public TimeSpan ResetDuration { get; init; }
 
+    /// <summary>What replaces <c>auto.offset.reset</c> for <see cref="KafkaClient.ConsumeAsync"/>, or null.</summary>
+    public long? ResetTimestamp { get; init; }
+
+    /// <summary>The topic whose new partitions are added to the fixed ones, for <see cref="KafkaClient.ConsumeAsync"/>, or null.</summary>
+    public string? WholeTopic { get; init; }
+
     /// <summary><c>enable.auto.commit</c></summary>
     public bool CommitsAutomatically { get; init; } = true;
 

@@ -66,7 +66,7 @@ internal static class ProducerChecks
             problems.AddWarning(
                 "SLU6107",
                 "max.request.size",
-                $"{values.Show("max.request.size")} is more than {values.Show("buffer.memory")}, so records of that size can't be sent.",
+                $"{values.Show("max.request.size")} is more than {values.Show("buffer.memory")}, so such a record needs an empty buffer.",
                 "Raise buffer.memory or lower max.request.size.");
         }
         if (values.IsSet("batch.size") && values.Number("batch.size") > request)

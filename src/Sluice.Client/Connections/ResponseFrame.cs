@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using Sluice.Base;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
@@ -37,8 +36,6 @@ internal sealed class ResponseFrame : IDisposable
             return _bytes.AsMemory(0, Length);
         }
     }
-
-    public int CorrelationId => BinaryPrimitives.ReadInt32BigEndian(_bytes);
 
     /// <summary>Reads the response to a request. The content must not be used after the frame was disposed, if it refers to it.</summary>
     /// <exception cref="WireFormatException">The bytes don't match the schema.</exception>

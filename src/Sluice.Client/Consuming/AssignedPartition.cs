@@ -1,3 +1,5 @@
+using Sluice.Metadata;
+
 namespace Sluice.Consuming;
 
 /// <summary>
@@ -36,6 +38,18 @@ internal sealed class AssignedPartition
     /// </summary>
     public bool IsTopicConfirmed { get; set; }
 
+    /// <summary>
+    /// The leader under which the last fetch for <see cref="TopicId"/> has succeeded, or null if it has failed or named no id. While there
+    /// is one, metadata with another id is not believed: it can come from a broker that still knows an earlier topic of this name.
+    /// </summary>
+    public PartitionView? ServedUnder { get; set; }
+
+    /// <summary>The number of fetches in a row that the broker has refused.</summary>
+    public int Refusals { get; set; }
+
+    /// <summary>How often the position was reset since the last fetch that has succeeded.</summary>
+    public int Resets { get; set; }
+
     /// <summary>What to ask the leader for before fetching: −2 for the beginning, −1 for the end, or a time; null for nothing.</summary>
     public long? SoughtTimestamp { get; private set; }
 
@@ -43,8 +57,8 @@ internal sealed class AssignedPartition
     public bool NeedsCommitted { get; private set; }
 
     /// <summary>
-    /// The topic was created again while this consumer had the partition. If there is a committed offset, this consumer was late to commit
-    /// it for the old topic.
+    /// The topic was created again while this consumer had the partition, so all its records are new. If there is a committed offset, this
+    /// consumer was late to commit it for the old topic.
     /// </summary>
     public bool IsOfNewTopic { get; set; }
 
@@ -113,9 +127,9 @@ internal sealed class AssignedPartition
     public long LogStartOffset { get; set; }
 
     /// <summary>The offset behind the last record that the consumer may read, at the last response; −1 before the first one.</summary>
-    public long LogEndOffset { get; set; } = -1;
+    public long ReadableEnd { get; set; } = -1;
 
-    /// <summary>The offset that was last committed, or −1.</summary>
+    /// <summary>The offset that was last committed, or −1 if the next commit has to include this partition anyway.</summary>
     public long Committed { get; set; } = -1;
 
     /// <summary>The application has got everything that was fetched, and is done with it.</summary>
@@ -149,12 +163,19 @@ internal sealed class AssignedPartition
         else Start(_start.Offset, _start.LastEpoch);
     }
 
+    /// <summary>A fetch has failed. The metadata decides again whom to ask.</summary>
+    public void ForgetSource() => (PreferredReplica, ServedUnder) = (-1, null);
+
     /// <summary>Creates what replaces this object after a seek. A plain offset refers to the topic that was read so far.</summary>
     public AssignedPartition Seek(Offset offset, int lastEpoch = -1, long? timestamp = null) => new(Id, offset, lastEpoch, timestamp)
     {
         IsHeld = IsHeld,
         IsPaused = IsPaused,
         Committed = Committed,
+        LogStartOffset = LogStartOffset,
+        ReadableEnd = ReadableEnd,
+        TopicId = offset.IsSpecial ? Uuid.Zero : TopicId,
+        ServedUnder = offset.IsSpecial ? null : ServedUnder,
         IsTopicConfirmed = IsTopicConfirmed && !offset.IsSpecial,
     };
 

@@ -18,6 +18,7 @@ internal sealed class Assignment(long maxFetchedBytes)
     private readonly Queue<(KafkaException Reason, AssignedPartition? Partition)> _failures = new();
     private long _arrivals;
     private bool _isFetcherWaiting; // until the application has read more
+    private bool _isCollecting;
     private volatile int _version;
     private volatile bool _isLeaving;
 
@@ -78,14 +79,13 @@ internal sealed class Assignment(long maxFetchedBytes)
     public CancellationTokenRegistration WakeLoopOn(CancellationToken cancellationToken) =>
         cancellationToken.Register(static signal => ((AsyncSignal)signal!).Set(), Arrived);
 
-    /// <summary>Adds partitions that start at their committed offsets. Nothing is fetched until they are released.</summary>
+    /// <summary>Adds partitions that start at their committed offsets. Nothing is fetched before <see cref="AllowFetching"/>.</summary>
     public void Add(IReadOnlyList<TopicPartition> partitions) => Change(all =>
     {
         foreach (TopicPartition id in partitions) all.TryAdd(id, new AssignedPartition(id, Offset.Stored) { IsHeld = true });
     });
 
-    /// <summary>Lets partitions be fetched.</summary>
-    public void Release(IReadOnlyList<TopicPartition> partitions) => Change(all =>
+    public void AllowFetching(IReadOnlyList<TopicPartition> partitions) => Change(all =>
     {
         foreach (TopicPartition id in partitions)
         {
@@ -101,10 +101,7 @@ internal sealed class Assignment(long maxFetchedBytes)
     /// <summary>Goes on somewhere else in a partition, unless it was sought or removed in the meantime.</summary>
     public void Seek(AssignedPartition partition, Offset offset, int lastEpoch = -1) => Change(all =>
     {
-        if (!IsCurrent(partition)) return;
-        AssignedPartition next = partition.Seek(offset, lastEpoch);
-        next.TopicId = partition.TopicId; // the offset means nothing in another topic of this name
-        all[partition.Id] = next;
+        if (IsCurrent(partition)) all[partition.Id] = partition.Seek(offset, lastEpoch);
     });
 
     /// <summary>Returns the id of the topic to which the positions in a partition belong, or zero if it is unknown.</summary>
@@ -118,7 +115,13 @@ internal sealed class Assignment(long maxFetchedBytes)
 
     /// <summary>Returns the positions behind the last records that the application has got, if they aren't committed yet.</summary>
     public List<TopicPartitionOffset> FindPositions() =>
-        _isLeaving ? FindProcessed() : FindUncommitted(static partition => partition.Position);
+        FindUncommitted(partition => _isLeaving || _isCollecting ? partition.Processed : partition.Position);
+
+    /// <summary>While the loop collects a batch, the positions include records that the application hasn't got yet.</summary>
+    public void SetCollecting(bool isCollecting)
+    {
+        lock (_lock) _isCollecting = isCollecting;
+    }
 
     /// <summary>Positions were committed. So the application is done with the records before them, also with the current one.</summary>
     public void OnCommitted(IEnumerable<TopicPartitionOffset> positions)
@@ -129,9 +132,18 @@ internal sealed class Assignment(long maxFetchedBytes)
             {
                 if (!_partitions.TryGetValue(position.TopicPartition, out AssignedPartition? partition)) continue;
                 partition.Committed = position.Offset;
-                partition.IsTopicConfirmed = true;
+                partition.IsTopicConfirmed |= !partition.TopicId.IsZero;
                 partition.MarkProcessed(position.Offset);
             }
+        }
+    }
+
+    /// <summary>Lets the next commit include the positions that haven't changed.</summary>
+    public void ForgetCommitted()
+    {
+        lock (_lock)
+        {
+            foreach (AssignedPartition partition in _partitions.Values) partition.Committed = -1;
         }
     }
 
@@ -209,7 +221,7 @@ internal sealed class Assignment(long maxFetchedBytes)
         Metrics?.OnRead(records);
         lock (_lock)
         {
-            Release(records);
+            Free(records);
             if (!_isFetcherWaiting) return;
         }
         Changed.Set();
@@ -238,15 +250,17 @@ internal sealed class Assignment(long maxFetchedBytes)
 
     /// <summary>
     /// A partition can't be read on from an offset. What was fetched before must not be lost. So the application first reads it, and the
-    /// broker is asked again after that. Only then is the problem solved.
+    /// broker is asked again after that. Only then is the problem solved, and the result is true.
     /// </summary>
-    public void OnProblem(AssignedPartition partition, long offset, Action solve)
+    public bool OnProblem(AssignedPartition partition, long offset, Action solve)
     {
         lock (_lock)
         {
-            if (!IsCurrent(partition) || partition.FetchOffset != offset) return; // the response is outdated
+            if (!IsCurrent(partition) || partition.FetchOffset != offset) return false; // the response is outdated
             partition.HasProblemAhead = !partition.IsDone;
-            if (!partition.HasProblemAhead) solve();
+            if (partition.HasProblemAhead) return false;
+            solve();
+            return true;
         }
     }
 
@@ -256,7 +270,7 @@ internal sealed class Assignment(long maxFetchedBytes)
         var plan = new FetchPlan(view, now, maxFetchedBytes);
         lock (_lock)
         {
-            foreach (AssignedPartition partition in _partitions.Values) plan.Count(partition);
+            foreach (AssignedPartition partition in _partitions.Values) plan.AddFetchedBytes(partition);
             foreach (AssignedPartition partition in _partitions.Values) plan.Add(partition);
             _isFetcherWaiting = plan.WaitsForApplication;
         }
@@ -285,10 +299,10 @@ internal sealed class Assignment(long maxFetchedBytes)
     {
         FetchedRecords records = _fetched[index];
         _fetched.RemoveAt(index);
-        Release(records);
+        Free(records);
     }
 
-    private static void Release(FetchedRecords records)
+    private static void Free(FetchedRecords records)
     {
         records.Partition.FetchedCount--;
         records.Partition.FetchedBytes -= records.Size;

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Sluice.Configuration;
 using Sluice.Connections;
 using Sluice.Metadata;
@@ -18,6 +19,7 @@ internal sealed class BrokerFetcher(
     private readonly long _maxResponseBytes =
         Math.Max(Math.Max(PooledRecordBytes, settings.MaxPartitionFetchBytes), 2L * settings.FetchMinBytes);
     private readonly FetchSession _session = new();
+    private readonly ILogger _log = runtime.CreateLogger("Sluice.Consumer");
     private volatile bool _isBusy;
     private int _failures;
     private TimeSpan _notBefore;
@@ -69,6 +71,7 @@ internal sealed class BrokerFetcher(
             _notBefore = runtime.Uptime + TimeSpan.FromMilliseconds(throttle) + settings.Retry.After(failures - 1);
             _failures = failures;
             if (failures == 0) OnResults(fetches, results, frame);
+            else LogFailure(address, error.KafkaName());
         }
 #pragma warning disable CA1031 // The application gets what it must know.
         catch (Exception failure)
@@ -76,17 +79,24 @@ internal sealed class BrokerFetcher(
         {
             _session.Reset();
             // If the broker is a follower, the leader may prefer another one now.
-            assignment.Update(() => fetches.ForEach(static one => one.Partition.PreferredReplica = -1));
+            assignment.Update(() => fetches.ForEach(static one => one.Partition.ForgetSource()));
             if (!cancellationToken.IsCancellationRequested)
                 metadata.RefreshInBackground(fetches.Select(static one => one.Partition.Id.Topic));
             assignment.FailUnlessRetriable(failure);
             _notBefore = runtime.Uptime + settings.Retry.After(++_failures);
+            if (!cancellationToken.IsCancellationRequested) LogFailure(address, failure.Message);
         }
         finally
         {
             _isBusy = false;
             assignment.Changed.SetAndRun(); // the next fetch is sent without waking another thread
         }
+    }
+
+    /// <summary>Leaves out the first failure in a row, because brokers end sessions and idle connections all the time.</summary>
+    private void LogFailure(BrokerAddress address, string reason)
+    {
+        if (_failures > 1 && int.IsPow2(_failures)) _log.FetchingFailed(address, _failures, reason);
     }
 
     private RequestFrame Write(List<PlannedFetch> fetches, int maxBytes, short version)
@@ -128,7 +138,7 @@ internal sealed class BrokerFetcher(
         // In a session, the broker leaves out the partitions that it has served and that have nothing new.
         assignment.Update(() =>
         {
-            foreach (PlannedFetch idle in planned.Values) idle.Partition.IsTopicConfirmed |= idle.Partition.TopicId == idle.TopicId;
+            foreach (PlannedFetch idle in planned.Values) TryConfirm(idle);
         });
     }
 
@@ -160,8 +170,7 @@ internal sealed class BrokerFetcher(
         else if (rest.Length > 0)
         {
             // Only the end of a response can be cut off, so there is something wrong with the first batch.
-            ConsumeException damage = FindDamage(fetch, rest);
-            assignment.OnProblem(partition, fetch.Offset, () => Fail(partition, damage));
+            Fail(fetch, FindDamage(fetch, rest));
         }
         else if (result.Records.Length > 0)
         {
@@ -173,17 +182,27 @@ internal sealed class BrokerFetcher(
     private bool TryUpdate(PlannedFetch fetch, FetchResult result)
     {
         AssignedPartition partition = fetch.Partition;
-        if (partition.TopicId != fetch.TopicId) return false;
-        partition.IsTopicConfirmed = true;
+        if (!TryConfirm(fetch)) return false;
         partition.CheckedBy = fetch.LeaderEpoch;
         partition.DoubtedUntil = null;
         partition.LogStartOffset = result.LogStartOffset;
         bool readsAll = settings.IsolationLevel == IsolationLevel.ReadUncommitted;
-        partition.LogEndOffset = readsAll ? result.HighWatermark : result.LastStableOffset;
+        partition.ReadableEnd = readsAll ? result.HighWatermark : result.LastStableOffset;
         if (result.PreferredReplica < 0) return true;
         // The leader names another replica instead of sending records.
         partition.PreferredReplica = result.PreferredReplica;
         partition.PreferredUntil = runtime.Uptime + settings.MetadataMaxAge;
+        return true;
+    }
+
+    /// <summary>Notes that the broker has served a fetch. Returns false if the partition belongs to another topic by now.</summary>
+    private bool TryConfirm(PlannedFetch fetch)
+    {
+        AssignedPartition partition = fetch.Partition;
+        if (partition.TopicId != fetch.TopicId) return false;
+        partition.IsTopicConfirmed = true;
+        partition.ServedUnder = _session.UsesIds ? new PartitionView(fetch.LeaderId, fetch.LeaderEpoch) : null;
+        (partition.Refusals, partition.Resets) = (0, 0);
         return true;
     }
 
@@ -207,17 +226,25 @@ internal sealed class BrokerFetcher(
             metadata.RefreshInBackground(partition.Id.Topic);
             assignment.Update(() =>
             {
-                partition.PreferredReplica = -1;
+                partition.ForgetSource();
                 Postpone(partition);
             });
-            return;
+            if (int.IsPow2(++partition.Refusals)) _log.FetchingAgain(partition.Id, partition.Refusals, result.Error.KafkaName());
         }
-        assignment.OnProblem(partition, fetch.Offset, () =>
+        else if (result.Error != ErrorCode.OffsetOutOfRange)
         {
-            if (result.Error != ErrorCode.OffsetOutOfRange) Fail(partition, ConsumeErrors.Refused(partition.Id, result.Error));
-            else if (OffsetReset.FindTimestamp(settings, runtime.Time) is { } timestamp) partition.StartAtTimestamp(timestamp);
-            else Fail(partition, ConsumeErrors.OutOfRange(partition.Id, fetch.Offset, result.LogStartOffset, result.HighWatermark));
-        });
+            assignment.Update(partition.ForgetSource);
+            Fail(fetch, ConsumeErrors.Refused(partition.Id, result.Error));
+        }
+        else if (OffsetReset.FindTimestamp(settings, runtime.Time) is not { } timestamp)
+        {
+            Fail(fetch, ConsumeErrors.OutOfRange(partition.Id, fetch.Offset, result.LogStartOffset, result.HighWatermark));
+        }
+        else if (assignment.OnProblem(partition, fetch.Offset, () => partition.StartAtTimestamp(timestamp)))
+        {
+            if (++partition.Resets > 1) assignment.Update(() => Postpone(partition)); // the last reset has not helped
+            if (int.IsPow2(partition.Resets)) _log.PositionWasReset(partition.Id, fetch.Offset);
+        }
     }
 
     /// <summary>
@@ -240,19 +267,22 @@ internal sealed class BrokerFetcher(
     }
 
     /// <summary>The log of the leader differs from what the consumer has read, from an offset on (KIP-320).</summary>
-    private void OnDivergence(PlannedFetch fetch, long endOffset) => assignment.OnProblem(fetch.Partition, fetch.Offset, () =>
+    private void OnDivergence(PlannedFetch fetch, long endOffset)
     {
-        if (endOffset < fetch.Offset && settings.AutoOffsetReset == AutoOffsetReset.None)
-            Fail(fetch.Partition, ConsumeErrors.Truncated(fetch.Partition.Id, fetch.Offset, endOffset));
-        else fetch.Partition.Start(Math.Clamp(endOffset, 0, fetch.Offset));
-    });
+        AssignedPartition partition = fetch.Partition;
+        long next = Math.Clamp(endOffset, 0, fetch.Offset);
+        if (endOffset < fetch.Offset && OffsetReset.FindTimestamp(settings, runtime.Time) is null)
+            Fail(fetch, ConsumeErrors.Truncated(partition.Id, fetch.Offset, endOffset));
+        else if (assignment.OnProblem(partition, fetch.Offset, () => partition.Start(next)) && next < fetch.Offset)
+            _log.LogWasTruncated(partition.Id, fetch.Offset, next);
+    }
 
     /// <summary>Tells the application why a partition can't be read. Then it is tried again, unless the application seeks.</summary>
-    private void Fail(AssignedPartition partition, ConsumeException reason)
+    private void Fail(PlannedFetch fetch, ConsumeException reason) => assignment.OnProblem(fetch.Partition, fetch.Offset, () =>
     {
-        Postpone(partition);
-        assignment.Fail(reason, partition);
-    }
+        Postpone(fetch.Partition);
+        assignment.Fail(reason, fetch.Partition);
+    });
 
     private void Postpone(AssignedPartition partition) => partition.NotBefore = runtime.Uptime + settings.Retry.After(1);
 }

@@ -14,6 +14,17 @@ internal static class ConsumeErrors
         Position = new TopicPartitionOffset(partition.Topic, partition.Partition, batch.BaseOffset),
     };
 
+    public static ConsumeException TooLarge(TopicPartition partition, in RecordBatchHeader batch, Exception cause) => new(
+        new Error(
+            ErrorCode.MessageTooLarge,
+            "SLU3008",
+            $"There is not enough memory to decompress the batch with the offsets {batch.BaseOffset} to {batch.LastOffset} of {partition}. "
+                + "Give the process more, or seek behind the batch to go on."),
+        cause)
+    {
+        Position = new TopicPartitionOffset(partition.Topic, partition.Partition, batch.BaseOffset),
+    };
+
     public static ConsumeException OldFormat(TopicPartition partition, long offset) => new(new Error(
         ErrorCode.UnsupportedForMessageFormat,
         "SLU3006",

@@ -119,8 +119,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         }
     }
 
-    public Task CommitAsync(CancellationToken cancellationToken = default) =>
-        _core.Group.CommitAsync(_core.Assignment.FindPositions(), cancellationToken);
+    public Task CommitAsync(CancellationToken cancellationToken = default) => _core.Group.CommitPositionsAsync(cancellationToken);
 
     public Task CommitAsync(ConsumeResult<TKey, TValue> upToAndIncluding, CancellationToken cancellationToken = default)
     {
@@ -181,16 +180,23 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         ObjectDisposedException.ThrowIf(_isClosed, this);
         _core.ThrowIfNothingToRead();
         if (Interlocked.Exchange(ref _isLooping, true))
-            throw new InvalidOperationException("Another loop reads from this consumer. Create a consumer for each loop.");
+        {
+            throw new InvalidOperationException(
+                "Another loop reads from this consumer, or its MoveNextAsync still waits. Cancel and await that call, or create a "
+                + "consumer for each loop. To wait for a limited time, call ConsumeOneAsync.");
+        }
         _core.OnLoopBegins();
         return _loop;
     }
 
-    internal void EndLoop()
+    /// <summary>An application can leave its loop while a call still waits. No other loop may begin before that call has ended.</summary>
+    /// <param name="tokens">What cancels that call, or null. It is disposed afterwards.</param>
+    internal void EndLoop(CancellationTokenSource? tokens = null) => _core.Work.RunAfterStep(() =>
     {
+        tokens?.Dispose();
         _loop.End();
         Volatile.Write(ref _isLooping, false);
-    }
+    });
 
     private async IAsyncEnumerable<ConsumeBatch<TKey, TValue>> ReadBatchesAsync(
         int maxRecords, BatchOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)

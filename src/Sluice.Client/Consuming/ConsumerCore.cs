@@ -15,11 +15,13 @@ internal sealed class ConsumerCore : IAsyncDisposable
     private readonly Fetcher _fetcher;
     private readonly GroupLink? _group;
     private readonly ClusterMetadata? _ownMetadata;
+    private readonly TimeSpan _callbackLimit; // while closing; the commit before a callback can take the time of one request
 
     public ConsumerCore(
         ConsumerSettings settings, ClientRuntime runtime, ClusterMetadata metadata, BrokerConnections shared, RebalanceCallbacks callbacks)
     {
         Time = runtime.Time;
+        _callbackLimit = settings.RequestTimeout * 2;
         bool hasOwnRule = runtime.Settings.CreatesTopics && !settings.CreatesTopics;
         runtime = runtime with { Settings = settings };
         // With the metadata of the client, a topic that is deleted while this consumer reads it would come back.
@@ -78,7 +80,7 @@ internal sealed class ConsumerCore : IAsyncDisposable
     {
         if (Assignment.IsLeaving) return; // an earlier call is still at work, and needs the partitions for its commit
         if (_group is { HasSubscription: true }) _group.Subscribe(new GroupSubscription([]));
-        else Assignment.Change(static all => all.Clear());
+        else Assign([]);
     }
 
     /// <summary>Leaves the group, or stops reading fixed partitions. No loop is running, so this does its work.</summary>
@@ -106,7 +108,7 @@ internal sealed class ConsumerCore : IAsyncDisposable
     /// <exception cref="InvalidOperationException">A loop would wait for ever.</exception>
     public void ThrowIfNothingToRead()
     {
-        if (_group is not { HasSubscription: true } && Assignment.Read(static all => all.Count == 0))
+        if (_group is not { WantsTopics: true } && Assignment.Read(static all => all.Count == 0))
             throw new InvalidOperationException("The consumer has nothing to read. Call Subscribe or Assign first.");
     }
 
@@ -115,8 +117,8 @@ internal sealed class ConsumerCore : IAsyncDisposable
 
     public void Seek(StartFrom start) => Assignment.Change(all =>
     {
-        long? timestamp = start.StartTime is { } time ? Math.Max(0, time.ToUnixTimeMilliseconds()) : null;
-        foreach (AssignedPartition partition in all.Values.ToArray()) all[partition.Id] = partition.Seek(start.Offset, -1, timestamp);
+        long? timestamp = start.ToTimestamp();
+        foreach (AssignedPartition partition in all.Values.ToArray()) all[partition.Id] = partition.Seek(Offset.Stored, -1, timestamp);
     });
 
     public Offset GetPosition(TopicPartition partition)
@@ -138,6 +140,8 @@ internal sealed class ConsumerCore : IAsyncDisposable
         Task loopEnds = Work.Close();
         if (_group is null) return;
         _group.OnClosing();
+        using var limit = new CancellationTokenSource(_callbackLimit, Time);
+        using CancellationTokenRegistration atLimit = limit.Token.Register(Work.Abandon);
         Task leaving = _group.LeaveAsync();
         await Task.WhenAny(loopEnds, leaving).WaitAsync(cancellationToken).ConfigureAwait(false);
         await Work.DoUntilAsync(leaving, cancellationToken).ConfigureAwait(false);
@@ -147,6 +151,7 @@ internal sealed class ConsumerCore : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _telemetry.Remove(Assignment);
+        Work.Abandon();
         try
         {
             if (_group is not null) await _group.DisposeAsync().ConfigureAwait(false);

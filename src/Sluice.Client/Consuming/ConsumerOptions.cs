@@ -16,7 +16,7 @@ public sealed class ConsumerOptions<TKey, TValue>
     /// <inheritdoc cref="KeyDeserializer"/>
     public IDeserializer<TValue>? ValueDeserializer { get; set; }
 
-    /// <summary>The consumer has got partitions, and hasn't read from them yet.</summary>
+    /// <summary>The consumer has got partitions, and hasn't read from them yet. If this throws, the next loop calls it again.</summary>
     public RebalanceCallback<TKey, TValue>? OnAssigned { get; set; }
 
     /// <summary>Partitions go to other consumers next. What was processed can still be committed.</summary>

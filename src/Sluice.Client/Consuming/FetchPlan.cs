@@ -42,7 +42,7 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
     public int FindRoom(int broker) => (int)Math.Max(0, Math.Max(1, budgetBytes / _fetchedBytes.Count) - _fetchedBytes[broker]);
 
     /// <summary>Counts what was fetched for a partition. Call this for all partitions before any is added.</summary>
-    public void Count(AssignedPartition partition)
+    public void AddFetchedBytes(AssignedPartition partition)
     {
         // What is paused doesn't count, because other partitions would wait for it.
         if (partition.IsPaused || FindLeader(partition) is not { } leader) return;
@@ -94,8 +94,8 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
             return;
         }
         bool checksEpoch = partition.LastEpoch >= 0 && partition.CheckedBy != leader.LeaderEpoch;
-        Add(Fetches, broker, new PlannedFetch(
-            partition, partition.FetchOffset, leader.LeaderEpoch, checksEpoch ? partition.LastEpoch : -1));
+        int lastEpoch = checksEpoch ? partition.LastEpoch : -1;
+        Add(Fetches, broker, new(partition, partition.FetchOffset, leader.LeaderEpoch, lastEpoch) { LeaderId = leader.LeaderId });
     }
 
     /// <summary>Returns true if a topic was deleted and created again. The offsets of the old one mean nothing in the new one.</summary>
@@ -103,8 +103,13 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
     {
         Uuid current = view.Topics[partition.Id.Topic].Id;
         if (partition.TopicId.IsZero) partition.TopicId = current;
-        return !current.IsZero && partition.TopicId != current;
+        return !current.IsZero && partition.TopicId != current && !ContradictsView(partition);
     }
+
+    /// <summary>Returns true if a broker goes on serving a topic that the metadata says was replaced.</summary>
+    private bool ContradictsView(AssignedPartition partition) =>
+        partition is { ServedUnder: { } leader, SoughtTimestamp: null } && view.Brokers.ContainsKey(leader.LeaderId)
+        && view.Topics.TryGetValue(partition.Id.Topic, out TopicView? topic) && !topic.Id.IsZero && topic.Id != partition.TopicId;
 
     /// <summary>The consumer has read nothing of the old topic. So the start that was asked for counts in the new one.</summary>
     private void CorrectTopicId(AssignedPartition partition)
@@ -118,6 +123,7 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
     private void StartAgain(AssignedPartition partition)
     {
         partition.TopicId = Uuid.Zero;
+        partition.ServedUnder = null;
         partition.Committed = -1;
         partition.Start(Offset.Stored);
         partition.IsOfNewTopic = true;
@@ -127,12 +133,15 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
     private static bool IsUnusable(ErrorCode error) => error != ErrorCode.None && !error.IsRetriable();
 
     /// <summary>The number of the partition can be anything, because it may come from a coordinator.</summary>
-    private PartitionView? FindLeader(AssignedPartition partition) =>
-        view.Topics.TryGetValue(partition.Id.Topic, out TopicView? topic)
-        && partition.Id.Partition >= 0 && partition.Id.Partition < topic.Partitions.Count
-        && view.Brokers.ContainsKey(topic.Partitions[partition.Id.Partition].LeaderId)
-            ? topic.Partitions[partition.Id.Partition]
-            : null;
+    private PartitionView? FindLeader(AssignedPartition partition)
+    {
+        if (ContradictsView(partition)) return partition.ServedUnder;
+        return view.Topics.TryGetValue(partition.Id.Topic, out TopicView? topic)
+            && partition.Id.Partition >= 0 && partition.Id.Partition < topic.Partitions.Count
+            && view.Brokers.ContainsKey(topic.Partitions[partition.Id.Partition].LeaderId)
+                ? topic.Partitions[partition.Id.Partition]
+                : null;
+    }
 
     private int FindSource(AssignedPartition partition, PartitionView leader) =>
         partition.PreferredUntil > now && view.Brokers.ContainsKey(partition.PreferredReplica)

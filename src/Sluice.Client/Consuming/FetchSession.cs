@@ -10,7 +10,9 @@ internal sealed class FetchSession
     private readonly Dictionary<Member, (long Offset, int LeaderEpoch, int LastEpoch)> _known = [];
     private int _id;
     private int _epoch; // 0 asks for a new session
-    private bool _usesIds;
+
+    /// <summary>True if the last request has named topics by their ids.</summary>
+    public bool UsesIds { get; private set; }
 
     /// <summary>Writes what the broker doesn't know yet into a request.</summary>
     /// <param name="request">The request.</param>
@@ -19,8 +21,8 @@ internal sealed class FetchSession
     /// <param name="usesIds">True if the request names topics by their ids. A session can't have both.</param>
     public void Write(FetchRequest request, IReadOnlyList<PlannedFetch> fetches, int maxPartitionBytes, bool usesIds)
     {
-        if (usesIds != _usesIds) Reset();
-        _usesIds = usesIds;
+        if (usesIds != UsesIds) Reset();
+        UsesIds = usesIds;
         request.SessionId = _id;
         request.SessionEpoch = _epoch;
         var topics = new Dictionary<string, FetchRequestTopic>();

@@ -45,8 +45,8 @@ internal sealed class FetchedRecords : IDisposable
     /// <summary>The number of records that are left of the batch.</summary>
     public int RecordsLeft => _recordsLeft;
 
-    /// <summary>The number of records that were read so far.</summary>
-    public int ReadCount { get; private set; }
+    /// <summary>The number of records that the application has got.</summary>
+    public int ReadCount { get; set; }
 
     /// <summary>Goes to the next batch that has records for the application. Returns false at the end.</summary>
     /// <exception cref="ConsumeException">The batch can't be decompressed.</exception>
@@ -79,7 +79,6 @@ internal sealed class FetchedRecords : IDisposable
             _recordsAt += size;
         }
         _recordsLeft -= records;
-        ReadCount += records;
     }
 
     public void Dispose()
@@ -94,7 +93,14 @@ internal sealed class FetchedRecords : IDisposable
     {
         _plain ??= new BoundedBuffer(MaxPlainBytes);
         _plain.Clear();
-        if (Codecs.DecompressAccepted(_header.Codec, payload, _plain) != CodecStatus.Ok)
-            throw ConsumeErrors.Corrupt(Partition.Id, in _header, $"it can't be decompressed ({_header.Codec})");
+        try
+        {
+            if (Codecs.DecompressAccepted(_header.Codec, payload, _plain) != CodecStatus.Ok)
+                throw ConsumeErrors.Corrupt(Partition.Id, in _header, $"it can't be decompressed ({_header.Codec})");
+        }
+        catch (OutOfMemoryException cause)
+        {
+            throw ConsumeErrors.TooLarge(Partition.Id, in _header, cause); // with any other exception, the next loop would skip the batch
+        }
     }
 }

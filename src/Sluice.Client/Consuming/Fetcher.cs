@@ -91,8 +91,9 @@ internal sealed class Fetcher : IAsyncDisposable
 
     private TimeSpan Step()
     {
-        _metadata.RefreshIfOld(ref _lastRefresh, _assignment.Ids.Select(static one => one.Topic));
+        _metadata.RefreshIfOld(ref _lastRefresh, _settings.MetadataMaxAge, _assignment.Ids.Select(static one => one.Topic));
         ClusterView view = _metadata.View;
+        if (_settings.WholeTopic is { } name && view.Topics.TryGetValue(name, out TopicView? topic)) AddNewPartitions(topic);
         FetchPlan plan = _assignment.Plan(view, _runtime.Uptime);
         foreach (KafkaException failure in plan.Failures) _assignment.Fail(failure);
         if (plan.NeedsMetadata)
@@ -114,6 +115,18 @@ internal sealed class Fetcher : IAsyncDisposable
         return plan.Next;
     }
 
+    /// <summary>Adds the partitions that a topic has got since the consumer began to read it. All their records are new.</summary>
+    private void AddNewPartitions(TopicView topic)
+    {
+        int known = _assignment.Read(static all => all.Count);
+        if (known == 0 || known >= topic.Partitions.Count) return;
+        _assignment.Change(all =>
+        {
+            foreach (TopicPartition id in Enumerable.Range(0, topic.Partitions.Count).Select(i => new TopicPartition(topic.Name, i)))
+                all.TryAdd(id, new AssignedPartition(id, Offset.Beginning));
+        });
+    }
+
     private List<AssignedPartition> Begin(List<AssignedPartition> partitions)
     {
         _assignment.Update(() => partitions.ForEach(static partition => partition.IsFindingPosition = true));
@@ -127,6 +140,11 @@ internal sealed class Fetcher : IAsyncDisposable
             IReadOnlyDictionary<TopicPartition, TopicPartitionOffset> committed = _committed is null
                 ? new Dictionary<TopicPartition, TopicPartitionOffset>()
                 : await _committed([.. partitions.Select(static one => one.Id)], _disposal.Token).ConfigureAwait(false);
+            long? reset = OffsetReset.FindTimestamp(_settings, _runtime.Time);
+            foreach (AssignedPartition partition in partitions)
+            {
+                if (partition.IsOfNewTopic && reset is not null) _runtime.CreateLogger("Sluice.Consumer").TopicWasReplaced(partition.Id);
+            }
             End(partitions, partition =>
             {
                 if (!partition.IsOfNewTopic && committed.TryGetValue(partition.Id, out TopicPartitionOffset position))
@@ -134,8 +152,8 @@ internal sealed class Fetcher : IAsyncDisposable
                     partition.Start(position.Offset, position.LeaderEpoch);
                     partition.Committed = position.Offset;
                 }
-                else if (OffsetReset.FindTimestamp(_settings, _runtime.Time) is { } timestamp) partition.StartAtTimestamp(timestamp);
-                else Fail(partition, ConsumeErrors.NoOffset(partition.Id));
+                else if (reset is null) Fail(partition, ConsumeErrors.NoOffset(partition.Id));
+                else partition.StartAtTimestamp(partition.IsOfNewTopic ? OffsetReset.Beginning : reset.Value);
             });
         }
 #pragma warning disable CA1031 // The application gets what it must know.
@@ -175,10 +193,11 @@ internal sealed class Fetcher : IAsyncDisposable
         }
     }
 
-    private static void OnPosition(AssignedPartition partition, FoundOffset offset)
+    private void OnPosition(AssignedPartition partition, FoundOffset offset)
     {
         bool isEnd = partition.SoughtTimestamp == OffsetReset.End;
         if (offset.Offset >= 0) partition.Start(offset.Offset, isEnd ? -1 : offset.LeaderEpoch);
+        else if (isEnd) Postpone(partition); // every partition has an end, so the broker is wrong
         else partition.StartAtTimestamp(OffsetReset.End); // there is no record so late
     }
 

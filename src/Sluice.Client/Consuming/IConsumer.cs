@@ -18,7 +18,8 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
     /// <summary>
     /// Returns the metrics of this consumer by the names that they have in Java's client, such as <c>records-lag-max</c>, <c>fetch-rate</c>
     /// and <c>commit-rate</c>. Rates, averages and highest values are those of the last 30 to 60 seconds, and <see cref="double.NaN"/> if
-    /// there were none. The meter <c>Sluice.Client</c> has those that OpenTelemetry knows, and the lag of each partition.
+    /// there were none. The lag and the lead are those of the last fetch. The meter <c>Sluice.Client</c> has the metrics that OpenTelemetry
+    /// knows, and the lag of each partition.
     /// </summary>
     /// <example><code>double lag = consumer.GetMetrics()["records-lag-max"];</code></example>
     IReadOnlyDictionary<string, double> GetMetrics();
@@ -104,7 +105,8 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
     /// <summary>Goes on somewhere else in a partition of the assignment.</summary>
     void Seek(TopicPartitionOffset position);
 
-    /// <summary>Goes on at a time, in all partitions of the assignment.</summary>
+    /// <summary>Moves all partitions that the consumer has now to their beginning, their end, their committed offsets or a time.</summary>
+    /// <remarks>After <see cref="Subscribe"/>, it has none until the group assigns them. So call this in <c>OnAssigned</c>.</remarks>
     void Seek(StartFrom start);
 
     /// <summary>Returns the offset of the next record of a partition, or <see cref="Offset.Unset"/> while it is unknown.</summary>
@@ -117,7 +119,8 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
 
     /// <summary>
     /// Commits what was processed, if that is automatic, and leaves the group. A loop that waits for records ends with an
-    /// <see cref="ObjectDisposedException"/>. Without a coordinator, this gives up after <c>request.timeout.ms</c>.
+    /// <see cref="ObjectDisposedException"/>. Without a coordinator, this gives up after <c>request.timeout.ms</c>. After twice that
+    /// time, or when the token is canceled, it cancels the token of a callback for partitions and no longer awaits its task.
     /// </summary>
     /// <exception cref="InvalidOperationException">A callback for partitions calls this.</exception>
     Task CloseAsync(CancellationToken cancellationToken = default);

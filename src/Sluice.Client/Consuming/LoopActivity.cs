@@ -14,13 +14,13 @@ internal sealed class LoopActivity
         get => _isWaiting;
         set
         {
-            Count(); // first, because the application was not idle when a long wait ends
+            OnPoll(); // first, because the application was not idle when a long wait ends
             _isWaiting = value;
         }
     }
 
     /// <summary>The application asks for a record.</summary>
-    public void Count() => Volatile.Write(ref _steps, _steps + 1);
+    public void OnPoll() => Volatile.Write(ref _steps, _steps + 1);
 
     /// <summary>Returns the time of the last step, as far as earlier calls show it. One caller at a time.</summary>
     public TimeSpan FindLast(TimeSpan now)

@@ -16,8 +16,12 @@ internal sealed class LoopWork(Assignment assignment)
     private readonly TaskCompletionSource _hasLeft = new(TaskCreationOptions.RunContinuationsAsynchronously); // and will not come back
     private bool _isInLoop;
     private bool _isClosed;
+    private Action? _afterStep;
 
     public LoopActivity Activity { get; } = new();
+
+    /// <summary>It is never disposed, because it has no timer, and work can begin after the end.</summary>
+    private CancellationTokenSource Abandonment { get; } = new();
 
     /// <summary>The loop begins to look for a record. Until <see cref="Leave"/>, nobody else does the work.</summary>
     /// <exception cref="ObjectDisposedException">The consumer was closed.</exception>
@@ -26,20 +30,37 @@ internal sealed class LoopWork(Assignment assignment)
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_isClosed, typeof(IConsumer<,>));
+            if (_isInLoop) throw new InvalidOperationException("MoveNextAsync was called although the last call has not ended.");
             _isInLoop = true;
         }
         Activity.IsWaiting = true;
+    }
+
+    /// <summary>Does something now, or as soon as the loop has stopped looking for a record.</summary>
+    public void RunAfterStep(Action action)
+    {
+        lock (_lock)
+        {
+            if (_isInLoop)
+            {
+                _afterStep = action;
+                return;
+            }
+        }
+        action();
     }
 
     /// <summary>The loop has a record, or ends.</summary>
     public void Leave()
     {
         Activity.IsWaiting = false;
+        Action? action;
         lock (_lock)
         {
-            _isInLoop = false;
+            (_isInLoop, action, _afterStep) = (false, _afterStep, null);
             if (_isClosed) _hasLeft.TrySetResult();
         }
+        action?.Invoke();
     }
 
     /// <exception cref="InvalidOperationException">A callback wants to close its consumer, and each would wait for the other.</exception>
@@ -60,6 +81,9 @@ internal sealed class LoopWork(Assignment assignment)
         assignment.Interrupt();
         return _hasLeft.Task;
     }
+
+    /// <summary>Cancels the token of the work that runs now or later, and doesn't wait for it any longer.</summary>
+    public void Abandon() => Abandonment.CancelAsync().Ignore();
 
     /// <summary>Lets the loop do something. The task ends when it is done.</summary>
     /// <exception cref="OperationCanceledException">The loop didn't come to it in time, and will not do it.</exception>
@@ -129,7 +153,7 @@ internal sealed class LoopWork(Assignment assignment)
     private async Task DoAsync(Item item, CancellationToken cancellationToken)
     {
         _current.Value = item; // the caller of this method doesn't see it
-        await item.DoAsync(cancellationToken).ConfigureAwait(false);
+        await item.DoAsync(cancellationToken, Abandonment.Token).ConfigureAwait(false);
     }
 
     /// <summary>Something to do. Either the loop begins with it, or whoever wanted it gives up.</summary>
@@ -145,12 +169,21 @@ internal sealed class LoopWork(Assignment assignment)
             if (Interlocked.Exchange(ref _isTaken, 1) == 0) _done.TrySetCanceled();
         }
 
-        public async Task DoAsync(CancellationToken cancellationToken)
+        public async Task DoAsync(CancellationToken cancellationToken, CancellationToken abandoned)
         {
             if (Interlocked.Exchange(ref _isTaken, 1) == 1) return;
             try
             {
-                await action(cancellationToken).ConfigureAwait(false);
+                using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, abandoned);
+                Task running = action(either.Token);
+                running.Ignore();
+                // Waiting for this token first ensures that the work sees it canceled before its source is disposed.
+                await running.WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await running.WaitAsync(abandoned).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (abandoned.IsCancellationRequested)
+            {
+                // The consumer was closed.
             }
             finally
             {

@@ -8,7 +8,7 @@ namespace Sluice.Consuming;
 /// <summary>An offset to find: the first one at a time or later, −2 for the beginning, or −1 for the end.</summary>
 internal readonly record struct OffsetQuery(TopicPartition Partition, int LeaderEpoch, long Timestamp);
 
-/// <summary>The answer to an <see cref="OffsetQuery"/>. The offset is −1 if there is no such record.</summary>
+/// <summary>The result of an <see cref="OffsetQuery"/>. The offset is −1 if there is no such record.</summary>
 internal readonly record struct FoundOffset(TopicPartition Partition, ErrorCode Error, long Offset, int LeaderEpoch);
 
 /// <summary>Asks the leaders of partitions for offsets.</summary>

@@ -11,6 +11,7 @@ internal static class OffsetReset
     /// <summary>Returns what to ask the leader for, or null if the application wants an exception.</summary>
     public static long? FindTimestamp(ConsumerSettings settings, TimeProvider time) => settings.AutoOffsetReset switch
     {
+        _ when settings.ResetTimestamp is { } timestamp => timestamp,
         AutoOffsetReset.Earliest => Beginning,
         AutoOffsetReset.Latest => End,
         AutoOffsetReset.ByDuration => Math.Max(0, (time.GetUtcNow() - settings.ResetDuration).ToUnixTimeMilliseconds()),

@@ -9,4 +9,7 @@ internal readonly record struct PlannedFetch(AssignedPartition Partition, long O
 {
     /// <summary>The id of the topic to which the offset belongs, or zero if it is unknown.</summary>
     public Uuid TopicId { get; } = Partition.TopicId;
+
+    /// <summary>The id of the leader, also if the fetch goes to a follower.</summary>
+    public int LeaderId { get; init; }
 }

@@ -19,12 +19,12 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
     public ref readonly ConsumeResult<TKey, TValue> this[int index] => ref _results[index];
 
     /// <summary>
-    /// Decodes the next records of a response. Afterwards, there are neither records nor a failure only if the response has no more.
+    /// Decodes the next records of a response. Call <see cref="Clear"/> before. Afterwards, there are neither records nor a failure only if
+    /// the response has no more.
     /// </summary>
     /// <exception cref="NotReadyException">A deserializer needs something for the next record. Call this again after that.</exception>
     public void Decode(FetchedRecords source)
     {
-        Clear();
         try
         {
             while (Count == 0 && Failure is null && (source.RecordsLeft > 0 || source.MoveToNextBatch())) DecodeBatch(source);

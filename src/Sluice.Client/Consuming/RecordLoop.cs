@@ -25,7 +25,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
     {
         bool isReady = _isInHand && _index >= 0 && _index + 1 < decoder.Count && _version == assignment.Version;
         if (!isReady || _isAbandoned || cancellationToken.IsCancellationRequested) return TryMoveNextAsync(default, cancellationToken);
-        work.Activity.Count();
+        work.Activity.OnPoll();
         AssignedPartition partition = _source!.Partition;
         partition.Processed = partition.Position;
         Enter(partition);
@@ -55,6 +55,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         Begin();
         try
         {
+            assignment.SetCollecting(true);
             await WaitForNextAsync(default, cancellationToken).ConfigureAwait(false);
             var batch = new List<ConsumeResult<TKey, TValue>> { Current };
             TopicPartition first = Current.TopicPartition;
@@ -78,6 +79,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         }
         finally
         {
+            assignment.SetCollecting(false);
             work.Leave();
         }
     }
@@ -106,6 +108,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
     {
         using CancellationTokenRegistration atLimit = assignment.WakeLoopOn(limit);
         using CancellationTokenRegistration atEnd = assignment.WakeLoopOn(cancellationToken);
+        bool hasPrepared = false;
         while (true)
         {
             assignment.Arrived.Clear();
@@ -122,6 +125,8 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
             }
             if (obstacle is not null)
             {
+                if (hasPrepared && limit.IsCancellationRequested) return false;
+                hasPrepared = true;
                 await obstacle.PrepareAsync(cancellationToken).ConfigureAwait(false);
                 continue;
             }
@@ -141,7 +146,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         while (_source is not null || assignment.TryTake(out _source))
         {
             if (_index + 1 < decoder.Count || decoder.Failure is not null) return true;
-            _index = -1;
+            Forget(_source);
             try
             {
                 decoder.Decode(_source);
@@ -202,8 +207,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         partition.PositionEpoch = position.LeaderEpoch;
         partition.Position = position.Offset + 1;
         _inHand.Add(partition);
-        _index = -1;
-        decoder.Clear();
+        Forget(_source);
         return failure;
     }
 
@@ -217,9 +221,16 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
 
     private void Drop(FetchedRecords source)
     {
-        _index = -1;
-        decoder.Clear();
+        Forget(source);
         _source = null;
         assignment.OnRead(source);
+    }
+
+    /// <summary>Forgets the decoded records, and counts those that the application has got.</summary>
+    private void Forget(FetchedRecords source)
+    {
+        source.ReadCount += _index + 1;
+        _index = -1;
+        decoder.Clear();
     }
 }

@@ -33,8 +33,7 @@ internal sealed class RecordSequence<TKey, TValue>(Consumer<TKey, TValue> consum
         {
             if (_hasEnded) return default; // another loop may run by now
             _hasEnded = true;
-            _both?.Dispose();
-            _consumer.EndLoop();
+            _consumer.EndLoop(_both);
             return default;
         }
     }

@@ -1,4 +1,4 @@
-using System.Xml;
+using Sluice.Consuming;
 
 namespace Sluice;
 
@@ -24,15 +24,13 @@ public readonly record struct StartFrom
 
     internal DateTimeOffset? StartTime => _time;
 
-    /// <summary>Returns the value of <c>auto.offset.reset</c> that starts here if there is no committed offset.</summary>
-    internal string ToReset(TimeProvider clock)
-    {
-        if (_time is null) return _offset == Offset.Beginning ? "earliest" : "latest";
-        TimeSpan age = clock.GetUtcNow() - _time.Value;
-        return $"by_duration:{XmlConvert.ToString(age > TimeSpan.Zero ? age : TimeSpan.Zero)}";
-    }
+    /// <summary>Returns what to ask a leader for, or null for the committed offset.</summary>
+    internal long? ToTimestamp() => _time is { } time ? Math.Max(0, time.ToUnixTimeMilliseconds())
+        : _offset == Offset.Beginning ? OffsetReset.Beginning
+        : _offset == Offset.End ? OffsetReset.End
+        : null;
 
-    /// <summary>The first record at this time or later.</summary>
+    /// <summary>The first record at this time or later. In a partition that has none yet, this is <see cref="End"/>.</summary>
     public static StartFrom Time(DateTimeOffset time) => new(Offset.Unset, time);
 
     public static implicit operator StartFrom(DateTimeOffset time) => Time(time);

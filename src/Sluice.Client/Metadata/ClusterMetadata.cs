@@ -116,10 +116,10 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     /// When the loop last asked for its topics, as a timestamp of the clock. The last response alone doesn't tell how old they are: it may
     /// have come for others, without these topics.
     /// </param>
+    /// <param name="limit">The setting of the producer or consumer, which can differ from that of the client.</param>
     /// <param name="topics">The topics of the loop.</param>
-    public void RefreshIfOld(ref long lastCall, IEnumerable<string> topics)
+    public void RefreshIfOld(ref long lastCall, TimeSpan limit, IEnumerable<string> topics)
     {
-        TimeSpan limit = runtime.Settings.MetadataMaxAge;
         if (runtime.Time.GetElapsedTime(lastCall) <= limit && runtime.Time.GetElapsedTime(LastRefresh) <= limit) return;
         lastCall = runtime.Time.GetTimestamp();
         RefreshInBackground(topics);

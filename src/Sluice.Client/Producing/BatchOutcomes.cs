@@ -139,6 +139,7 @@ internal sealed class BatchOutcomes(
         Metrics.OnRepeat(batch);
         batch.LastError = error;
         batch.Attempts++;
+        if (int.IsPow2(batch.Attempts)) _log.SendingAgain(batch.Partition.Topic, batch.Partition.Index, batch.Attempts, error.Reason);
         batch.NotBefore = runtime.Uptime + settings.Retry.After(batch.Attempts);
         batch.Partition.Repeat(batch);
     }

@@ -22,13 +22,6 @@ internal sealed class DeliverySource : IValueTaskSource<DeliveryResult>
 
     public static DeliverySource Rent() => Free.TryDequeue(out DeliverySource? free) ? free : new DeliverySource();
 
-    /// <summary>Gives a source back whose record was never appended.</summary>
-    public void Return()
-    {
-        _core.Reset();
-        if (Free.Count < MaxKept) Free.Enqueue(this);
-    }
-
     DeliveryResult IValueTaskSource<DeliveryResult>.GetResult(short token)
     {
         // Somebody may ask too early, without awaiting. The source must not get another record then, because this one will complete it.
@@ -53,5 +46,11 @@ internal sealed class DeliverySource : IValueTaskSource<DeliveryResult>
     {
         if (report.Succeeded) _core.SetResult(report.Result);
         else _core.SetException(ProduceErrors.ToException(in report));
+    }
+
+    private void Return()
+    {
+        _core.Reset();
+        if (Free.Count < MaxKept) Free.Enqueue(this);
     }
 }

@@ -16,8 +16,15 @@ internal readonly ref struct EncodedRecord(
     /// <summary>True if the record has waited for memory, and now comes before all others.</summary>
     public bool HasWaited { get; init; }
 
+    public ReadOnlySpan<byte> Key => _key;
+
+    public bool KeyIsNull => keyIsNull;
+
     /// <summary>The most bytes that the record takes in a batch.</summary>
     public int MaxSize => _key.Length + _value.Length + _headerBytes + MaxOverhead;
+
+    public RecordCopy Copy(long timestampMs) =>
+        new(keyIsNull ? null : _key.ToArray(), valueIsNull ? null : _value.ToArray(), headers?.Clone(), timestampMs);
 
     /// <summary>Writes the record and returns its size.</summary>
     public int Write(Span<byte> into, long timestampDelta, int offsetDelta)

@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Sluice.Producing;
 
 /// <summary>
-/// Calls the application's delivery handlers, one at a time and in the order of the outcomes. They run on a thread that has nothing else to
-/// do and holds no lock, because a handler can block.
+/// Calls the application's delivery handlers, one at a time and in the order of the outcomes. They run in a work item of the thread
+/// pool that holds no lock, because a handler can block.
 /// </summary>
 internal sealed class HandlerQueue : IThreadPoolWorkItem
 {

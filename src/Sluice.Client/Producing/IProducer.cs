@@ -4,6 +4,10 @@ namespace Sluice;
 /// Sends records. It can be used by many threads at once. Records go through a serializer and a partitioner into batches, and a background
 /// loop sends these. The records of a partition keep their order.
 /// </summary>
+/// <remarks>
+/// A record is serialized before the call returns, so its buffers and objects can be used again at once. The exception is a serializer
+/// that first has to get a schema: with one of those, don't change the key or the value until the task has ended.
+/// </remarks>
 public interface IProducer<TKey, TValue> : IAsyncDisposable
 {
     ProducerStatus Status { get; }
@@ -23,6 +27,7 @@ public interface IProducer<TKey, TValue> : IAsyncDisposable
     /// has no effect.
     /// </remarks>
     /// <exception cref="ProduceException">The record was not delivered. The exception says whether it may exist.</exception>
+    /// <exception cref="KafkaException">No broker can be reached, or the topic can't be used. The record was not sent.</exception>
     ValueTask<DeliveryResult> ProduceAsync(in ProducerRecord<TKey, TValue> record, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="ProduceAsync(in ProducerRecord{TKey, TValue}, CancellationToken)"/>
@@ -39,6 +44,7 @@ public interface IProducer<TKey, TValue> : IAsyncDisposable
     /// <param name="state">What the handler gets with the outcome.</param>
     /// <param name="cancellationToken">Ends the waiting for room.</param>
     /// <exception cref="BufferFullException">The buffer stayed full.</exception>
+    /// <exception cref="KafkaException">No broker can be reached, or the topic can't be used. The record was not sent.</exception>
     ValueTask EnqueueAsync(
         in ProducerRecord<TKey, TValue> record,
         DeliveryHandler? onDelivery = null,
@@ -56,9 +62,11 @@ public interface IProducer<TKey, TValue> : IAsyncDisposable
         EnqueueAsync(new ProducerRecord<TKey, TValue>(topic, key, value), onDelivery, state, cancellationToken);
 
     /// <summary>
-    /// Puts a record into the buffer, but never waits. Returns false if the buffer is full, or if the topic or its schema isn't known yet.
-    /// It is for callers that would rather drop a record than wait.
+    /// Puts a record into the buffer, but never waits. Returns false if the buffer is full, if the topic or its schema isn't known yet, or
+    /// if earlier records of the topic wait. It is for callers that would rather drop a record than wait.
     /// </summary>
+    /// <remarks>It chooses partitions by what the client last learned of the topic, which can be old after a long pause.</remarks>
+    /// <exception cref="KafkaException">The record is too large, its partition doesn't exist, or the topic can't be used.</exception>
     bool TryEnqueue(in ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery = null, object? state = null);
 
     /// <summary>

@@ -207,7 +207,7 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
     }
 
     /// <summary>Finds the batches that are under way for too long. Each is found once, and its failure must be reported.</summary>
-    public void FindLate(TimeSpan now, List<ProducerBatch> late)
+    public void MarkLate(TimeSpan now, List<ProducerBatch> late)
     {
         lock (_lock)
         {

@@ -13,7 +13,7 @@ internal sealed class ProducerIdentities(ClientRuntime runtime, ClusterMetadata 
     private Error? _refusal;
     private bool _isAsking;
 
-    /// <summary>Returns why a broker has refused to give an identity, or null. Afterwards, <see cref="Find"/> asks again.</summary>
+    /// <summary>Returns why a broker has refused to give an identity, or null. Afterwards, <see cref="GetOrRequest"/> asks again.</summary>
     public Error? TakeRefusal()
     {
         lock (_lock)
@@ -25,7 +25,7 @@ internal sealed class ProducerIdentities(ClientRuntime runtime, ClusterMetadata 
     }
 
     /// <summary>Returns the identity. If there is none yet, it asks for one, and sets the signal when it has come.</summary>
-    public ProducerIdentity? Find(CancellationToken cancellationToken)
+    public ProducerIdentity? GetOrRequest(CancellationToken cancellationToken)
     {
         lock (_lock)
         {

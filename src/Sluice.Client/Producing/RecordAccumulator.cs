@@ -23,17 +23,14 @@ internal sealed class RecordAccumulator(ProducerSettings settings, ClientRuntime
     /// <summary>All topics that were written to.</summary>
     public IEnumerable<TopicQueues> Topics => _topics.Values;
 
-    public TopicQueues? Find(string topic)
-    {
-        ArgumentNullException.ThrowIfNull(topic);
-        return _topics.GetValueOrDefault(topic);
-    }
+    public TopicQueues? Find(string topic) => _topics.GetValueOrDefault(topic);
 
     /// <summary>Adds a topic, or its new partitions.</summary>
     public TopicQueues Add(TopicView topic)
     {
         TopicQueues queues = _topics.GetOrAdd(topic.Name, _ => new TopicQueues(topic, settings, Memory));
         queues.Grow(topic);
+        queues.LastUse = runtime.Uptime;
         return queues;
     }
 
@@ -42,13 +39,13 @@ internal sealed class RecordAccumulator(ProducerSettings settings, ClientRuntime
     /// <param name="partition">The partition, or −1 for the one that takes records without a key now.</param>
     /// <param name="record">The record.</param>
     /// <param name="timestampMs">The time of the record.</param>
+    /// <param name="now">The uptime of the client.</param>
     /// <param name="handler">Gets the outcome, or null.</param>
     /// <param name="state">What the handler gets with the outcome.</param>
     /// <returns>False if <c>buffer.memory</c> is used up.</returns>
     public bool TryAppend(
-        TopicQueues topic, int partition, in EncodedRecord record, long timestampMs, DeliveryHandler? handler, object? state)
+        TopicQueues topic, int partition, in EncodedRecord record, long timestampMs, TimeSpan now, DeliveryHandler? handler, object? state)
     {
-        TimeSpan now = runtime.Uptime;
         bool isSticky = partition < 0;
         if (isSticky) partition = topic.Sticky; // before the array is read, which the sender may just enlarge
         PartitionQueue queue = topic.Partitions[partition];

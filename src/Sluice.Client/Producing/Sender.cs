@@ -3,6 +3,7 @@ using Sluice.Configuration;
 using Sluice.Connections;
 using Sluice.Metadata;
 using Sluice.Telemetry;
+using static Sluice.Connections.Durations;
 
 namespace Sluice.Producing;
 
@@ -207,11 +208,11 @@ internal sealed class Sender : IAsyncDisposable
         return TimeSpan.MaxValue;
     }
 
-    private ProducerIdentity? FindIdentity() => _settings.IsIdempotent ? _identities.Find(_disposal.Token) : ProducerIdentity.None;
+    private ProducerIdentity? FindIdentity() => _settings.IsIdempotent ? _identities.GetOrRequest(_disposal.Token) : ProducerIdentity.None;
 
     private ClusterView Refresh(TimeSpan now)
     {
-        if (_partitions.Count > 0) _metadata.RefreshIfOld(ref _lastRefresh, FindUsedTopics(now));
+        if (_partitions.Count > 0) _metadata.RefreshIfOld(ref _lastRefresh, _settings.MetadataMaxAge, FindUsedTopics(now));
         ClusterView view = _metadata.View;
         if (ReferenceEquals(view, _seen)) return view;
         _seen = view;
@@ -242,12 +243,8 @@ internal sealed class Sender : IAsyncDisposable
         foreach (ProducerBatch batch in _expired)
             _outcomes.GiveUp(batch, refusal ?? ProduceErrors.DeliveryTimedOut(_settings.DeliveryTimeout, batch));
         _expired.Clear();
-        partition.FindLate(now, _late);
+        partition.MarkLate(now, _late);
         foreach (ProducerBatch batch in _late) _outcomes.ReportLate(batch);
         _late.Clear();
     }
-
-    private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
-
-    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
 }

@@ -6,24 +6,31 @@ namespace Sluice.Producing;
 /// The buffers into which a thread serializes a record. A serializer that sends a record of its own gets others, because the thread has no
 /// buffers meanwhile.
 /// </summary>
-internal sealed class SerializationScratch
+internal sealed class SerializationScratch : IDisposable
 {
     [ThreadStatic]
     private static SerializationScratch? _free;
+
+    private Headers? _headers;
+    private int _headerCount;
 
     public ScratchWriter Key { get; } = new();
 
     public ScratchWriter Value { get; } = new();
 
-    public static SerializationScratch Rent()
+    /// <param name="headers">The application's headers. What serializers add to them is removed at the end, so it can reuse them.</param>
+    public static SerializationScratch Rent(Headers? headers)
     {
         SerializationScratch scratch = _free ?? new SerializationScratch();
         _free = null;
+        if (headers is not null) (scratch._headers, scratch._headerCount) = (headers, headers.Count);
         return scratch;
     }
 
-    public void Return()
+    public void Dispose()
     {
+        _headers?.Truncate(_headerCount);
+        _headers = null;
         Key.Reset();
         Value.Reset();
         _free = this;

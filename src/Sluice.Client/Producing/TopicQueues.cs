@@ -29,7 +29,7 @@ internal sealed class TopicQueues
     /// <summary>The number of partitions that the topic has.</summary>
     public int Count => Math.Min(_partitions.Length, Topic.Partitions.Count);
 
-    /// <summary>When the sender last looked for the leader of a partition.</summary>
+    /// <summary>When the producer last asked for the topic, or looked for the leader of a partition.</summary>
     public TimeSpan LastUse { get; set; }
 
     /// <summary>

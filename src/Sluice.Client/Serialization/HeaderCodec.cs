@@ -34,6 +34,21 @@ internal static class HeaderCodec
         return headers;
     }
 
+    /// <summary>Finds the last header with a name among well-formed ones, without decoding the others. There can be millions.</summary>
+    public static Header? FindLast(byte[] encoded, string name)
+    {
+        int size = Encoding.UTF8.GetMaxByteCount(name.Length);
+        Span<byte> wanted = size <= 256 ? stackalloc byte[size] : new byte[size];
+        wanted = wanted[..Encoding.UTF8.GetBytes(name, wanted)];
+        Header? last = null;
+        int at = 0;
+        while (at < encoded.Length && TryRead(encoded, ref at, out Range key, out Range? value))
+        {
+            if (encoded.AsSpan(key).SequenceEqual(wanted)) last = new Header(name, encoded.AsMemory(value ?? ..0), value is null);
+        }
+        return last;
+    }
+
     /// <summary>Returns the size of what <see cref="Write"/> writes.</summary>
     public static int SizeOf(List<Header> headers)
     {

@@ -47,11 +47,11 @@ public sealed class Headers : IReadOnlyList<Header>
     [OverloadResolutionPriority(1)] // Otherwise, Add("name", null) is ambiguous.
     public Headers Add(string key, string? value) => Add(new Header(key, value));
 
-    /// <summary>Adds a header with bytes or null. The array must not change before the record is sent.</summary>
+    /// <summary>Adds a header with bytes or null. It doesn't copy the array.</summary>
     /// <exception cref="InvalidOperationException">The headers belong to a consumed record.</exception>
     public Headers Add(string key, byte[]? value) => Add(new Header(key, value));
 
-    /// <summary>Adds a header with bytes, which aren't null even if they are empty. They must not change before they are sent.</summary>
+    /// <summary>Adds a header with bytes, which aren't null even if they are empty. It doesn't copy them.</summary>
     /// <exception cref="InvalidOperationException">The headers belong to a consumed record.</exception>
     public Headers Add(string key, ReadOnlyMemory<byte> value) => Add(new Header(key, value));
 
@@ -77,6 +77,12 @@ public sealed class Headers : IReadOnlyList<Header>
     {
         header = default;
         if (Count == 0) return false;
+        if (_encoded is not null)
+        {
+            Header? found = HeaderCodec.FindLast(_encoded, key);
+            header = found.GetValueOrDefault();
+            return found is not null;
+        }
         int index = List.FindLastIndex(candidate => candidate.Key == key);
         if (index >= 0) header = List[index];
         return index >= 0;
@@ -106,6 +112,10 @@ public sealed class Headers : IReadOnlyList<Header>
         _encoded.CopyTo(into);
         return _encoded.Length;
     }
+
+    /// <summary>Returns headers that later changes to this object, or to the bytes of its values, don't affect.</summary>
+    internal Headers Clone() =>
+        _encoded is not null ? this : new(List.Select(static one => new Header(one.Key, one.Value.ToArray(), one.ValueIsNull)));
 
     /// <summary>Removes all but the first headers.</summary>
     internal void Truncate(int count)

@@ -15,10 +15,10 @@ internal readonly record struct PartitionDistance(TopicPartition Id, long Lag, l
         foreach (AssignedPartition partition in partitions.Values)
         {
             long position = partition.Position;
-            if (position < 0 || partition.LogEndOffset < 0) continue;
+            if (position < 0 || partition.ReadableEnd < 0) continue;
             found.Add(new PartitionDistance(
                 partition.Id,
-                Math.Max(0, partition.LogEndOffset - position),
+                Math.Max(0, partition.ReadableEnd - position),
                 Math.Max(0, position - Math.Max(0, partition.LogStartOffset)))); // old brokers don't tell it
         }
         return found;

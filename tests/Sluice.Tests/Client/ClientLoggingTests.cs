@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Sluice.Protocol;
 using Sluice.Testing;
 using Sluice.Tests.Client.Administration;
 using Xunit;
@@ -50,6 +51,22 @@ public sealed class ClientLoggingTests
             break;
         }
         Assert.NotEmpty(log.Lines);
+    }
+
+    [Fact]
+    public async Task The_log_says_why_requests_are_repeated()
+    {
+        using var log = new Log();
+        await using TestCluster cluster = await TestCluster.StartAsync(static one => one.Topic("t"), Token);
+        KafkaClientOptions options = cluster.CreateClientOptions();
+        options.LoggerFactory = log;
+        await using var kafka = new KafkaClient(new ClientConfig { BootstrapServers = cluster.BootstrapServers }, options);
+        cluster.Faults.On(ApiKey.Produce).FailWith(ErrorCode.NotEnoughReplicas);
+        cluster.Faults.On(ApiKey.Fetch).FailWith(ErrorCode.NotLeaderOrFollower);
+        await kafka.ProduceAsync("t", "a", Token);
+        await kafka.ConsumeAsync<string>("t", null, StartFrom.Beginning, Token).FirstAsync(Token);
+        Assert.Contains(log.Lines, static line => line.Contains("NOT_ENOUGH_REPLICAS", StringComparison.Ordinal));
+        Assert.Contains(log.Lines, static line => line.Contains("NOT_LEADER_OR_FOLLOWER", StringComparison.Ordinal));
     }
 
     private sealed class Log : ILoggerFactory, ILogger

@@ -1,5 +1,3 @@
-using Sluice.Connections;
-
 namespace Sluice.Consuming.Groups;
 
 /// <summary>
@@ -74,10 +72,6 @@ internal sealed class AutomaticMembership : IGroupMembership
         {
             return; // the membership ends
         }
-        catch (KafkaException failure)
-        {
-            reason = failure.Message; // the classic membership gets the same failure, tells the application, and knows how to go on
-        }
         _group.Log.FallingBack(_group.GroupId, reason);
         lock (_lock) _chosen = new ClassicMembership(_group, _subscription);
     }
@@ -86,12 +80,10 @@ internal sealed class AutomaticMembership : IGroupMembership
     private async Task<string> FindReasonForClassicAsync(CancellationToken cancellationToken)
     {
         if (!_group.Settings.Assignors.SequenceEqual(DefaultAssignors)) return "partition.assignment.strategy is set";
-        BrokerVersions versions = await _group.Coordinator.FindVersionsAsync(cancellationToken).ConfigureAwait(false);
-        if (!versions.Has(ApiKey.ConsumerGroupHeartbeat)) return "the brokers don't have the newer one";
         ConsumerMembership newer;
         lock (_lock) _chosen = newer = new ConsumerMembership(_group, _subscription, mayBeRefused: true);
-        ErrorCode refusal = await newer.Refusal.WaitAsync(cancellationToken).ConfigureAwait(false);
+        string refusal = await newer.Refusal.WaitAsync(cancellationToken).ConfigureAwait(false);
         await newer.DisposeAsync().ConfigureAwait(false);
-        return $"the coordinator refused the newer one ({refusal.KafkaName()})";
+        return refusal;
     }
 }

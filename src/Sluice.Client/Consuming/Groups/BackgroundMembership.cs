@@ -33,7 +33,7 @@ internal abstract class BackgroundMembership : IGroupMembership
 
     protected GroupSubscription Subscription => _subscription;
 
-    protected bool IsSubscribed => _subscription.Pattern is not null || _subscription.Topics.Count > 0;
+    protected bool IsSubscribed => !_subscription.IsEmpty;
 
     public void ChangeSubscription(GroupSubscription subscription)
     {
@@ -70,7 +70,7 @@ internal abstract class BackgroundMembership : IGroupMembership
     protected abstract Task LoseAllAsync(CancellationToken cancellationToken);
 
     /// <summary>Tells the coordinator that the member leaves, if it may know the member.</summary>
-    protected abstract Task SayGoodbyeAsync(CancellationToken cancellationToken);
+    protected abstract Task SendLeaveAsync(CancellationToken cancellationToken);
 
     /// <summary>The coordinator has given the member a place.</summary>
     protected void TakePlace(string memberId, int generationOrEpoch) =>
@@ -84,23 +84,24 @@ internal abstract class BackgroundMembership : IGroupMembership
     }
 
     /// <summary>Leaves the group because the application is busy for too long.</summary>
-    protected async Task StepAsideAsync(CancellationToken cancellationToken)
+    protected async Task LeaveAfterPollTimeoutAsync(CancellationToken cancellationToken)
     {
         Group.Log.StoppedAsking(Group.GroupId, Group.Settings.MaxPollInterval.TotalSeconds);
         // The application may ask while the coordinator doesn't respond, and must not get records of the old partitions then.
-        await Task.WhenAll(SayGoodbyeAsync(cancellationToken), LoseAllAsync(cancellationToken)).ConfigureAwait(false);
+        await Task.WhenAll(SendLeaveAsync(cancellationToken), LoseAllAsync(cancellationToken)).ConfigureAwait(false);
     }
 
     /// <summary>Waits until the application asks for records, which it has not done for too long.</summary>
     protected async Task WaitForApplicationAsync(CancellationToken cancellationToken)
     {
-        while (Group.IsAbandoned) await Task.Delay(PauseAfterFailure, Group.Runtime.Time, cancellationToken).ConfigureAwait(false);
+        while (Group.HasExceededPollInterval)
+            await Task.Delay(PauseAfterFailure, Group.Runtime.Time, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task LeaveAsync(CancellationToken cancellationToken)
     {
         await GiveUpAllAsync(cancellationToken).ConfigureAwait(false);
-        await SayGoodbyeAsync(cancellationToken).ConfigureAwait(false);
+        await SendLeaveAsync(cancellationToken).ConfigureAwait(false);
         _place = new ConsumerGroupMetadata(Group.GroupId); // the consumer may go on with fixed partitions
     }
 
@@ -121,7 +122,7 @@ internal abstract class BackgroundMembership : IGroupMembership
                 Group.Consumer.Fail(failure);
                 // Nobody keeps the member alive now, so that others get its partitions.
                 await GiveUpAllAsync(end).ConfigureAwait(false);
-                await SayGoodbyeAsync(end).ConfigureAwait(false);
+                await SendLeaveAsync(end).ConfigureAwait(false);
                 await WaitForNextTryAsync(end).ConfigureAwait(false);
                 while (failure.IsFatal)
                 {

@@ -84,7 +84,7 @@ internal sealed class ClassicHeartbeats : IAsyncDisposable
         {
             TimeSpan pause = failures == 0 ? _group.Settings.HeartbeatInterval : backoff.After(failures);
             await Task.Delay(pause, _group.Runtime.Time, cancellationToken).ConfigureAwait(false);
-            if (_group.IsAbandoned)
+            if (_group.HasExceededPollInterval)
             {
                 _rest = _member with { Generation = -1 };
                 return;

@@ -12,6 +12,9 @@ internal sealed class ClassicMembership : BackgroundMembership
 {
     private const string HasOtherSubscription = "the subscription has changed";
 
+    /// <summary>The least time between two looks at the topics. The settings for it can be 0.</summary>
+    private static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly ClassicRequests _requests;
     private readonly bool _isCooperative;
     private ClassicMember _member = ClassicMember.None;
@@ -71,11 +74,11 @@ internal sealed class ClassicMembership : BackgroundMembership
 
     protected override Task LoseAllAsync(CancellationToken cancellationToken) => Partitions.LoseAllAsync(cancellationToken);
 
-    protected override Task SayGoodbyeAsync(CancellationToken cancellationToken)
+    protected override Task SendLeaveAsync(CancellationToken cancellationToken)
     {
         string id = _member.Id;
         _member = _member with { Id = "", Generation = -1 };
-        string reason = Group.IsAbandoned
+        string reason = Group.HasExceededPollInterval
             ? "the application processes records for longer than max.poll.interval.ms"
             : "the consumer unsubscribed or was closed";
         return _requests.LeaveAsync(id, reason, cancellationToken);
@@ -96,8 +99,10 @@ internal sealed class ClassicMembership : BackgroundMembership
         if (_member.IsInGroup)
             await Partitions.RevokeAsync(partitions, _heartbeats?.Removed ?? default, cancellationToken).ConfigureAwait(false);
         await StopHeartbeatsAsync().ConfigureAwait(false);
-        if (_member.Id.Length > 0 && Group.IsAbandoned) await StepAsideAsync(cancellationToken).ConfigureAwait(false);
-        else if (!_member.IsInGroup) await LoseAllAsync(cancellationToken).ConfigureAwait(false);
+        if (_member.Id.Length > 0 && Group.HasExceededPollInterval)
+            await LeaveAfterPollTimeoutAsync(cancellationToken).ConfigureAwait(false);
+        else if (!_member.IsInGroup)
+            await LoseAllAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Joins the group. Returns the partitions of the member, or null if it has to join again.</summary>
@@ -163,8 +168,8 @@ internal sealed class ClassicMembership : BackgroundMembership
             if (_heartbeats!.Removed.IsCancellationRequested) return "the member was removed";
             if (_heartbeats.IsRebalancing) return "other members have joined or left";
             if (!ReferenceEquals(subscription, Subscription)) return HasOtherSubscription;
-            TimeSpan pause = (_leader is { LacksTopics: true } ? Group.Settings.RetryBackoffMax : Group.Settings.MetadataMaxAge)
-                - Group.Runtime.Time.GetElapsedTime(lastLook);
+            TimeSpan interval = _leader is { LacksTopics: true } ? Group.Settings.RetryBackoffMax : Group.Settings.MetadataMaxAge;
+            TimeSpan pause = Durations.Max(interval, ShortestInterval) - Group.Runtime.Time.GetElapsedTime(lastLook);
             if (pause > TimeSpan.Zero)
             {
                 await News.WaitAsync(pause, cancellationToken).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using Sluice.Connections;
 using Sluice.Protocol.Messages;
 
 namespace Sluice.Consuming.Groups;
@@ -16,7 +17,7 @@ internal sealed class ClassicRequests(GroupContext group)
     private string? InstanceId => group.Settings.GroupInstanceId;
 
     /// <summary>The coordinator responds after the members have had their time, and then it needs a moment itself.</summary>
-    private TimeSpan TimeOfRebalance => Max(group.Settings.RequestTimeout, group.Settings.MaxPollInterval + TimeOfCoordinator);
+    private TimeSpan TimeOfRebalance => Durations.Max(group.Settings.RequestTimeout, group.Settings.MaxPollInterval + TimeOfCoordinator);
 
     /// <summary>Waits until the coordinator has heard of all members.</summary>
     public Task<JoinGroupResponse> JoinAsync(
@@ -83,7 +84,7 @@ internal sealed class ClassicRequests(GroupContext group)
                 static response => (ErrorCode)response.ErrorCode)
             {
                 // When the coordinator has gone, the session must not end before another one gets the next heartbeat.
-                Timeout = Min(group.Settings.RequestTimeout, group.Settings.SessionTimeout / 3),
+                Timeout = Durations.Min(group.Settings.RequestTimeout, group.Settings.SessionTimeout / 3),
             },
             cancellationToken).ConfigureAwait(false);
         return (ErrorCode)response.ErrorCode;
@@ -116,8 +117,4 @@ internal sealed class ClassicRequests(GroupContext group)
             group.Log.LeavingFailed(group.GroupId, failure.Message);
         }
     }
-
-    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
-
-    private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
 }

@@ -25,8 +25,7 @@ internal sealed class ConsumerGroupMember(string groupId, string memberId, strin
     /// <summary>True if the coordinator may know the member, also if there was no response yet.</summary>
     public bool MayBeKnown { get; private set; }
 
-    /// <summary>Creates the next heartbeat.</summary>
-    public ConsumerGroupHeartbeatRequest Tell(MemberFacts facts)
+    public ConsumerGroupHeartbeatRequest CreateHeartbeat(MemberFacts facts)
     {
         MemberFacts? told = IsInGroup ? _told : null;
         string? noPattern = _hasToldPattern ? "" : null; // an empty one takes the old one back
@@ -48,14 +47,14 @@ internal sealed class ConsumerGroupMember(string groupId, string memberId, strin
     }
 
     /// <summary>The coordinator has accepted a heartbeat.</summary>
-    public void Accept(MemberFacts facts, int epoch)
+    public void OnAccepted(MemberFacts facts, int epoch)
     {
         _told = IsInGroup ? facts : facts with { Owned = MemberFacts.NoPartitions };
         Epoch = epoch;
     }
 
-    /// <summary>It is unknown whether the coordinator got the last heartbeat.</summary>
-    public void Repeat() => _told = null;
+    /// <summary>Until there is a response, it is unknown whether the coordinator got the heartbeat.</summary>
+    public void OnSending() => _told = null;
 
     /// <summary>The member isn't in the group any more.</summary>
     public void Reset()

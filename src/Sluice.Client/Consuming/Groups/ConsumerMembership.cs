@@ -14,7 +14,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
     /// <summary>After a crash, the coordinator keeps the place of a static member for its session timeout, by default 45 s.</summary>
     private static readonly TimeSpan MaxWaitForInstanceId = TimeSpan.FromMinutes(1);
 
-    private readonly TaskCompletionSource<ErrorCode> _refusal = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<string> _refusal = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly bool _mayBeRefused;
     private readonly ConsumerGroupMember _member;
     private readonly Reconciliation _reconciliation;
@@ -25,6 +25,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
     private MemberFacts _facts = new([], null); // of the last heartbeat
     private TimeSpan _heartbeatInterval;
     private TimeSpan? _waitsForInstanceIdSince;
+    private int _removals; // in a row
     private bool _resolvesPatterns;
 
     /// <param name="group">The group.</param>
@@ -39,7 +40,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
     }
 
     /// <summary>Ends with the reason when the group can't have this protocol. The consumer has no partitions then.</summary>
-    public Task<ErrorCode> Refusal => _refusal.Task;
+    public Task<string> Refusal => _refusal.Task;
 
     public override async ValueTask DisposeAsync()
     {
@@ -50,6 +51,8 @@ internal sealed class ConsumerMembership : BackgroundMembership
     protected override async Task StayAsync(CancellationToken cancellationToken)
     {
         BrokerVersions versions = await Group.Coordinator.FindVersionsAsync(cancellationToken).ConfigureAwait(false);
+        if (_mayBeRefused && !versions.Has(ApiKey.ConsumerGroupHeartbeat))
+            await GiveWayAsync("the brokers don't have the newer one", cancellationToken).ConfigureAwait(false);
         _resolvesPatterns = !versions.Has(ApiKey.ConsumerGroupHeartbeat, PatternVersion);
         while (true)
         {
@@ -59,9 +62,9 @@ internal sealed class ConsumerMembership : BackgroundMembership
                 await WaitForSubscriptionAsync(cancellationToken).ConfigureAwait(false);
                 continue;
             }
-            if (Group.IsAbandoned)
+            if (Group.HasExceededPollInterval)
             {
-                if (_member.IsInGroup) await StepAsideAsync(cancellationToken).ConfigureAwait(false);
+                if (_member.IsInGroup) await LeaveAfterPollTimeoutAsync(cancellationToken).ConfigureAwait(false);
                 await WaitForApplicationAsync(cancellationToken).ConfigureAwait(false);
             }
             MemberFacts facts = await GatherFactsAsync(Subscription, cancellationToken).ConfigureAwait(false);
@@ -83,7 +86,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
         {
             await revoking.WaitAsync(_heartbeatInterval, Group.Runtime.Time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (revoking.IsCompleted || Group.IsAbandoned) break;
+            if (revoking.IsCompleted || Group.HasExceededPollInterval) break;
             try
             {
                 await TellAsync(_facts, cancellationToken).ConfigureAwait(false);
@@ -98,7 +101,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
 
     protected override Task LoseAllAsync(CancellationToken cancellationToken) => _reconciliation.LoseAllAsync(cancellationToken);
 
-    protected override async Task SayGoodbyeAsync(CancellationToken cancellationToken)
+    protected override async Task SendLeaveAsync(CancellationToken cancellationToken)
     {
         if (!_member.MayBeKnown) return;
         ConsumerGroupHeartbeatRequest request = _member.Leave();
@@ -143,7 +146,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
             token => TellAsync(facts, token), Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
         var error = (ErrorCode)response.ErrorCode;
         if (error != ErrorCode.None) return await RecoverAsync(error, response.ErrorMessage, cancellationToken).ConfigureAwait(false);
-        _waitsForInstanceIdSince = null;
+        (_waitsForInstanceIdSince, _removals) = (null, 0);
         if (response.Assignment is not null) _assignment = response.Assignment.TopicPartitions;
         await FollowAssignmentAsync(response.Assignment is not null, cancellationToken).ConfigureAwait(false);
         return _heartbeatInterval;
@@ -153,13 +156,13 @@ internal sealed class ConsumerMembership : BackgroundMembership
     private async Task<ConsumerGroupHeartbeatResponse> TellAsync(MemberFacts facts, CancellationToken cancellationToken)
     {
         _facts = facts with { Owned = _reconciliation.Owned };
-        ConsumerGroupHeartbeatRequest request = _member.Tell(_facts);
-        _member.Repeat(); // until there is a response
+        ConsumerGroupHeartbeatRequest request = _member.CreateHeartbeat(_facts);
+        _member.OnSending();
         ConsumerGroupHeartbeatResponse response = await Group.Coordinator.SendAsync(CreateRequest(request), cancellationToken)
             .ConfigureAwait(false);
         if (response.ErrorCode != 0) return response;
         if (!_member.IsInGroup) Group.Log.Joined(Group.GroupId, _member.Id, response.MemberEpoch);
-        _member.Accept(_facts, response.MemberEpoch);
+        _member.OnAccepted(_facts, response.MemberEpoch);
         TakePlace(_member.Id, response.MemberEpoch);
         // Without this, a mistake of the broker could make the heartbeats follow each other without a pause, or end them.
         _heartbeatInterval = response.HeartbeatIntervalMs > 0
@@ -197,7 +200,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
                 Group.Log.Removed(Group.GroupId, _member.Id, error.KafkaName());
                 Forget();
                 await LoseAllAsync(cancellationToken).ConfigureAwait(false);
-                return TimeSpan.Zero;
+                return Group.Settings.Retry.After(_removals++); // the first time at once
             case ErrorCode.UnreleasedInstanceId:
                 _waitsForInstanceIdSince ??= Group.Runtime.Uptime;
                 if (Group.Runtime.Uptime - _waitsForInstanceIdSince < MaxWaitForInstanceId) return Group.Settings.RetryBackoffMax;
@@ -211,14 +214,20 @@ internal sealed class ConsumerMembership : BackgroundMembership
                 Forget();
                 throw Group.CreateError(error);
             case ErrorCode.UnsupportedVersion or ErrorCode.InconsistentGroupProtocol or ErrorCode.GroupIdNotFound when _mayBeRefused:
-                Forget();
-                await LoseAllAsync(cancellationToken).ConfigureAwait(false);
-                _refusal.TrySetResult(error);
-                await Task.Delay(Timeout.InfiniteTimeSpan, Group.Runtime.Time, cancellationToken).ConfigureAwait(false);
+                await GiveWayAsync($"the coordinator refused the newer one ({error.KafkaName()})", cancellationToken).ConfigureAwait(false);
                 return TimeSpan.Zero;
             default:
                 throw Group.CreateError(error, message);
         }
+    }
+
+    /// <summary>Lets the classic protocol take over, and waits until this membership is disposed.</summary>
+    private async Task GiveWayAsync(string reason, CancellationToken cancellationToken)
+    {
+        Forget();
+        await LoseAllAsync(cancellationToken).ConfigureAwait(false);
+        _refusal.TrySetResult(reason);
+        await Task.Delay(Timeout.InfiniteTimeSpan, Group.Runtime.Time, cancellationToken).ConfigureAwait(false);
     }
 
     private void Forget()

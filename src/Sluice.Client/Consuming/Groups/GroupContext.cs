@@ -16,7 +16,7 @@ internal sealed record GroupContext(
     public string GroupId => Coordinator.GroupId;
 
     /// <summary>True if the application processes records for longer than <c>max.poll.interval.ms</c>.</summary>
-    public bool IsAbandoned => Runtime.Uptime - Consumer.LastPoll > Settings.MaxPollInterval;
+    public bool HasExceededPollInterval => Runtime.Uptime - Consumer.LastPoll > Settings.MaxPollInterval;
 
     /// <summary>Creates the exception for an error that joining again doesn't help against.</summary>
     public KafkaException CreateError(ErrorCode error, string? message = null) => error == ErrorCode.FencedInstanceId

@@ -14,8 +14,8 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
 {
     private const short BatchVersion = 4; // of FindCoordinator: it has a list of keys
 
-    private readonly BrokerConnections _prompt = new(runtime);
-    private readonly BrokerConnections _waiting = new(runtime);
+    private readonly BrokerConnections _connections = new(runtime);
+    private readonly BrokerConnections _rebalanceConnections = new(runtime);
     private volatile Located? _located;
 
     public string GroupId => groupId;
@@ -42,7 +42,7 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
     public async Task<TResponse> SendAsync<TResponse>(GroupRequest<TResponse> request, CancellationToken cancellationToken)
         where TResponse : Protocol.Wire.IMessage, new()
     {
-        BrokerConnections connections = request.Key is ApiKey.JoinGroup or ApiKey.SyncGroup ? _waiting : _prompt;
+        BrokerConnections connections = request.Key is ApiKey.JoinGroup or ApiKey.SyncGroup ? _rebalanceConnections : _connections;
         Located located = _located ?? await FindAsync(cancellationToken).ConfigureAwait(false);
         TResponse response;
         try
@@ -76,7 +76,7 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
             Located located = _located ?? await FindAsync(token).ConfigureAwait(false);
             try
             {
-                return (await _prompt.GetAsync(located.Address, token).ConfigureAwait(false)).Versions;
+                return (await _connections.GetAsync(located.Address, token).ConfigureAwait(false)).Versions;
             }
             catch (KafkaException)
             {
@@ -89,8 +89,8 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
 
     public async ValueTask DisposeAsync()
     {
-        await _prompt.DisposeAsync().ConfigureAwait(false);
-        await _waiting.DisposeAsync().ConfigureAwait(false);
+        await _connections.DisposeAsync().ConfigureAwait(false);
+        await _rebalanceConnections.DisposeAsync().ConfigureAwait(false);
     }
 
     private void Forget(Located located) => Interlocked.CompareExchange(ref _located, null, located);

@@ -14,6 +14,9 @@ internal sealed record RebalanceCallbacks(
 /// <summary>Connects a consumer with its group: its membership, its committed offsets, and the automatic commits.</summary>
 internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
 {
+    /// <summary>How often offsets are committed that haven't changed. Apache Kafka deletes those that are older than a week.</summary>
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromMinutes(10);
+
     private readonly ConsumerSettings _settings;
     private readonly ClientRuntime _runtime;
     private readonly Assignment _assignment;
@@ -30,6 +33,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     private GroupSubscription? _subscription;
     private IGroupMembership? _membership;
     private Task? _leaving;
+    private TimeSpan _lastRenewal;
 
     public GroupLink(
         ConsumerSettings settings,
@@ -44,6 +48,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         _assignment = consumer.Assignment;
         _work = consumer.Work;
         _callbacks = callbacks;
+        _lastRenewal = runtime.Uptime;
         _disposal = new CancellationTokenSource(Timeout.InfiniteTimeSpan, runtime.Time);
         _log = runtime.CreateLogger("Sluice.Consumer");
         _coordinator = new GroupCoordinator(runtime, metadata, shared, settings.GroupId!);
@@ -56,6 +61,9 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
 
     /// <summary>True if the consumer is to be a member of the group.</summary>
     public bool HasSubscription => _subscription is not null;
+
+    /// <summary>False also after the application has unsubscribed within its loop, which leaves an empty subscription.</summary>
+    public bool WantsTopics => _subscription is { IsEmpty: false };
 
     TimeSpan IGroupedConsumer.LastPoll => _work.Activity.FindLast(_runtime.Uptime);
 
@@ -107,8 +115,18 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     }
 
     /// <summary>Commits what the application has processed, if that is automatic.</summary>
-    public Task CommitProcessedAsync(CancellationToken cancellationToken) =>
-        CommitAutomaticallyAsync(token => CommitAsync(_assignment.FindProcessed, token), cancellationToken);
+    public Task CommitProcessedAsync(CancellationToken cancellationToken)
+    {
+        RenewIfDue();
+        return CommitAutomaticallyAsync(token => CommitAsync(_assignment.FindProcessed, token), cancellationToken);
+    }
+
+    /// <summary>Commits everything that the application has got.</summary>
+    public Task CommitPositionsAsync(CancellationToken cancellationToken)
+    {
+        RenewIfDue();
+        return CommitAsync(_assignment.FindPositions(), cancellationToken);
+    }
 
     /// <summary>
     /// Commits the positions of fixed partitions that are about to be given up, if that is automatic. Later commits wait for it. By then,
@@ -134,19 +152,11 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         _work.RunAsync(token => RemoveAsync(partitions, _callbacks.OnLost, token), cancellationToken);
 
     Task IGroupedConsumer.AssignAsync(IReadOnlyList<TopicPartition> partitions, CancellationToken cancellationToken) => _work.RunAsync(
-        async token =>
+        token =>
         {
             _assignment.Metrics?.OnAssigned();
-            // The fetcher looks for committed offsets only when the application had the opportunity to seek.
             _assignment.Add(partitions);
-            try
-            {
-                if (partitions.Count > 0) await _callbacks.OnAssigned(partitions, token).ConfigureAwait(false);
-            }
-            finally
-            {
-                _assignment.Release(partitions);
-            }
+            return TellAssignedAsync(partitions, token);
         },
         cancellationToken);
 
@@ -159,6 +169,16 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         await DisposeMembershipAsync().ConfigureAwait(false);
         await _coordinator.DisposeAsync().ConfigureAwait(false);
         _disposal.Dispose();
+    }
+
+    private void RenewIfDue()
+    {
+        lock (_lock)
+        {
+            if (_runtime.Uptime - _lastRenewal < RenewalInterval) return;
+            _lastRenewal = _runtime.Uptime;
+        }
+        _assignment.ForgetCommitted();
     }
 
     private async Task EndAsync(IGroupMembership membership)
@@ -211,14 +231,37 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
                 _assignment.OnCommitted(committed);
             }
         }
-        catch (OperationCanceledException end) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception failure)
         {
-            throw Closed(end);
+            // Some offsets may have been committed. The application could seek back to the old ones, which must then be sent again.
+            _assignment.ForgetCommitted();
+            if (failure is OperationCanceledException end && !cancellationToken.IsCancellationRequested) throw Closed(end);
+            throw;
         }
     }
 
     /// <summary>Connections that are closed cancel who waits for them. The application must not take that for its own token.</summary>
     private static ObjectDisposedException Closed(OperationCanceledException end) => new("The consumer was closed during the call.", end);
+
+    /// <summary>
+    /// Partitions are fetched only after the callback has succeeded, because it may have to seek. If it fails, the next loop calls it again
+    /// before it does anything else with them.
+    /// </summary>
+    private async Task TellAssignedAsync(IReadOnlyList<TopicPartition> partitions, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (partitions.Count > 0) await _callbacks.OnAssigned(partitions, cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            _ = _work.RunAsync(
+                token => _assignment.IsLeaving ? Task.CompletedTask : TellAssignedAsync([.. partitions.Intersect(_assignment.Ids)], token),
+                CancellationToken.None);
+            throw;
+        }
+        _assignment.AllowFetching(partitions);
+    }
 
     private async ValueTask CommitAndTellAsync(IReadOnlyList<TopicPartition> partitions, CancellationToken cancellationToken)
     {
@@ -245,7 +288,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
 
     private async Task CommitAgainAndAgainAsync()
     {
-        using var timer = new PeriodicTimer(_settings.AutoCommitInterval, _runtime.Time);
+        using var timer = new PeriodicTimer(Durations.Max(_settings.AutoCommitInterval, TimeSpan.FromMilliseconds(1)), _runtime.Time);
         try
         {
             while (await timer.WaitForNextTickAsync(_disposal.Token).ConfigureAwait(false))

@@ -1,4 +1,7 @@
 namespace Sluice.Consuming.Groups;
 
 /// <summary>The topics that a member of a group wants: names, or a regular expression.</summary>
-internal sealed record GroupSubscription(IReadOnlyList<string> Topics, string? Pattern = null);
+internal sealed record GroupSubscription(IReadOnlyList<string> Topics, string? Pattern = null)
+{
+    public bool IsEmpty => Pattern is null && Topics.Count == 0;
+}

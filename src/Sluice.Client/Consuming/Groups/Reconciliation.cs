@@ -9,7 +9,7 @@ internal sealed class Reconciliation(PartitionHandover partitions, Action hasCha
     private CancellationTokenSource _removal = new();
     private Task _running = Task.CompletedTask;
     private volatile IReadOnlyDictionary<TopicPartition, Uuid> _owned = MemberFacts.NoPartitions;
-    private bool _isOwed; // an answer to the last target of the coordinator
+    private bool _isOwed; // the coordinator waits for an acknowledgement of its last target
 
     /// <summary>The partitions that the consumer has or is about to take, each with the id of its topic.</summary>
     public IReadOnlyDictionary<TopicPartition, Uuid> Owned => _owned;
@@ -26,7 +26,7 @@ internal sealed class Reconciliation(PartitionHandover partitions, Action hasCha
         if (!_running.IsCompleted) return;
         Task last = _running;
         _running = Task.CompletedTask;
-        await last.ConfigureAwait(false); // throws what the application's callbacks have thrown
+        await last.ConfigureAwait(false); // failures of callbacks don't arrive here, but end the application's loop
         // A topic that was deleted and created again has the same name and another id.
         List<TopicPartition> revoked = [.. _owned.Except(target).Select(static one => one.Key).Order()];
         List<TopicPartition> added = [.. target.Except(_owned).Select(static one => one.Key).Order()];

@@ -5,10 +5,10 @@ namespace Sluice.Tests.Client.Configuration;
 public sealed class ConsumerConfigTests
 {
     [Theory]
-    [InlineData("heartbeat.interval.ms=45000", "SLU6201", ConfigSeverity.Error)]
-    [InlineData("heartbeat.interval.ms=15001", "SLU6201", ConfigSeverity.Warning)]
-    [InlineData("heartbeat.interval.ms=15000", null, null)]
-    [InlineData("session.timeout.ms=1800001\nmax.poll.interval.ms=1800001", "SLU6202", ConfigSeverity.Warning)]
+    [InlineData("group.protocol=classic\nheartbeat.interval.ms=45000", "SLU6201", ConfigSeverity.Error)]
+    [InlineData("group.protocol=classic\nheartbeat.interval.ms=15001", "SLU6201", ConfigSeverity.Warning)]
+    [InlineData("group.protocol=classic\nheartbeat.interval.ms=15000", null, null)]
+    [InlineData("group.protocol=classic\nsession.timeout.ms=1800001\nmax.poll.interval.ms=1800001", "SLU6202", ConfigSeverity.Warning)]
     [InlineData("group.protocol=consumer\nsession.timeout.ms=10000", "SLU6203", ConfigSeverity.Warning)]
     [InlineData("group.protocol=CONSUMER\npartition.assignment.strategy=range", "SLU6204", ConfigSeverity.Warning)]
     [InlineData("group.protocol=classic\ngroup.remote.assignor=uniform", "SLU6205", ConfigSeverity.Warning)]
@@ -16,7 +16,7 @@ public sealed class ConsumerConfigTests
     [InlineData("fetch.max.bytes=1000", null, null)]
     [InlineData("fetch.max.bytes=1000\nmax.partition.fetch.bytes=1001", "SLU6207", ConfigSeverity.Warning)]
     [InlineData("fetch.max.bytes=268435456", "SLU6210", ConfigSeverity.Warning)]
-    [InlineData("fetch.max.wait.ms=30000", "SLU6208", ConfigSeverity.Error)]
+    [InlineData("session.timeout.ms=10000", "SLU6203", ConfigSeverity.Warning)]
     [InlineData("enable.auto.commit=true", "SLU6209", ConfigSeverity.Warning)]
     [InlineData("enable.auto.commit=true\ngroup.id=g", null, null)]
     [InlineData("enable.auto.offset.store=false", "SLU6003", ConfigSeverity.Error)]

@@ -173,6 +173,18 @@ public sealed class AssignmentTests
     }
 
     [Fact]
+    public void Metadata_with_another_topic_id_is_not_believed_while_the_leader_serves_the_known_one()
+    {
+        Start(5);
+        _assignment.Plan(View(new Uuid(1, 1)), TimeSpan.Zero);
+        (Partition.IsTopicConfirmed, Partition.ServedUnder) = (true, new PartitionView(Follower, 9));
+        PlannedFetch fetch = Assert.Single(_assignment.Plan(View(new Uuid(2, 2)), TimeSpan.Zero).Fetches[Follower]);
+        Assert.Equal((new Uuid(1, 1), 5, 9), (fetch.TopicId, fetch.Offset, fetch.LeaderEpoch));
+        Partition.ForgetSource();
+        Assert.Equal([Partition], _assignment.Plan(View(new Uuid(2, 2)), TimeSpan.Zero).Committed);
+    }
+
+    [Fact]
     public void A_topic_that_cannot_be_used_is_told_to_the_application()
     {
         Start(0);

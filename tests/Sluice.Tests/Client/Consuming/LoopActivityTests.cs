@@ -13,7 +13,7 @@ public sealed class LoopActivityTests
     [Fact]
     public void An_application_that_got_a_record_after_a_long_wait_was_not_idle()
     {
-        _activity.Count();
+        _activity.OnPoll();
         Assert.Equal(Early, _activity.FindLast(Early));
         _activity.IsWaiting = true;
         Assert.Equal(TimeSpan.MaxValue, _activity.FindLast(Late));
@@ -24,7 +24,7 @@ public sealed class LoopActivityTests
     [Fact]
     public void An_application_that_is_busy_has_asked_for_its_last_record_at_the_first_look()
     {
-        _activity.Count();
+        _activity.OnPoll();
         _activity.FindLast(Early);
         Assert.Equal(Early, _activity.FindLast(Late));
     }

@@ -181,13 +181,13 @@ public sealed class PartitionQueueTests
     {
         ProducerBatch sent = TakeBatch("a");
         var late = new List<ProducerBatch>();
-        _queue.FindLate(Limit - TimeSpan.FromMilliseconds(1), late);
+        _queue.MarkLate(Limit - TimeSpan.FromMilliseconds(1), late);
         Assert.Empty(late);
-        _queue.FindLate(Limit, late);
+        _queue.MarkLate(Limit, late);
         Assert.Same(sent, Assert.Single(late));
         Assert.Equal(1, sent.Report(-1, -1, PersistenceStatus.PossiblyPersisted, null, NullLogger.Instance));
         late.Clear();
-        _queue.FindLate(Limit, late);
+        _queue.MarkLate(Limit, late);
         Assert.Empty(late);
         Assert.Equal(0, sent.Report(7, -1, PersistenceStatus.Persisted, null, NullLogger.Instance));
     }

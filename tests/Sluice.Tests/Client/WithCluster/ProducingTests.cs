@@ -89,7 +89,6 @@ public sealed class ProducingTests : ClusterTest
         FaultGate gate = await FillAsync(producer);
         var record = new ProducerRecord<string, string>(Topic, null, "waits") { Headers = new Headers().Add("own", "header") };
         ValueTask<DeliveryResult> waiting = producer.ProduceAsync(record, Token);
-        await GroupFixture.UntilAsync(() => serializer.Calls > 2);
         gate.Release();
         await waiting;
         Headers headers = (await Cluster.Topic(Topic).ReadAsync<string>(Token))[1].Headers;
@@ -122,15 +121,7 @@ public sealed class ProducingTests : ClusterTest
 
     private sealed class LabelingSerializer : ISerializer<string>
     {
-        private int _calls;
-
-        public int Calls => Volatile.Read(ref _calls);
-
-        public void Serialize(string data, IBufferWriter<byte> writer, SerializationContext context)
-        {
-            Interlocked.Increment(ref _calls);
-            context.Headers?.Add("label", data);
-        }
+        public void Serialize(string data, IBufferWriter<byte> writer, SerializationContext context) => context.Headers?.Add("label", data);
     }
 
     [Fact]

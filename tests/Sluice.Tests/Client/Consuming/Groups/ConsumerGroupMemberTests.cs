@@ -17,12 +17,12 @@ public sealed class ConsumerGroupMemberTests
     [Fact]
     public void The_first_heartbeat_has_everything_and_the_next_ones_only_changes()
     {
-        ConsumerGroupHeartbeatRequest first = _member.Tell(Facts);
+        ConsumerGroupHeartbeatRequest first = _member.CreateHeartbeat(Facts);
         Assert.Equal(("m", 0, "r", 9000), (first.MemberId, first.MemberEpoch, first.RackId, first.RebalanceTimeoutMs));
         Assert.Empty(first.TopicPartitions!);
         Assert.Equal(["t"], first.SubscribedTopicNames);
-        _member.Accept(Facts, 2);
-        ConsumerGroupHeartbeatRequest second = _member.Tell(Facts);
+        _member.OnAccepted(Facts, 2);
+        ConsumerGroupHeartbeatRequest second = _member.CreateHeartbeat(Facts);
         Assert.Equal((2, null, -1), (second.MemberEpoch, second.RackId, second.RebalanceTimeoutMs));
         Assert.Null(second.TopicPartitions);
         Assert.Null(second.SubscribedTopicNames);
@@ -31,49 +31,49 @@ public sealed class ConsumerGroupMemberTests
     [Fact]
     public void A_new_partition_is_told_once()
     {
-        _member.Accept(Facts, 2);
-        ConsumerGroupHeartbeatRequestTopicPartitions told = Assert.Single(_member.Tell(WithPartition).TopicPartitions!);
+        _member.OnAccepted(Facts, 2);
+        ConsumerGroupHeartbeatRequestTopicPartitions told = Assert.Single(_member.CreateHeartbeat(WithPartition).TopicPartitions!);
         Assert.Equal((Topic, 3), (told.TopicId, Assert.Single(told.Partitions)));
-        _member.Accept(WithPartition, 2);
-        Assert.Null(_member.Tell(WithPartition).TopicPartitions);
-        Assert.Empty(_member.Tell(Facts).TopicPartitions!);
+        _member.OnAccepted(WithPartition, 2);
+        Assert.Null(_member.CreateHeartbeat(WithPartition).TopicPartitions);
+        Assert.Empty(_member.CreateHeartbeat(Facts).TopicPartitions!);
     }
 
     /// <summary>The coordinator can wait for a partition that it has taken back before the member had it.</summary>
     [Fact]
     public void After_a_new_assignment_even_the_same_partitions_are_told_again()
     {
-        _member.Accept(Facts, 2);
-        _member.Accept(WithPartition, 2);
-        Assert.Single(_member.Tell(WithPartition with { Owned = WithPartition.Owned.ToDictionary() }).TopicPartitions!);
+        _member.OnAccepted(Facts, 2);
+        _member.OnAccepted(WithPartition, 2);
+        Assert.Single(_member.CreateHeartbeat(WithPartition with { Owned = WithPartition.Owned.ToDictionary() }).TopicPartitions!);
     }
 
     [Fact]
     public void After_a_lost_response_everything_is_told_again()
     {
-        _member.Accept(WithPartition, 2);
-        _member.Repeat();
-        ConsumerGroupHeartbeatRequest next = _member.Tell(WithPartition);
+        _member.OnAccepted(WithPartition, 2);
+        _member.OnSending();
+        ConsumerGroupHeartbeatRequest next = _member.CreateHeartbeat(WithPartition);
         Assert.Equal((2, "r", 9000, 1), (next.MemberEpoch, next.RackId, next.RebalanceTimeoutMs, next.TopicPartitions?.Count));
     }
 
     [Fact]
     public void A_member_that_joins_again_has_no_partitions()
     {
-        _member.Accept(WithPartition, 2);
+        _member.OnAccepted(WithPartition, 2);
         _member.Reset();
-        ConsumerGroupHeartbeatRequest next = _member.Tell(WithPartition);
+        ConsumerGroupHeartbeatRequest next = _member.CreateHeartbeat(WithPartition);
         Assert.Equal((0, 0), (next.MemberEpoch, next.TopicPartitions?.Count));
     }
 
     [Fact]
     public void A_pattern_is_taken_back_even_if_a_response_was_lost()
     {
-        Assert.Null(_member.Tell(Facts).SubscribedTopicRegex);
-        _member.Accept(Facts, 2);
-        Assert.Equal("t.*", _member.Tell(Facts with { Topics = [], Pattern = "t.*" }).SubscribedTopicRegex);
-        _member.Repeat();
-        Assert.Equal("", _member.Tell(Facts).SubscribedTopicRegex);
+        Assert.Null(_member.CreateHeartbeat(Facts).SubscribedTopicRegex);
+        _member.OnAccepted(Facts, 2);
+        Assert.Equal("t.*", _member.CreateHeartbeat(Facts with { Topics = [], Pattern = "t.*" }).SubscribedTopicRegex);
+        _member.OnSending();
+        Assert.Equal("", _member.CreateHeartbeat(Facts).SubscribedTopicRegex);
     }
 
     [Fact]

@@ -7,7 +7,7 @@ namespace Sluice.Requests;
 /// Remembers what the registry answered. While a question is under way, everybody waits for the same answer. Failures aren't remembered.
 /// </summary>
 /// <param name="ask">Asks the registry. It has its own time limit, because somebody else may still wait when one caller gives up.</param>
-internal sealed class AnswerCache<TKey, TValue>(Func<TKey, Task<TValue>> ask)
+internal sealed class ResponseCache<TKey, TValue>(Func<TKey, Task<TValue>> ask)
     where TKey : notnull
 {
     private readonly ConcurrentDictionary<TKey, Lazy<Task<TValue>>> _answers = new();

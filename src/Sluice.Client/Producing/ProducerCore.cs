@@ -1,0 +1,203 @@
+using Sluice.Configuration;
+using Sluice.Connections;
+using Sluice.Metadata;
+
+namespace Sluice.Producing;
+
+/// <summary>
+/// The part of a producer that doesn't depend on the types of its records. It chooses partitions and puts serialized records into batches,
+/// in the order of the calls. The <see cref="Sender"/> does the rest.
+/// </summary>
+internal sealed class ProducerCore : IOpenClient
+{
+    /// <summary>With a shorter time, a small <c>metadata.max.age.ms</c> would make each record wait for metadata.</summary>
+    private static readonly TimeSpan ShortestIdleTime = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan LongestRefresh = TimeSpan.FromSeconds(1);
+
+    private readonly ProducerSettings _settings;
+    private readonly ClusterMetadata _metadata;
+    private readonly PartitionerDelegate? _partitioner;
+    private readonly RecordAccumulator _records;
+    private readonly WaitingRecords _waiting = new();
+    private readonly UnobservedFailures _unobserved = new();
+    private readonly Sender _sender;
+    private readonly TimeSpan _idleTime;
+    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _isDisposed;
+
+    public ProducerCore(ProducerSettings settings, ClientRuntime runtime, ClusterMetadata metadata, PartitionerDelegate? partitioner)
+    {
+        _settings = settings;
+        Runtime = runtime with { Settings = settings };
+        _metadata = metadata;
+        _partitioner = partitioner;
+        _idleTime = Durations.Max(settings.MetadataMaxAge, ShortestIdleTime);
+        _records = new RecordAccumulator(settings, Runtime);
+        _sender = new Sender(settings, Runtime, metadata, _records, _unobserved);
+        Runtime.Telemetry.Add(_records.Memory, settings.ClientId);
+    }
+
+    public ClientRuntime Runtime { get; }
+
+    public Task Closed => _closed.Task;
+
+    public ProducerStatus Status => new(_records.Memory.Used, _settings.BufferMemory, _unobserved.Count);
+
+    public IReadOnlyDictionary<string, double> GetMetrics() => _sender.Metrics.Read(_records.Memory);
+
+    /// <summary>Appends a record, unless it has to wait for its topic, for memory, or for earlier records.</summary>
+    public bool TryAppend(in RecordTarget target, in EncodedRecord record, long timestampMs)
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, typeof(IProducer<,>));
+        TimeSpan now = Runtime.Uptime;
+        return !_waiting.Has(target.Topic) && Find(in target) is { } topic && !IsIdle(topic, now)
+            && TryAppend(topic, in target, in record, timestampMs, now);
+    }
+
+    /// <summary>Appends a record for a caller that never waits. So it uses what the client knows of the topic, however old.</summary>
+    public bool TryAppendWithKnownMetadata(in RecordTarget target, in EncodedRecord record, long timestampMs)
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, typeof(IProducer<,>));
+        return !_waiting.Has(target.Topic) && (_records.Find(target.Topic) ?? AddKnownTopic(target.Topic)) is { } topic
+            && TryAppend(topic, in target, in record, timestampMs, Runtime.Uptime);
+    }
+
+    /// <summary>Appends a record when its topic is known, the earlier records were appended, and there is room in the buffer.</summary>
+    /// <param name="target">Where the record goes.</param>
+    /// <param name="serialize">Returns the record, or throws a <see cref="NotReadyException"/>. Then it is called again.</param>
+    /// <param name="cancellationToken">Withdraws the record.</param>
+    public Task AppendLaterAsync(RecordTarget target, Func<RecordCopy> serialize, CancellationToken cancellationToken)
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, typeof(IProducer<,>));
+        return _waiting.RunAsync(target.Topic, earlier => AppendAfterAsync(earlier, target, serialize, cancellationToken));
+    }
+
+    public async Task FlushAsync(CancellationToken cancellationToken)
+    {
+        // The first record of a topic is not in a batch before the topic is known.
+        await _waiting.WhenAppendedAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _sender.FlushAsync(cancellationToken).ConfigureAwait(false);
+        _unobserved.ThrowIfAny();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, true)) return;
+        try
+        {
+            Runtime.Telemetry.Remove(_records.Memory);
+            // They have no more time than that, but a serializer that isn't ready can take longer.
+            await _waiting.WhenAppendedAsync().WaitAsync(_settings.MaxBlock, Runtime.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _records.Memory.Close(); // what a thread is just adding is either flushed too, or refused
+            await _sender.DisposeAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            _closed.SetResult();
+        }
+        _unobserved.ThrowIfAny();
+    }
+
+    /// <summary>Returns null also if the partition is unknown, because it may just have been added.</summary>
+    private TopicQueues? Find(in RecordTarget target) =>
+        _records.Find(target.Topic) is { } topic && !(target.Partition >= topic.Count) ? topic : null;
+
+    /// <summary>Nobody refreshes the metadata of an idle topic, so it may have other partitions by now.</summary>
+    private bool IsIdle(TopicQueues topic, TimeSpan now) => now - topic.LastUse > _idleTime;
+
+    /// <summary>Asks for an idle topic. It waits only briefly, because a silent broker must not hold up records for the others.</summary>
+    private async Task RefreshAsync(TopicQueues topic, CancellationToken cancellationToken)
+    {
+        string name = topic.Topic.Name;
+        await _metadata.RefreshAsync(name).WaitAsync(Durations.Min(_settings.MaxBlock, LongestRefresh), Runtime.Time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_metadata.View.Topics.GetValueOrDefault(name) is { Error: ErrorCode.None } current) topic.Update(current);
+        topic.LastUse = Runtime.Uptime;
+    }
+
+    private TopicQueues? AddKnownTopic(string name)
+    {
+        TopicName.ThrowIfUnusable(name);
+        TopicView? known = _metadata.View.Topics.GetValueOrDefault(name);
+        _metadata.RefreshInBackground(name);
+        if (known is null || known.Error.IsRetriable()) return null;
+        return known.Error == ErrorCode.None ? _records.Add(known) : throw ClientErrors.UnusableTopic(name, known.Error);
+    }
+
+    private async Task AppendAfterAsync(Task earlier, RecordTarget target, Func<RecordCopy> serialize, CancellationToken cancellationToken)
+    {
+        TimeSpan start = Runtime.Uptime;
+        TopicQueues topic = Find(in target) ?? _records.Add(await _metadata.FindTopicAsync(
+            target.Topic, _settings.MaxBlock, mayBeOld: known => (target.Partition ?? 0) < known.Partitions.Count, cancellationToken)
+            .ConfigureAwait(false));
+        if (IsIdle(topic, start)) await RefreshAsync(topic, cancellationToken).ConfigureAwait(false);
+        await earlier.WaitAsync(cancellationToken).ConfigureAwait(false);
+        RecordCopy record = await SerializeWhenReadyAsync(serialize, start, cancellationToken).ConfigureAwait(false);
+        if (!TryAppendCopy(hasWaited: false))
+            await WaitForRoomAsync(target.Topic, () => TryAppendCopy(hasWaited: true), start, cancellationToken).ConfigureAwait(false);
+
+        bool TryAppendCopy(bool hasWaited)
+        {
+            ObjectDisposedException.ThrowIf(_records.Memory.IsClosed, typeof(IProducer<,>));
+            return TryAppend(topic, in target, record.Encode(hasWaited), record.TimestampMs, Runtime.Uptime);
+        }
+    }
+
+    private async ValueTask<RecordCopy> SerializeWhenReadyAsync(
+        Func<RecordCopy> serialize, TimeSpan start, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return serialize();
+            }
+            catch (NotReadyException missing) when (Runtime.Uptime - start < _settings.MaxBlock)
+            {
+                await missing.PrepareAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task WaitForRoomAsync(string topic, Func<bool> tryAgain, TimeSpan start, CancellationToken cancellationToken)
+    {
+        TimeSpan left = _settings.MaxBlock - (Runtime.Uptime - start);
+        using var limit = new CancellationTokenSource(Durations.Max(left, TimeSpan.Zero), Runtime.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            Task room = _records.Memory.WaitAsync(tryAgain, either.Token);
+            _records.Signal.Set(); // batches are sent before they are full while somebody waits
+            await room.ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw ProduceErrors.BufferFull(topic, _settings.BufferMemory, Runtime.Uptime - start);
+        }
+    }
+
+    private bool TryAppend(TopicQueues topic, in RecordTarget target, in EncodedRecord record, long timestampMs, TimeSpan now)
+    {
+        if (record.MaxSize > _settings.MaxRequestSize) throw ProduceErrors.TooLarge(target.Topic, record.MaxSize, _settings.MaxRequestSize);
+        int partition = ChoosePartition(topic, target.Partition, record.Key, record.KeyIsNull);
+        return _records.TryAppend(topic, partition, in record, timestampMs, now, target.OnDelivery, target.State);
+    }
+
+    private int ChoosePartition(TopicQueues topic, int? wanted, ReadOnlySpan<byte> key, bool keyIsNull)
+    {
+        int count = topic.Count;
+        int partition = wanted ?? _partitioner?.Invoke(topic.Topic.Name, count, key, keyIsNull) ?? -1;
+        if (partition >= count || partition < -1 || wanted < 0)
+        {
+            // The partition may just have been added. The sender learns of it for a later call.
+            _metadata.RefreshInBackground(topic.Topic.Name);
+            _records.Signal.Set();
+            throw ProduceErrors.UnknownPartition(topic.Topic.Name, partition, count);
+        }
+        return partition >= 0 || keyIsNull ? partition : KeyPartition.Find(_settings.Partitioner, key, count);
+    }
+}
