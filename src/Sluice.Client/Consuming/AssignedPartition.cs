@@ -129,8 +129,11 @@ internal sealed class AssignedPartition
     /// <summary>The offset behind the last record that the consumer may read, at the last response; −1 before the first one.</summary>
     public long ReadableEnd { get; set; } = -1;
 
-    /// <summary>The offset that was last committed, or −1 if the next commit has to include this partition anyway.</summary>
-    public long Committed { get; set; } = -1;
+    /// <summary>What was last committed, or null.</summary>
+    public TopicPartitionOffset? Committed { get; set; }
+
+    /// <summary>The next commit includes this partition, even if its position is that of <see cref="Committed"/>.</summary>
+    public bool NeedsCommit { get; set; }
 
     /// <summary>The application has got everything that was fetched, and is done with it.</summary>
     public bool IsDone => FetchedCount == 0 && Processed >= Position;
@@ -172,6 +175,7 @@ internal sealed class AssignedPartition
         IsHeld = IsHeld,
         IsPaused = IsPaused,
         Committed = Committed,
+        NeedsCommit = NeedsCommit,
         LogStartOffset = LogStartOffset,
         ReadableEnd = ReadableEnd,
         TopicId = offset.IsSpecial ? Uuid.Zero : TopicId,

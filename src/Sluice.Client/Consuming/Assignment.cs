@@ -18,7 +18,7 @@ internal sealed class Assignment(long maxFetchedBytes)
     private readonly Queue<(KafkaException Reason, AssignedPartition? Partition)> _failures = new();
     private long _arrivals;
     private bool _isFetcherWaiting; // until the application has read more
-    private bool _isCollecting;
+    private bool _isAhead;
     private volatile int _version;
     private volatile bool _isLeaving;
 
@@ -115,12 +115,12 @@ internal sealed class Assignment(long maxFetchedBytes)
 
     /// <summary>Returns the positions behind the last records that the application has got, if they aren't committed yet.</summary>
     public List<TopicPartitionOffset> FindPositions() =>
-        FindUncommitted(partition => _isLeaving || _isCollecting ? partition.Processed : partition.Position);
+        FindUncommitted(partition => _isLeaving || _isAhead ? partition.Processed : partition.Position);
 
-    /// <summary>While the loop collects a batch, the positions include records that the application hasn't got yet.</summary>
-    public void SetCollecting(bool isCollecting)
+    /// <summary>Says whether the positions can include records that the application hasn't got, as while a batch is collected.</summary>
+    public void SetAhead(bool isAhead)
     {
-        lock (_lock) _isCollecting = isCollecting;
+        lock (_lock) _isAhead = isAhead;
     }
 
     /// <summary>Positions were committed. So the application is done with the records before them, also with the current one.</summary>
@@ -131,19 +131,19 @@ internal sealed class Assignment(long maxFetchedBytes)
             foreach (TopicPartitionOffset position in positions)
             {
                 if (!_partitions.TryGetValue(position.TopicPartition, out AssignedPartition? partition)) continue;
-                partition.Committed = position.Offset;
+                (partition.Committed, partition.NeedsCommit) = (position, false);
                 partition.IsTopicConfirmed |= !partition.TopicId.IsZero;
                 partition.MarkProcessed(position.Offset);
             }
         }
     }
 
-    /// <summary>Lets the next commit include the positions that haven't changed.</summary>
-    public void ForgetCommitted()
+    /// <summary>Lets commits include these partitions until one succeeds, even if their positions haven't changed.</summary>
+    public void RequireCommit(IEnumerable<TopicPartition> ids)
     {
         lock (_lock)
         {
-            foreach (AssignedPartition partition in _partitions.Values) partition.Committed = -1;
+            foreach (TopicPartition id in ids) _partitions.GetValueOrDefault(id)?.NeedsCommit = true;
         }
     }
 
@@ -285,9 +285,11 @@ internal sealed class Assignment(long maxFetchedBytes)
             foreach (AssignedPartition partition in _partitions.Values)
             {
                 long offset = find(partition);
-                if (offset < 0 || offset == partition.Committed) continue;
+                bool isUnchanged = partition.Committed?.Offset.Value == offset;
+                if (offset < 0 || (isUnchanged && !partition.NeedsCommit)) continue;
                 int epoch = offset == partition.Position ? partition.PositionEpoch : -1;
-                positions.Add(new TopicPartitionOffset(partition.Id.Topic, partition.Id.Partition, offset, epoch));
+                string? metadata = isUnchanged ? partition.Committed?.Metadata : null;
+                positions.Add(new TopicPartitionOffset(partition.Id.Topic, partition.Id.Partition, offset, epoch, metadata));
             }
             return positions;
         }

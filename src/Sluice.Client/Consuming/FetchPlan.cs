@@ -27,7 +27,7 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
     /// <summary>What the application must know about topics that it can't read.</summary>
     public List<KafkaException> Failures { get; } = [];
 
-    /// <summary>A leader is unknown.</summary>
+    /// <summary>A leader is unknown, or the metadata is doubted.</summary>
     public bool NeedsMetadata { get; private set; }
 
     /// <summary>Something is left out until the application has read what was fetched.</summary>
@@ -81,6 +81,7 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
             else WaitsForApplication = true;
             return;
         }
+        NeedsMetadata |= !partition.IsPaused && ContradictsView(partition);
         if (partition.SoughtTimestamp is not null) Add(Positions, leader.LeaderId, partition);
         else if (!partition.IsPaused) AddFetch(partition, leader);
     }
@@ -115,7 +116,7 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
     private void CorrectTopicId(AssignedPartition partition)
     {
         partition.TopicId = view.Topics[partition.Id.Topic].Id;
-        partition.Committed = -1;
+        partition.Committed = null;
         partition.Restart();
         Add(partition);
     }
@@ -124,7 +125,7 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
     {
         partition.TopicId = Uuid.Zero;
         partition.ServedUnder = null;
-        partition.Committed = -1;
+        partition.Committed = null;
         partition.Start(Offset.Stored);
         partition.IsOfNewTopic = true;
         Committed.Add(partition);

@@ -150,7 +150,7 @@ internal sealed class Fetcher : IAsyncDisposable
                 if (!partition.IsOfNewTopic && committed.TryGetValue(partition.Id, out TopicPartitionOffset position))
                 {
                     partition.Start(position.Offset, position.LeaderEpoch);
-                    partition.Committed = position.Offset;
+                    partition.Committed = position;
                 }
                 else if (reset is null) Fail(partition, ConsumeErrors.NoOffset(partition.Id));
                 else partition.StartAtTimestamp(partition.IsOfNewTopic ? OffsetReset.Beginning : reset.Value);

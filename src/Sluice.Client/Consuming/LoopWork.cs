@@ -36,13 +36,16 @@ internal sealed class LoopWork(Assignment assignment)
         Activity.IsWaiting = true;
     }
 
-    /// <summary>Does something now, or as soon as the loop has stopped looking for a record.</summary>
+    /// <summary>
+    /// Does something now, or as soon as the loop has stopped looking for a record. Then nobody gets that record, so it is not committed.
+    /// </summary>
     public void RunAfterStep(Action action)
     {
         lock (_lock)
         {
             if (_isInLoop)
             {
+                assignment.SetAhead(true);
                 _afterStep = action;
                 return;
             }

@@ -55,7 +55,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         Begin();
         try
         {
-            assignment.SetCollecting(true);
+            assignment.SetAhead(true);
             await WaitForNextAsync(default, cancellationToken).ConfigureAwait(false);
             var batch = new List<ConsumeResult<TKey, TValue>> { Current };
             TopicPartition first = Current.TopicPartition;
@@ -79,7 +79,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         }
         finally
         {
-            assignment.SetCollecting(false);
+            assignment.SetAhead(false);
             work.Leave();
         }
     }
@@ -102,6 +102,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         _inHand.Clear();
         _isInHand = false;
         _isAbandoned = false;
+        assignment.SetAhead(false);
     }
 
     private async ValueTask<bool> WaitForNextAsync(CancellationToken limit, CancellationToken cancellationToken)

@@ -110,11 +110,26 @@ internal sealed class ProducerCore : IOpenClient
     /// <summary>Asks for an idle topic. It waits only briefly, because a silent broker must not hold up records for the others.</summary>
     private async Task RefreshAsync(TopicQueues topic, CancellationToken cancellationToken)
     {
-        string name = topic.Topic.Name;
-        await _metadata.RefreshAsync(name).WaitAsync(Durations.Min(_settings.MaxBlock, LongestRefresh), Runtime.Time, cancellationToken)
+        TimeSpan limit = Durations.Min(_settings.MaxBlock, LongestRefresh);
+        await _metadata.RefreshAsync(topic.Topic.Name).WaitAsync(limit, Runtime.Time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
-        if (_metadata.View.Topics.GetValueOrDefault(name) is { Error: ErrorCode.None } current) topic.Update(current);
+        Update(topic);
+    }
+
+    private async Task<TopicQueues> AddTopicAsync(RecordTarget target, CancellationToken cancellationToken)
+    {
+        TopicView found = await _metadata.FindTopicAsync(
+            target.Topic, _settings.MaxBlock, mayBeOld: known => (target.Partition ?? 0) < known.Partitions.Count, cancellationToken)
+            .ConfigureAwait(false);
+        TopicQueues topic = _records.Add(found);
+        if (topic.Topic.Id != found.Id) Update(topic); // it was deleted and created again
+        return topic;
+    }
+
+    private void Update(TopicQueues topic)
+    {
+        if (_metadata.View.Topics.GetValueOrDefault(topic.Topic.Name) is { Error: ErrorCode.None } current) topic.Update(current);
         topic.LastUse = Runtime.Uptime;
     }
 
@@ -130,9 +145,7 @@ internal sealed class ProducerCore : IOpenClient
     private async Task AppendAfterAsync(Task earlier, RecordTarget target, Func<RecordCopy> serialize, CancellationToken cancellationToken)
     {
         TimeSpan start = Runtime.Uptime;
-        TopicQueues topic = Find(in target) ?? _records.Add(await _metadata.FindTopicAsync(
-            target.Topic, _settings.MaxBlock, mayBeOld: known => (target.Partition ?? 0) < known.Partitions.Count, cancellationToken)
-            .ConfigureAwait(false));
+        TopicQueues topic = Find(in target) ?? await AddTopicAsync(target, cancellationToken).ConfigureAwait(false);
         if (IsIdle(topic, start)) await RefreshAsync(topic, cancellationToken).ConfigureAwait(false);
         await earlier.WaitAsync(cancellationToken).ConfigureAwait(false);
         RecordCopy record = await SerializeWhenReadyAsync(serialize, start, cancellationToken).ConfigureAwait(false);

@@ -178,7 +178,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
             if (_runtime.Uptime - _lastRenewal < RenewalInterval) return;
             _lastRenewal = _runtime.Uptime;
         }
-        _assignment.ForgetCommitted();
+        _assignment.RequireCommit(_assignment.Ids);
     }
 
     private async Task EndAsync(IGroupMembership membership)
@@ -198,6 +198,13 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         IGroupMembership? membership;
         lock (_lock) (membership, _membership, _leaving) = (_membership, null, null);
         return membership?.DisposeAsync() ?? default;
+    }
+
+    /// <summary>Until a commit succeeds, it is unknown what the group has. The application could seek back to the old offset.</summary>
+    private IReadOnlyCollection<TopicPartitionOffset> OnCommitting(IReadOnlyCollection<TopicPartitionOffset> positions)
+    {
+        _assignment.RequireCommit(positions.Select(static one => one.TopicPartition));
+        return positions;
     }
 
     private async Task CommitAutomaticallyAsync(Func<CancellationToken, Task> commit, CancellationToken cancellationToken)
@@ -223,7 +230,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         try
         {
             TimeSpan start = _runtime.Uptime;
-            await _offsets.CommitAsync(() => Member, find, OnCommitted, cancellationToken).ConfigureAwait(false);
+            await _offsets.CommitAsync(() => Member, () => OnCommitting(find()), OnCommitted, cancellationToken).ConfigureAwait(false);
 
             void OnCommitted(IReadOnlyCollection<TopicPartitionOffset> committed)
             {
@@ -231,12 +238,9 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
                 _assignment.OnCommitted(committed);
             }
         }
-        catch (Exception failure)
+        catch (OperationCanceledException end) when (!cancellationToken.IsCancellationRequested)
         {
-            // Some offsets may have been committed. The application could seek back to the old ones, which must then be sent again.
-            _assignment.ForgetCommitted();
-            if (failure is OperationCanceledException end && !cancellationToken.IsCancellationRequested) throw Closed(end);
-            throw;
+            throw Closed(end);
         }
     }
 

@@ -37,6 +37,16 @@ public sealed class ChangeTests : ClusterTest
     }
 
     [Fact]
+    public async Task A_producer_finds_a_partition_of_a_topic_that_was_created_again()
+    {
+        await using IProducer<string, string> producer = Kafka.CreateProducer<string, string>();
+        await producer.ProduceAsync(Topic, null, "a", cancellationToken: Token);
+        await Kafka.Admin.DeleteTopicAsync(Topic, Token);
+        await Kafka.Admin.CreateTopicAsync(Topic, 4, cancellationToken: Token);
+        Assert.Equal(3, (await producer.ProduceAsync(new(Topic, null, "b") { Partition = 3 }, Token)).Partition);
+    }
+
+    [Fact]
     public async Task Another_assignment_keeps_the_position_of_a_partition_that_stays_and_commits_one_that_goes()
     {
         await WriteAsync("a", "b", "c");

@@ -10,7 +10,7 @@ public sealed class HangingTests : ClusterTest
     [Fact]
     public async Task A_loop_that_is_left_while_it_waits_keeps_others_out_and_loses_no_record()
     {
-        await using IConsumer<string, string> consumer = Kafka.CreateConsumer<string, string>();
+        await using IConsumer<string, string> consumer = Kafka.CreateConsumer<string, string>(new() { GroupId = "g" });
         consumer.Assign(new TopicPartitionOffset(Topic, 0, Offset.Beginning));
         await using var records = consumer.ConsumeAsync(Token).GetAsyncEnumerator(Token);
         ValueTask<bool> next = records.MoveNextAsync();
@@ -18,6 +18,7 @@ public sealed class HangingTests : ClusterTest
         await Assert.ThrowsAsync<InvalidOperationException>(() => consumer.ConsumeOneAsync(TimeSpan.Zero, Token).AsTask());
         await WriteAsync("a");
         await next;
+        await consumer.CommitAsync(Token);
         Assert.Equal("a", await ReadOneAsync(consumer));
     }
 
@@ -64,8 +65,8 @@ public sealed class HangingTests : ClusterTest
         Task closing = consumer.CloseAsync(Token);
         await Cluster.AdvanceAsync(TimeSpan.FromSeconds(61), Token);
         await closing.WaitAsync(Patience, Token);
-        Assert.True(ofCallback.IsCancellationRequested);
         await Assert.ThrowsAsync<ObjectDisposedException>(() => reading);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.Delay(Patience, ofCallback));
     }
 
     [Theory]

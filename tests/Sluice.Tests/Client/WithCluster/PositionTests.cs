@@ -45,12 +45,13 @@ public sealed class PositionTests : ClusterTest
         await using IConsumer<string, string> consumer = Create();
         consumer.Assign(Beginning);
         await ReadOneAsync(consumer);
-        await consumer.CommitAsync(Token);
+        await consumer.CommitAsync([new TopicPartitionOffset(Topic, 0, 1, Metadata: "note")], Token);
         consumer.Pause(Partition);
         int commits = Cluster.Faults.Count(ApiKey.OffsetCommit);
         await Cluster.AdvanceAsync(TimeSpan.FromMinutes(11), Token);
         await consumer.CommitAsync(Token);
         Assert.True(Cluster.Faults.Count(ApiKey.OffsetCommit) > commits);
+        Assert.Equal("note", (await consumer.GetCommittedAsync(null, Token))[Partition].Metadata);
     }
 
     [Fact]
