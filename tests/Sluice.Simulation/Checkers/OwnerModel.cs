@@ -6,6 +6,9 @@ namespace Sluice.Simulation.Checkers;
 /// </summary>
 internal sealed class OwnerModel
 {
+    /// <summary>Stands for a former owner whose commit the coordinator need not refuse. Its offset may replace a newer one.</summary>
+    public const string Unfenced = "unfenced";
+
     private readonly Dictionary<(int Epoch, int Partition), string> _owners = [];
     private readonly Dictionary<int, (int Epoch, string Member)> _newest = [];
     private readonly Dictionary<(int Partition, string Member), long> _committed = []; // since when it was the owner
@@ -41,9 +44,10 @@ internal sealed class OwnerModel
     /// </summary>
     public void CheckCommitted(int partition, string member, long since)
     {
+        if (member == Unfenced) return;
         foreach (((int committed, string other), long newer) in _committed)
         {
-            if (committed != partition || other == member || newer <= since) continue;
+            if (committed != partition || other == member || other == Unfenced || newer <= since) continue;
             throw new ViolationException("former-owner",
                 $"the offset of partition {partition} is that of {member}, its owner since {since}, after one of {other}, since {newer}");
         }

@@ -43,6 +43,8 @@ internal sealed class ClusterConsumerMember(
 
     protected override string Owner => Name;
 
+    protected override bool CanKeepEpoch => true;
+
     private bool IsGivingUp => _owned.Except(_assigned).Any();
 
     public override void BeginLast()

@@ -34,6 +34,12 @@ internal abstract class ClusterMember(ClusterWorld world, string name, string gr
     /// <summary>Who owns partitions. That is the member id, unless the member keeps its partitions when that changes.</summary>
     protected virtual string Owner => MemberId;
 
+    /// <summary>
+    /// True if the member keeps its epoch when it has given up a partition and is told to give up another one. Until it has done that, the
+    /// coordinator accepts its commits for the first one too, although others may own it. Apache Kafka does the same.
+    /// </summary>
+    protected virtual bool CanKeepEpoch => false;
+
     /// <summary>True if the member stays in the group.</summary>
     protected bool IsEnding { get; private set; }
 
@@ -74,8 +80,10 @@ internal abstract class ClusterMember(ClusterWorld world, string name, string gr
         if (!isLate && World.Random.NextInt(3) == 0) _earlier = claim;
         string? owner = owners.OwnerOf(claim.Partition);
         bool isReplaced = claim.Owner == Owner && claim.MemberId != MemberId && Epoch > 0; // it has joined with another id since
+        bool isUnfenced = CanKeepEpoch && claim.Epoch == Epoch && claim.MemberId == MemberId && !Owned.Contains(claim.Partition);
+        string author = isUnfenced ? OwnerModel.Unfenced : claim.Owner;
         var asked = new OffsetCommitRequestTopic { Name = topic };
-        asked.Partitions.Add(new() { PartitionIndex = claim.Partition, CommittedOffset = claim.Since, CommittedMetadata = claim.Owner });
+        asked.Partitions.Add(new() { PartitionIndex = claim.Partition, CommittedOffset = claim.Since, CommittedMetadata = author });
         var request = new OffsetCommitRequest
         {
             GroupId = Group, MemberId = claim.MemberId, GenerationIdOrMemberEpoch = claim.Epoch, Topics = [asked],
@@ -85,8 +93,8 @@ internal abstract class ClusterMember(ClusterWorld world, string name, string gr
             short error = response.Topics[0].Partitions[0].ErrorCode;
             if (isLate ? error != 0 : !Check(error)) return;
             World.Tally.Count(Counter.CommittedOffsets);
-            owners.Committed(claim.Partition, claim.Owner, claim.Since);
-            if (owner == claim.Owner && !isReplaced) return;
+            owners.Committed(claim.Partition, author, claim.Since);
+            if (isUnfenced || (owner == claim.Owner && !isReplaced)) return;
             throw new ViolationException("former-owner",
                 $"{Name} commits an offset for {claim} on {coordinator.Id}, but the partition belonged to {owner} already");
         });
