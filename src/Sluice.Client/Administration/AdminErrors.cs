@@ -113,7 +113,7 @@ internal static class AdminErrors
     private static Error Refused(string action, ErrorCode code, string? message, bool isRetriable)
     {
         string reason = string.IsNullOrEmpty(message) || message == code.Message() ? Explain(code) : message;
-        return new Error(code, "SLU4001", $"Cannot {action}: {reason}{Advice(code)}", isRetriable);
+        return new Error(code, "SLU4001", $"Cannot {action}: {reason}{Advice(code)}", isRetriable) { BrokerMessage = message };
     }
 
     private static string Explain(ErrorCode code) => code switch

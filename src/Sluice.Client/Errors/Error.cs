@@ -6,4 +6,8 @@ namespace Sluice;
 /// <param name="Reason">What happened, to which topic, partition or setting, and what to do.</param>
 /// <param name="IsRetriable">True if the same call may succeed later.</param>
 /// <param name="IsFatal">True if the producer or consumer can't be used any more.</param>
-public sealed record Error(ErrorCode Code, string Id, string Reason, bool IsRetriable = false, bool IsFatal = false);
+public sealed record Error(ErrorCode Code, string Id, string Reason, bool IsRetriable = false, bool IsFatal = false)
+{
+    /// <summary>The broker's own words, if it has refused a call of <see cref="IAdminClient"/> and has said why.</summary>
+    public string? BrokerMessage { get; init; }
+}
