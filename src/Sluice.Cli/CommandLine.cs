@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using Sluice.Base.Transports.Sockets;
 using Sluice.Cli.Commands;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Tools;
 using Sluice.Server.Settings;
 
 namespace Sluice.Cli;
@@ -13,21 +16,26 @@ internal static class CommandLine
 {
     /// <summary>Runs one command. Whatever it throws becomes a message and an exit code.</summary>
     /// <returns>The exit code of the process.</returns>
-    public static int Run(string[] args, Output output)
+    public static int Run(string[] args, Terminal terminal)
     {
+        // This must come before the first socket, even one that only finds a free port. It is not meant for clients.
+        if (args is ["up" or "server" or "kafka-server-start" or "kafka-server-start.sh", ..]) SocketsTransport.CompleteInline();
+        int code = ExitCode.Ok;
         try
         {
-            if (MultiCall.ToolName() is { } tool) return KafkaTools.Run(tool, args, output);
-            if (args.Length > 0 && KafkaTools.IsTool(args[0])) return KafkaTools.Run(args[0], args[1..], output);
-            return ServerCommand.IsPlain(args) ? ServerCommand.Run(args[1], [], null, output) : RunOwn(args, output);
+            code = args.Length > 0 && KafkaTools.IsTool(args[0]) ? KafkaTools.Run(args[0], args[1..], terminal)
+                : ServerCommand.IsPlain(args) ? ServerCommand.Run(args[1], [], null, terminal)
+                : RunOwn(args, terminal);
         }
         catch (Exception e)
         {
-            return output.Fail(ErrorMessage.Of(e));
+            bool isWanted = e is OutputClosedException || (e is OperationCanceledException && terminal.Signal != 0);
+            if (!isWanted) code = terminal.Fail(ErrorMessage.Of(e));
         }
+        return terminal.Signal == 0 ? code : ExitCode.Signalled + terminal.Signal;
     }
 
-    private static int RunOwn(string[] args, Output output)
+    private static int RunOwn(string[] args, Terminal output)
     {
         var root = new RootCommand("Sluice: Kafka's protocol, files and tools on .NET.")
         {
@@ -37,7 +45,7 @@ internal static class CommandLine
             VersionCommand.Create(output),
             CompletionCommand.Create(output),
         };
-        foreach (Command tool in KafkaTools.Commands()) root.Add(tool);
+        foreach (Command tool in KafkaTools.DescribeCommands()) root.Add(tool);
         ParseResult parsed = root.Parse(args);
         if (parsed.Action is ParseErrorAction error)
         {

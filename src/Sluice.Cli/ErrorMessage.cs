@@ -26,7 +26,7 @@ internal static class ErrorMessage
         CheckpointFormatException malformed => $"{e.Message}. {malformed.Advice}",
         ListenException { IsPortTaken: true } => $"{e.Message} Choose another port in listeners.",
         MetadataFaultException or DiskException or ListenException => e.Message,
-        IOException or UnauthorizedAccessException => e.Message,
+        KafkaException or ConfigException or IOException or UnauthorizedAccessException => e.Message,
         _ => $"This is a mistake in Sluice itself. Please report it together with the following lines.\n{e}",
     };
 }

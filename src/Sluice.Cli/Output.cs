@@ -1,7 +1,7 @@
 namespace Sluice.Cli;
 
 /// <summary>Where a command writes: its results to <see cref="Out"/>, everything else to <see cref="Error"/>.</summary>
-internal sealed class Output(TextWriter output, TextWriter error)
+internal class Output(TextWriter output, TextWriter error)
 {
     /// <summary>Standard output.</summary>
     public TextWriter Out { get; } = output;

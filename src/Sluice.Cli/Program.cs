@@ -1,5 +1,5 @@
-using Sluice.Base.Transports.Sockets;
 using Sluice.Cli;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Tools;
 
-SocketsTransport.CompleteInline(); // must come before the first socket, even one that only finds a free port
-return CommandLine.Run(args, new Output(Console.Out, Console.Error));
+return CommandLine.Run(MultiCall.ToolName() is { } tool ? [tool, .. args] : args, Terminal.OfProcess());

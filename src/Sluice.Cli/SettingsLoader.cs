@@ -60,25 +60,9 @@ internal static class SettingsLoader
     private static ServerProperties ReadFile(string path)
     {
         if (path.Length == 0) throw CommandFailedException.Usage("The name of the configuration file is empty.");
-        try
-        {
-            var properties = ServerProperties.FromFile(File.ReadAllBytes(path), path);
-            if (properties.All.Count == 0 || properties.HasKnownSetting) return properties;
-            throw new CommandFailedException($"{path} has none of Kafka's settings. Is it the right file?");
-        }
-        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
-        {
-            throw new CommandFailedException($"Cannot read {path}: no such file.");
-        }
-        catch (UnauthorizedAccessException)
-        {
-            string why = Directory.Exists(path) ? "it is a directory" : "permission denied";
-            throw new CommandFailedException($"Cannot read {path}: {why}.");
-        }
-        catch (IOException e)
-        {
-            throw new CommandFailedException($"Cannot read {path}: {e.Message}");
-        }
+        var properties = ServerProperties.FromFile(InputFile.ReadAllBytes(path), path);
+        if (properties.All.Count == 0 || properties.HasKnownSetting) return properties;
+        throw new CommandFailedException($"{path} has none of Kafka's settings. Is it the right file?");
     }
 
     private static IEnumerable<KeyValuePair<string, string>> Variables()

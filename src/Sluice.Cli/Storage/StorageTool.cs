@@ -1,6 +1,7 @@
-using System.CommandLine;
 using Sluice.Base;
 using Sluice.Cli.Hosting;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Tools.Arguments;
 using Sluice.Metadata.Features;
 using Sluice.Server.Formatting;
 using Sluice.Server.Settings;
@@ -14,96 +15,68 @@ namespace Sluice.Cli.Storage;
 /// </summary>
 internal static class StorageTool
 {
-    private const string Commands = "{info,format,version-mapping,feature-dependencies,random-uuid}";
-    private const string MainUsage = "usage: kafka-storage [-h]\n                     " + Commands + "\n                     ...";
+    private static readonly ToolFlag Config =
+        new("config", "FILE", "The server.properties of the node.") { Letter = 'c', IsRequired = true };
 
-    private static readonly string[] Names = ["info", "format", "version-mapping", "feature-dependencies", "random-uuid"];
-    private static readonly ToolFlag Help = new("help", 'h', false);
-    private static readonly ToolFlag Config = new("config", 'c', true) { IsRequired = true };
+    private static readonly ToolFlag Release =
+        new("release-version", "RELEASE", "A release other than the newest, such as 3.9-IV0.") { Letter = 'r' };
+
+    private static readonly ToolFlag Feature = new("feature", "NAME=LEVEL", "The level of a feature. May be repeated.") { Letter = 'f' };
 
     private static readonly ToolFlag[] FormatFlags =
     [
-        Help,
-        new("cluster-id", 't', true) { IsRequired = true },
+        new("cluster-id", "ID", "The same id for all nodes of the cluster. random-uuid makes one.") { Letter = 't', IsRequired = true },
         Config,
-        new("add-scram", 'S', true),
-        new("ignore-formatted", 'g', false),
-        new("release-version", 'r', true),
-        new("feature", 'f', true),
-        new("standalone", 's', false) { Excludes = ["no-initial-controllers", "initial-controllers"] },
-        new("no-initial-controllers", 'N', false) { Excludes = ["standalone", "initial-controllers"] },
-        new("initial-controllers", 'I', true) { Excludes = ["standalone", "no-initial-controllers"] },
+        Release,
+        Feature,
+        new("standalone", "This controller begins a dynamic quorum alone.") { Letter = 's' },
+        new("no-initial-controllers", "This node joins a dynamic quorum.") { Letter = 'N' },
+        new("initial-controllers", "LIST", "The dynamic quorum begins with these: id@host:port:directoryId,…") { Letter = 'I' },
+        new("ignore-formatted", "Skips directories that are already formatted.") { Letter = 'g' },
+        new("add-scram", "USER", "Not supported yet.") { Letter = 'S' },
     ];
 
-    /// <summary>Adds the subcommands and flags to the description of the tool, so that shells can complete them.</summary>
-    public static Command Describe(Command tool)
+    public static ToolDefinition Describe() => new("kafka-storage", "Formats and inspects the log directories of a node.")
     {
-        foreach (string name in Names)
-        {
-            var command = new Command(name);
-            foreach (ToolFlag flag in FlagsOf(name).Where(flag => flag != Help))
-                command.Add(flag.TakesValue ? new Option<string>($"--{flag.Name}") : new Option<bool>($"--{flag.Name}"));
-            tool.Add(command);
-        }
-
-        return tool;
-    }
-
-    /// <summary>Runs the tool.</summary>
-    public static int Run(string[] args, Output output)
-    {
-        if (args.Length == 0) return WrongUsage(MainUsage, "too few arguments", output);
-        if (args[0] is "-h" or "--help")
-        {
-            output.Out.WriteLine(StorageHelp.Tool(MainUsage));
-            return ExitCode.Ok;
-        }
-        if (!Names.Contains(args[0]))
-        {
-            string choices = string.Join(", ", Names.Select(n => $"'{n}'"));
-            return WrongUsage(MainUsage, $"invalid choice: '{args[0]}' (choose from {choices})", output);
-        }
-        string usage = StorageHelp.Usage(args[0]);
-        try
-        {
-            ToolArguments arguments = ToolArguments.Parse(args[1..], FlagsOf(args[0]));
-            if (arguments.Has("help"))
+        Notation = ToolNotation.Argparse,
+        HelpExitCode = ExitCode.Ok,
+        Examples = ["kafka-storage format -t $(kafka-storage random-uuid) -c server.properties --standalone"],
+        Commands =
+        [
+            new("info", "Shows what the directories of a node hold.") { Flags = [Config], Run = Synchronously(PrintInfo) },
+            new("format", "Prepares the directories of a node for a cluster.")
             {
-                output.Out.WriteLine(StorageHelp.Command(args[0]));
-                return ExitCode.Ok;
-            }
-            return RunCommand(args[0], arguments, output);
-        }
-        catch (ToolUsageException e)
-        {
-            return WrongUsage(usage, e.Message, output);
-        }
-    }
-
-    private static int RunCommand(string command, ToolArguments arguments, Output output)
-    {
-        switch (command)
-        {
-            case "format": return Format(arguments, output);
-            case "info":
-                BrokerSettings settings = Settings(arguments, output);
-                return new StorageInfo(Machine.Disk(settings)).Print(settings.Disk.AllDirs, output);
-            case "version-mapping": return VersionMapping(arguments.Value("release-version"), output);
-            case "feature-dependencies": return FeatureDependencies(arguments.Values("feature"), output);
-            default:
-                output.Out.WriteLine(LogDirectoryIdentity.NewDirectoryId(new SystemRandom()));
-                return ExitCode.Ok;
-        }
-    }
-
-    private static ToolFlag[] FlagsOf(string command) => command switch
-    {
-        "format" => FormatFlags,
-        "info" => [Help, Config],
-        "version-mapping" => [Help, new("release-version", 'r', true)],
-        "feature-dependencies" => [Help, new("feature", 'f', true) { IsRequired = true }],
-        _ => [Help],
+                Flags = FormatFlags,
+                Groups = [new(IsRequired: false, "standalone", "no-initial-controllers", "initial-controllers")],
+                Run = Synchronously(Format),
+            },
+            new("version-mapping", "Shows the features that a release begins with.")
+            {
+                Flags = [Release], Run = Synchronously(static (given, output) => VersionMapping(given.Value(Release.Name), output)),
+            },
+            new("feature-dependencies", "Shows what a level of a feature needs.")
+            {
+                Flags = [Feature with { IsRequired = true }],
+                Run = Synchronously(static (given, output) => FeatureDependencies(given.Values(Feature.Name), output)),
+            },
+            new("random-uuid", "Prints an id for a new cluster or directory.") { Run = Synchronously(PrintRandomId) },
+        ],
     };
+
+    private static Func<ToolArguments, Terminal, Task<int>> Synchronously(Func<ToolArguments, Output, int> run) =>
+        (arguments, terminal) => Task.FromResult(run(arguments, terminal));
+
+    private static int PrintInfo(ToolArguments arguments, Output output)
+    {
+        BrokerSettings settings = Settings(arguments, output);
+        return new StorageInfo(Machine.Disk(settings)).Print(settings.Disk.AllDirs, output);
+    }
+
+    private static int PrintRandomId(ToolArguments arguments, Output output)
+    {
+        output.Out.WriteLine(LogDirectoryIdentity.NewDirectoryId(new SystemRandom()));
+        return ExitCode.Ok;
+    }
 
     private static BrokerSettings Settings(ToolArguments arguments, Output output) =>
         SettingsLoader.LoadFile(arguments.Value("config")!, [], output);
@@ -161,6 +134,4 @@ internal static class StorageTool
         }
         return ExitCode.Ok;
     }
-
-    private static int WrongUsage(string usage, string problem, Output output) => output.Fail($"{usage}\nkafka-storage: error: {problem}");
 }

@@ -1,7 +1,8 @@
 using Sluice.Cli;
+using Sluice.Cli.Terminals;
 using Xunit;
 
-namespace Sluice.Tests.Cli;
+namespace Sluice.CliTests;
 
 public sealed class CommandLineTypoTests
 {
@@ -12,7 +13,7 @@ public sealed class CommandLineTypoTests
     {
         using var text = new StringWriter();
 
-        Assert.Equal(ExitCode.Usage, CommandLine.Run(arguments.Split(' '), new Output(text, text)));
+        Assert.Equal(ExitCode.Usage, CommandLine.Run(arguments.Split(' '), new Terminal(text, text)));
 
         string line = Assert.Single(text.ToString().Split('\n'), static line => line.Contains("Did you mean", StringComparison.Ordinal));
         Assert.Contains(suggestion, line, StringComparison.Ordinal);

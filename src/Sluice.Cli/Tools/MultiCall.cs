@@ -1,4 +1,4 @@
-namespace Sluice.Cli;
+namespace Sluice.Cli.Tools;
 
 /// <summary>
 /// Finds out by which name the program was called, because a link named after one of Kafka's tools runs that tool. .NET resolves links

@@ -3,7 +3,7 @@ using Sluice.Cli;
 using Sluice.Cli.Balancing;
 using Xunit;
 
-namespace Sluice.Tests.Cli.Balancing;
+namespace Sluice.CliTests.Balancing;
 
 public sealed class BalancePlannerTests
 {

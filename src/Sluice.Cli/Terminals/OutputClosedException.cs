@@ -1,0 +1,4 @@
+namespace Sluice.Cli.Terminals;
+
+/// <summary>The program that reads standard output has ended. The command ends without a message.</summary>
+internal sealed class OutputClosedException() : IOException("Standard output is closed.");

@@ -1,0 +1,68 @@
+using Sluice.Cli.Hosting;
+
+namespace Sluice.Cli.Terminals;
+
+/// <summary>
+/// All that a command sees of its process: the standard streams, the environment and signals. Tests replace them, so commands never use
+/// <see cref="Console"/> or <see cref="Environment"/>.
+/// </summary>
+internal sealed class Terminal(TextWriter output, TextWriter error) : Output(output, error)
+{
+    private StopSignals? _signals;
+    private CancellationToken _stop;
+
+    /// <summary>Standard input.</summary>
+    public Stream Input { get; init; } = Stream.Null;
+
+    /// <summary>
+    /// Standard output for bytes, without a buffer. It throws <see cref="OutputClosedException"/> when its reader has gone, as after
+    /// <c>| head</c>. <see cref="Output.Out"/> ignores that, so that a change of the cluster is not left half done.
+    /// </summary>
+    public Stream RawOut { get; init; } = Stream.Null;
+
+    /// <summary>True if a person types the input.</summary>
+    public bool IsInputInteractive { get; init; }
+
+    /// <summary>True if a person reads standard output as it is written.</summary>
+    public bool IsOutInteractive { get; init; }
+
+    /// <summary>True if a person reads standard error as it is written.</summary>
+    public bool IsErrorInteractive { get; init; }
+
+    /// <summary>Returns an environment variable, or null.</summary>
+    public Func<string, string?> GetVariable { get; init; } = static _ => null;
+
+    /// <summary>Begins to handle signals. It is called at most once.</summary>
+    public Func<StopSignals> ListenForSignals { get; init; } = static () => new StopSignals(TimeProvider.System, static _ => { });
+
+    /// <summary>The number of the signal that has asked the command to stop, or 0.</summary>
+    public int Signal => _signals?.Signal ?? 0;
+
+    /// <summary>Returns the terminal of this process.</summary>
+    public static Terminal OfProcess() => new(Console.Out, Console.Error)
+    {
+        Input = Console.OpenStandardInput(),
+        RawOut = OperatingSystem.IsWindows() ? Console.OpenStandardOutput() : new UnixOutputStream(),
+        IsInputInteractive = !Console.IsInputRedirected,
+        IsOutInteractive = !Console.IsOutputRedirected,
+        IsErrorInteractive = !Console.IsErrorRedirected,
+        GetVariable = Environment.GetEnvironmentVariable,
+        ListenForSignals = StopSignals.Listen,
+    };
+
+    /// <summary>
+    /// Returns a token that Ctrl-C and SIGTERM cancel. Until the first call they simply end the process, which is right for commands that
+    /// have nothing to finish. After a signal, the exit code is that of the signal, whatever the command returns.
+    /// </summary>
+    public CancellationToken ListenForStop()
+    {
+        if (_signals is not null) return _stop;
+        var source = new CancellationTokenSource();
+        _stop = source.Token;
+        _signals = ListenForSignals();
+
+        // The command must not go on in the thread that handles signals, or a second Ctrl-C would not be seen.
+        _signals.OnStop(() => _ = source.CancelAsync());
+        return _stop;
+    }
+}

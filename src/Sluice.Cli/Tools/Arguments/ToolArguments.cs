@@ -1,0 +1,75 @@
+using System.Globalization;
+using System.Numerics;
+
+namespace Sluice.Cli.Tools.Arguments;
+
+/// <summary>
+/// The arguments with which a tool was called. All members take the long names of flags, and throw <see cref="ToolUsageException"/> with
+/// the message of Kafka's tools.
+/// </summary>
+internal sealed class ToolArguments(ToolDefinition tool)
+{
+    private readonly Dictionary<string, List<string>> _values = new(StringComparer.Ordinal);
+
+    public ToolDefinition Tool { get; } = tool;
+
+    /// <summary>The subcommand that was named, or else the tool.</summary>
+    public ToolDefinition Command { get; set; } = tool;
+
+    public bool WantsHelp { get; set; }
+
+    public bool WantsVersion { get; set; }
+
+    /// <summary>The arguments that are neither flags nor their values.</summary>
+    public List<string> Words { get; } = [];
+
+    /// <summary>Notes that a flag was given, with a value or without.</summary>
+    public void Add(string name, string? value)
+    {
+        if (!_values.TryGetValue(name, out List<string>? values)) _values[name] = values = [];
+        if (value is not null) values.Add(value);
+    }
+
+    public bool Has(string name) => _values.ContainsKey(name);
+
+    /// <summary>Returns all values that were given for a flag.</summary>
+    public IReadOnlyList<string> Values(string name) => _values.GetValueOrDefault(name) ?? [];
+
+    /// <summary>Returns the value of a flag, its default, or null. Of several values, one notation takes the last, and one none.</summary>
+    public string? Value(string name) => Values(name) switch
+    {
+        [] => Command.Flags.Concat(Tool.Flags).FirstOrDefault(flag => flag.Name == name)?.Default,
+        [_, _, ..] when Tool.Notation == ToolNotation.JoptSimple =>
+            throw new ToolUsageException($"Found multiple arguments for option {name}, but you asked for only one"),
+        [.., string last] => last,
+    };
+
+    /// <summary>Returns the value of a flag as a number, its default, or null.</summary>
+    public T? Number<T>(string name) where T : struct, INumber<T>
+    {
+        if (Value(name) is not { } text) return null;
+        NumberStyles styles = typeof(T) == typeof(double) ? NumberStyles.Float : NumberStyles.AllowLeadingSign;
+        return T.TryParse(text, styles, CultureInfo.InvariantCulture, out T number)
+            ? number
+            : throw new ToolUsageException($"Cannot parse argument '{text}' of option {name}");
+    }
+
+    /// <summary>Throws if one of the flags is missing.</summary>
+    public void Require(params ReadOnlySpan<string> names)
+    {
+        foreach (string name in names)
+        {
+            if (!Has(name)) throw new ToolUsageException($"Missing required argument \"[{name}]\"");
+        }
+    }
+
+    /// <summary>Throws if a flag was given together with one of the others.</summary>
+    public void Exclude(string name, params ReadOnlySpan<string> others)
+    {
+        foreach (string other in others)
+        {
+            if (other != name && Has(name) && Has(other))
+                throw new ToolUsageException($"Option \"[{name}]\" can't be used with option \"[{other}]\"");
+        }
+    }
+}

@@ -1,0 +1,33 @@
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Tools.Arguments;
+
+/// <summary>One of Kafka's tools, or a subcommand of one: its flags, its help, and what it does.</summary>
+/// <param name="Name">The name of the tool without ".sh", or of the subcommand.</param>
+/// <param name="Description">One sentence for the help.</param>
+internal sealed record ToolDefinition(string Name, string Description)
+{
+    /// <summary>Subcommands use the notation of their tool.</summary>
+    public ToolNotation Notation { get; init; }
+
+    /// <summary>All flags except <c>--help</c> and <c>--version</c>.</summary>
+    public IReadOnlyList<ToolFlag> Flags { get; init; } = [];
+
+    /// <summary>Flags that exclude one another. Only <see cref="ToolNotation.Argparse"/> checks them.</summary>
+    public IReadOnlyList<FlagGroup> Groups { get; init; } = [];
+
+    /// <summary>The subcommands, of which the user must name one. The flags of the tool stand before it.</summary>
+    public IReadOnlyList<ToolDefinition> Commands { get; init; } = [];
+
+    /// <summary>How the help names the words that are not flags, or null if there are none.</summary>
+    public string? Words { get; init; }
+
+    /// <summary>Whole command lines for the help.</summary>
+    public IReadOnlyList<string> Examples { get; init; } = [];
+
+    /// <summary>Most of Kafka's tools end with 1 after their help.</summary>
+    public int HelpExitCode { get; init; } = ExitCode.Failed;
+
+    /// <summary>Does the work and returns the exit code. It is null if there are subcommands.</summary>
+    public Func<ToolArguments, Terminal, Task<int>>? Run { get; init; }
+}

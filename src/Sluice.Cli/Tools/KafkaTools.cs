@@ -1,0 +1,52 @@
+using System.CommandLine;
+using Sluice.Cli.Commands;
+using Sluice.Cli.Storage;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Tools.Arguments;
+
+namespace Sluice.Cli.Tools;
+
+/// <summary>Kafka's tools under Kafka's names, with the same flags, output and exit codes.</summary>
+internal static class KafkaTools
+{
+    private const string ServerStart = "kafka-server-start";
+
+    /// <summary>Sorted by name. A tool is described only when it is needed.</summary>
+    private static readonly (string Name, Func<ToolDefinition> Describe)[] All =
+    [
+        ("kafka-storage", StorageTool.Describe),
+    ];
+
+    /// <summary>The names of all tools that Sluice has.</summary>
+    public static IEnumerable<string> Names => All.Select(static tool => tool.Name).Append(ServerStart).Order(StringComparer.Ordinal);
+
+    /// <summary>Describes the tools for the completion of <c>sluice</c>. They are never invoked in this way.</summary>
+    public static IEnumerable<Command> DescribeCommands() =>
+    [
+        .. All.Select(static tool => ToCommand(tool.Describe())),
+        new Command(ServerStart, "Starts a node with a server.properties.") { new Option<string>("--override"), LogLevelOption.Create() },
+    ];
+
+    /// <summary>True for the name of any of Kafka's tools, with or without ".sh", even if Sluice does not have that tool.</summary>
+    public static bool IsTool(string name) => name.StartsWith("kafka-", StringComparison.Ordinal);
+
+    /// <summary>Runs a tool.</summary>
+    /// <returns>The exit code of the process.</returns>
+    public static int Run(string name, string[] args, Terminal terminal)
+    {
+        string wanted = name.EndsWith(".sh", StringComparison.Ordinal) ? name[..^3] : name;
+        if (wanted == ServerStart) return KafkaServerStart.Run(args, terminal);
+        return Array.Find(All, tool => tool.Name == wanted).Describe is { } describe
+            ? ToolRunner.Run(describe(), args, terminal)
+            : terminal.Fail($"{wanted}: {MissingTools.Explain(wanted)}");
+    }
+
+    private static Command ToCommand(ToolDefinition tool)
+    {
+        var command = new Command(tool.Name, tool.Description);
+        foreach (ToolFlag flag in tool.Flags)
+            command.Add(flag.TakesValue ? new Option<string>($"--{flag.Name}") : new Option<bool>($"--{flag.Name}"));
+        foreach (ToolDefinition inner in tool.Commands) command.Add(ToCommand(inner));
+        return command;
+    }
+}

@@ -1,0 +1,37 @@
+using Sluice.Cli.Commands;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Tools.Arguments;
+
+namespace Sluice.Cli.Tools;
+
+/// <summary>Parses the arguments of a tool and runs it. It handles what all tools have in common: help, version and wrong usage.</summary>
+internal static class ToolRunner
+{
+    /// <returns>The exit code of the process.</returns>
+    public static int Run(ToolDefinition tool, string[] args, Terminal terminal)
+    {
+        var arguments = new ToolArguments(tool);
+        try
+        {
+            if (tool.Notation == ToolNotation.JoptSimple) JoptSimpleParser.Parse(args, arguments);
+            else ArgparseParser.Parse(args, arguments);
+            if (arguments.WantsHelp) return PrintHelp(arguments, terminal);
+            if (!arguments.WantsVersion) return arguments.Command.Run!(arguments, terminal).GetAwaiter().GetResult();
+            terminal.Out.WriteLine(VersionCommand.Kafka);
+            return ExitCode.Ok;
+        }
+        catch (ToolUsageException e)
+        {
+            return terminal.Fail(tool.Notation == ToolNotation.JoptSimple
+                ? $"{e.Message}\nTo see all options, run: {tool.Name} --help"
+                : $"{ToolHelp.FormatUsage(arguments)}\n{tool.Name}: error: {e.Message}");
+        }
+    }
+
+    private static int PrintHelp(ToolArguments arguments, Terminal terminal)
+    {
+        TextWriter writer = arguments.Tool.Notation == ToolNotation.JoptSimple ? terminal.Error : terminal.Out;
+        writer.Write(ToolHelp.Format(arguments));
+        return arguments.Tool.HelpExitCode;
+    }
+}

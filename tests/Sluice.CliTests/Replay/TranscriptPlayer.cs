@@ -1,0 +1,144 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Xunit;
+
+namespace Sluice.CliTests.Replay;
+
+/// <summary>Runs the steps of a transcript on a cluster, and collects what differs from the recorded results.</summary>
+internal sealed class TranscriptPlayer(RealCluster cluster)
+{
+    private readonly List<RunningCommand> _background = [];
+    private readonly List<Regex> _masks = [];
+    private readonly Dictionary<string, string> _environment = new()
+    {
+        ["XDG_CONFIG_HOME"] = $"{cluster.Folder}/config", ["XDG_CACHE_HOME"] = $"{cluster.Folder}/cache",
+    };
+
+    private bool _isNextSorted;
+
+    public List<string> Differences { get; } = [];
+
+    public void Play(Step step)
+    {
+        switch (step.Kind)
+        {
+            case '@': Obey(step); break;
+            case '%': Prepare(step); break;
+            case '&': _background.Add(Start(step)); break;
+            case '$' or '=': Compare(step); break;
+            default: Assert.True(step.Kind == '#', $"Line {step.Number} begins with an unknown sign."); break;
+        }
+    }
+
+    public void StopBackground()
+    {
+        foreach (RunningCommand command in _background) command.Stop();
+        _background.Clear();
+    }
+
+    private void Obey(Step step)
+    {
+        switch (step.Text.Split(' ', 2))
+        {
+            case ["file", string name]: File.WriteAllBytes(Path.Combine(cluster.Folder, name), InputOf(step)); break;
+            case ["mask", string pattern]: _masks.Add(new Regex(pattern, RegexOptions.Multiline)); break;
+            case ["unmask"]: _masks.Clear(); break;
+            case ["sorted"]: _isNextSorted = true; break;
+            case ["kill", string id]: cluster.Kill(int.Parse(id, CultureInfo.InvariantCulture)); break;
+            case ["start", string id]: cluster.Start(int.Parse(id, CultureInfo.InvariantCulture)); break;
+            case ["stop"]: StopBackground(); break;
+            case ["nodes" or "set", _]: break;
+            default: Assert.Fail($"Line {step.Number} has an unknown directive."); break;
+        }
+    }
+
+    private void Prepare(Step step)
+    {
+        var watch = Stopwatch.StartNew();
+        string? awaited = step.Below('~').Select(cluster.Expand).SingleOrDefault();
+        Until.Holds(() =>
+        {
+            ProgramResult result = Start(step).Wait();
+            if (awaited is null ? result.ExitCode == 0 : Regex.IsMatch(result.Out, awaited, RegexOptions.Multiline)) return true;
+            Assert.True(awaited is not null && watch.Elapsed < ReplayOptions.Patience, $"Line {step.Number}: {step.Text}\n{result}");
+            return false;
+        });
+    }
+
+    private void Compare(Step step)
+    {
+        bool isKafkaTool = step.Text.StartsWith("kafka-", StringComparison.Ordinal);
+        bool isRecording = ReplayOptions.Tools == "record" && !step.Below('?').Any();
+        bool usesApache = isKafkaTool && (isRecording || ReplayOptions.Tools == "apache");
+        ProgramResult result = usesApache ? RunProcess(ApacheKafka.Program, step)
+            : ReplayOptions.Tools == "program" ? RunProcess(ReplayOptions.Program, step)
+            : Start(step).Wait();
+        string output = _masks.Aggregate(result.Out, static (text, mask) => mask.Replace(text, "*"));
+        if (isRecording) step.Record(cluster.Abbreviate(output), result.ExitCode);
+        string recorded = cluster.Expand(Escapes.FromLines(step.Below('>')));
+        Check(step, $"{recorded}\nexit code {step.Below('?').SingleOrDefault()}", $"{output}\nexit code {result.ExitCode}", result.Error);
+        if (usesApache && step.Kind == '=')
+        {
+            result = CheckOnSameCluster(step, result);
+            usesApache = false;
+        }
+        foreach (string text in step.Below('!').Select(cluster.Expand))
+        {
+            if (!usesApache && !result.Error.Contains(text, StringComparison.Ordinal))
+                Differences.Add($"Line {step.Number}: {step.Text}\nStandard error lacks: {text}\n{result.Error}");
+        }
+        _isNextSorted = false;
+    }
+
+    private ProgramResult CheckOnSameCluster(Step step, ProgramResult apache)
+    {
+        ProgramResult own = Start(step).Wait();
+        Check(step, $"{apache.Out}\nexit code {apache.ExitCode}", $"{own.Out}\nexit code {own.ExitCode}", own.Error);
+        return own;
+    }
+
+    private void Check(Step step, string expected, string actual, string error)
+    {
+        string[] wanted = Arrange(expected);
+        string[] got = Arrange(actual);
+        if (wanted.SequenceEqual(got)) return;
+        int same = wanted.AsSpan().CommonPrefixLength(got);
+        Differences.Add(string.Join(
+            '\n',
+            [
+                $"Line {step.Number}: {step.Text}", $"{same} lines are equal, then:",
+                .. wanted.Skip(same).Take(8).Select(static line => $"  expected {line}"),
+                .. got.Skip(same).Take(8).Select(static line => $"  actual   {line}"),
+                .. error.Split('\n', StringSplitOptions.RemoveEmptyEntries).Take(4).Select(static line => $"  error    {line}"),
+            ]));
+    }
+
+    private string[] Arrange(string text) =>
+        [.. _isNextSorted ? Escapes.ToLines(text + "\n").Order(StringComparer.Ordinal) : Escapes.ToLines(text + "\n")];
+
+    private RunningCommand Start(Step step) => new(ArgumentsOf(step), InputOf(step), _environment);
+
+    private ProgramResult RunProcess(string program, Step step)
+    {
+        var start = new ProcessStartInfo(program, ArgumentsOf(step))
+        {
+            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+        };
+        foreach ((string name, string value) in _environment) start.Environment[name] = value;
+        using Process process = Process.Start(start)!;
+        using var output = new MemoryStream();
+        Task copied = process.StandardOutput.BaseStream.CopyToAsync(output);
+        Task<string> error = process.StandardError.ReadToEndAsync();
+        process.StandardInput.BaseStream.Write(InputOf(step));
+        process.StandardInput.Close();
+        if (!process.WaitForExit(ReplayOptions.Patience)) process.Kill(entireProcessTree: true);
+        process.WaitForExit();
+        copied.Wait();
+        return new ProgramResult(process.ExitCode, Escapes.Decode(output.ToArray()), error.Result);
+    }
+
+    private string[] ArgumentsOf(Step step) => [.. Escapes.Split(cluster.Expand(step.Text)).SkipWhile(static word => word == "sluice")];
+
+    private byte[] InputOf(Step step) => Escapes.Encode(cluster.Expand(step.Input));
+}

@@ -1,0 +1,55 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using Sluice.Cli;
+using Sluice.Cli.Hosting;
+using Sluice.Cli.Terminals;
+
+namespace Sluice.CliTests;
+
+/// <summary>A command of <c>sluice</c> that runs on a thread of the test, which is far cheaper than a process.</summary>
+internal sealed class RunningCommand
+{
+    private readonly StopSignals _signals = new(TimeProvider.System, static _ => { });
+    private readonly Task<ProgramResult> _result;
+
+    /// <param name="arguments">The arguments of <c>sluice</c>.</param>
+    /// <param name="input">Standard input.</param>
+    /// <param name="variables">The environment.</param>
+    /// <param name="isInteractive">True if all streams are to look like a terminal.</param>
+    public RunningCommand(
+        string[] arguments, byte[]? input = null, IReadOnlyDictionary<string, string>? variables = null, bool isInteractive = false)
+    {
+        _result = Task.Factory.StartNew(Run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        ProgramResult Run()
+        {
+            using var output = new MemoryStream();
+            using var error = new StringWriter();
+            using var text = new StreamWriter(output) { AutoFlush = true };
+            int code = CommandLine.Run(arguments, new Terminal(TextWriter.Synchronized(text), TextWriter.Synchronized(error))
+            {
+                Input = new MemoryStream(input ?? []),
+                RawOut = output,
+                IsInputInteractive = isInteractive,
+                IsOutInteractive = isInteractive,
+                IsErrorInteractive = isInteractive,
+                GetVariable = name => variables?.GetValueOrDefault(name),
+                ListenForSignals = () => _signals,
+            });
+            return new ProgramResult(code, Replay.Escapes.Decode(output.ToArray()), error.ToString());
+        }
+    }
+
+    /// <summary>Runs a command until it ends.</summary>
+    public static ProgramResult Run(string commandLine, string input = "") =>
+        new RunningCommand(Replay.Escapes.Split(commandLine), Encoding.UTF8.GetBytes(input)).Wait();
+
+    public ProgramResult Wait() => _result.WaitAsync(Replay.ReplayOptions.Patience).GetAwaiter().GetResult();
+
+    /// <summary>Presses Ctrl-C, and waits until the command has ended.</summary>
+    public ProgramResult Stop()
+    {
+        _signals.OnSignal(PosixSignal.SIGINT);
+        return Wait();
+    }
+}
