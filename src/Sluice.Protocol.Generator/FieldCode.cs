@@ -11,7 +11,10 @@ internal static class FieldCode
     }
 
     /// <summary>Returns the name of the backing field, such as <c>_topicData</c>.</summary>
-    public static string Backing(FieldSchema field) => "_" + char.ToLowerInvariant(field.Name[0]) + field.Name.Substring(1);
+    public static string Backing(FieldSchema field) => "_" + CamelName(field);
+
+    /// <summary>Returns the name with a small first letter, such as <c>topicData</c>.</summary>
+    public static string CamelName(FieldSchema field) => char.ToLowerInvariant(field.Name[0]) + field.Name.Substring(1);
 
     /// <summary>Returns the statement that sets the field to its default.</summary>
     public static string Reset(FieldSchema field) =>

@@ -29,7 +29,7 @@ internal static class MessageEmitter
         code.Blank();
         string about = top ? $"{Heading(message)}{message.Comment}" : $"Part of <see cref=\"{message.Body.ClassName}\"/>.";
         code.Line($"/// <summary>{(top ? SecurityElement.Escape(about) : about)}</summary>");
-        code.Open($"public sealed class {schema.ClassName}{(top ? $" : {InterfaceOf(message)}" : "")}");
+        code.Open($"public sealed class {schema.ClassName}{BaseListOf(message, top)}");
         if (top) EmitConstants(code, message);
         foreach (FieldSchema field in schema.Fields)
         {
@@ -41,8 +41,14 @@ internal static class MessageEmitter
         code.Blank();
         new WriteEmitter(code, message, schema).Emit();
         if (message.Kind == "response") ErrorEmitter.Emit(code, schema, top);
+        if (message.IsPersisted) FieldListEmitter.Emit(code, message, schema);
         code.Close();
     }
+
+    private static string BaseListOf(MessageSchema message, bool top) =>
+        message.IsPersisted ? (top ? " : IMessage, IFieldList" : " : IFieldList")
+        : top ? $" : {InterfaceOf(message)}"
+        : "";
 
     private static string InterfaceOf(MessageSchema message) =>
         message.Kind != "response" ? "IMessage"

@@ -16,6 +16,9 @@ internal sealed class MessageSchema
     /// <summary>The name in the schema, such as <c>Produce</c>.</summary>
     public string Name { get; }
 
+    /// <summary>True for what is stored in logs and files, or in the byte fields of other messages.</summary>
+    public bool IsPersisted => Kind is not ("request" or "response" or "header");
+
     public StructSchema Body { get; }
 
     public List<StructSchema> Structs { get; } = new();
