@@ -3,6 +3,7 @@ using Sluice.Cli.Commands;
 using Sluice.Cli.Storage;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Cli.Tools.Topics;
 
 namespace Sluice.Cli.Tools;
 
@@ -15,6 +16,7 @@ internal static class KafkaTools
     private static readonly (string Name, Func<ToolDefinition> Describe)[] All =
     [
         ("kafka-storage", StorageTool.Describe),
+        ("kafka-topics", TopicsTool.Describe),
     ];
 
     /// <summary>The names of all tools that Sluice has.</summary>
