@@ -26,12 +26,13 @@ internal sealed partial class UnixOutputStream : Stream
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
+        int length = buffer.Length;
         while (!buffer.IsEmpty)
         {
             nint written = Write(Descriptor, buffer, (nuint)buffer.Length);
             int error = written < 0 ? Marshal.GetLastPInvokeError() : 0;
             if (error == 0) buffer = buffer[(int)written..];
-            else if (error == BrokenPipe) throw new OutputClosedException();
+            else if (error == BrokenPipe) throw new OutputClosedException { AcceptedBytes = length - buffer.Length };
             else if (error == WouldBlock) Thread.Sleep(1); // Another program has made the shared pipe non-blocking.
             else if (error != Interrupted) throw new IOException($"Cannot write the output: {Marshal.GetPInvokeErrorMessage(error)}.");
         }
