@@ -3,6 +3,7 @@ using Sluice.Cli.Commands;
 using Sluice.Cli.Storage;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Cli.Tools.Consoles;
 using Sluice.Cli.Tools.Topics;
 
 namespace Sluice.Cli.Tools;
@@ -15,6 +16,8 @@ internal static class KafkaTools
     /// <summary>Sorted by name. A tool is described only when it is needed.</summary>
     private static readonly (string Name, Func<ToolDefinition> Describe)[] All =
     [
+        ("kafka-console-consumer", ConsoleConsumerTool.Describe),
+        ("kafka-console-producer", ConsoleProducerTool.Describe),
         ("kafka-storage", StorageTool.Describe),
         ("kafka-topics", TopicsTool.Describe),
     ];

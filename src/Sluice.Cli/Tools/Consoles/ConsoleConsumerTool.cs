@@ -1,0 +1,121 @@
+using System.Globalization;
+using Sluice.Cli.Clients;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Tools.Arguments;
+
+namespace Sluice.Cli.Tools.Consoles;
+
+/// <summary><c>kafka-console-consumer</c>: prints the records of topics.</summary>
+internal static class ConsoleConsumerTool
+{
+    private const string GroupId = "group.id";
+    private const string OffsetReset = "auto.offset.reset";
+
+    public static ToolDefinition Describe() => new("kafka-console-consumer", "Prints the records of topics.")
+    {
+        Flags = ConsumerFlags.All,
+        Examples =
+        [
+            "kafka-console-consumer --bootstrap-server localhost:9092 --topic orders --from-beginning",
+            "kafka-console-consumer --bootstrap-server localhost:9092 --topic users --group me --formatter-property print.key=true",
+            "kafka-console-consumer --bootstrap-server localhost:9092 --topic orders --partition 0 --offset 42 --max-messages 1",
+        ],
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
+    {
+        ConsumerFlags.Check(arguments, terminal);
+        ClientProperties settings = ReadSettings(arguments);
+        Offset start = ReadOffset(arguments);
+        long? timeoutMs = arguments.Number<long>("timeout-ms");
+        IRecordFormatter formatter = CreateFormatter(arguments, terminal);
+
+        await using KafkaClient client = settings.CreateClient<ConsumerConfig>(terminal);
+        IConsumer<byte[]?, byte[]?> consumer = client.CreateConsumer<byte[]?, byte[]?>();
+        ChoosePartitions(arguments, consumer, start);
+        var printer = new RecordPrinter(consumer, formatter, terminal)
+        {
+            MaxRecords = arguments.Number<int>("max-messages") is { } count and not -1 ? count : long.MaxValue,
+            Patience = timeoutMs is >= 0 and < uint.MaxValue ? TimeSpan.FromMilliseconds(timeoutMs.Value) : Timeout.InfiniteTimeSpan,
+            SkipsErrors = arguments.Has("skip-message-on-error"),
+        };
+        int code = await printer.PrintAllAsync();
+        await consumer.CloseAsync();
+        terminal.Error.WriteLine($"Processed a total of {printer.Count} messages");
+        if (arguments.Has("enable-systest-events")) terminal.Out.WriteLine("shutdown_complete");
+        return code;
+    }
+
+    private static ClientProperties ReadSettings(ToolArguments arguments)
+    {
+        ClientProperties settings = new ClientProperties().AddFile(arguments.Value(ConsumerFlags.Config.UsedName(arguments)));
+        string? groupOfFile = settings.Values.GetValueOrDefault(GroupId);
+        settings.AddPairs(arguments.Values(ConsumerFlags.Property.UsedName(arguments)));
+        string? group = ChooseGroup(arguments, groupOfFile, settings.Values.GetValueOrDefault(GroupId));
+        if (group is null) settings.SetDefault("enable.auto.commit", "false");
+        if (arguments.Has("from-beginning") && settings.SetDefault(OffsetReset, "earliest").Values[OffsetReset] != "earliest")
+        {
+            throw new CommandFailedException("Can't simultaneously specify --from-beginning and "
+                + $"'{OffsetReset}={settings.Values[OffsetReset]}', please remove one option");
+        }
+        return settings
+            .Set(GroupId, group ?? $"console-consumer-{Random.Shared.Next(100_000)}")
+            .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name))
+            .Set("isolation.level", arguments.Has("isolation-level") ? arguments.Value("isolation-level") : null)
+            .SetDefault("client.id", "console-consumer")
+            .SetDefault("group.protocol", "classic");
+    }
+
+    private static string? ChooseGroup(ToolArguments arguments, string? ofFile, string? ofProperties)
+    {
+        string[] groups = [.. new[] { arguments.Value("group"), ofFile, ofProperties }.OfType<string>().Distinct()];
+        if (groups.Length > 1)
+        {
+            throw new ToolUsageException("The group ids provided in different places (directly using '--group', via '--consumer-property', "
+                + $"or via '--consumer.config') do not match. Detected group ids: '{string.Join("','", groups)}'");
+        }
+        return groups.Length > 0 && arguments.Has("partition")
+            ? throw new ToolUsageException("Options group and partition cannot be specified together.")
+            : groups.FirstOrDefault();
+    }
+
+    private static Offset ReadOffset(ToolArguments arguments)
+    {
+        string text = arguments.Value("offset")!;
+        if (arguments.Has("from-beginning") || text.Equals("earliest", StringComparison.OrdinalIgnoreCase)) return Offset.Beginning;
+        if (text.Equals("latest", StringComparison.OrdinalIgnoreCase)) return Offset.End;
+        return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long offset) && offset >= 0
+            ? offset
+            : throw new ToolUsageException(
+                $"The provided offset value '{text}' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.");
+    }
+
+    private static IRecordFormatter CreateFormatter(ToolArguments arguments, Output output)
+    {
+        string name = arguments.Value("formatter")!;
+        Func<ClientProperties, IRecordFormatter> create = Formatters.Find(name, output)
+            ?? throw new ToolUsageException($"{name}\nThis is none of Kafka's built-in formatters, and Sluice can't load Java classes.");
+        ConsumerFlags.FormatterProperty.RefuseBoth(arguments);
+        ConsumerFlags.FormatterProperty.PrintNotice(arguments, output, "Option");
+        return create(new ClientProperties()
+            .AddFile(arguments.Value("formatter-config"))
+            .Set("key.deserializer", arguments.Value("key-deserializer") is { Length: > 0 } forKeys ? forKeys : null)
+            .Set("value.deserializer", arguments.Value("value-deserializer") is { Length: > 0 } forValues ? forValues : null)
+            .AddPairs(arguments.Values(ConsumerFlags.FormatterProperty.UsedName(arguments))));
+    }
+
+    private static void ChoosePartitions(ToolArguments arguments, IConsumer<byte[]?, byte[]?> consumer, Offset start)
+    {
+        try
+        {
+            if (arguments.Value("topic") is not { } topic) consumer.SubscribePattern(arguments.Value("include")!);
+            else if (arguments.Number<int>("partition") is { } number) consumer.Assign(new TopicPartitionOffset(topic, number, start));
+            else consumer.Subscribe(topic);
+        }
+        catch (ArgumentException e)
+        {
+            throw new CommandFailedException(e.Message);
+        }
+    }
+}

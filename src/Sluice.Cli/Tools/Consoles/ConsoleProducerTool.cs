@@ -1,0 +1,107 @@
+using Sluice.Cli.Clients;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Tools.Arguments;
+
+namespace Sluice.Cli.Tools.Consoles;
+
+/// <summary><c>kafka-console-producer</c>: sends each line of standard input as a record.</summary>
+internal static class ConsoleProducerTool
+{
+    private const string BuiltInReader = "org.apache.kafka.tools.LineMessageReader";
+    private const string OldBatchSize = "max-partition-memory-bytes";
+
+    private static readonly RenamedFlag Config = new(ToolClient.CommandConfig, "producer.config");
+
+    private static readonly RenamedFlag Property =
+        new(new("command-property", "NAME=VALUE", "A setting of the producer. May be repeated."), "producer-property");
+
+    private static readonly RenamedFlag ReaderProperty = new(
+        new("reader-property", "NAME=VALUE", "How lines are read: parse.key, parse.headers, ignore.error (all false), key.separator (tab), "
+            + "headers.delimiter (tab), headers.separator (,), headers.key.separator (:) and null.marker. May be repeated."),
+        "property");
+
+    /// <summary>A flag that is given wins over properties, and these win over its default.</summary>
+    private static readonly (string Setting, ToolFlag Flag)[] SettingFlags =
+    [
+        ("linger.ms", new("timeout", "MS", "How long a record waits for others to fill its batch.") { Default = "1000" }),
+        ("acks", new("request-required-acks", "ACKS", "Who must have a record: 0, 1 (the leader) or -1 (all).") { Default = "-1" }),
+        ("request.timeout.ms", new("request-timeout-ms", "MS", "How long to wait for a response.") { Default = "1500" }),
+        ("retries", new("message-send-max-retries", "COUNT", "How often a record is sent again.") { Default = "3" }),
+        ("retry.backoff.ms", new("retry-backoff-ms", "MS", "The pause before a record is sent again.") { Default = "100" }),
+        ("send.buffer.bytes", new("socket-buffer-size", "BYTES", "Has no effect: the system sizes the buffers.") { Default = "102400" }),
+        ("buffer.memory", new("max-memory-bytes", "BYTES", "The memory for records that are not yet sent.") { Default = "33554432" }),
+        ("batch.size", new("batch-size", "BYTES", "The size of a full batch.") { Default = "16384" }),
+        ("batch.size", new(OldBatchSize, "BYTES", "Deprecated. Use --batch-size.") { Default = "16384" }),
+        ("metadata.max.age.ms", new("metadata-expiry-ms", "MS", "How often to ask for the leaders.") { Default = "300000" }),
+        ("max.block.ms", new("max-block-ms", "MS", "How long a line waits for its topic, or for memory.") { Default = "60000" }),
+    ];
+
+    public static ToolDefinition Describe() => new("kafka-console-producer", "Sends each line of standard input to a topic.")
+    {
+        Flags =
+        [
+            ToolClient.BootstrapServer,
+            new("topic", "TOPIC", "The topic to write to.") { IsRequired = true },
+            new("sync", "Waits for each record before it sends the next, and ends if one fails."),
+            new("compression-codec", "CODEC", "none, gzip, snappy, lz4 or zstd. Without a value, gzip.") { IsValueOptional = true },
+            .. ReaderProperty.Both,
+            new("reader-config", "FILE", "A file with properties as in --reader-property."),
+            new("line-reader", "CLASS", "Sluice has only Kafka's built-in reader.") { Default = BuiltInReader },
+            .. Property.Both,
+            .. Config.Both,
+            .. SettingFlags.Select(static one => one.Flag),
+        ],
+        Examples =
+        [
+            "kafka-console-producer --bootstrap-server localhost:9092 --topic orders < orders.txt",
+            "kafka-console-producer --bootstrap-server localhost:9092 --topic users --reader-property parse.key=true",
+        ],
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
+    {
+        Check(arguments, terminal);
+        var parser = new LineParser(new ClientProperties()
+            .AddFile(arguments.Value("reader-config"))
+            .Set("topic", arguments.Value("topic"))
+            .AddPairs(arguments.Values(ReaderProperty.UsedName(arguments))));
+        await using KafkaClient client = ReadSettings(arguments).CreateClient<ProducerConfig>(terminal);
+        var sender = new LineSender(
+            client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>(), parser, terminal, waitsForEach: arguments.Has("sync"));
+        return await sender.SendAllAsync();
+    }
+
+    private static void Check(ToolArguments arguments, Output output)
+    {
+        foreach (RenamedFlag flag in new[] { Config, Property, ReaderProperty }) flag.RefuseBoth(arguments);
+        foreach (RenamedFlag flag in new[] { Property, Config, ReaderProperty }) flag.PrintNotice(arguments, output, "Warning:");
+        if (arguments.Has(OldBatchSize))
+        {
+            output.Out.WriteLine(
+                $"Warning: --{OldBatchSize} is deprecated and will be removed in Apache Kafka 5.0. Use --batch-size instead.");
+        }
+        if (arguments.Value(ToolClient.BootstrapServer.Name) is null or "")
+            throw new ToolUsageException("Error while validating the bootstrap address");
+        if (arguments.Value("line-reader") is { } reader and not BuiltInReader)
+            throw new CommandFailedException($"java.lang.ClassNotFoundException: {reader}\nSluice has only {BuiltInReader}.");
+    }
+
+    private static ClientProperties ReadSettings(ToolArguments arguments)
+    {
+        string codec = arguments.Has("compression-codec") ? arguments.Value("compression-codec") ?? "" : "none";
+        ClientProperties settings = new ClientProperties()
+            .AddFile(arguments.Value(Config.UsedName(arguments)))
+            .AddPairs(arguments.Values(Property.UsedName(arguments)))
+            .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name))
+            .Set("compression.type", codec.Length == 0 ? "gzip" : codec)
+            .SetDefault("client.id", "console-producer");
+        foreach ((string setting, ToolFlag flag) in SettingFlags)
+        {
+            if (setting != "acks") arguments.Number<long>(flag.Name);
+            if (arguments.Has(flag.Name)) settings.Set(setting, arguments.Value(flag.Name));
+            else settings.SetDefault(setting, flag.Default!);
+        }
+        return settings;
+    }
+}
