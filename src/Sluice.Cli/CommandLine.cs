@@ -1,10 +1,11 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using Sluice.Base.Transports.Sockets;
 using Sluice.Cli.Commands;
+using Sluice.Cli.Commands.Frame;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools;
-using Sluice.Server.Settings;
 
 namespace Sluice.Cli;
 
@@ -14,6 +15,8 @@ namespace Sluice.Cli;
 /// </summary>
 internal static class CommandLine
 {
+    private const int MaxHelpWidth = 120;
+
     /// <summary>Runs one command. Whatever it throws becomes a message and an exit code.</summary>
     /// <returns>The exit code of the process.</returns>
     public static int Run(string[] args, Terminal terminal)
@@ -35,49 +38,26 @@ internal static class CommandLine
         return terminal.Signal == 0 ? code : ExitCode.Signalled + terminal.Signal;
     }
 
-    private static int RunOwn(string[] args, Terminal output)
+    private static int RunOwn(string[] args, Terminal terminal)
     {
-        var root = new RootCommand("Sluice: Kafka's protocol, files and tools on .NET.")
+        ParseResult parsed = SluiceCommand.Parse(args is ["--version"] ? ["version"] : args, terminal);
+        Command command = parsed.CommandResult.Command;
+        if (parsed.Action is HelpAction || (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0))
         {
-            UpCommand.Create(output),
-            ServerCommand.Create(output),
-            ClusterCommand.Create(output),
-            VersionCommand.Create(output),
-            CompletionCommand.Create(output),
-        };
-        foreach (Command tool in KafkaTools.DescribeCommands()) root.Add(tool);
-        ParseResult parsed = root.Parse(args);
-        if (parsed.Action is ParseErrorAction error)
-        {
-            error.ShowTypoCorrections = false;
-            SuggestName(parsed, output);
+            terminal.Out.Write(HelpText.Format(command, Math.Min(terminal.GetSize().Columns - 1, MaxHelpWidth)));
+            return ExitCode.Ok;
         }
-
-        var configuration = new InvocationConfiguration
-        {
-            Output = output.Out,
-            Error = output.Error,
-            EnableDefaultExceptionHandler = false,
-            ProcessTerminationTimeout = null,
-        };
         try
         {
-            int code = parsed.Invoke(configuration);
-            return parsed.Errors.Count > 0 ? ExitCode.Usage : code;
+            if (UsageErrors.Find(parsed) is { } mistake) throw CommandFailedException.Usage(mistake);
+            return command is FriendlyCommand friendly
+                ? friendly.Run(parsed, terminal)
+                : ((SynchronousCommandLineAction)command.Action!).Invoke(parsed);
         }
-        catch (CommandFailedException e) when (e.IsUsage)
+        catch (CommandFailedException e)
         {
-            output.Fail(e.Message);
-            return ExitCode.Usage;
+            terminal.Fail(e.Message);
+            return e.Code;
         }
-    }
-
-    /// <summary>Only the first unknown word gets a suggestion, because the others are usually its values.</summary>
-    private static void SuggestName(ParseResult parsed, Output output)
-    {
-        if (parsed.UnmatchedTokens is not [string word, ..]) return;
-        Command command = parsed.CommandResult.Command;
-        IEnumerable<string> names = command.Options.Select(static o => o.Name).Concat(command.Subcommands.Select(static c => c.Name));
-        if (NearestName.Find(word, names) is { } meant) output.Fail($"'{word}' is unknown. Did you mean {meant}?");
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Balancing;
 
@@ -45,13 +46,13 @@ internal sealed class ClusterBalancer(BalanceAdmin admin, ProgressBar progress, 
         try
         {
             bool isDone = Watch(waiting);
-            progress.End();
+            progress.Clear();
             if (!isDone) return output.Fail($"Stopped. {Advice(waiting.Count)}");
             if (_started.Count > 0) admin.ElectPreferredLeaders();
         }
         catch (Exception e) when (e is IOException or CommandFailedException)
         {
-            progress.End();
+            progress.Clear();
             return output.Fail($"{e.Message} {Advice(waiting.Count)}");
         }
         if (_refused > 0) return output.Fail("Some partitions were not moved. Run the same command again to try the rest.");
@@ -70,16 +71,7 @@ internal sealed class ClusterBalancer(BalanceAdmin admin, ProgressBar progress, 
             (int count, long total) = (all.Length, all.Sum(static move => move.Bytes));
             HashSet<TopicPartition> underWay = [.. admin.ListReassignments().Keys];
             int finished = _started.Keys.Count(partition => !underWay.Contains(partition));
-            if (count > 0)
-            {
-                long copied = Copied(underWay);
-                double share = total > 0 ? (double)copied / total : (double)finished / count;
-                progress.Show(
-                    finished == count ? 1 : Math.Min(share, 0.99),
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"{finished} of {count} partitions, {BalanceReport.FormatSize(copied)} of {BalanceReport.FormatSize(total)}"));
-            }
+            if (count > 0) progress.Show(Copied(underWay), total, $"{finished} of {count} partitions");
             if (waiting.Count == 0 && finished == _started.Count) return true;
             Start(waiting, MaxAtOnce - underWay.Count);
             stop.WaitHandle.WaitOne(PollMs);
@@ -118,7 +110,7 @@ internal sealed class ClusterBalancer(BalanceAdmin admin, ProgressBar progress, 
             catch (IOException e)
             {
                 // The moves to this broker go on when it is back. Until then, the others must not wait for it.
-                progress.End();
+                progress.Clear();
                 output.Warn(e.Message);
                 _silentBrokers.Add(broker.Key);
             }

@@ -2,11 +2,12 @@ using System.CommandLine;
 using System.Globalization;
 using Sluice.Cli.Balancing;
 using Sluice.Cli.Hosting;
+using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Commands;
 
 /// <summary><c>sluice cluster balance</c>: spreads the replicas of a running cluster evenly over its brokers.</summary>
-internal sealed class ClusterCommand(Output output)
+internal sealed class ClusterCommand(Terminal output)
 {
     private readonly Option<string> _servers = new("--bootstrap-server")
     {
@@ -32,7 +33,7 @@ internal sealed class ClusterCommand(Output output)
         Description = "Cancels all moves that are under way, and removes throttles.",
     };
 
-    public static Command Create(Output output) =>
+    public static Command Create(Terminal output) =>
         new("cluster", "Changes a running cluster.") { new ClusterCommand(output).Balance() };
 
     private Command Balance()
@@ -63,7 +64,7 @@ internal sealed class ClusterCommand(Output output)
         // Until here, Ctrl-C simply ends the process.
         using var stop = new CancellationTokenSource();
         StopSignals.Listen().OnStop(stop.Cancel);
-        return new ClusterBalancer(admin, new ProgressBar(output.Out, !Console.IsOutputRedirected), output, stop.Token)
+        return new ClusterBalancer(admin, new ProgressBar(output, HumanText.FormatSize), output, stop.Token)
             .Run(state.UnderWay, moves, throttle);
     }
 

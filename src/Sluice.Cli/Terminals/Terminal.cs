@@ -8,6 +8,8 @@ namespace Sluice.Cli.Terminals;
 /// </summary>
 internal sealed class Terminal(TextWriter output, TextWriter error) : Output(output, error)
 {
+    private static readonly (int Columns, int Rows) UsualSize = (120, 40);
+
     private StopSignals? _signals;
     private CancellationToken _stop;
 
@@ -29,6 +31,9 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     /// <summary>True if a person reads standard error as it is written.</summary>
     public bool IsErrorInteractive { get; init; }
 
+    /// <summary>Returns the size of the window, or a usual one if there is none.</summary>
+    public Func<(int Columns, int Rows)> GetSize { get; init; } = static () => UsualSize;
+
     /// <summary>Returns an environment variable, or null.</summary>
     public Func<string, string?> GetVariable { get; init; } = static _ => null;
 
@@ -46,6 +51,7 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
         IsInputInteractive = !Console.IsInputRedirected,
         IsOutInteractive = !Console.IsOutputRedirected,
         IsErrorInteractive = !Console.IsErrorRedirected,
+        GetSize = MeasureWindow,
         GetVariable = Environment.GetEnvironmentVariable,
         ListenForSignals = StopSignals.Listen,
     };
@@ -65,4 +71,7 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
         _signals.OnStop(() => _ = source.CancelAsync());
         return _stop;
     }
+
+    private static (int Columns, int Rows) MeasureWindow() =>
+        !Console.IsErrorRedirected && (Console.WindowWidth, Console.WindowHeight) is ( > 0, > 0) size ? size : UsualSize;
 }

@@ -1,0 +1,43 @@
+using Sluice.Cli.Clients;
+
+namespace Sluice.Cli.Commands.Contexts;
+
+/// <summary>
+/// The saved clusters of a user. Each is a properties file <c>contexts/NAME.properties</c> in Sluice's folder of settings, which Kafka's
+/// tools can read too. The file <c>current-context</c> has the name of the one that is used by default.
+/// </summary>
+internal sealed class ContextStore(Func<string, string?> getVariable)
+{
+    private const string Extension = ".properties";
+
+    /// <summary>Null if the user has no home.</summary>
+    private readonly string? _folder = FindSettingsFolder(getVariable) is { } settings ? Path.Combine(settings, "sluice") : null;
+
+    private string Folder => _folder ?? throw new CommandFailedException("There is no place for contexts.\nSet HOME or XDG_CONFIG_HOME.");
+
+    private string CurrentFile => Path.Combine(Folder, "current-context");
+
+    /// <summary>Returns the context of SLUICE_CONTEXT, or else the current one, or null.</summary>
+    public string? FindChosen() => getVariable("SLUICE_CONTEXT") is { Length: > 0 } name ? name : FindCurrent();
+
+    public string? FindCurrent() =>
+        _folder is not null && File.Exists(CurrentFile) && File.ReadAllText(CurrentFile).Trim() is { Length: > 0 } name ? name : null;
+
+    public bool Has(string name) => _folder is not null && File.Exists(GetPath(name));
+
+    /// <summary>Returns the settings of a context. Throws if there is none with this name.</summary>
+    public IReadOnlyDictionary<string, string> Read(string name) => Has(name)
+        ? new ClientProperties().AddFile(GetPath(name)).Values
+        : throw CommandFailedException.NotFound($"There is no context \"{name}\".\n'sluice context list' shows the contexts.");
+
+    public string GetPath(string name) =>
+        name is [not '.', ..] && name.Length <= 100 && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')
+            ? Path.Combine(Folder, "contexts", name + Extension)
+            : throw CommandFailedException.Usage($"\"{name}\" cannot be a context.\nUse letters, digits, dots, underscores and hyphens.");
+
+    private static string? FindSettingsFolder(Func<string, string?> getVariable) =>
+        getVariable("XDG_CONFIG_HOME") is { Length: > 0 } chosen ? chosen
+        : OperatingSystem.IsWindows() ? getVariable("APPDATA")
+        : getVariable("HOME") is not { Length: > 0 } home ? null
+        : Path.Combine(home, OperatingSystem.IsMacOS() ? "Library/Application Support" : ".config");
+}

@@ -1,0 +1,44 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Topics;
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands;
+
+/// <summary>The tree of Sluice's own commands.</summary>
+internal static class SluiceCommand
+{
+    /// <summary>In the order of the help. A command is created only when it is needed.</summary>
+    private static readonly (string Name, Func<Terminal, Command> Create)[] All =
+    [
+        ("up", UpCommand.Create),
+        ("topic", static _ => TopicCommands.Create()),
+        ("cluster", ClusterCommand.Create),
+        ("server", ServerCommand.Create),
+        ("completion", CompletionCommand.Create),
+        ("version", VersionCommand.Create),
+    ];
+
+    private static readonly ParserConfiguration Parser = new() { ResponseFileTokenReplacer = null }; // "@-1h" is no file.
+
+    /// <summary>Parses the arguments with as little of the tree as they need.</summary>
+    public static ParseResult Parse(string[] args, Terminal terminal) => Create(terminal, args.FirstOrDefault()).Parse(args, Parser);
+
+    /// <summary>Returns the tree. If one of its commands has the name <paramref name="only"/>, the others are left out.</summary>
+    public static Command Create(Terminal terminal, string? only = null)
+    {
+        var root = new DocumentedCommand("sluice", "Sluice: Kafka's protocol, files and tools on .NET.")
+        {
+            Examples =
+            [
+                new("Start a broker, and leave it running in a terminal of its own", "sluice up"),
+                new("Make a topic", "sluice topic create greetings"),
+            ],
+            Options = { new HelpOption("--help", "-h") { Description = "Shows the help of any command, with examples." } },
+        };
+        bool isKnown = Array.Exists(All, command => command.Name == only);
+        foreach (var command in All.Where(command => !isKnown || command.Name == only)) root.Add(command.Create(terminal));
+        return root;
+    }
+}

@@ -1,0 +1,12 @@
+using System.CommandLine;
+
+namespace Sluice.Cli.Commands.Topics;
+
+/// <summary><c>sluice topic</c>.</summary>
+internal static class TopicCommands
+{
+    public static Command Create() => new("topic", "Creates, shows, changes and deletes topics.")
+    {
+        new TopicList(), new TopicCreate(),
+    };
+}

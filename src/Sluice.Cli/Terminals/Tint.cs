@@ -1,0 +1,12 @@
+namespace Sluice.Cli.Terminals;
+
+/// <summary>How a text stands out on a terminal. The numbers are those of ANSI's escape sequences.</summary>
+internal enum Tint
+{
+    None = 0,
+    Bold = 1,
+    Dim = 2,
+    Red = 31,
+    Green = 32,
+    Yellow = 33,
+}
