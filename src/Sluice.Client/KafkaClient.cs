@@ -68,7 +68,7 @@ public sealed class KafkaClient : IAsyncDisposable
 
     /// <summary>
     /// Asks a broker for the state of the cluster, and returns how long that took. It connects if necessary, and tries each known broker
-    /// once. Programs can check with it at their start that the cluster is there.
+    /// once. Programs can check with it at their start that the cluster is there. It does not work with <c>bootstrap.controllers</c>.
     /// </summary>
     /// <exception cref="BrokerUnreachableException">No broker has responded.</exception>
     /// <exception cref="KafkaTimeoutException">It took longer than <c>default.api.timeout.ms</c>.</exception>
@@ -155,7 +155,7 @@ public sealed class KafkaClient : IAsyncDisposable
     {
         var combined = Config.Combine<ProducerConfig>(config, _producerDefaults);
         ProducerSettings settings = combined.ToProducerSettings();
-        ClientChecks.ThrowIfOtherCluster(settings, _runtime.Settings);
+        ClientChecks.ThrowIfOtherBrokers(settings, _runtime.Settings);
         LogWarnings(combined);
         return _producers.Open(() => new ProducerCore(settings, _runtime, _metadata, partitioner));
     }
@@ -167,7 +167,7 @@ public sealed class KafkaClient : IAsyncDisposable
     {
         var combined = Config.Combine<ConsumerConfig>(config, _consumerDefaults);
         ConsumerSettings settings = combined.ToConsumerSettings();
-        ClientChecks.ThrowIfOtherCluster(settings, _runtime.Settings);
+        ClientChecks.ThrowIfOtherBrokers(settings, _runtime.Settings);
         LogWarnings(combined);
         return settings;
     }

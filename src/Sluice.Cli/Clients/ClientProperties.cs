@@ -33,6 +33,13 @@ internal sealed class ClientProperties
         return this;
     }
 
+    /// <summary>Removes a value, if there is one.</summary>
+    public ClientProperties Remove(string name)
+    {
+        _values.Remove(name);
+        return this;
+    }
+
     /// <summary>Sets a value unless there is one.</summary>
     public ClientProperties SetDefault(string name, string value)
     {

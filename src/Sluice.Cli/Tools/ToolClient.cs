@@ -14,11 +14,15 @@ internal static class ToolClient
 
     public static ToolFlag CommandConfig { get; } = new("command-config", "FILE", "A properties file with settings of the client.");
 
-    /// <summary>Returns the settings of <c>--command-config</c>, with the addresses of the flags on top.</summary>
-    public static ClientProperties ReadProperties(ToolArguments arguments) => new ClientProperties()
-        .AddFile(arguments.Value(CommandConfig.Name))
-        .Set("bootstrap.servers", arguments.Value(BootstrapServer.Name))
-        .Set("bootstrap.controllers", arguments.Value(BootstrapController.Name));
+    /// <summary>Returns the settings of <c>--command-config</c>, in which the addresses of the flags replace all others.</summary>
+    public static ClientProperties ReadProperties(ToolArguments arguments)
+    {
+        ClientProperties properties = new ClientProperties().AddFile(arguments.Value(CommandConfig.Name));
+        string? servers = arguments.Value(BootstrapServer.Name);
+        string? controllers = arguments.Value(BootstrapController.Name);
+        if ((servers ?? controllers) is not null) properties.Remove("bootstrap.servers").Remove("bootstrap.controllers");
+        return properties.Set("bootstrap.servers", servers).Set("bootstrap.controllers", controllers);
+    }
 
     /// <summary>Creates a client for administration. It connects when it is first used.</summary>
     public static KafkaClient Create(ToolArguments arguments, Output output) =>

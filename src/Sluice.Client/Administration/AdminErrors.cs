@@ -83,6 +83,11 @@ internal static class AdminErrors
         new Error(ErrorCode.UnsupportedVersion, "SLU4007", $"This {key} can't be sent to the broker at {address}: {cause.Message}"),
         cause);
 
+    public static KafkaException NotForControllers(ApiKey key) => new(new Error(
+        ErrorCode.UnsupportedEndpointType,
+        "SLU4020",
+        $"This call needs {key}, which controllers don't handle. Connect to a broker, with bootstrap.servers."));
+
     public static KafkaException TooOldForOffset(OffsetSpec at) => new(new Error(
         ErrorCode.UnsupportedVersion, "SLU4009", $"The brokers are too old to find the offset {at}."));
 

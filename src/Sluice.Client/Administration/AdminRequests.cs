@@ -8,10 +8,14 @@ namespace Sluice.Administration;
 
 /// <summary>
 /// Sends each request to a broker that can handle it. It asks for brokers, leaders and coordinators each time, because calls are rare, and
-/// what was true at the last one may be long outdated.
+/// what was true at the last one may be long outdated. With <c>bootstrap.controllers</c>, the controllers take the place of the brokers,
+/// and the active one gets all requests that are not for a certain node.
 /// </summary>
 internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metadata, BrokerConnections connections)
 {
+    /// <summary>The type of endpoints with which DescribeCluster lists controllers.</summary>
+    public const sbyte ControllerEndpoints = 2;
+
     private const short OneCoordinatorVersion = 3;
 
     private volatile bool _findsController;
@@ -24,6 +28,9 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     /// </summary>
     public bool FindsController { get => _findsController; set => _findsController = value; }
 
+    /// <summary>True if the client talks to controllers instead of brokers.</summary>
+    public bool UsesControllers => runtime.Settings.UsesControllers;
+
     /// <summary>How long the cluster may work on a request. It ends before this client stops waiting for the response.</summary>
     public int TimeoutMs => (int)(runtime.Settings.RequestTimeout.TotalMilliseconds * 0.9);
 
@@ -31,11 +38,18 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     public Task<TResponse> SendToAnyAsync<TResponse>(ApiKey key, IMessage request, CancellationToken cancellationToken)
         where TResponse : IMessage, new() => SendToAnyAsync<TResponse>(key, _ => request, cancellationToken);
 
+    /// <summary>Sends a request that every broker can handle, and that depends on the version of the API.</summary>
+    public Task<TResponse> SendToAnyAsync<TResponse>(ApiKey key, Func<short, IMessage> request, CancellationToken cancellationToken)
+        where TResponse : IMessage, new() => UsesControllers
+        ? SendToControllerAsync<TResponse>(key, request, cancellationToken)
+        : SendToFirstAsync<TResponse>(key, request, cancellationToken);
+
     /// <summary>
-    /// Sends a request that every broker can handle, and that depends on the version of the API. The broker that has responded last comes
-    /// first, so that one that doesn't respond, such as the first one of the settings, costs time only once.
+    /// Tries one node after the other. The one that has responded last comes first, so that one that doesn't respond, such as the first one
+    /// of the settings, costs time only once.
     /// </summary>
-    public async Task<TResponse> SendToAnyAsync<TResponse>(ApiKey key, Func<short, IMessage> request, CancellationToken cancellationToken)
+    private async Task<TResponse> SendToFirstAsync<TResponse>(
+        ApiKey key, Func<short, IMessage> request, CancellationToken cancellationToken)
         where TResponse : IMessage, new()
     {
         if (_recent is { IsOpen: true } recent)
@@ -68,8 +82,9 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         ApiKey key, Func<short, IMessage> request, CancellationToken cancellationToken)
         where TResponse : IMessage, new()
     {
-        if (!_findsController) return await SendToAnyAsync<TResponse>(key, request, cancellationToken).ConfigureAwait(false);
-        MetadataResponse response = await FindTopicsAsync([], cancellationToken).ConfigureAwait(false);
+        if (!_findsController && !UsesControllers)
+            return await SendToFirstAsync<TResponse>(key, request, cancellationToken).ConfigureAwait(false);
+        MetadataResponse response = await FindNodesAsync(cancellationToken).ConfigureAwait(false);
         return Responsibilities.ReadBrokers(response).TryGetValue(response.ControllerId, out BrokerNode controller)
             ? await SendAsync<TResponse>(controller, key, request, cancellationToken).ConfigureAwait(false)
             : throw new KafkaException(AdminErrors.OfBroker("find the controller", (short)ErrorCode.NotController)!);
@@ -104,19 +119,12 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
             Topics = names is null ? null : [.. names.Select(static name => new MetadataRequestTopic { Name = name })],
             AllowAutoTopicCreation = false,
         };
-        MetadataResponse response = await SendToAnyAsync<MetadataResponse>(ApiKey.Metadata, request, cancellationToken)
-            .ConfigureAwait(false);
-        MetadataReader.RemoveUseless(response);
-        _known = new ClusterView
-        {
-            Brokers = response.Brokers.ToFrozenDictionary(static one => one.NodeId, static one => new BrokerAddress(one.Host, one.Port)),
-        };
-        return response;
+        return Remember(await SendToAnyAsync<MetadataResponse>(ApiKey.Metadata, request, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Returns the brokers that are running.</summary>
     public async Task<IReadOnlyDictionary<int, BrokerNode>> FindBrokersAsync(CancellationToken cancellationToken) =>
-        Responsibilities.ReadBrokers(await FindTopicsAsync([], cancellationToken).ConfigureAwait(false));
+        Responsibilities.ReadBrokers(await FindNodesAsync(cancellationToken).ConfigureAwait(false));
 
     /// <summary>Returns a broker that is running.</summary>
     /// <exception cref="KafkaException">There is no such broker.</exception>
@@ -168,10 +176,40 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         return routes;
     }
 
+    /// <summary>Returns the nodes that this client talks to, and which of them takes requests for the controller.</summary>
+    private async Task<MetadataResponse> FindNodesAsync(CancellationToken cancellationToken)
+    {
+        if (!UsesControllers) return await FindTopicsAsync([], cancellationToken).ConfigureAwait(false);
+        var response = await SendToFirstAsync<DescribeClusterResponse>(
+            ApiKey.DescribeCluster, static _ => new DescribeClusterRequest { EndpointType = ControllerEndpoints }, cancellationToken)
+            .ConfigureAwait(false);
+        AdminErrors.OfBroker("find the controllers", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
+        return Remember(new MetadataResponse
+        {
+            ControllerId = response.ControllerId,
+            Brokers =
+            [
+                .. response.Brokers.Select(
+                    static one => new MetadataResponseBroker { NodeId = one.BrokerId, Host = one.Host, Port = one.Port }),
+            ],
+        });
+    }
+
+    private MetadataResponse Remember(MetadataResponse response)
+    {
+        MetadataReader.RemoveUseless(response);
+        _known = new ClusterView
+        {
+            Brokers = response.Brokers.ToFrozenDictionary(static one => one.NodeId, static one => new BrokerAddress(one.Host, one.Port)),
+        };
+        return response;
+    }
+
     private async Task<TResponse> SendAsync<TResponse>(
         BrokerConnection connection, ApiKey key, Func<short, IMessage> request, short highestVersion, CancellationToken cancellationToken)
         where TResponse : IMessage, new()
     {
+        if (UsesControllers && !connection.Versions.Has(key)) throw AdminErrors.NotForControllers(key);
         short version = connection.Versions.Choose(key, highestVersion, connection.Address);
         try
         {

@@ -13,15 +13,13 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
         {
             try
             {
-                var response = await requests.SendToAnyAsync<DescribeClusterResponse>(
-                    ApiKey.DescribeCluster,
-                    static version => new DescribeClusterRequest { IncludeFencedBrokers = version >= FencedBrokersVersion },
-                    token).ConfigureAwait(false);
+                var response = await requests.SendToAnyAsync<DescribeClusterResponse>(ApiKey.DescribeCluster, AskForNodes, token)
+                    .ConfigureAwait(false);
                 AdminErrors.OfBroker("describe the cluster", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
                 return Describe(response.ClusterId, response.ControllerId, response.Brokers.Select(static one =>
                     new BrokerDescription(one.BrokerId, one.Host, one.Port, one.Rack, one.IsFenced)));
             }
-            catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)
+            catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion && !requests.UsesControllers)
             {
                 MetadataResponse response = await requests.FindTopicsAsync([], token).ConfigureAwait(false);
                 return Describe(response.ClusterId ?? "", response.ControllerId, response.Brokers.Select(static one =>
@@ -107,6 +105,10 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
         }
         return new ClusterFeatures(response.FinalizedFeaturesEpoch, features);
     }
+
+    private DescribeClusterRequest AskForNodes(short version) => requests.UsesControllers
+        ? new DescribeClusterRequest { EndpointType = AdminRequests.ControllerEndpoints }
+        : new DescribeClusterRequest { IncludeFencedBrokers = version >= FencedBrokersVersion };
 
     private static ClusterDescription Describe(string id, int controller, IEnumerable<BrokerDescription> brokers) =>
         new(id, controller < 0 ? null : controller, [.. brokers.OrderBy(static one => one.Id)]);

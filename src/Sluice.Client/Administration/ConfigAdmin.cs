@@ -113,7 +113,10 @@ internal sealed class ConfigAdmin(AdminCalls calls, AdminRequests requests)
         CancellationToken cancellationToken)
         where TResponse : Protocol.Wire.IMessage, new()
     {
-        ILookup<int?, ConfigTarget> byBroker = targets.ToLookup(static target => target.BrokerId);
+        // A client of controllers can't reach a broker, but the active controller stores the settings of all of them.
+        bool isStored = requests.UsesControllers && key == ApiKey.IncrementalAlterConfigs;
+        ILookup<int?, ConfigTarget> byBroker =
+            targets.ToLookup(target => isStored && target.Type == ConfigTargetType.Broker ? null : target.BrokerId);
         var results = new List<TResult>();
         if (byBroker.Contains(null))
         {

@@ -8,11 +8,22 @@ internal static class ClientChecks
         CheckOrder(values, problems, "SLU6021", "reconnect.backoff.ms", "reconnect.backoff.max.ms");
         CheckOrder(values, problems, "SLU6022", "retry.backoff.ms", "retry.backoff.max.ms");
         CheckOrder(values, problems, "SLU6023", "request.timeout.ms", "default.api.timeout.ms");
+        if (values.IsSet("bootstrap.servers") && values.Addresses("bootstrap.controllers").Count > 0)
+        {
+            const string Message = "bootstrap.controllers and bootstrap.servers are both set.";
+            problems.AddError("SLU6025", "bootstrap.controllers", Message, "Remove one of them.");
+        }
     }
 
-    /// <summary>Producers and consumers use the metadata of their client, so they can't reach another cluster.</summary>
-    public static void ThrowIfOtherCluster(ClientSettings settings, ClientSettings ofClient)
+    /// <summary>Producers and consumers use the metadata of their client, so they can only reach its brokers.</summary>
+    public static void ThrowIfOtherBrokers(ClientSettings settings, ClientSettings ofClient)
     {
+        if (settings.UsesControllers || ofClient.UsesControllers)
+        {
+            const string Message = "Producers and consumers need brokers, but bootstrap.controllers is set.";
+            const string Suggestion = "Create another KafkaClient with bootstrap.servers.";
+            throw new ConfigException([new("SLU6026", "bootstrap.controllers", null, ConfigSeverity.Error, Message, Suggestion)]);
+        }
         if (settings.BootstrapServers.All(ofClient.BootstrapServers.Contains)) return;
         string other = string.Join(',', settings.BootstrapServers);
         throw new ConfigException([new ConfigProblem(

@@ -23,6 +23,10 @@ public class ClientConfig : Config
     /// <remarks><c>bootstrap.servers</c>, by default localhost:9092</remarks>
     public string? BootstrapServers { get => ReadText(); set => Write(value); }
 
+    /// <summary>The controllers that the admin client asks instead of brokers, as host:port with commas between them.</summary>
+    /// <remarks><c>bootstrap.controllers</c></remarks>
+    public string? BootstrapControllers { get => ReadText(); set => Write(value); }
+
     /// <summary>The name of the client in logs, metrics and quotas of the brokers.</summary>
     /// <remarks><c>client.id</c>, by default sluice</remarks>
     public string? ClientId { get => ReadText(); set => Write(value); }
@@ -105,9 +109,11 @@ public class ClientConfig : Config
         TimeSpan reconnectBackoffMax = Values.DurationOfAtLeast("reconnect.backoff.max.ms", Values.Duration("reconnect.backoff.ms"));
         TimeSpan retryBackoffMax = Values.DurationOfAtLeast("retry.backoff.max.ms", Values.Duration("retry.backoff.ms"));
         TimeSpan apiTimeout = Values.DurationOfAtLeast("default.api.timeout.ms", Values.Duration("request.timeout.ms"));
+        IReadOnlyList<BrokerAddress> controllers = Values.Addresses("bootstrap.controllers");
         return settings with
         {
-            BootstrapServers = (IReadOnlyList<BrokerAddress>)Values.Effective("bootstrap.servers")!,
+            BootstrapServers = controllers.Count > 0 ? controllers : Values.Addresses("bootstrap.servers"),
+            UsesControllers = controllers.Count > 0,
             ClientId = Values.Text("client.id")!,
             ClientRack = Values.Text("client.rack") ?? "",
             RequestTimeout = Durations.Min(Values.Duration("request.timeout.ms"), apiTimeout),

@@ -5,8 +5,11 @@ namespace Sluice.Configuration;
 /// <summary>The effective settings of a client, checked and with all defaults. <c>ClientConfig</c> creates them.</summary>
 internal record ClientSettings
 {
-    /// <summary><c>bootstrap.servers</c></summary>
+    /// <summary><c>bootstrap.servers</c>, or <c>bootstrap.controllers</c> if that is set.</summary>
     public IReadOnlyList<BrokerAddress> BootstrapServers { get; init; } = [new("localhost", 9092)];
+
+    /// <summary>True if the client talks to controllers instead of brokers (KIP-919).</summary>
+    public bool UsesControllers { get; init; }
 
     /// <summary><c>client.id</c></summary>
     public string ClientId { get; init; } = "sluice";

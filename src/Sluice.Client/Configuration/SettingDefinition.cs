@@ -114,7 +114,8 @@ internal sealed class SettingDefinition
             if (BrokerAddress.TryParse(scheme < 0 ? item : item[(scheme + 3)..], out BrokerAddress address)) addresses.Add(address);
             else return new SettingEntry(this, text, null, $"{Name} has the entry \"{item}\", which isn't of the form host:port.");
         }
-        return addresses.Count == 0
+        // A list without a default may be empty, which is the same as not setting it.
+        return addresses.Count == 0 && Default is not null
             ? Refuse(text, null, "a list of host:port")
             : new SettingEntry(this, string.Join(',', items), addresses);
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Sluice.Connections;
 
 namespace Sluice.Configuration;
 
@@ -50,6 +51,8 @@ internal sealed class SettingValues(SettingScope scope)
     public double Number(string name) => Convert.ToDouble(Effective(name), CultureInfo.InvariantCulture);
 
     public string? Text(string name) => (string?)Effective(name);
+
+    public IReadOnlyList<BrokerAddress> Addresses(string name) => (IReadOnlyList<BrokerAddress>?)Effective(name) ?? [];
 
     public TEnum Choice<TEnum>(string name) where TEnum : struct, Enum => ToChoice<TEnum>(Text(name)!)!.Value;
 

@@ -55,10 +55,11 @@ internal static class ClientErrors
         $"The broker at {address} has no version of {key} that this client supports. Check that this is the port of a broker, not of a "
             + "controller, or upgrade the broker."));
 
-    public static BrokerUnreachableException Unreachable(IReadOnlyDictionary<string, string> attempts) => new(new Error(
+    public static BrokerUnreachableException Unreachable(IReadOnlyDictionary<string, string> attempts, bool ofQuorum) => new(new Error(
         ErrorCode.NetworkException,
         "SLU1011",
-        $"Cannot reach any broker. Is the cluster running, and is bootstrap.servers right? {string.Join(' ', attempts.Values)}",
+        $"Cannot reach any {(ofQuorum ? "controller" : "broker")}. Is the cluster running, and is "
+            + $"{(ofQuorum ? "bootstrap.controllers" : "bootstrap.servers")} right? {string.Join(' ', attempts.Values)}",
         IsRetriable: true))
     { Attempts = attempts };
 

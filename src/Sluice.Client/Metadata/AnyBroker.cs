@@ -31,7 +31,7 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
                 unsupported = failure; // while a cluster is upgraded, its brokers have different versions
             }
         }
-        throw unsupported ?? ClientErrors.Unreachable(failures);
+        throw unsupported ?? ClientErrors.Unreachable(failures, runtime.Settings.UsesControllers);
     }
 
     /// <summary>Brokers close idle connections at any moment, so the loss of an old one says nothing about its broker.</summary>

@@ -3,7 +3,10 @@ namespace Sluice;
 /// <summary>Manages the brokers and controllers of the cluster, and the features that it uses.</summary>
 public interface IClusterAdmin
 {
-    /// <summary>Returns the brokers, also those that are registered but can't be reached now.</summary>
+    /// <summary>
+    /// Returns the brokers, also those that are registered but can't be reached now. With <c>bootstrap.controllers</c>, it returns the
+    /// controllers instead.
+    /// </summary>
     Task<ClusterDescription> DescribeClusterAsync(CancellationToken cancellationToken = default);
 
     /// <summary>Removes a broker that will not come back from the metadata of the cluster. Stop it first. It needs Kafka 2.8.</summary>

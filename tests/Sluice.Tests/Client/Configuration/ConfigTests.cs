@@ -75,7 +75,7 @@ public sealed class ConfigTests
     [InlineData("security.protocol=sasl_ssl\nsasl.mechanism=PLAIN\nsasl.jaas.config=x", ConfigSeverity.Error)]
     [InlineData("sasl.mechanism=PLAIN", ConfigSeverity.Warning)]
     [InlineData("connections.max.idle.ms=1000", ConfigSeverity.Warning)]
-    [InlineData("bootstrap.controllers=c:1", ConfigSeverity.Error)]
+    [InlineData("client.dns.lookup=resolve_canonical_bootstrap_servers_only", ConfigSeverity.Error)]
     public void Settings_that_are_not_supported_are_errors_if_they_would_change_something(string text, ConfigSeverity? expected)
     {
         ConfigProblem[] problems = [.. Config.Parse<ClientConfig>(text).Check()];
