@@ -37,6 +37,6 @@ internal static class LogLevels
         }
 
         string message = $"{origin}: \"{text}\" is not a log level. Use one of: {string.Join(", ", LogLevelNames.All)}.";
-        throw new CommandFailedException(message) { IsUsage = origin == Flag };
+        throw new CommandFailedException(message) { Code = origin == Flag ? ExitCode.Usage : ExitCode.Failed };
     }
 }
