@@ -65,6 +65,9 @@ internal sealed class AdminClient : IAdminClient
     public Task<IReadOnlyList<AdminResult<string, TopicDescription>>> DescribeTopicsAsync(
         IEnumerable<string> names, CancellationToken cancellationToken) => _topics.DescribeTopicsAsync(names, cancellationToken);
 
+    public Task<IReadOnlyList<TopicDescription>> DescribeAllTopicsAsync(CancellationToken cancellationToken) =>
+        _topics.DescribeAllTopicsAsync(cancellationToken);
+
     public Task CreatePartitionsAsync(
         string topic, int count, IReadOnlyList<IReadOnlyList<int>>? replicas, bool validateOnly, CancellationToken cancellationToken) =>
         _topics.CreatePartitionsAsync(topic, count, replicas, validateOnly, cancellationToken);

@@ -9,6 +9,7 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
     private const short MaxTimestampVersion = 7; // of ListOffsets
     private const short EarliestLocalVersion = 8;
     private const short LatestTieredVersion = 9;
+    private const short EarliestPendingUploadVersion = 11;
 
     public Task<IReadOnlyList<AdminResult<TopicPartition, PartitionOffset>>> ListOffsetsAsync(
         IEnumerable<TopicPartition> partitions, OffsetSpec at, IsolationLevel isolationLevel, CancellationToken cancellationToken)
@@ -124,7 +125,8 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
         // An older broker would respond with the offset of some record, or with an error that explains nothing.
         short first = at == OffsetSpec.MaxTimestamp ? MaxTimestampVersion
             : at == OffsetSpec.EarliestLocal ? EarliestLocalVersion
-            : at == OffsetSpec.LatestTiered ? LatestTieredVersion : (short)0;
+            : at == OffsetSpec.LatestTiered ? LatestTieredVersion
+            : at == OffsetSpec.EarliestPendingUpload ? EarliestPendingUploadVersion : (short)0;
         if (version < first) throw AdminErrors.TooOldForOffset(at);
         return new ListOffsetsRequest
         {

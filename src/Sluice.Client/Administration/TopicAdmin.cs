@@ -87,6 +87,9 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
         IEnumerable<string> names, CancellationToken cancellationToken) =>
         calls.RunForEachAsync(names, _describer.DescribeAsync, cancellationToken);
 
+    public Task<IReadOnlyList<TopicDescription>> DescribeAllTopicsAsync(CancellationToken cancellationToken) =>
+        calls.RunAsync(_describer.DescribeAllAsync, cancellationToken);
+
     public Task CreatePartitionsAsync(
         string topic, int count, IReadOnlyList<IReadOnlyList<int>>? replicas, bool validateOnly, CancellationToken cancellationToken)
     {

@@ -15,9 +15,14 @@ internal sealed class TopicDescriber(AdminRequests requests)
         catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)
         {
             MetadataResponse response = await requests.FindTopicsAsync(names, cancellationToken).ConfigureAwait(false);
-            return response.Topics.Select(static topic => Result(
-                topic.Name!, topic.TopicId, topic.IsInternal, topic.Partitions.Select(Read), topic.ErrorCode));
+            return response.Topics.Select(Read);
         }
+    }
+
+    public async Task<IReadOnlyList<TopicDescription>> DescribeAllAsync(CancellationToken cancellationToken)
+    {
+        MetadataResponse response = await requests.FindTopicsAsync(null, cancellationToken).ConfigureAwait(false);
+        return [.. response.Topics.Select(static topic => Read(topic).Value).OfType<TopicDescription>()];
     }
 
     private async Task<IEnumerable<AdminResult<string, TopicDescription>>> DescribePagesAsync(
@@ -58,6 +63,9 @@ internal sealed class TopicDescriber(AdminRequests requests)
         Error? error = sorted.Length > 0 ? null : AdminErrors.OfBroker($"describe the topic \"{name}\"", code);
         return new AdminResult<string, TopicDescription>(name, new TopicDescription(name, id, isInternal, sorted), error);
     }
+
+    private static AdminResult<string, TopicDescription> Read(MetadataResponseTopic topic) =>
+        Result(topic.Name!, topic.TopicId, topic.IsInternal, topic.Partitions.Select(Read), topic.ErrorCode);
 
     private static PartitionDescription Read(MetadataResponsePartition partition) =>
         new(partition.PartitionIndex, Broker(partition.LeaderId), partition.ReplicaNodes, partition.IsrNodes)

@@ -20,6 +20,9 @@ public readonly record struct OffsetSpec
     /// <summary>The last record that is in a remote storage. It needs Kafka 3.9.</summary>
     public static OffsetSpec LatestTiered { get; } = new(-5);
 
+    /// <summary>The first record that is still to be copied to a remote storage. It needs Kafka 4.2.</summary>
+    public static OffsetSpec EarliestPendingUpload { get; } = new(-6);
+
     /// <summary>The time in milliseconds since 1970, or the code of a special offset, as in the protocol.</summary>
     internal long Timestamp { get; }
 
@@ -34,6 +37,7 @@ public readonly record struct OffsetSpec
         -3 => nameof(MaxTimestamp),
         -4 => nameof(EarliestLocal),
         -5 => nameof(LatestTiered),
+        -6 => nameof(EarliestPendingUpload),
         _ => $"{DateTimeOffset.FromUnixTimeMilliseconds(Timestamp):O}",
     };
 }

@@ -39,6 +39,12 @@ public interface ITopicAdmin
     Task<IReadOnlyList<AdminResult<string, TopicDescription>>> DescribeTopicsAsync(
         IEnumerable<string> names, CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Describes all topics, also the internal ones, in the order in which a broker lists them. It needs only one request, but that doesn't
+    /// tell the eligible leaders.
+    /// </summary>
+    Task<IReadOnlyList<TopicDescription>> DescribeAllTopicsAsync(CancellationToken cancellationToken = default);
+
     /// <summary>Adds partitions to a topic. Records with the same key may then get another partition than before.</summary>
     /// <param name="topic">The topic.</param>
     /// <param name="count">The new number of all partitions.</param>
