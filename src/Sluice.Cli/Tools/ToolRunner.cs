@@ -10,7 +10,7 @@ internal static class ToolRunner
     /// <returns>The exit code of the process.</returns>
     public static int Run(ToolDefinition tool, string[] args, Terminal terminal)
     {
-        var arguments = new ToolArguments(tool);
+        var arguments = new ToolArguments(tool) { Typed = args };
         try
         {
             if (tool.Notation == ToolNotation.JoptSimple) JoptSimpleParser.Parse(args, arguments);

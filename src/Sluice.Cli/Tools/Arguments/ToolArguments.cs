@@ -23,9 +23,16 @@ internal sealed class ToolArguments(ToolDefinition tool)
     /// <summary>The arguments that are neither flags nor their values.</summary>
     public List<string> Words { get; } = [];
 
+    /// <summary>All arguments as they were typed.</summary>
+    public IReadOnlyList<string> Typed { get; init; } = [];
+
+    /// <summary>The flags with their values, in the order in which they were given.</summary>
+    public List<(string Name, string? Value)> Sequence { get; } = [];
+
     /// <summary>Notes that a flag was given, with a value or without.</summary>
     public void Add(string name, string? value)
     {
+        Sequence.Add((name, value));
         if (!_values.TryGetValue(name, out List<string>? values)) _values[name] = values = [];
         if (value is not null) values.Add(value);
     }
@@ -34,6 +41,10 @@ internal sealed class ToolArguments(ToolDefinition tool)
 
     /// <summary>Returns all values that were given for a flag.</summary>
     public IReadOnlyList<string> Values(string name) => _values.GetValueOrDefault(name) ?? [];
+
+    /// <summary>Returns the items of all values of a flag that takes lists with commas. Empty items are left out.</summary>
+    public IEnumerable<string> Items(string name) =>
+        Values(name).SelectMany(static list => list.Split(',', StringSplitOptions.RemoveEmptyEntries).DefaultIfEmpty(list));
 
     /// <summary>Returns the value of a flag, its default, or null. Of several values, one notation takes the last, and one none.</summary>
     public string? Value(string name) => Values(name) switch
