@@ -3,6 +3,7 @@ using Sluice.Cli.Commands;
 using Sluice.Cli.Storage;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Cli.Tools.Configs;
 using Sluice.Cli.Tools.Consoles;
 using Sluice.Cli.Tools.Topics;
 
@@ -16,8 +17,12 @@ internal static class KafkaTools
     /// <summary>Sorted by name. A tool is described only when it is needed.</summary>
     private static readonly (string Name, Func<ToolDefinition> Describe)[] All =
     [
+        ("kafka-client-metrics", ClientMetricsTool.Describe),
+        ("kafka-configs", ConfigsTool.Describe),
         ("kafka-console-consumer", ConsoleConsumerTool.Describe),
         ("kafka-console-producer", ConsoleProducerTool.Describe),
+        ("kafka-delete-records", DeleteRecordsTool.Describe),
+        ("kafka-get-offsets", GetOffsetsTool.Describe),
         ("kafka-storage", StorageTool.Describe),
         ("kafka-topics", TopicsTool.Describe),
     ];

@@ -15,6 +15,9 @@ internal sealed class PartitionFilter(ToolArguments arguments)
 
     public static IReadOnlyList<string> Flags { get; } = [UnderReplicated, UnderMinIsr, AtMinIsr, Unavailable];
 
+    /// <summary>False if the settings of topics are neither printed nor compared with anything.</summary>
+    public bool NeedsConfigs => !_isFiltered || arguments.Has(UnderMinIsr) || arguments.Has(AtMinIsr);
+
     public bool ShowsTopic(bool hasOverrides) => !_isFiltered && (hasOverrides || !_wantsOverrides);
 
     public bool ShowsPartition(bool hasLeader, int inSync, int replicationFactor, int minInSync) => _isFiltered

@@ -1,4 +1,3 @@
-using System.Text;
 using Sluice.Cli.Tools.Arguments;
 using Sluice.Cli.Tools.Java;
 
@@ -28,30 +27,34 @@ internal sealed class TopicActions(IAdminClient admin, ToolArguments arguments, 
 
     public async Task DescribeAsync()
     {
-        IReadOnlyList<TopicDescription> topics = ReadTopicId() is { IsZero: false } id
-            ? await DescribeByIdAsync(id)
-            : await DescribeByNameAsync();
-        if (topics.Count == 0) return;
-        var configs = admin.DescribeConfigsAsync(topics.Select(static topic => ConfigTarget.Topic(topic.Name)));
-        var report = new TopicReport(new PartitionFilter(arguments), await ListReassignmentsAsync(), await ListRunningBrokersAsync());
-        var configsByTopic = (await configs).ToDictionary(static result => result.Item.Name, StringComparer.Ordinal);
-        var text = new StringBuilder();
-        try
+        var printer = new TopicPrinter(admin, new PartitionFilter(arguments), output);
+        if (arguments.Value("topic-id") is { } text && JavaUuid.Parse(text) is { IsZero: false } id)
         {
-            foreach (TopicDescription topic in topics) report.Append(text, topic, configsByTopic[topic.Name].EnsureSuccess());
+            TopicDescription? topic = (await admin.DescribeAllTopicsAsync())
+                .FirstOrDefault(topic => topic.Id == id && !(topic.IsInternal && arguments.Has("exclude-internal")));
+            if (topic is not null) await printer.PrintAsync(topic);
+            else if (!arguments.Has("if-exists")) throw new CommandFailedException($"TopicId '{id}' does not exist as expected");
+            return;
         }
-        finally
-        {
-            output.Write(text);
-        }
+        IReadOnlyList<string> names = await FindExistingAsync();
+        if (names.Count == 0) return;
+        _ = arguments.Number<int>("partition-size-limit-per-response"); // only to refuse what is not a number
+
+        // Java's client copies the topics through a table that may be larger, which decides the order of those that collide.
+        await printer.PrintAsync(names.InHashOrder(JavaOrder.HashOf, (names.Count * 4 / 3) + 1).InHashOrder(JavaOrder.HashOf, names.Count));
     }
 
+    /// <summary>A topic that fails does not keep the others from being changed.</summary>
     public async Task AlterAsync()
     {
         var wanted = TopicShape.Read(arguments);
-        IReadOnlyList<TopicDescription> topics = await DescribeAllAsync(await FindExistingAsync());
-        await Task.WhenAll(topics.Select(topic => admin.CreatePartitionsAsync(
-            topic.Name, wanted.Partitions!.Value, wanted.Replicas?.Skip(topic.Partitions.Count).ToList())));
+        var topics = await admin.DescribeTopicsAsync((await FindExistingAsync()).InHashOrder(JavaOrder.HashOf));
+        Task[] changes = [.. topics.Select(EnlargeAsync)];
+        await Task.WhenAll(changes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (Task change in changes) await change;
+
+        async Task EnlargeAsync(AdminResult<string, TopicDescription> topic) => await admin.CreatePartitionsAsync(
+            topic.Item, wanted.Partitions!.Value, wanted.Replicas?.Skip(topic.EnsureSuccess().Partitions.Count).ToList());
     }
 
     public async Task DeleteAsync()
@@ -73,44 +76,4 @@ internal sealed class TopicActions(IAdminClient admin, ToolArguments arguments, 
             ? found
             : throw new CommandFailedException($"Topic '{pattern}' does not exist as expected");
     }
-
-    private Uuid ReadTopicId() => arguments.Value("topic-id") is { } text ? JavaUuid.Parse(text) : Uuid.Zero;
-
-    private async Task<IReadOnlyList<TopicDescription>> DescribeByNameAsync()
-    {
-        IReadOnlyList<string> names = await FindExistingAsync();
-        _ = arguments.Number<int>("partition-size-limit-per-response");
-        return await DescribeAllAsync(names);
-    }
-
-    /// <summary>Kafka's tool describes a topic by its id with a request that knows nothing of eligible leaders.</summary>
-    private async Task<IReadOnlyList<TopicDescription>> DescribeByIdAsync(Uuid id)
-    {
-        var all = await admin.DescribeTopicsAsync(await FindAsync(null));
-        if (all.FirstOrDefault(result => result.Value?.Id == id)?.Value is not { } topic)
-            return arguments.Has("if-exists") ? [] : throw new CommandFailedException($"TopicId '{id}' does not exist as expected");
-        IEnumerable<PartitionDescription> partitions =
-            topic.Partitions.Select(static partition => partition with { EligibleLeaders = null, LastKnownEligibleLeaders = null });
-        return [topic with { Partitions = [.. partitions] }];
-    }
-
-    private async Task<IReadOnlyList<TopicDescription>> DescribeAllAsync(IReadOnlyList<string> names) =>
-        (await admin.DescribeTopicsAsync(names)).Select(static result => result.EnsureSuccess())
-            .InHashOrder(static topic => JavaOrder.HashOf(topic.Name), names.Count);
-
-    /// <summary>Whoever may describe topics need not be allowed to list reassignments.</summary>
-    private async Task<IReadOnlyList<PartitionReassignment>> ListReassignmentsAsync()
-    {
-        try
-        {
-            return await admin.ListPartitionReassignmentsAsync();
-        }
-        catch (KafkaException e) when (e.Error.Code is ErrorCode.UnsupportedVersion or ErrorCode.ClusterAuthorizationFailed)
-        {
-            return [];
-        }
-    }
-
-    private async Task<IReadOnlySet<int>> ListRunningBrokersAsync() =>
-        (await admin.DescribeClusterAsync()).Brokers.Select(static broker => broker.Id).ToHashSet();
 }

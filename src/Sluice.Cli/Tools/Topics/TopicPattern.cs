@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Topics;
 
@@ -16,8 +17,7 @@ internal sealed class TopicPattern
         string pattern = text.Trim().Replace(',', '|').Replace(" ", "", StringComparison.Ordinal).Trim('"', '\'');
         try
         {
-            _ = new Regex(pattern);
-            _regex = new Regex($@"\A(?:{pattern})\z", RegexOptions.CultureInvariant);
+            _regex = JavaRegex.CreateForWholeText(pattern);
         }
         catch (ArgumentException)
         {

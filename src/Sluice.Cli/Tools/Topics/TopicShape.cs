@@ -1,3 +1,4 @@
+using System.Globalization;
 using Sluice.Cli.Tools.Arguments;
 using Sluice.Cli.Tools.Java;
 using Sluice.Metadata.Configs;
@@ -20,6 +21,7 @@ internal sealed record TopicShape(
         if (ReplicationFactor is < 1 or > short.MaxValue)
             throw new CommandFailedException("The replication factor must be between 1 and 32767 inclusive");
         if (Partitions < 1) throw new CommandFailedException("The partitions must be greater than 0");
+        if (Name.Length == 0) throw new CommandFailedException("The given topic name '' cannot be represented in a request.");
         return new NewTopic(Name, Partitions ?? -1, (short)(ReplicationFactor ?? -1)) { Replicas = Replicas, Configs = Configs };
     }
 
@@ -60,13 +62,25 @@ internal sealed record TopicShape(
             }
             configs[name.Trim()] = value.Trim();
         }
-        return configs.Count > 0 && FindProblem(configs) is { } problem ? throw new CommandFailedException(problem) : configs;
+        return configs.Count > 0 && FindProblems(configs).FirstOrDefault() is { } problem
+            ? throw new CommandFailedException(problem)
+            : configs;
     }
 
-    private static string? FindProblem(Dictionary<string, string> configs) =>
-        configs.Keys.InHashOrder(JavaOrder.HashOf).Where(static name => SettingCatalog.Instance.Find(SettingScope.Topic, name) is null)
-            .Select(static name => $"Unknown topic config name: {name}")
-            .Concat(SettingCatalog.Instance.All(SettingScope.Topic).Where(setting => configs.ContainsKey(setting.Name))
-                .Select(setting => setting.Check(configs[setting.Name])))
-            .FirstOrDefault(static problem => problem is not null);
+    private static IEnumerable<string> FindProblems(Dictionary<string, string> configs)
+    {
+        SettingCatalog catalog = SettingCatalog.Instance;
+        foreach (string name in configs.Keys.InHashOrder(JavaOrder.HashOf))
+        {
+            if (catalog.Find(SettingScope.Topic, name) is null) yield return $"Unknown topic config name: {name}";
+        }
+        foreach (SettingDefinition setting in catalog.All(SettingScope.Topic))
+        {
+            if (configs.TryGetValue(setting.Name, out string? value) && setting.Check(value) is { } problem) yield return problem;
+        }
+        if (ReadLag("min.compaction.lag.ms") is { } min && ReadLag("max.compaction.lag.ms") is { } max && min > max)
+            yield return $"conflict topic config setting min.compaction.lag.ms ({min}) > max.compaction.lag.ms ({max})";
+
+        long? ReadLag(string name) => configs.TryGetValue(name, out string? text) ? long.Parse(text, CultureInfo.InvariantCulture) : null;
+    }
 }

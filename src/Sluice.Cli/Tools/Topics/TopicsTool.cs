@@ -1,10 +1,9 @@
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
-using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Topics;
 
-/// <summary><c>kafka-topics</c>: its flags, which of them go together, and how it reports a failure.</summary>
+/// <summary><c>kafka-topics</c>: its flags, and which of them go together.</summary>
 internal static class TopicsTool
 {
     private static readonly string[] Actions = ["alter", "create", "describe", "list", "delete"];
@@ -35,7 +34,7 @@ internal static class TopicsTool
             new(PartitionFilter.UnderMinIsr, "Describes only partitions with fewer replicas in sync than min.insync.replicas."),
             new(PartitionFilter.AtMinIsr, "Describes only partitions with exactly min.insync.replicas replicas in sync."),
             new(PartitionFilter.Unavailable, "Describes only partitions without a running leader."),
-            new("partition-size-limit-per-response", "COUNT", "How many partitions a broker describes in one response."),
+            new("partition-size-limit-per-response", "COUNT", "Has no effect. Large topics are always described page by page."),
         ],
         Examples =
         [
@@ -51,33 +50,17 @@ internal static class TopicsTool
         CheckRequired(arguments, terminal);
         CheckCombinations(arguments);
         await using KafkaClient client = ToolClient.Create(arguments, terminal);
-        try
+        var actions = new TopicActions(client.Admin, arguments, terminal.Out);
+        Func<Task> action = Array.Find(Actions, arguments.Has) switch
         {
-            var actions = new TopicActions(client.Admin, arguments, terminal.Out);
-            await (Array.Find(Actions, arguments.Has) switch
-            {
-                "create" => actions.CreateAsync(),
-                "list" => actions.ListAsync(),
-                "describe" => actions.DescribeAsync(),
-                "alter" => actions.AlterAsync(),
-                _ => actions.DeleteAsync(),
-            });
-            return ExitCode.Ok;
-        }
-        catch (Exception e) when (e is KafkaException or CommandFailedException or ToolUsageException)
-        {
-            terminal.Out.WriteLine($"Error while executing topic command : {MessageOf(e, arguments)}");
-            return e is KafkaException { Error.BrokerMessage: null } ? terminal.Fail(e.Message) : ExitCode.Failed;
-        }
+            "create" => actions.CreateAsync,
+            "list" => actions.ListAsync,
+            "describe" => actions.DescribeAsync,
+            "alter" => actions.AlterAsync,
+            _ => actions.DeleteAsync,
+        };
+        return await new FailureLine("topic", arguments.Has("create") ? "createTopics" : "listTopics").RunAsync(action, terminal);
     }
-
-    private static string MessageOf(Exception failure, ToolArguments arguments) => failure switch
-    {
-        BrokerUnreachableException or KafkaTimeoutException =>
-            $"Timed out waiting for a node assignment. Call: {(arguments.Has("create") ? "createTopics" : "listTopics")}",
-        KafkaException refused => JavaExceptions.MessageOf(refused.Error),
-        _ => failure.Message,
-    };
 
     private static void CheckRequired(ToolArguments arguments, Output output)
     {
