@@ -5,6 +5,7 @@ using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
 using Sluice.Cli.Tools.Configs;
 using Sluice.Cli.Tools.Consoles;
+using Sluice.Cli.Tools.Performance;
 using Sluice.Cli.Tools.Topics;
 
 namespace Sluice.Cli.Tools;
@@ -21,8 +22,11 @@ internal static class KafkaTools
         ("kafka-configs", ConfigsTool.Describe),
         ("kafka-console-consumer", ConsoleConsumerTool.Describe),
         ("kafka-console-producer", ConsoleProducerTool.Describe),
+        ("kafka-consumer-perf-test", ConsumerPerfTool.Describe),
         ("kafka-delete-records", DeleteRecordsTool.Describe),
+        ("kafka-e2e-latency", EndToEndLatencyTool.Describe),
         ("kafka-get-offsets", GetOffsetsTool.Describe),
+        ("kafka-producer-perf-test", ProducerPerfTool.Describe),
         ("kafka-storage", StorageTool.Describe),
         ("kafka-topics", TopicsTool.Describe),
     ];

@@ -13,9 +13,11 @@ internal static class ToolRunner
         var arguments = new ToolArguments(tool) { Typed = args };
         try
         {
+            if (args is [] && tool.PrintsHelpWithoutArguments) return PrintHelp(arguments, terminal, ExitCode.Ok);
+            args = tool.RewriteArguments?.Invoke(args, terminal) ?? args;
             if (tool.Notation == ToolNotation.JoptSimple) JoptSimpleParser.Parse(args, arguments);
             else ArgparseParser.Parse(args, arguments);
-            if (arguments.WantsHelp) return PrintHelp(arguments, terminal);
+            if (arguments.WantsHelp) return PrintHelp(arguments, terminal, tool.HelpExitCode);
             if (!arguments.WantsVersion) return arguments.Command.Run!(arguments, terminal).GetAwaiter().GetResult();
             terminal.Out.WriteLine(VersionCommand.Kafka);
             return ExitCode.Ok;
@@ -28,10 +30,10 @@ internal static class ToolRunner
         }
     }
 
-    private static int PrintHelp(ToolArguments arguments, Terminal terminal)
+    private static int PrintHelp(ToolArguments arguments, Terminal terminal, int exitCode)
     {
         TextWriter writer = arguments.Tool.Notation == ToolNotation.JoptSimple ? terminal.Error : terminal.Out;
         writer.Write(ToolHelp.Format(arguments));
-        return arguments.Tool.HelpExitCode;
+        return exitCode;
     }
 }

@@ -32,11 +32,15 @@ internal static class JoptSimpleParser
         string? value = flag.TakesValue ? parts.ElementAtOrDefault(1) : null;
         if (flag.TakesValue && value is null)
         {
-            if (rest.TryPeek(out string? next) && !(flag.IsValueOptional && IsFlag(next))) value = rest.Dequeue();
+            if (rest.TryPeek(out string? next) && CanBeValue(next, flag)) value = rest.Dequeue();
             else if (!flag.IsValueOptional) throw new ToolUsageException($"Option {flag.Name} requires an argument");
         }
         into.Add(flag.Name, value);
     }
+
+    /// <summary>An optional value can't look like a flag, unless it is a negative number for a flag that takes numbers.</summary>
+    private static bool CanBeValue(string argument, ToolFlag flag) =>
+        !flag.IsValueOptional || !IsFlag(argument) || (long.TryParse(flag.Default, out _) && long.TryParse(argument, out _));
 
     private static bool IsFlag(string argument) => argument is ['-', _, ..];
 

@@ -65,6 +65,9 @@ internal sealed class ToolArguments(ToolDefinition tool)
             : throw new ToolUsageException($"Cannot parse argument '{text}' of option {name}");
     }
 
+    /// <summary>Returns the value or the default of a flag as a time that a timer accepts. A negative one counts as zero.</summary>
+    public TimeSpan Milliseconds(string name) => TimeSpan.FromMilliseconds(Math.Clamp(Number<long>(name) ?? 0, 0, int.MaxValue));
+
     /// <summary>Throws if one of the flags is missing.</summary>
     public void Require(params ReadOnlySpan<string> names)
     {
@@ -72,6 +75,13 @@ internal sealed class ToolArguments(ToolDefinition tool)
         {
             if (!Has(name)) throw new ToolUsageException($"Missing required argument \"[{name}]\"");
         }
+    }
+
+    /// <summary>Throws unless exactly one of the flags was given.</summary>
+    public void RequireOne(params string[] names)
+    {
+        if (names.Count(Has) != 1)
+            throw new ToolUsageException($"Exactly one of the following arguments is required: [{string.Join("],[", names)}]");
     }
 
     /// <summary>Throws if a flag was given together with one of the others.</summary>

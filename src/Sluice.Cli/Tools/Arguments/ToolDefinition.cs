@@ -28,6 +28,12 @@ internal sealed record ToolDefinition(string Name, string Description)
     /// <summary>Most of Kafka's tools end with 1 after their help.</summary>
     public int HelpExitCode { get; init; } = ExitCode.Failed;
 
+    /// <summary>True if a call without arguments prints the help, and succeeds.</summary>
+    public bool PrintsHelpWithoutArguments { get; init; }
+
+    /// <summary>Turns an older form of the arguments into flags before they are parsed.</summary>
+    public Func<string[], Output, string[]>? RewriteArguments { get; init; }
+
     /// <summary>Does the work and returns the exit code. It is null if there are subcommands.</summary>
     public Func<ToolArguments, Terminal, Task<int>>? Run { get; init; }
 }
