@@ -10,6 +10,7 @@ internal sealed class AdminClient : IAdminClient
     private readonly PartitionAdmin _partitions;
     private readonly ReplicaAdmin _replicas;
     private readonly LogDirectoryAdmin _directories;
+    private readonly BatchAdmin _batches;
     private readonly ConfigAdmin _configs;
     private readonly QuotaAdmin _quotas;
     private readonly GroupAdmin _groups;
@@ -27,6 +28,7 @@ internal sealed class AdminClient : IAdminClient
         _partitions = new PartitionAdmin(calls, requests);
         _replicas = new ReplicaAdmin(calls, requests);
         _directories = new LogDirectoryAdmin(calls, requests);
+        _batches = new BatchAdmin(calls, requests);
         _configs = new ConfigAdmin(calls, requests);
         _quotas = new QuotaAdmin(calls, requests);
         _groups = new GroupAdmin(calls, requests);
@@ -83,6 +85,10 @@ internal sealed class AdminClient : IAdminClient
     public Task<IReadOnlyList<AdminResult<TopicPartition, IReadOnlyList<ProducerDescription>>>> DescribeProducersAsync(
         IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken) =>
         _partitions.DescribeProducersAsync(partitions, cancellationToken);
+
+    public Task<IReadOnlyList<AdminResult<TopicPartition, ReplicaBatches>>> DescribeBatchesAsync(
+        int broker, IEnumerable<TopicPartitionOffset> positions, int maxBytes, CancellationToken cancellationToken) =>
+        _batches.DescribeBatchesAsync(broker, positions, maxBytes, cancellationToken);
 
     public Task<IReadOnlyList<AdminResult<TopicPartition>>> ElectLeadersAsync(
         IEnumerable<TopicPartition>? partitions, ElectionType type, CancellationToken cancellationToken) =>

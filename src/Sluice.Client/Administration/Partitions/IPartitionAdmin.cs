@@ -20,6 +20,17 @@ public interface IPartitionAdmin
         IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken = default);
 
     /// <summary>
+    /// Returns the offsets and checksums of batches as one broker has them, whether it leads or follows, so that replicas can be compared.
+    /// It doesn't wait for records, and doesn't ask again for a partition that has an error.
+    /// </summary>
+    /// <param name="broker">The broker.</param>
+    /// <param name="positions">The partitions, each with the offset at which to begin.</param>
+    /// <param name="maxBytes">How much to read of each partition. The first batch of the response may be larger.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    Task<IReadOnlyList<AdminResult<TopicPartition, ReplicaBatches>>> DescribeBatchesAsync(
+        int broker, IEnumerable<TopicPartitionOffset> positions, int maxBytes = 1 << 20, CancellationToken cancellationToken = default);
+
+    /// <summary>
     /// Elects the leaders of partitions again, after a restart for example. A partition that already has the right one has the error
     /// <see cref="ErrorCode.ElectionNotNeeded"/>. It needs Kafka 2.2, or 2.4 for <see cref="ElectionType.Unclean"/>.
     /// </summary>
