@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Sluice.Cli.Clients;
 using Sluice.Cli.Tools.Arguments;
 
@@ -27,4 +29,24 @@ internal static class ToolClient
     /// <summary>Creates a client for administration. It connects when it is first used.</summary>
     public static KafkaClient Create(ToolArguments arguments, Output output) =>
         ReadProperties(arguments).CreateClient<ClientConfig>(output);
+
+    /// <summary>Returns the addresses if one of them has a host that exists. Otherwise, a client would keep trying it.</summary>
+    /// <exception cref="CommandFailedException">None has.</exception>
+    public static string RequireKnownHost(string addresses) => addresses.Split(',', StringSplitOptions.TrimEntries).Any(HasKnownHost)
+        ? addresses
+        : throw new CommandFailedException(
+            $"No resolvable bootstrap urls given in bootstrap.servers\n'{addresses}' has no HOST:PORT whose host is known.");
+
+    private static bool HasKnownHost(string address)
+    {
+        string host = address[..Math.Max(0, address.LastIndexOf(':'))].Split("://")[^1].Trim('[', ']');
+        try
+        {
+            return host == "localhost" || IPAddress.TryParse(host, out _) || (host.Length > 0 && Dns.GetHostAddresses(host).Length > 0);
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            return false;
+        }
+    }
 }

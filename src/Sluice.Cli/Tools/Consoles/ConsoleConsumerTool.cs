@@ -31,16 +31,16 @@ internal static class ConsoleConsumerTool
         long? timeoutMs = arguments.Number<long>("timeout-ms");
         IRecordFormatter formatter = CreateFormatter(arguments, terminal);
 
+        ToolClient.RequireKnownHost(settings.Values["bootstrap.servers"]);
         await using KafkaClient client = settings.CreateClient<ConsumerConfig>(terminal);
         IConsumer<byte[]?, byte[]?> consumer = client.CreateConsumer<byte[]?, byte[]?>();
-        ChoosePartitions(arguments, consumer, start);
         var printer = new RecordPrinter(consumer, formatter, terminal)
         {
             MaxRecords = arguments.Number<int>("max-messages") is { } count and not -1 ? count : long.MaxValue,
             Patience = timeoutMs is >= 0 and < uint.MaxValue ? TimeSpan.FromMilliseconds(timeoutMs.Value) : Timeout.InfiniteTimeSpan,
             SkipsErrors = arguments.Has("skip-message-on-error"),
         };
-        int code = await printer.PrintAllAsync();
+        int code = TryChoosePartitions(arguments, consumer, start, terminal) ? await printer.PrintAllAsync() : ExitCode.Ok;
         await consumer.CloseAsync();
         terminal.Error.WriteLine($"Processed a total of {printer.Count} messages");
         if (arguments.Has("enable-systest-events")) terminal.Out.WriteLine("shutdown_complete");
@@ -105,17 +105,21 @@ internal static class ConsoleConsumerTool
             .AddPairs(arguments.Values(ConsumerFlags.FormatterProperty.UsedName(arguments))));
     }
 
-    private static void ChoosePartitions(ToolArguments arguments, IConsumer<byte[]?, byte[]?> consumer, Offset start)
+    /// <summary>Returns false for a topic or partition that can't exist. Kafka's tool ends with 0 for those.</summary>
+    private static bool TryChoosePartitions(ToolArguments arguments, IConsumer<byte[]?, byte[]?> consumer, Offset start, Output output)
     {
         try
         {
             if (arguments.Value("topic") is not { } topic) consumer.SubscribePattern(arguments.Value("include")!);
             else if (arguments.Number<int>("partition") is { } number) consumer.Assign(new TopicPartitionOffset(topic, number, start));
             else consumer.Subscribe(topic);
+            return true;
         }
         catch (ArgumentException e)
         {
-            throw new CommandFailedException(e.Message);
+            if (string.IsNullOrWhiteSpace(arguments.Value("topic"))) throw new CommandFailedException(e.Message);
+            output.Fail(e.Message);
+            return false;
         }
     }
 }

@@ -1,6 +1,7 @@
 using Sluice.Cli.Clients;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Consoles;
 
@@ -28,7 +29,7 @@ internal static class ConsoleProducerTool
         ("request.timeout.ms", new("request-timeout-ms", "MS", "How long to wait for a response.") { Default = "1500" }),
         ("retries", new("message-send-max-retries", "COUNT", "How often a record is sent again.") { Default = "3" }),
         ("retry.backoff.ms", new("retry-backoff-ms", "MS", "The pause before a record is sent again.") { Default = "100" }),
-        ("send.buffer.bytes", new("socket-buffer-size", "BYTES", "Has no effect: the system sizes the buffers.") { Default = "102400" }),
+        ("send.buffer.bytes", new("socket-buffer-size", "BYTES", "Has no effect: the system chooses the size of buffers.")),
         ("buffer.memory", new("max-memory-bytes", "BYTES", "The memory for records that are not yet sent.") { Default = "33554432" }),
         ("batch.size", new("batch-size", "BYTES", "The size of a full batch.") { Default = "16384" }),
         ("batch.size", new(OldBatchSize, "BYTES", "Deprecated. Use --batch-size.") { Default = "16384" }),
@@ -66,9 +67,13 @@ internal static class ConsoleProducerTool
             .AddFile(arguments.Value("reader-config"))
             .Set("topic", arguments.Value("topic"))
             .AddPairs(arguments.Values(ReaderProperty.UsedName(arguments))));
-        await using KafkaClient client = ReadSettings(arguments).CreateClient<ProducerConfig>(terminal);
-        var sender = new LineSender(
-            client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>(), parser, terminal, waitsForEach: arguments.Has("sync"));
+        ClientProperties settings = ReadSettings(arguments);
+        await using KafkaClient client = settings.CreateClient<ProducerConfig>(terminal);
+        var sender = new LineSender(client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>(), parser, terminal)
+        {
+            WaitsForEach = arguments.Has("sync"),
+            MaxBlockMs = settings.Values["max.block.ms"],
+        };
         return await sender.SendAllAsync();
     }
 
@@ -81,27 +86,35 @@ internal static class ConsoleProducerTool
             output.Out.WriteLine(
                 $"Warning: --{OldBatchSize} is deprecated and will be removed in Apache Kafka 5.0. Use --batch-size instead.");
         }
-        if (arguments.Value(ToolClient.BootstrapServer.Name) is null or "")
-            throw new ToolUsageException("Error while validating the bootstrap address");
+        string servers = arguments.Value(ToolClient.BootstrapServer.Name) ?? "";
+        if (string.IsNullOrWhiteSpace(servers)) throw new ToolUsageException("Error while validating the bootstrap address");
+        if (!JavaStrings.Split(servers, ',').All(static one => one.Split(':') is [_, .., [_, ..] port] && port.All(char.IsAsciiDigit)))
+            throw new ToolUsageException("Please provide valid host:port like host1:9091,host2:9092");
         if (arguments.Value("line-reader") is { } reader and not BuiltInReader)
             throw new CommandFailedException($"java.lang.ClassNotFoundException: {reader}\nSluice has only {BuiltInReader}.");
     }
 
     private static ClientProperties ReadSettings(ToolArguments arguments)
     {
-        string codec = arguments.Has("compression-codec") ? arguments.Value("compression-codec") ?? "" : "none";
         ClientProperties settings = new ClientProperties()
             .AddFile(arguments.Value(Config.UsedName(arguments)))
             .AddPairs(arguments.Values(Property.UsedName(arguments)))
-            .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name))
-            .Set("compression.type", codec.Length == 0 ? "gzip" : codec)
+            .Set("bootstrap.servers", ToolClient.RequireKnownHost(arguments.Value(ToolClient.BootstrapServer.Name)!))
+            .Set("compression.type", ReadCodec(arguments))
             .SetDefault("client.id", "console-producer");
         foreach ((string setting, ToolFlag flag) in SettingFlags)
         {
-            if (setting != "acks") arguments.Number<long>(flag.Name);
             if (arguments.Has(flag.Name)) settings.Set(setting, arguments.Value(flag.Name));
-            else settings.SetDefault(setting, flag.Default!);
+            else if (flag.Default is { } value) settings.SetDefault(setting, value);
         }
         return settings;
     }
+
+    /// <summary>The flag wins over properties even if it is missing.</summary>
+    private static string ReadCodec(ToolArguments arguments) => arguments.Value("compression-codec") switch
+    {
+        null or "" => arguments.Has("compression-codec") ? "gzip" : "none",
+        var codec and ("none" or "gzip" or "snappy" or "lz4" or "zstd") => codec,
+        var other => throw new ToolUsageException($"The codec '{other}' is unknown. Choose none, gzip, snappy, lz4 or zstd."),
+    };
 }

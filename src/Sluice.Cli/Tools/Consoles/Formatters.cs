@@ -1,5 +1,7 @@
 using Sluice.Cli.Clients;
 using Sluice.Cli.Terminals;
+using Sluice.Cli.Tools.Records;
+using Sluice.Protocol.Messages;
 
 namespace Sluice.Cli.Tools.Consoles;
 
@@ -16,8 +18,21 @@ internal static class Formatters
         // The logging formatter adds only log lines of a level that Kafka's tools don't show.
         Default or $"{Package}LoggingMessageFormatter" => properties => new DefaultFormatter(properties, warnings),
         $"{Package}NoOpMessageFormatter" => static _ => new SilentFormatter(),
+        $"{Package}OffsetsMessageFormatter" =>
+            ShowGroupRecords(static type => type is LegacyOffsetCommitKey.RecordType or OffsetCommitKey.RecordType),
+        $"{Package}GroupMetadataMessageFormatter" => ShowGroupRecords(static type => type is GroupMetadataKey.RecordType),
+        $"{Package}ShareGroupMessageFormatter" => ShowGroupRecords(
+            static type => type is >= ShareGroupMemberMetadataKey.RecordType and <= ShareGroupStatePartitionMetadataKey.RecordType),
+        $"{Package}TransactionLogMessageFormatter" => ShowAll(CoordinatorLog.Transactions),
+        $"{Package}group.share.ShareGroupStateMessageFormatter" => ShowAll(CoordinatorLog.ShareState),
         _ => null,
     };
+
+    private static Func<ClientProperties, IRecordFormatter> ShowGroupRecords(Func<short, bool> isShown) =>
+        _ => new CoordinatorFormatter(CoordinatorLog.Groups, isShown);
+
+    private static Func<ClientProperties, IRecordFormatter> ShowAll(CoordinatorLog log) =>
+        _ => new CoordinatorFormatter(log, static _ => true);
 
     private sealed class SilentFormatter : IRecordFormatter
     {

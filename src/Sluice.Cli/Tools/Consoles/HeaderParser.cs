@@ -9,7 +9,7 @@ namespace Sluice.Cli.Tools.Consoles;
 /// <param name="ignoresErrors">True if a header without a separator is a name with a null value.</param>
 internal sealed class HeaderParser(string separator, string afterName, string? nullMarker, bool ignoresErrors)
 {
-    private readonly Regex? _pattern = separator is "," or ";" ? null : Compile(separator);
+    private readonly Regex? _pattern = separator == "," ? null : Compile(separator);
 
     /// <exception cref="CommandFailedException">A header is malformed.</exception>
     public Headers Parse(string text, long lineNumber)

@@ -12,7 +12,6 @@ namespace Sluice.Cli.Tools.Consoles;
 /// </summary>
 internal sealed class LineParser
 {
-    private readonly string _topic;
     private readonly bool _hasKey;
     private readonly bool _hasHeaders;
     private readonly bool _ignoresErrors;
@@ -35,7 +34,7 @@ internal sealed class LineParser
         separator.RefuseEqual(nameSeparator);
         nullMarker.RefuseEqual(keySeparator, separator, delimiter, nameSeparator);
 
-        _topic = properties.Values["topic"];
+        Topic = properties.Values["topic"];
         _hasKey = properties.IsOn("parse.key");
         _hasHeaders = properties.IsOn("parse.headers");
         _ignoresErrors = properties.IsOn("ignore.error");
@@ -44,6 +43,8 @@ internal sealed class LineParser
         _nullMarker = nullMarker.ToBytes();
         _headers = new HeaderParser(separator.Text!, nameSeparator.Text!, nullMarker.Text, _ignoresErrors);
     }
+
+    public string Topic { get; }
 
     /// <summary>Returns the record of a line. It is valid until the next call.</summary>
     /// <exception cref="CommandFailedException">A separator is missing.</exception>
@@ -58,7 +59,7 @@ internal sealed class LineParser
         ReadOnlyMemory<byte> rest = line;
         ReadOnlyMemory<byte>? headers = _hasHeaders ? Cut(_afterHeaders, "headers delimiter") : null;
         ReadOnlyMemory<byte>? key = _hasKey ? Cut(_afterKey, "key separator") : null;
-        return new(_topic, key, UnlessNull(rest))
+        return new(Topic, key, UnlessNull(rest))
         {
             Headers = headers is { } text ? _headers.Parse(Encoding.UTF8.GetString(text.Span), number) : null,
         };

@@ -4,14 +4,15 @@ using Sluice.Cli.Tools.Java;
 namespace Sluice.Cli.Tools.Consoles;
 
 /// <summary>Sends the lines of standard input. A record that fails is reported, and ends the command only if it was waited for.</summary>
-/// <param name="producer">The producer.</param>
-/// <param name="parser">Makes the records.</param>
-/// <param name="terminal">Has the input.</param>
-/// <param name="waitsForEach">True if a line is sent only when the one before it has arrived.</param>
-internal sealed class LineSender(
-    IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?> producer, LineParser parser, Terminal terminal, bool waitsForEach)
+internal sealed class LineSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?> producer, LineParser parser, Terminal terminal)
 {
-    private long _failures;
+    private volatile bool _hasFailed;
+
+    /// <summary>True if a line is sent only when the one before it has arrived.</summary>
+    public required bool WaitsForEach { get; init; }
+
+    /// <summary>The setting <c>max.block.ms</c>, which a message names.</summary>
+    public required string MaxBlockMs { get; init; }
 
     /// <summary>Ends when the outcome of all lines that were read is known, even after Ctrl-C or a malformed line.</summary>
     /// <returns>The exit code.</returns>
@@ -36,20 +37,19 @@ internal sealed class LineSender(
         {
             while (lines.TryRead(out ReadOnlyMemory<byte> line))
             {
-                ProducerRecord<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?> record = parser.Parse(line, lines.LineNumber);
                 try
                 {
-                    await producer.EnqueueAsync(record, onDelivery, record.Topic, CancellationToken.None);
+                    await producer.EnqueueAsync(parser.Parse(line, lines.LineNumber), onDelivery, null, CancellationToken.None);
                 }
-                catch (KafkaException e)
+                catch (Exception e) when (e is KafkaException or ArgumentException)
                 {
-                    Report(record.Topic, e.Error);
+                    Report(Describe(e));
 
                     // Without a broker, each of the other lines would wait as long again.
                     if (stop.IsCancellationRequested) return terminal.Fail($"The lines after line {lines.LineNumber} were not sent.");
                 }
-                if (waitsForEach) await producer.FlushAsync(CancellationToken.None);
-                if (waitsForEach && Interlocked.Read(ref _failures) > 0) return ExitCode.Failed;
+                if (WaitsForEach) await producer.FlushAsync(CancellationToken.None);
+                if (WaitsForEach && _hasFailed) return ExitCode.Failed;
                 Prompt();
             }
         }
@@ -61,14 +61,22 @@ internal sealed class LineSender(
         if (terminal is { IsInputInteractive: true, IsOutInteractive: true }) terminal.Out.Write('>');
     }
 
-    private void OnDelivery(in DeliveryReport report, object? topic)
+    private string Describe(Exception refusal) => refusal switch
     {
-        if (!report.Succeeded) Report((string)topic!, report.Error!);
+        KafkaException { IsRetriable: true } and not BufferFullException => JavaExceptions.Format(
+            ErrorCode.RequestTimedOut, $"Topic {parser.Topic} not present in metadata after {MaxBlockMs} ms.\n{refusal.Message}"),
+        KafkaException { Error: var error } => JavaExceptions.Format(error.Code, error.Reason),
+        _ => JavaExceptions.Format(ErrorCode.InvalidTopicException, refusal.Message),
+    };
+
+    private void OnDelivery(in DeliveryReport report, object? state)
+    {
+        if (report.Error is { } error) Report(JavaExceptions.Format(error.Code, error.Reason));
     }
 
-    private void Report(string topic, Error error)
+    private void Report(string exception)
     {
-        Interlocked.Increment(ref _failures);
-        terminal.Fail($"Error when sending message to topic {topic} with error:\n{JavaExceptions.Format(error.Code, error.Reason)}");
+        _hasFailed = true;
+        terminal.Fail($"Error when sending message to topic {parser.Topic} with error:\n{exception}");
     }
 }

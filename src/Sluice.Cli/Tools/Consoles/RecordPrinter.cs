@@ -63,17 +63,20 @@ internal sealed class RecordPrinter(IConsumer<byte[]?, byte[]?> consumer, IRecor
         {
             // The time that a slow reader of the output takes doesn't count.
             waiting.CancelAfter(Timeout.InfiniteTimeSpan);
-            bool goesOn = false;
             try
             {
                 Print(batch);
-                goesOn = Count < MaxRecords;
             }
-            finally
+            catch
             {
-                if (!goesOn) StoreFlushed(batch);
+                StoreFlushed(batch);
+                throw;
             }
-            if (!goesOn) return;
+            if (Count == MaxRecords)
+            {
+                StoreFlushed(batch);
+                return;
+            }
             waiting.CancelAfter(Patience);
         }
     }
