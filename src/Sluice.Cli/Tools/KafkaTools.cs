@@ -6,6 +6,7 @@ using Sluice.Cli.Tools.Arguments;
 using Sluice.Cli.Tools.Configs;
 using Sluice.Cli.Tools.Consoles;
 using Sluice.Cli.Tools.Performance;
+using Sluice.Cli.Tools.Replicas;
 using Sluice.Cli.Tools.Topics;
 
 namespace Sluice.Cli.Tools;
@@ -27,6 +28,7 @@ internal static class KafkaTools
         ("kafka-e2e-latency", EndToEndLatencyTool.Describe),
         ("kafka-get-offsets", GetOffsetsTool.Describe),
         ("kafka-producer-perf-test", ProducerPerfTool.Describe),
+        ("kafka-replica-verification", ReplicaVerificationTool.Describe),
         ("kafka-storage", StorageTool.Describe),
         ("kafka-topics", TopicsTool.Describe),
     ];
