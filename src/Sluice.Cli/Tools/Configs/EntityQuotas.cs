@@ -26,11 +26,8 @@ internal sealed class EntityQuotas(IAdminClient admin, EntitySelection entities)
     public async Task AlterAsync(ConfigEdits edits)
     {
         IReadOnlyDictionary<string, double?> limits = QuotaEdits.ToLimits(entities, edits);
-        if (edits.Deleted.Count > 0)
-        {
-            string[] missing = [.. edits.Deleted.Except((await FindAsync()).SelectMany(static quota => quota.Limits.Keys))];
-            if (missing.Length > 0) throw new CommandFailedException($"Invalid config(s): {string.Join(',', missing)}");
-        }
+        string[] missing = [.. edits.Deleted.Except((await FindAsync()).SelectMany(static quota => quota.Limits.Keys))];
+        if (missing.Length > 0) throw new CommandFailedException($"Invalid config(s): {string.Join(',', missing)}");
         var clients = new QuotaClients(NameOf(EntityType.Users), NameOf(EntityType.Clients), NameOf(EntityType.Ips));
         await admin.AlterClientQuotasAsync(clients, limits);
     }

@@ -93,12 +93,19 @@ internal sealed class EntitySettings(IAdminClient admin, EntityType type)
             throw new CommandFailedException(invalid.Message!);
     }
 
-    /// <summary>The client would wait for an unknown topic to appear.</summary>
+    /// <summary>The client would wait for an unknown topic to appear. A controller describes topics, but does not list them.</summary>
     private async Task RefuseUnknownTopicAsync(string name)
     {
         RefuseInvalidTopic(name);
-        if (type == EntityType.Topics && !(await admin.ListTopicsAsync(includeInternal: true)).Contains(name))
-            throw new CommandFailedException(JavaExceptions.Format(ErrorCode.UnknownTopicOrPartition, $"There is no topic '{name}'."));
+        try
+        {
+            if (type == EntityType.Topics && !(await admin.ListTopicsAsync(includeInternal: true)).Contains(name))
+                throw new CommandFailedException(JavaExceptions.Format(ErrorCode.UnknownTopicOrPartition, $"There is no topic '{name}'."));
+        }
+        catch (KafkaException e) when (e.Error.Code == ErrorCode.UnsupportedEndpointType)
+        {
+            // The description itself will tell.
+        }
     }
 
     private ConfigTarget TargetOf(string name) => new(type.Target!.Value, name);
