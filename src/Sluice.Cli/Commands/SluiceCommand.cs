@@ -16,6 +16,7 @@ internal static class SluiceCommand
         ("topic", static _ => TopicCommands.Create()),
         ("cluster", ClusterCommand.Create),
         ("server", ServerCommand.Create),
+        ("links", static _ => new LinksCommand()),
         ("completion", CompletionCommand.Create),
         ("version", VersionCommand.Create),
     ];
