@@ -50,7 +50,7 @@ internal sealed class Options
         while (words.TryDequeue(out string? word))
         {
             if (word.StartsWith("--", StringComparison.Ordinal)) options.Set(word, words);
-            else if (word is "kafka" or "sluice" or "floor") options.Servers.Add(Programs.Default(word));
+            else if (word is "kafka" or "sluice" or Programs.ReadyToRun or "floor") options.Servers.Add(Programs.Default(word));
             else if (word.Contains('=', StringComparison.Ordinal)) options.Servers.Add(ServerSource.Parse(word));
             else options.AddCells(word);
         }

@@ -5,11 +5,14 @@ namespace Sluice.Load.Servers;
 /// <summary>Finds the programs to measure. Those of this repository are published first.</summary>
 internal static class Programs
 {
+    /// <summary>The name of Sluice without native code. Only this build can say how much it allocates.</summary>
+    public const string ReadyToRun = "sluice-readytorun";
+
     public static ServerSource Default(string name) => ServerSource.KindOf(name) switch
     {
         ServerKind.Kafka => new ServerSource(name, ServerKind.Kafka, Peers()),
-        ServerKind.Floor => new ServerSource(name, ServerKind.Floor, Published("bench/Sluice.Floor")),
-        _ => new ServerSource(name, ServerKind.Sluice, Published("src/Sluice.Cli")),
+        ServerKind.Floor => new ServerSource(name, ServerKind.Floor, Published(name, "bench/Sluice.Floor")),
+        _ => new ServerSource(name, ServerKind.Sluice, Published(name, "src/Sluice.Cli")),
     };
 
     // The folder shared/peers is beside the repository or one level higher.
@@ -23,10 +26,11 @@ internal static class Programs
         throw new DirectoryNotFoundException("shared/peers/apache-kafka is not beside this repository; say kafka=DIR");
     }
 
-    private static string Published(string project)
+    private static string Published(string name, string project)
     {
-        string target = Path.Combine(AppContext.BaseDirectory, "programs", Path.GetFileName(project));
+        string target = Path.Combine(AppContext.BaseDirectory, "programs", name);
         string[] arguments = ["publish", Path.Combine(Root(), project), "-c", "Release", "-o", target, "-v", "q", "-nologo"];
+        if (name == ReadyToRun) arguments = [.. arguments, "-p:Native=false"];
         var info = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true };
         Reports.Progress.Say($"publishes {project}");
         using Process publish = Process.Start(info)!;

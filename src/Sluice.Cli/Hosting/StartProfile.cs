@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using Sluice.Base;
 using Sluice.Storage.Checkpoints;
@@ -9,7 +10,7 @@ namespace Sluice.Cli.Hosting;
 /// Makes a node start faster. A start spends much of its time compiling generic code. .NET notes which methods these are, and the next
 /// start compiles them on another core before they are needed. The list is kept in the user's cache directory, and may be deleted.
 /// <para>.NET writes the list in place, and ends the process if it is damaged. So it gets a private copy, and the cache has a checksum.
-/// </para>
+/// Native code compiles nothing, and has no list.</para>
 /// </summary>
 internal static class StartProfile
 {
@@ -23,7 +24,7 @@ internal static class StartProfile
     /// <summary>Uses the list of an earlier start, and begins a new one.</summary>
     public static void Begin() => IgnoreFileErrors(static () =>
     {
-        if (Cache is null || IsInLogDirectory(Path.GetTempPath())) return;
+        if (!RuntimeFeature.IsDynamicCodeCompiled || Cache is null || IsInLogDirectory(Path.GetTempPath())) return;
         string directory = _privateDirectory = Directory.CreateTempSubdirectory("sluice-start-").FullName;
         AppDomain.CurrentDomain.ProcessExit += static (_, _) => End(static _ => { });
         if (Read($"{Cache}/{Name}") is { } list) File.WriteAllBytes($"{directory}/{Name}", list);
