@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using Sluice.Cli.Commands.Bench;
+using Sluice.Cli.Commands.Consuming;
 using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Producing;
 using Sluice.Cli.Commands.Topics;
 using Sluice.Cli.Terminals;
 
@@ -14,7 +17,11 @@ internal static class SluiceCommand
     [
         ("up", UpCommand.Create),
         ("topic", static _ => TopicCommands.Create()),
+        ("produce", static _ => new ProduceCommand()),
+        ("consume", static _ => new ConsumeCommand(isTail: false)),
+        ("tail", static _ => new ConsumeCommand(isTail: true)),
         ("cluster", ClusterCommand.Create),
+        ("bench", static _ => new BenchCommand()),
         ("server", ServerCommand.Create),
         ("links", static _ => new LinksCommand()),
         ("completion", CompletionCommand.Create),

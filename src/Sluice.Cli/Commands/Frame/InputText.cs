@@ -65,6 +65,13 @@ internal static class InputText
         return pairs;
     }
 
+    /// <summary>Throws if more than one of the flags is given.</summary>
+    public static void AllowOne(params (string Flag, bool IsGiven)[] flags)
+    {
+        if (Array.FindAll(flags, static flag => flag.IsGiven) is [var first, var second, ..])
+            throw CommandFailedException.Usage($"Use either {first.Flag} or {second.Flag}, not both.");
+    }
+
     private static double? ParseWithUnit(string text, (string Name, double Factor)[] units)
     {
         int end = text.AsSpan().LastIndexOfAnyInRange('0', '9') + 1;

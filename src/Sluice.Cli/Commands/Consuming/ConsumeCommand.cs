@@ -1,0 +1,150 @@
+using System.CommandLine;
+using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Records;
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.Consuming;
+
+/// <summary><c>sluice consume</c>, and <c>sluice tail</c>, which is the same with <c>--follow</c>.</summary>
+internal sealed class ConsumeCommand : FriendlyCommand
+{
+    private const string Isolation = "isolation.level";
+
+    private readonly Argument<string[]> _topics = new("TOPIC") { Description = "A topic to read.", Arity = ArgumentArity.OneOrMore };
+
+    private readonly Option<string?> _group = new("--group", "-g")
+    {
+        HelpName = "GROUP",
+        Description = "Reads as a member of a group: goes on where it has stopped, and commits what was printed or filtered out.",
+    };
+
+    private readonly Option<string?> _from = new("--from")
+    {
+        HelpName = "POSITION",
+        Description = $"Where to begin in each partition for which the group has no offset: {Position.Forms}. Default: start.",
+    };
+
+    private readonly Option<string?> _until = new("--until")
+    {
+        HelpName = "POSITION", Description = "Stops before this position, which is written as for --from. Default: end.",
+    };
+
+    private readonly Option<long?> _count = new("--count", "-n") { HelpName = "N", Description = "Stops after printing so many records." };
+
+    private readonly Option<string[]> _partitions = new("--partition", "-p")
+    {
+        HelpName = "N,N", Description = "Reads only these partitions.",
+    };
+
+    private readonly Option<string?> _format = new("--format", "-f")
+    {
+        HelpName = "TEXT",
+        Description = $@"The line for each record: {RecordFormat.Placeholders}. \t is a tab, and \c at the end leaves out the line break. "
+            + "Default: %v.",
+    };
+
+    private readonly Option<bool> _json = new("--json") { Description = "Prints each record with all its parts as a line of JSON." };
+
+    private readonly Option<string?> _filter = new("--filter")
+    {
+        HelpName = "REGEX", Description = "Prints only the records in whose key or value this regular expression occurs.",
+    };
+
+    private readonly Option<bool> _follow = new("--follow") { Description = "Waits for more records at the end, until Ctrl-C." };
+
+    private readonly Option<bool> _readCommitted = new("--read-committed")
+    {
+        Description = "Leaves out the records of transactions that are open or aborted.",
+    };
+
+    private readonly bool _isTail;
+
+    /// <param name="isTail">True for <c>sluice tail</c>.</param>
+    public ConsumeCommand(bool isTail)
+        : base(
+            isTail ? "tail" : "consume",
+            isTail ? "Prints the records of topics, and waits for more." : "Prints the records of topics, up to their current end.",
+            SharedFlags.Cluster)
+    {
+        _isTail = _follow.Hidden = _until.Hidden = isTail;
+        Add(_topics);
+        Option[] options = [_group, _from, _until, _count, _partitions, _format, _json, _filter, _follow, _readCommitted];
+        foreach (Option option in options) Add(option);
+        Examples =
+        [
+            new("Print all values", $"sluice {Name} orders"),
+            new("Print the last ten records of each partition, with details", $"sluice {Name} orders --from -10 -f '%p %o %d %k %v'"),
+            new("Search the last hour", $"sluice {Name} orders --from @-1h --filter 'coffee|tea' --json"),
+            new("Take the next five records of a group", $"sluice {Name} orders -g billing -n 5"),
+            new("Watch for new records", "sluice tail orders --from end"),
+        ];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        Check(run);
+        Position from = Position.Parse(_from.Name, run.Get(_from) ?? "start", DateTimeOffset.Now);
+        Position? until = Follows(run) ? null : Position.Parse(_until.Name, run.Get(_until) ?? "end", DateTimeOffset.Now);
+        int[] numbers = InputText.ParseNumbers(_partitions.Name, run.Get(_partitions));
+        var output = new OutputBuffer(run.Terminal.RawOut);
+        var format = new RecordFormat(run.Get(_format) ?? "%v", output, run.Terminal.IsOutInteractive);
+        using JsonRecordWriter? json = run.Get(_json) ? new JsonRecordWriter(output) : null;
+        var printer = new RecordPrinter(output, json is null ? format.Write : json.Write, run.Get(_count) ?? long.MaxValue)
+        {
+            Filter = run.Get(_filter) is { } pattern ? new RecordFilter(pattern) : null,
+        };
+
+        ChosenCluster cluster = ChooseCluster(run);
+        await using KafkaClient client = await cluster.ConnectAsync<ConsumerConfig>(run.Terminal);
+        TopicPartition[] partitions = await ExistingTopics.FindPartitionsAsync(client.Admin, run.Get(_topics), numbers);
+        bool readsCommitted = cluster.Properties.Values.GetValueOrDefault(Isolation)?.ToUpperInvariant() == "READ_COMMITTED";
+        IsolationLevel isolation = readsCommitted ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted;
+        ReadingPlan plan = await ReadingPlan.FindAsync(client.Admin, partitions, from, until, run.Get(_group), isolation);
+        if (plan.HasGroupOffsets && run.Get(_from) is not null)
+            run.Warn("--from has no effect where the group has offsets. 'sluice group reset' moves them.");
+        if (Follows(run) && run.Terminal.IsErrorInteractive) run.Say("Following the end. Ctrl-C stops.");
+        if (plan.Length != 0 && !printer.IsFull) await ReadAsync(client, plan, printer, run);
+        if (run.Terminal.IsErrorInteractive) Summarize(printer, plan, run);
+        return ExitCode.Ok;
+    }
+
+    private static void Summarize(RecordPrinter printer, ReadingPlan plan, CommandRun run)
+    {
+        string read = HumanText.FormatCount(printer.ReadCount, "record");
+        if (printer.Filter is not null) run.Say($"Read {read}, of which {HumanText.FormatCount(printer.WrittenCount)} matched.");
+        else if (printer.ReadCount > 0 || plan.Ends is null || printer.IsFull) run.Say($"Read {read}.");
+        else run.Say($"{(plan.HasGroupOffsets ? "The group has read all records" : "There are no records")}. --follow waits for new ones.");
+    }
+
+    private bool Follows(CommandRun run) => _isTail || run.Get(_follow);
+
+    private void Check(CommandRun run)
+    {
+        InputText.AllowOne(("--format", run.Get(_format) is not null), ("--json", run.Get(_json)));
+        InputText.AllowOne((_isTail ? "tail" : "--follow", Follows(run)), ("--until", run.Get(_until) is not null));
+        InputText.AllowOne(("--group", run.Get(_group) is not null), ("--partition", run.Get(_partitions) is [_, ..]));
+        if (run.Get(_count) < 0) throw CommandFailedException.Usage("--count must be at least 0.");
+        if (run.Get(_group) is { } group && string.IsNullOrWhiteSpace(group)) throw CommandFailedException.Usage("--group needs a name.");
+    }
+
+    private ChosenCluster ChooseCluster(CommandRun run)
+    {
+        ChosenCluster cluster = run.ChooseCluster();
+        cluster.Properties
+            .Set("group.id", run.Get(_group))
+            .Set(Isolation, run.Get(_readCommitted) ? "read_committed" : null)
+            .Set("enable.auto.commit", "false")
+            .Set("allow.auto.create.topics", "false")
+            .Set("auto.offset.reset", "earliest");
+        return cluster;
+    }
+
+    private async Task ReadAsync(KafkaClient client, ReadingPlan plan, RecordPrinter printer, CommandRun run)
+    {
+        using GroupProgress? group = run.Get(_group) is null ? null : new GroupProgress(plan, run);
+        await using IConsumer<byte[]?, byte[]?> consumer = client.CreateConsumer(null, group?.CreateOptions());
+        if (group is not null) consumer.Subscribe(run.Get(_topics));
+        else consumer.Assign([.. plan.FindUnread()]);
+        await new Reading(consumer, plan, printer, group, run).RunAsync();
+    }
+}

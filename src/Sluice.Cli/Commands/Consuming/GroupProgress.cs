@@ -1,0 +1,79 @@
+using Sluice.Cli.Commands.Frame;
+using Consumer = Sluice.IConsumer<byte[]?, byte[]?>;
+
+namespace Sluice.Cli.Commands.Consuming;
+
+/// <summary>
+/// Commits for a group how far records were written out. The consumer's automatic commits would not do: they also count the records that
+/// it has returned from beyond the end of the plan.
+/// </summary>
+internal sealed class GroupProgress(ReadingPlan plan, CommandRun run) : IDisposable
+{
+    private readonly Lock _lock = new(); // for the offsets
+    private readonly Dictionary<TopicPartition, TopicPartitionOffset> _uncommitted = [];
+
+    /// <summary>An older commit must not overtake a newer one.</summary>
+    private readonly SemaphoreSlim _turn = new(1);
+
+    /// <summary>Returns the options for the consumer of the group.</summary>
+    public ConsumerOptions<byte[]?, byte[]?> CreateOptions() =>
+        new() { OnAssigned = PlaceAsync, OnRevoked = HandOverAsync, OnLost = ForgetAsync };
+
+    /// <summary>Notes that a record is done, and so are those before it in its partition.</summary>
+    public void Add(in ConsumeResult<byte[]?, byte[]?> record)
+    {
+        lock (_lock) _uncommitted[record.TopicPartition] = record.TopicPartitionOffset with { Offset = record.Offset.Value + 1 };
+    }
+
+    /// <summary>Commits what is new.</summary>
+    /// <returns>Null, or a sentence that says why it has failed. The next call then tries again.</returns>
+    public async Task<string?> CommitAsync(Consumer consumer)
+    {
+        await _turn.WaitAsync();
+        try
+        {
+            TopicPartitionOffset[] offsets;
+            lock (_lock) offsets = [.. _uncommitted.Values];
+            if (offsets.Length > 0) await consumer.CommitAsync(offsets);
+            lock (_lock)
+            {
+                foreach (TopicPartitionOffset one in offsets.Intersect([.. _uncommitted.Values])) _uncommitted.Remove(one.TopicPartition);
+            }
+            return null;
+        }
+        catch (KafkaException e)
+        {
+            return $"The offsets were not committed, so the group will get some records again.\n{e.Message}";
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    /// <summary>The offsets are read again, because another member may have committed since the plan was made.</summary>
+    private async ValueTask PlaceAsync(Consumer consumer, IReadOnlyList<TopicPartition> partitions, CancellationToken stop)
+    {
+        if (partitions.Count == 0) return;
+        var committed = await consumer.GetCommittedAsync(partitions, stop);
+        foreach (TopicPartition partition in partitions.Except(committed.Keys))
+            consumer.Seek(new TopicPartitionOffset(partition.Topic, partition.Partition, plan.Starts.GetValueOrDefault(partition)));
+    }
+
+    private async ValueTask HandOverAsync(Consumer consumer, IReadOnlyList<TopicPartition> partitions, CancellationToken stop)
+    {
+        if (await CommitAsync(consumer) is { } failure) run.Warn(failure);
+        await ForgetAsync(consumer, partitions, stop);
+    }
+
+    private ValueTask ForgetAsync(Consumer consumer, IReadOnlyList<TopicPartition> partitions, CancellationToken stop)
+    {
+        lock (_lock)
+        {
+            foreach (TopicPartition partition in partitions) _uncommitted.Remove(partition);
+        }
+        return ValueTask.CompletedTask;
+    }
+}

@@ -1,0 +1,120 @@
+using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.Consuming;
+
+/// <summary>
+/// Writes out the records of a plan until its end, a count, Ctrl-C or a closed pipe. Each batch is flushed before the next is asked for,
+/// and the group hears only of records whose last byte has gone out.
+/// </summary>
+/// <param name="consumer">A consumer that has its partitions or its subscription.</param>
+/// <param name="plan">Where to end.</param>
+/// <param name="printer">Writes the records.</param>
+/// <param name="group">Commits for the group, or null.</param>
+/// <param name="run">Has the terminal.</param>
+internal sealed class Reading(
+    IConsumer<byte[]?, byte[]?> consumer, ReadingPlan plan, RecordPrinter printer, GroupProgress? group, CommandRun run)
+{
+    private const long Skipped = -1;
+    private const int TicksPerCommit = 20;
+    private const int TicksUntilNote = 100;
+
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
+
+    private readonly List<long> _ends = []; // Where each record of the current batch ends in the output, or Skipped.
+
+    /// <summary>Reads, and commits at the end, however it has come.</summary>
+    public async Task RunAsync()
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(run.Terminal.ListenForStop());
+        Task watching = WatchAsync(end);
+        string? failure;
+        try
+        {
+            await ReadAsync(end.Token);
+        }
+        catch (Exception e) when (e is OutputClosedException || (e is OperationCanceledException && end.IsCancellationRequested))
+        {
+            // Both are ordinary ends.
+        }
+        finally
+        {
+            await end.CancelAsync();
+            await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            failure = group is null ? null : await group.CommitAsync(consumer);
+        }
+        if (failure is not null) throw new CommandFailedException(failure) { Code = ExitCode.PartlyDone };
+    }
+
+    private async Task ReadAsync(CancellationToken stop)
+    {
+        using var bar = new ProgressBar(run.Terminal, HumanText.FormatCount);
+        long? total = plan.Length;
+        await foreach (var batch in consumer.ConsumeBatchesAsync(new BatchOptions { MaxWait = TimeSpan.Zero }, stop))
+        {
+            _ends.Clear();
+            try
+            {
+                for (int i = 0; i < batch.Count && !printer.IsFull; i++) _ends.Add(Take(batch[i]));
+                printer.Output.Flush();
+            }
+            finally
+            {
+                if (group is not null) AddFlushed(batch, group);
+            }
+            if (printer.IsFull || HasReachedEnd()) return;
+            if (!run.Terminal.IsOutInteractive && total is not null) bar.Show(printer.ReadCount, printer.Limit(total.Value));
+        }
+    }
+
+    /// <returns>Where the record ends in the output, or <see cref="Skipped"/> if it is beyond the end of the plan.</returns>
+    private long Take(in ConsumeResult<byte[]?, byte[]?> record)
+    {
+        if (plan.IsBeyondEnd(record.TopicPartition, record.Offset))
+        {
+            consumer.Pause(record.TopicPartition);
+            return Skipped;
+        }
+        printer.Print(record);
+        return printer.Output.WrittenBytes;
+    }
+
+    private void AddFlushed(ConsumeBatch<byte[]?, byte[]?> batch, GroupProgress progress)
+    {
+        for (int i = 0; i < _ends.Count && _ends[i] <= printer.Output.FlushedBytes; i++)
+        {
+            if (_ends[i] != Skipped) progress.Add(batch[i]);
+        }
+    }
+
+    /// <summary>
+    /// Does what is due while no record comes. The last offsets of a partition may be markers of transactions, or compacted away: then
+    /// only the position shows the end. Canceling loses nothing, because the consumer still returns a batch that it has begun.
+    /// </summary>
+    private async Task WatchAsync(CancellationTokenSource end)
+    {
+        using var timer = new PeriodicTimer(Tick);
+        for (long ticks = 1; await timer.WaitForNextTickAsync(end.Token); ticks++)
+        {
+            if (HasReachedEnd()) await end.CancelAsync();
+            if (group is not null && ticks % TicksPerCommit == 0) await group.CommitAsync(consumer);
+            if (ticks == TicksUntilNote && consumer.Assignment.Count == 0)
+                run.Say("Waiting for partitions. Other members of the group may have all of them. Ctrl-C stops.");
+        }
+    }
+
+    /// <summary>A member of a group is done with its own partitions. The others are left to the other members.</summary>
+    private bool HasReachedEnd()
+    {
+        if (plan.Ends is null) return false;
+        try
+        {
+            IReadOnlySet<TopicPartition> partitions = consumer.Assignment;
+            return partitions.Count > 0 && partitions.All(partition => plan.IsBeyondEnd(partition, consumer.GetPosition(partition)));
+        }
+        catch (InvalidOperationException)
+        {
+            return false; // The group has just taken a partition away.
+        }
+    }
+}

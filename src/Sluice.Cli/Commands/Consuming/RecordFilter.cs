@@ -1,0 +1,32 @@
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace Sluice.Cli.Commands.Consuming;
+
+/// <summary>Finds the records in whose key or value a regular expression occurs.</summary>
+internal sealed class RecordFilter(string pattern)
+{
+    private readonly Regex _regex = Parse(pattern);
+    private char[] _text = [];
+
+    public bool Matches(in ConsumeResult<byte[]?, byte[]?> record) => Matches(record.Value) || Matches(record.Key);
+
+    private static Regex Parse(string pattern)
+    {
+        try
+        {
+            return new Regex(pattern, RegexOptions.CultureInvariant);
+        }
+        catch (RegexParseException e)
+        {
+            throw CommandFailedException.Usage($"--filter needs a regular expression.\n{e.Message}");
+        }
+    }
+
+    private bool Matches(byte[]? bytes)
+    {
+        if (bytes is null) return false;
+        if (_text.Length < bytes.Length) _text = new char[bytes.Length];
+        return _regex.IsMatch(_text.AsSpan(0, Encoding.UTF8.GetChars(bytes, _text)));
+    }
+}

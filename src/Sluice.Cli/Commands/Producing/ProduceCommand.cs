@@ -1,0 +1,136 @@
+using System.CommandLine;
+using System.Text;
+using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Records;
+
+namespace Sluice.Cli.Commands.Producing;
+
+/// <summary><c>sluice produce</c>.</summary>
+internal sealed class ProduceCommand : FriendlyCommand
+{
+    private readonly Argument<string> _topic = new("TOPIC") { Description = "The topic that gets the records. It must exist." };
+
+    private readonly Argument<string[]> _values = new("VALUE")
+    {
+        Description = "Each counts as a line. Without any, the lines come from standard input.", Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    private readonly Option<string?> _key = new("--key", "-k") { HelpName = "KEY", Description = "The key of all records." };
+
+    private readonly Option<string?> _separator = new("--key-separator", "-K")
+    {
+        HelpName = "TEXT", Description = @"What stands before this text in a line is the key. \t is a tab.",
+    };
+
+    private readonly Option<string[]> _headers = new("--header", "-H")
+    {
+        HelpName = "NAME:VALUE", Description = "A header of all records. May be repeated.",
+    };
+
+    private readonly Option<int?> _partition = new("--partition", "-p")
+    {
+        HelpName = "N", Description = "The partition of all records. Default: the key decides, or any if there is none.",
+    };
+
+    private readonly Option<string?> _file = new("--file") { HelpName = "FILE", Description = "Takes the lines from a file." };
+
+    private readonly Option<bool> _json = new("--json")
+    {
+        Description = "Each line is a record as 'sluice consume --json' prints it. Its key, value, headers and timestamp are kept.",
+    };
+
+    private readonly Option<bool> _tombstone = new("--tombstone")
+    {
+        Description = "Sends records without a value, which remove their keys from a compacted topic. Each line is a key, or use -k.",
+    };
+
+    private readonly Option<long?> _count = new("--count", "-n") { HelpName = "N", Description = "Makes up so many lines." };
+
+    private readonly Option<string?> _template = new("--template")
+    {
+        HelpName = "TEXT",
+        Description = $"What the lines of --count look like, with {LineTemplate.Placeholders}. Default: {{n}}. "
+            + "With --rate and without --count, they never end.",
+    };
+
+    private readonly SendingOptions _sending = new();
+
+    public ProduceCommand()
+        : base("produce", "Writes records to a topic, one for each line.", SharedFlags.Cluster)
+    {
+        Add(_topic);
+        Add(_values);
+        Option[] options =
+            [_key, _separator, _headers, _partition, _file, _json, _tombstone, _count, _template, _sending.Rate, _sending.Compression];
+        foreach (Option option in options) Add(option);
+        Examples =
+        [
+            new("Send one record with a key and a header", "sluice produce orders 'two coffees' -k alice -H source:shop"),
+            new("Type records, with a colon after each key", "sluice produce orders -K :"),
+            new("Send the lines of a file, compressed", "sluice produce orders --file orders.txt -z zstd"),
+            new("Make up 100 records, 10 a second", "sluice produce orders -n 100 --rate 10 -K : --template 'user{random:9}:order {n}'"),
+            new("Copy a topic", "sluice consume orders --json | sluice produce backup --json"),
+            new("Remove a key from a compacted topic", "sluice produce prices --tombstone -k tea"),
+        ];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        RecordMaker maker = ReadForm(run);
+        double rate = _sending.ReadRate(run);
+        await using FileStream? file = run.Get(_file) is { } path and not "-" ? InputFile.Open(path) : null;
+        LineSource source = ChooseSource(run, file);
+        await using KafkaClient client = await _sending.ConnectAsync(run, run.ChooseCluster());
+        await ExistingTopics.FindPartitionsAsync(client.Admin, [maker.Topic], maker.Partition is { } partition ? [partition] : []);
+        string endKey = OperatingSystem.IsWindows() ? "Ctrl-Z" : "Ctrl-D";
+        if (source.IsTyped) run.Say($"Type {DescribeLine(run)} and press Enter to send it. End with {endKey}.");
+        var producer = client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>();
+        return await new Shipment(producer, maker, run) { RecordsPerSecond = rate }.SendAsync(source);
+    }
+
+    private static Header ParseHeader(string text) => text.Split(':', 2) is [{ Length: > 0 } name, string value]
+        ? new Header(name, value)
+        : throw CommandFailedException.Usage($"-H {text}: write NAME:VALUE.");
+
+    private RecordMaker ReadForm(CommandRun run)
+    {
+        (string? key, string? separator) = (run.Get(_key), run.Get(_separator));
+        InputText.AllowOne(("--key-separator", separator is not null), ("--json", run.Get(_json)), ("--tombstone", run.Get(_tombstone)));
+        InputText.AllowOne(("--key", key is not null), ("--key-separator", separator is not null));
+        if (separator is "") throw CommandFailedException.Usage("--key-separator must not be empty.");
+        if (run.Get(_partition) < 0) throw CommandFailedException.Usage("--partition must be at least 0.");
+        return new RecordMaker(run.Get(_topic))
+        {
+            Key = key is null ? null : Encoding.UTF8.GetBytes(key),
+            KeySeparator = separator is null ? null : Encoding.UTF8.GetBytes(Backslashes.Replace(separator)),
+            Headers = run.Get(_headers) is [_, ..] headers ? new Headers(headers.Select(ParseHeader)) : null,
+            Partition = run.Get(_partition),
+            IsJson = run.Get(_json),
+            IsTombstone = run.Get(_tombstone),
+        };
+    }
+
+    private LineSource ChooseSource(CommandRun run, FileStream? file)
+    {
+        (string[] values, long? count, string? template) = (run.Get(_values), run.Get(_count), run.Get(_template));
+        string? deletedKey = run.Get(_tombstone) ? run.Get(_key) : null;
+        bool isMadeUp = count is not null || template is not null;
+        InputText.AllowOne(
+            ("VALUE", values.Length > 0),
+            ("--file", run.Get(_file) is not null),
+            (count is null ? "--template" : "--count", isMadeUp),
+            ("--tombstone with --key", deletedKey is not null));
+        if (count < 0) throw CommandFailedException.Usage("--count must be at least 0.");
+        if (isMadeUp && count is null && run.Get(_sending.Rate) is null)
+            throw CommandFailedException.Usage("--template needs --count N, or --rate N to go on until Ctrl-C.");
+        if (isMadeUp) return LineSource.OfTemplate(new LineTemplate(template ?? "{n}"), count);
+        if (deletedKey is not null) return LineSource.OfValues(deletedKey);
+        if (values.Length > 0) return LineSource.OfValues(values);
+        return LineSource.OfStream(file ?? run.Terminal.Input) with { IsTyped = file is null && run.Terminal.IsInputInteractive };
+    }
+
+    private string DescribeLine(CommandRun run) => run.Get(_json) ? "a record such as {\"key\":\"a\",\"value\":\"b\"}"
+        : run.Get(_tombstone) ? "a key to remove"
+        : run.Get(_separator) is { } separator ? $"KEY{separator}VALUE"
+        : "a value";
+}

@@ -1,0 +1,27 @@
+using System.CommandLine;
+using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Measuring;
+
+namespace Sluice.Cli.Commands.Records;
+
+/// <summary>The options of all commands that send records.</summary>
+internal sealed class SendingOptions
+{
+    public Option<double?> Rate { get; } = new("--rate") { HelpName = "N", Description = "Sends at most so many records in a second." };
+
+    public Option<string?> Compression { get; } = new Option<string?>("--compression", "-z")
+    {
+        HelpName = "CODEC", Description = "none, gzip, snappy, lz4 or zstd. Default: none.",
+    }.AcceptOnlyFromAmong("none", "gzip", "snappy", "lz4", "zstd");
+
+    /// <summary>Returns the rate for a <see cref="Pacer"/>.</summary>
+    public double ReadRate(CommandRun run) =>
+        run.Get(Rate) is null or > 0 ? run.Get(Rate) ?? Pacer.Unlimited : throw CommandFailedException.Usage("--rate must be more than 0.");
+
+    /// <summary>Returns a client for producers that has reached its cluster.</summary>
+    public Task<KafkaClient> ConnectAsync(CommandRun run, ChosenCluster cluster)
+    {
+        cluster.Properties.Set("compression.type", run.Get(Compression));
+        return cluster.ConnectAsync<ProducerConfig>(run.Terminal);
+    }
+}
