@@ -107,6 +107,10 @@ internal sealed class AdminClient : IAdminClient
         IEnumerable<int>? brokers, CancellationToken cancellationToken) =>
         _directories.DescribeLogDirectoriesAsync(brokers, cancellationToken);
 
+    public Task<IReadOnlyList<AdminResult<int, IReadOnlyList<LogDirectoryDescription>>>> DescribeReplicaLogDirectoriesAsync(
+        IEnumerable<int> brokers, IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken) =>
+        _directories.DescribeReplicaLogDirectoriesAsync(brokers, partitions, cancellationToken);
+
     public Task<IReadOnlyList<AdminResult<TopicPartition>>> AlterReplicaLogDirectoriesAsync(
         int broker, IReadOnlyDictionary<TopicPartition, string> directories, CancellationToken cancellationToken) =>
         _directories.AlterReplicaLogDirectoriesAsync(broker, directories, cancellationToken);

@@ -14,7 +14,25 @@ internal sealed class LogDirectoryAdmin(AdminCalls calls, AdminRequests requests
                 .ConfigureAwait(false);
             brokers = running.Keys.Order();
         }
-        return await calls.RunForEachAsync(brokers, DescribeAsync, cancellationToken).ConfigureAwait(false);
+        var request = new DescribeLogDirsRequest { Topics = null };
+        return await calls.RunForEachAsync(brokers, (open, token) => DescribeAsync(open, request, token), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    public Task<IReadOnlyList<AdminResult<int, IReadOnlyList<LogDirectoryDescription>>>> DescribeReplicaLogDirectoriesAsync(
+        IEnumerable<int> brokers, IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken)
+    {
+        var request = new DescribeLogDirsRequest
+        {
+            Topics =
+            [
+                .. partitions.Distinct().GroupBy(static one => one.Topic).Select(static topic => new DescribeLogDirsRequestTopic
+                {
+                    Topic = topic.Key, Partitions = [.. topic.Select(static one => one.Partition)],
+                }),
+            ],
+        };
+        return calls.RunForEachAsync(brokers, (open, token) => DescribeAsync(open, request, token), cancellationToken);
     }
 
     public Task<IReadOnlyList<AdminResult<TopicPartition>>> AlterReplicaLogDirectoriesAsync(
@@ -56,14 +74,14 @@ internal sealed class LogDirectoryAdmin(AdminCalls calls, AdminRequests requests
     }
 
     private async Task<IEnumerable<AdminResult<int, IReadOnlyList<LogDirectoryDescription>>>> DescribeAsync(
-        IReadOnlyList<int> brokers, CancellationToken cancellationToken)
+        IReadOnlyList<int> brokers, DescribeLogDirsRequest request, CancellationToken cancellationToken)
     {
         Routes<int> routes = await requests.FindBrokersAsync(brokers, cancellationToken).ConfigureAwait(false);
         return await routes.SendAsync(
             async (node, _) =>
             {
-                var response = await requests.SendAsync<DescribeLogDirsResponse>(
-                    node, ApiKey.DescribeLogDirs, new DescribeLogDirsRequest { Topics = null }, cancellationToken).ConfigureAwait(false);
+                var response = await requests.SendAsync<DescribeLogDirsResponse>(node, ApiKey.DescribeLogDirs, request, cancellationToken)
+                    .ConfigureAwait(false);
                 return
                 [
                     new AdminResult<int, IReadOnlyList<LogDirectoryDescription>>(

@@ -64,6 +64,13 @@ public interface IPartitionAdmin
     Task<IReadOnlyList<AdminResult<int, IReadOnlyList<LogDirectoryDescription>>>> DescribeLogDirectoriesAsync(
         IEnumerable<int>? brokers = null, CancellationToken cancellationToken = default);
 
+    /// <summary>Returns the log directories of brokers, with only some of the replicas. That is much less work for a big broker.</summary>
+    /// <param name="brokers">The brokers.</param>
+    /// <param name="partitions">The partitions whose replicas are wanted. With none, only the directories are described.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    Task<IReadOnlyList<AdminResult<int, IReadOnlyList<LogDirectoryDescription>>>> DescribeReplicaLogDirectoriesAsync(
+        IEnumerable<int> brokers, IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken = default);
+
     /// <summary>
     /// Begins to move replicas of a broker to others of its log directories. <see cref="DescribeLogDirectoriesAsync"/> shows how far they
     /// are.
