@@ -1,4 +1,5 @@
 using Sluice.Base.Transports;
+using Sluice.Cli.Tools.Java;
 using Sluice.Metadata.Records;
 using Sluice.Server.Formatting;
 using Sluice.Server.Hosting;
@@ -26,7 +27,7 @@ internal static class ErrorMessage
         CheckpointFormatException malformed => $"{e.Message}. {malformed.Advice}",
         ListenException { IsPortTaken: true } => $"{e.Message} Choose another port in listeners.",
         MetadataFaultException or DiskException or ListenException => e.Message,
-        KafkaException or ConfigException or IOException or UnauthorizedAccessException => e.Message,
+        JavaException or KafkaException or ConfigException or IOException or UnauthorizedAccessException => e.Message,
         _ => $"This is a mistake in Sluice itself. Please report it together with the following lines.\n{e}",
     };
 }

@@ -12,4 +12,11 @@ internal sealed record ReplicaMove(PlannedPartition From, int[] To)
 
     /// <summary>The bytes that are copied.</summary>
     public long Bytes => Added.Length * From.Bytes;
+
+    /// <summary>Describes a move that is under way.</summary>
+    /// <param name="underWay">What the cluster says about it.</param>
+    /// <param name="bytes">The size of one replica.</param>
+    public static ReplicaMove Of(PartitionReassignment underWay, long bytes = 0) => new(
+        new PlannedPartition(underWay.Partition, [.. underWay.Replicas.Except(underWay.Adding)], bytes),
+        [.. underWay.Replicas.Except(underWay.Removing)]);
 }

@@ -5,6 +5,7 @@ using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
 using Sluice.Cli.Tools.Configs;
 using Sluice.Cli.Tools.Consoles;
+using Sluice.Cli.Tools.Partitions;
 using Sluice.Cli.Tools.Performance;
 using Sluice.Cli.Tools.Replicas;
 using Sluice.Cli.Tools.Topics;
@@ -27,7 +28,10 @@ internal static class KafkaTools
         ("kafka-delete-records", DeleteRecordsTool.Describe),
         ("kafka-e2e-latency", EndToEndLatencyTool.Describe),
         ("kafka-get-offsets", GetOffsetsTool.Describe),
+        ("kafka-leader-election", LeaderElectionTool.Describe),
+        ("kafka-log-dirs", LogDirsTool.Describe),
         ("kafka-producer-perf-test", ProducerPerfTool.Describe),
+        ("kafka-reassign-partitions", ReassignTool.Describe),
         ("kafka-replica-verification", ReplicaVerificationTool.Describe),
         ("kafka-storage", StorageTool.Describe),
         ("kafka-topics", TopicsTool.Describe),

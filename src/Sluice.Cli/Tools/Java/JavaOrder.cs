@@ -21,6 +21,13 @@ internal static class JavaOrder
         return [.. all.OrderBy(item => Spread((uint)hashOf(item)) & (size - 1))];
     }
 
+    /// <summary>Returns the items that occur more than once, in the order of a <c>HashSet</c>.</summary>
+    public static T[] FindRepeated<T>(this IEnumerable<T> items, Func<T, int> hashOf)
+    {
+        HashSet<T> seen = [];
+        return items.Where(item => !seen.Add(item)).Distinct().InHashOrder(hashOf);
+    }
+
     /// <summary>Returns the hash code of Java's <c>String</c>.</summary>
     public static int HashOf(string text)
     {

@@ -1,0 +1,36 @@
+using System.Diagnostics;
+
+namespace Sluice.Cli.Tools.Partitions;
+
+/// <summary>Moves replicas between the log directories of their brokers.</summary>
+/// <param name="cluster">The cluster.</param>
+/// <param name="output">Gets a line for each move that has begun.</param>
+/// <param name="timeoutMs">How long it waits for a broker to hear of a replica that it has just got.</param>
+internal sealed class DirectoryMover(ReassignCalls cluster, TextWriter output, long timeoutMs)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    /// <exception cref="CommandFailedException">The time is over.</exception>
+    public async Task StartAsync(IEnumerable<KeyValuePair<Replica, string>> directories)
+    {
+        var waiting = new SortedDictionary<Replica, string>(directories.ToDictionary(), Replica.Order);
+        long start = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            foreach (Replica replica in (await cluster.MoveAsync(waiting)).Order(Replica.Order))
+            {
+                output.WriteLine($"Successfully started moving log directory to {waiting[replica]} "
+                    + $"for replica {replica.Partition} with broker {replica.Broker} ");
+                waiting.Remove(replica);
+            }
+            if (waiting.Count == 0) return;
+            if (Stopwatch.GetElapsedTime(start).TotalMilliseconds >= timeoutMs)
+            {
+                throw new CommandFailedException(
+                    $"Timed out before log directory {ReassignText.Plural("move", waiting.Count)} could be started for: "
+                    + string.Join(',', waiting.Keys));
+            }
+            await Task.Delay(Pause);
+        }
+    }
+}
