@@ -43,12 +43,13 @@ public sealed class ClusterBalanceTests : IDisposable
     }
 
     [Fact]
-    public void A_wrong_address_is_explained_in_one_line()
+    public void A_wrong_address_is_explained()
     {
         string nobody = $"127.0.0.1:{ServerProperties.FreePort()}";
         ProgramResult result = SluiceProgram.Run("cluster", "balance", "--bootstrap-server", nobody);
-        Assert.Equal(1, result.ExitCode);
-        Assert.Equal($"Cannot connect to a broker at {nobody}: Connection refused.\n", result.Error);
+        Assert.Equal(5, result.ExitCode);
+        Assert.StartsWith($"error: Cannot reach a cluster at {nobody}.\n", result.Error, StringComparison.Ordinal);
+        Assert.Contains("Connection refused", result.Error, StringComparison.Ordinal);
     }
 
     private static ProgramResult Balance(RunningSluice node, params string[] more) =>

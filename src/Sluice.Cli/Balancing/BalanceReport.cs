@@ -1,12 +1,11 @@
 using System.Globalization;
+using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Balancing;
 
 /// <summary>What a person reads about a plan.</summary>
 internal static class BalanceReport
 {
-    private static readonly string[] Units = ["bytes", "kB", "MB", "GB", "TB", "PB"];
-
     /// <summary>Writes what a plan changes and what it costs.</summary>
     /// <param name="to">Where to write it.</param>
     /// <param name="state">What the plan was made for.</param>
@@ -28,15 +27,6 @@ internal static class BalanceReport
         if (isDetailed)
             foreach (ReplicaMove move in moves) to.WriteLine(FormatLine(move));
         to.WriteLine(FormatCost(moves));
-    }
-
-    /// <summary>A number of bytes with a unit, such as <c>1.5 GB</c>.</summary>
-    public static string FormatSize(long bytes)
-    {
-        double value = bytes;
-        int unit = 0;
-        for (; value >= 1000 && unit < Units.Length - 1; unit++) value /= 1000;
-        return value.ToString(unit == 0 ? "0 " : "0.0 ", CultureInfo.InvariantCulture) + Units[unit];
     }
 
     private static IEnumerable<string> FormatBrokers(ClusterState state, ReplicaMove[] moves)
@@ -64,14 +54,15 @@ internal static class BalanceReport
 
     public static string FormatLine(ReplicaMove move) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{move.Partition}: {string.Join(',', move.From.Replicas)} -> {string.Join(',', move.To)}  ({FormatSize(move.Bytes)})");
+        $"{move.Partition}: {string.Join(',', move.From.Replicas)} -> {string.Join(',', move.To)}  ({HumanText.FormatSize(move.Bytes)})");
 
     private static string FormatCost(ReplicaMove[] moves)
     {
         int leaders = moves.Count(static move => move.From.Replicas[0] != move.To[0]);
+        string size = HumanText.FormatSize(moves.Sum(static move => move.Bytes));
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"Replicas to copy: {moves.Sum(static move => move.Added.Length)} ({FormatSize(moves.Sum(static move => move.Bytes))}). "
+            $"Replicas to copy: {moves.Sum(static move => move.Added.Length)} ({size}). "
             + $"Partitions with another preferred leader: {leaders}.");
     }
 }

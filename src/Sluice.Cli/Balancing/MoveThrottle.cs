@@ -1,68 +1,53 @@
-using System.Globalization;
-using Sluice.Metadata.Images;
-
 namespace Sluice.Cli.Balancing;
 
-/// <summary>
-/// Limits how fast moving replicas are copied. The rates are configurations of all brokers, and each topic names the replicas that they
-/// hold for, so that other replicas are not slowed down.
-/// </summary>
-internal sealed class MoveThrottle(BalanceAdmin admin, Output output)
+/// <summary>Limits how fast the moving replicas of a cluster are copied. All brokers get the same rates.</summary>
+internal sealed class MoveThrottle(BalancedCluster cluster)
 {
-    private const string LeaderRate = "leader.replication.throttled.rate";
-    private const string FollowerRate = "follower.replication.throttled.rate";
-    private const string LeaderReplicas = "leader.replication.throttled.replicas";
-    private const string FollowerReplicas = "follower.replication.throttled.replicas";
-
     /// <summary>Sets the throttle for these moves.</summary>
-    public void Set(long bytesPerSecond, IEnumerable<ReplicaMove> moves)
+    public async Task SetAsync(long bytesPerSecond, IEnumerable<ReplicaMove> moves)
     {
-        foreach (IGrouping<string, ReplicaMove> topic in moves.GroupBy(static move => move.Partition.Topic))
-        {
-            admin.Configure(
-                ConfigResourceType.Topic, topic.Key,
-                (LeaderReplicas, List(topic, static move => move.From.Replicas)),
-                (FollowerReplicas, List(topic, static move => move.Added)));
-        }
-        string rate = bytesPerSecond.ToString(CultureInfo.InvariantCulture);
-        foreach (int broker in admin.LiveBrokers)
-            admin.Configure(ConfigResourceType.Broker, Name(broker), (LeaderRate, rate), (FollowerRate, rate));
+        foreach (var failed in await ChangeAsync(ThrottleChanges.ListReplicas(moves))) failed.EnsureSuccess();
+        var rates = ThrottleChanges.SetRates(cluster.LiveBrokers, ThrottleChanges.NetworkRates, bytesPerSecond);
+        foreach (var failed in await ChangeAsync(rates)) failed.EnsureSuccess();
     }
 
     /// <summary>
     /// Removes all throttles, also those that an earlier run has left. What can't be removed is a warning, with the command that does it
     /// later.
     /// </summary>
-    public void Remove()
-    {
-        foreach (int broker in admin.LiveBrokers) TryRemove(ConfigResourceType.Broker, "brokers", Name(broker), LeaderRate, FollowerRate);
-        try
-        {
-            foreach (string topic in admin.FindTopicsWith(LeaderReplicas, FollowerReplicas))
-                TryRemove(ConfigResourceType.Topic, "topics", topic, LeaderReplicas, FollowerReplicas);
-        }
-        catch (IOException e)
-        {
-            output.Warn($"Topics may still have {LeaderReplicas} and {FollowerReplicas}. {e.Message} Remove them with --cancel.");
-        }
-    }
-
-    private void TryRemove(ConfigResourceType type, string entityType, string name, string first, string second)
+    public async Task RemoveAsync()
     {
         try
         {
-            admin.Configure(type, name, (first, null), (second, null));
+            await RemoveAsync(ThrottleChanges.RemoveRates(cluster.LiveBrokers, ThrottleChanges.NetworkRates), "brokers");
+            await RemoveAsync(ThrottleChanges.RemoveReplicas(await FindThrottledTopicsAsync()), "topics");
         }
-        catch (Exception e) when (e is IOException or CommandFailedException)
+        catch (KafkaException e)
         {
-            output.Warn($"The throttle is still set. {e.Message} Remove it with: kafka-configs --bootstrap-server {admin.BootstrapServers} "
-                + $"--alter --entity-type {entityType} --entity-name {name} --delete-config {first},{second}");
+            cluster.Warn($"The throttle may still be set. {e.Error.Reason}\n"
+                + $"Remove it with: sluice cluster balance --cancel --bootstrap-server {cluster.Address}");
         }
     }
 
-    private static string List(IEnumerable<ReplicaMove> moves, Func<ReplicaMove, int[]> brokers) => string.Join(
-        ',', moves.SelectMany(move => brokers(move).Select(id =>
-            string.Create(CultureInfo.InvariantCulture, $"{move.Partition.Partition}:{id}"))));
+    private async Task RemoveAsync(Dictionary<ConfigTarget, IReadOnlyList<ConfigChange>> changes, string entityType)
+    {
+        foreach ((ConfigTarget target, Error? error) in await ChangeAsync(changes))
+        {
+            string settings = string.Join(',', changes[target].Select(static change => change.Name));
+            cluster.Warn($"The throttle is still set. {error!.Reason}\nRemove it with: kafka-configs --bootstrap-server {cluster.Address} "
+                + $"--alter --entity-type {entityType} --entity-name {target.Name} --delete-config {settings}");
+        }
+    }
 
-    private static string Name(int broker) => broker.ToString(CultureInfo.InvariantCulture);
+    private async Task<IEnumerable<string>> FindThrottledTopicsAsync()
+    {
+        IReadOnlyList<string> topics = await cluster.Admin.ListTopicsAsync(includeInternal: true);
+        return from topic in await cluster.Admin.DescribeConfigsAsync(topics.Select(ConfigTarget.Topic))
+               where ThrottleChanges.ReplicaLists.Any(name => topic.Value?.GetValueOrDefault(name)?.Origin == ConfigOrigin.Topic)
+               select topic.Item.Name;
+    }
+
+    /// <returns>What has failed. A topic that was deleted meanwhile needs no settings, so it is left out.</returns>
+    private async Task<IEnumerable<AdminResult<ConfigTarget>>> ChangeAsync(Dictionary<ConfigTarget, IReadOnlyList<ConfigChange>> changes) =>
+        (await cluster.Admin.AlterConfigsAsync(changes)).Where(static one => one.Error is { Code: not ErrorCode.UnknownTopicOrPartition });
 }

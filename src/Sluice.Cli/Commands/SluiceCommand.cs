@@ -20,7 +20,7 @@ internal static class SluiceCommand
         ("produce", static _ => new ProduceCommand()),
         ("consume", static _ => new ConsumeCommand(isTail: false)),
         ("tail", static _ => new ConsumeCommand(isTail: true)),
-        ("cluster", ClusterCommand.Create),
+        ("cluster", static _ => ClusterCommand.Create()),
         ("bench", static _ => new BenchCommand()),
         ("server", ServerCommand.Create),
         ("links", static _ => new LinksCommand()),
