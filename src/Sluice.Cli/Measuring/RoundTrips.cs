@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Sluice.Cli.Clients;
 
 namespace Sluice.Cli.Measuring;
 
@@ -9,7 +10,7 @@ internal sealed class RoundTrips(IProducer<byte[], byte[]> producer, IConsumer<b
 
     private readonly Stopwatch _clock = new();
 
-    /// <summary>True to pass over the records of other producers. Otherwise, they are an error.</summary>
+    /// <summary>True to pass over all records but the one that was sent. Otherwise, they are an error.</summary>
     public bool SkipsOthers { get; init; }
 
     /// <summary>The time since the consumer was placed.</summary>

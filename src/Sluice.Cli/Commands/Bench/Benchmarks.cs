@@ -1,3 +1,4 @@
+using Sluice.Cli.Clients;
 using Sluice.Cli.Commands.Frame;
 using Sluice.Cli.Measuring;
 using Sluice.Cli.Terminals;

@@ -23,7 +23,7 @@ internal sealed class Reading(
 
     private readonly List<long> _ends = []; // Where each record of the current batch ends in the output, or Skipped.
 
-    /// <summary>Reads, and commits at the end, however it has come.</summary>
+    /// <summary>Reads, and commits at the end, also after a failure.</summary>
     public async Task RunAsync()
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(run.Terminal.ListenForStop());

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Sluice.Cli.Commands.Frame;
 
-/// <summary>Parses the values of flags. Each method takes the name of the flag for its message, and throws a usage error.</summary>
+/// <summary>Parses and checks flags. Each method takes the name of the flag for its message, and throws a usage error.</summary>
 internal static class InputText
 {
     private static readonly (string Name, double Factor)[] MillisecondUnits =

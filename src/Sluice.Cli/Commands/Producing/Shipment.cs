@@ -59,7 +59,7 @@ internal sealed class Shipment(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<b
     {
         CancellationToken stop = end.Token;
         var pacer = new Pacer(RecordsPerSecond) { MaxBacklog = MaxBacklog };
-        pacer.Take(TimeSpan.Zero); // the first line
+        pacer.Take(TimeSpan.Zero); // The first line doesn't wait.
         DeliveryHandler onDelivery = OnDelivery;
         using var bar = new ProgressBar(run.Terminal, source.Bytes is null ? HumanText.FormatCount : HumanText.FormatSize);
         await foreach (ReadOnlyMemory<byte> line in source.Lines.WithCancellation(stop))

@@ -3,7 +3,6 @@ using Sluice.Cli.Clients;
 using Sluice.Cli.Measuring;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
-using Sluice.Cli.Tools.Consoles;
 using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Performance;

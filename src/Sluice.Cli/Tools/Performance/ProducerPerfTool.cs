@@ -3,7 +3,6 @@ using Sluice.Cli.Clients;
 using Sluice.Cli.Measuring;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
-using Sluice.Cli.Tools.Consoles;
 using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Performance;
@@ -108,7 +107,7 @@ internal static class ProducerPerfTool
         properties.AddPairs(arguments.Values(pairsFlag))
             .Set("bootstrap.servers", arguments.Value("bootstrap-server"))
             .SetDefault("client.id", "perf-producer-client")
-            .SetDefault("batch.size", "16384");
+            .SetDefault("batch.size", "16384"); // Java's default, so that the results of both tools can be compared
         bool wantsTransactions = arguments.Has("transactional-id") || arguments.Has("transaction-duration-ms");
         if (wantsTransactions || properties.Values.ContainsKey("transactional.id"))
         {

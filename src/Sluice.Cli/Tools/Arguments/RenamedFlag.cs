@@ -1,6 +1,4 @@
-using Sluice.Cli.Tools.Arguments;
-
-namespace Sluice.Cli.Tools.Consoles;
+namespace Sluice.Cli.Tools.Arguments;
 
 /// <summary>A flag that also has a deprecated name. Only one of the two may be used.</summary>
 internal sealed record RenamedFlag(ToolFlag Flag, string OldName)
