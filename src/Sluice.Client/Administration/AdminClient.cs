@@ -143,6 +143,9 @@ internal sealed class AdminClient : IAdminClient
     public Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellationToken) =>
         _groups.ListGroupsAsync(cancellationToken);
 
+    public Task<IReadOnlyList<GroupListing>> FindGroupsAsync(IEnumerable<GroupState> states, CancellationToken cancellationToken) =>
+        _groups.FindGroupsAsync(states, cancellationToken);
+
     public Task<GroupDescription> DescribeGroupAsync(string group, CancellationToken cancellationToken) =>
         _groups.DescribeGroupAsync(group, cancellationToken);
 
@@ -161,6 +164,9 @@ internal sealed class AdminClient : IAdminClient
     public Task<IReadOnlyList<TopicPartitionOffset>> ListGroupOffsetsAsync(
         string group, IEnumerable<TopicPartition>? partitions, CancellationToken cancellationToken) =>
         _offsets.ListGroupOffsetsAsync(group, partitions, cancellationToken);
+
+    public Task<IReadOnlyList<AdminResult<string, IReadOnlyList<TopicPartitionOffset>>>> ListOffsetsOfGroupsAsync(
+        IEnumerable<string> groups, CancellationToken cancellationToken) => _offsets.ListOffsetsOfGroupsAsync(groups, cancellationToken);
 
     public Task<IReadOnlyList<AdminResult<TopicPartition>>> AlterGroupOffsetsAsync(
         string group, IEnumerable<TopicPartitionOffset> offsets, CancellationToken cancellationToken) =>

@@ -7,18 +7,14 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
 {
     public Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellationToken) => calls.RunAsync(
         async Task<IReadOnlyList<GroupListing>> (token) =>
-        {
-            IEnumerable<BrokerNode> brokers = (await requests.FindBrokersAsync(token).ConfigureAwait(false)).Values;
-            IEnumerable<GroupListing>[] groups = await Task.WhenAll(brokers.Select(broker => ListAsync(broker, token)))
-                .ConfigureAwait(false);
-            // A group that moves to another coordinator just now may be there twice.
-            return
-            [
-                .. groups.SelectMany(static one => one).DistinctBy(static group => group.Id)
-                    .OrderBy(static group => group.Id, StringComparer.Ordinal),
-            ];
-        },
+            [.. (await ListAsync([], token).ConfigureAwait(false)).OrderBy(static group => group.Id, StringComparer.Ordinal)],
         cancellationToken);
+
+    public Task<IReadOnlyList<GroupListing>> FindGroupsAsync(IEnumerable<GroupState> states, CancellationToken cancellationToken)
+    {
+        string[] names = [.. states.Select(static state => state.ToString())];
+        return calls.RunAsync(token => ListAsync(names, token), cancellationToken);
+    }
 
     public async Task<GroupDescription> DescribeGroupAsync(string group, CancellationToken cancellationToken)
     {
@@ -71,10 +67,19 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
         }
     }
 
-    private async Task<IEnumerable<GroupListing>> ListAsync(BrokerNode broker, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<GroupListing>> ListAsync(string[] states, CancellationToken cancellationToken)
     {
-        var response = await requests.SendAsync<ListGroupsResponse>(broker, ApiKey.ListGroups, new ListGroupsRequest(), cancellationToken)
+        IEnumerable<BrokerNode> brokers = (await requests.FindBrokersAsync(cancellationToken).ConfigureAwait(false)).Values;
+        IEnumerable<GroupListing>[] groups = await Task.WhenAll(brokers.Select(broker => ListAsync(broker, states, cancellationToken)))
             .ConfigureAwait(false);
+        // A group that moves to another coordinator just now may be there twice.
+        return [.. groups.SelectMany(static one => one).DistinctBy(static group => group.Id)];
+    }
+
+    private async Task<IEnumerable<GroupListing>> ListAsync(BrokerNode broker, string[] states, CancellationToken cancellationToken)
+    {
+        var response = await requests.SendAsync<ListGroupsResponse>(
+            broker, ApiKey.ListGroups, new ListGroupsRequest { StatesFilter = [.. states] }, cancellationToken).ConfigureAwait(false);
         AdminErrors.OfBroker($"list the groups of broker {broker.Id}", response.ErrorCode).ThrowIfAny();
         return response.Groups.Select(GroupReader.Read);
     }

@@ -1,5 +1,6 @@
 using Sluice.Consuming.Groups;
 using Sluice.Protocol.Messages;
+using OffsetsResult = Sluice.AdminResult<string, System.Collections.Generic.IReadOnlyList<Sluice.TopicPartitionOffset>>;
 
 namespace Sluice.Administration;
 
@@ -12,22 +13,41 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
         string group, IEnumerable<TopicPartition>? wanted, CancellationToken cancellationToken)
     {
         TopicPartition[]? asked = wanted is null ? null : [.. wanted];
-        string action = $"list the offsets of the group \"{group}\"";
         return calls.RunAsync<IReadOnlyList<TopicPartitionOffset>>(
             async token =>
             {
                 BrokerNode coordinator = await FindCoordinatorAsync(group, token).ConfigureAwait(false);
-                var response = await requests.SendAsync<OffsetFetchResponse>(
-                    coordinator,
-                    ApiKey.OffsetFetch,
-                    version => OffsetFetches.Create(group, asked, requiresStable: false, version),
-                    token,
-                    LastVersionWithNames).ConfigureAwait(false);
-                List<TopicPartitionOffset> offsets = OffsetFetches.Read(
-                    response, (code, _) => new KafkaException(AdminErrors.OfBroker(action, (short)code)!));
-                return [.. offsets.DistinctBy(static one => one.TopicPartition)];
+                IReadOnlyList<TopicPartitionOffset> offsets = await FetchAsync(coordinator, group, asked, token).ConfigureAwait(false);
+                return [.. offsets.OrderBy(static one => one.TopicPartition)];
             },
             cancellationToken);
+    }
+
+    public Task<IReadOnlyList<OffsetsResult>> ListOffsetsOfGroupsAsync(IEnumerable<string> groups, CancellationToken cancellationToken)
+    {
+        return calls.RunForEachAsync(groups, FetchAllAsync, cancellationToken);
+
+        async Task<IEnumerable<OffsetsResult>> FetchAllAsync(IReadOnlyList<string> open, CancellationToken token)
+        {
+            Routes<string> coordinators = await requests.FindCoordinatorsAsync(open, token).ConfigureAwait(false);
+            return await coordinators.SendAsync<OffsetsResult>(
+                async (coordinator, some) =>
+                    await Task.WhenAll(some.Select(group => FetchOneAsync(coordinator, group, token))).ConfigureAwait(false),
+                static (group, error) => new OffsetsResult(group, null, error),
+                token).ConfigureAwait(false);
+        }
+
+        async Task<OffsetsResult> FetchOneAsync(BrokerNode coordinator, string group, CancellationToken token)
+        {
+            try
+            {
+                return new OffsetsResult(group, await FetchAsync(coordinator, group, null, token).ConfigureAwait(false));
+            }
+            catch (KafkaException failure)
+            {
+                return new OffsetsResult(group, null, failure.Error);
+            }
+        }
     }
 
     public Task<IReadOnlyList<AdminResult<TopicPartition>>> AlterGroupOffsetsAsync(
@@ -100,6 +120,19 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
                        partition,
                        AdminErrors.OfBroker($"delete the offset of {partition} of the group \"{group}\"", one.ErrorCode));
         }
+    }
+
+    private async Task<IReadOnlyList<TopicPartitionOffset>> FetchAsync(
+        BrokerNode coordinator, string group, TopicPartition[]? asked, CancellationToken cancellationToken)
+    {
+        var response = await requests.SendAsync<OffsetFetchResponse>(
+            coordinator,
+            ApiKey.OffsetFetch,
+            version => OffsetFetches.Create(group, asked, requiresStable: false, version),
+            cancellationToken,
+            LastVersionWithNames).ConfigureAwait(false);
+        return OffsetFetches.Read(
+            response, (code, _) => new KafkaException(AdminErrors.OfBroker($"list the offsets of the group \"{group}\"", (short)code)!));
     }
 
     private async Task<BrokerNode> FindCoordinatorAsync(string group, CancellationToken cancellationToken) =>

@@ -6,6 +6,11 @@ public interface IGroupAdmin
     /// <summary>Returns all groups, sorted by name.</summary>
     Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellationToken = default);
 
+    /// <summary>Returns the groups that are in certain states, in the order in which the brokers name them.</summary>
+    /// <param name="states">The states, or none for all groups. The brokers do the filtering, which needs Kafka 2.6.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    Task<IReadOnlyList<GroupListing>> FindGroupsAsync(IEnumerable<GroupState> states, CancellationToken cancellationToken = default);
+
     Task<GroupDescription> DescribeGroupAsync(string group, CancellationToken cancellationToken = default);
 
     Task<IReadOnlyList<AdminResult<string, GroupDescription>>> DescribeGroupsAsync(
@@ -34,6 +39,10 @@ public interface IGroupAdmin
     /// <param name="cancellationToken">Ends the call.</param>
     Task<IReadOnlyList<TopicPartitionOffset>> ListGroupOffsetsAsync(
         string group, IEnumerable<TopicPartition>? partitions = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Returns all committed offsets of several groups, each in the order in which its coordinator names them.</summary>
+    Task<IReadOnlyList<AdminResult<string, IReadOnlyList<TopicPartitionOffset>>>> ListOffsetsOfGroupsAsync(
+        IEnumerable<string> groups, CancellationToken cancellationToken = default);
 
     /// <summary>Sets committed offsets, so that the group continues from there. It must not have members.</summary>
     Task<IReadOnlyList<AdminResult<TopicPartition>>> AlterGroupOffsetsAsync(

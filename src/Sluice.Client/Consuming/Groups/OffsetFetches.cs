@@ -42,7 +42,7 @@ internal static class OffsetFetches
         : response.Topics.SelectMany(static topic => topic.Partitions).Select(static one => (ErrorCode)one.ErrorCode)
             .FirstOrDefault(GroupErrors.ConcernsCoordinator);
 
-    /// <summary>Returns the committed offsets in the order of the partitions, each once. Those without one are left out.</summary>
+    /// <summary>Returns the committed offsets in the order of the response, each once. Those without one are left out.</summary>
     /// <param name="response">The response.</param>
     /// <param name="createError">Creates the exception for an error of the group, or of one of its partitions.</param>
     /// <exception cref="KafkaException">The group or a partition has an error.</exception>
@@ -66,7 +66,7 @@ internal static class OffsetFetches
             if (one.CommittedOffset < 0) continue; // the group has none
             offsets.Add(new(one.Name, one.PartitionIndex, one.CommittedOffset, one.CommittedLeaderEpoch, one.Metadata));
         }
-        return [.. offsets.DistinctBy(static one => one.TopicPartition).OrderBy(static one => one.TopicPartition)];
+        return [.. offsets.DistinctBy(static one => one.TopicPartition)];
     }
 
     private static ErrorCode FindGroupError(OffsetFetchResponse response) =>
