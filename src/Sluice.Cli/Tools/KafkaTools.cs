@@ -5,10 +5,12 @@ using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
 using Sluice.Cli.Tools.Configs;
 using Sluice.Cli.Tools.Consoles;
+using Sluice.Cli.Tools.Groups;
 using Sluice.Cli.Tools.Partitions;
 using Sluice.Cli.Tools.Performance;
 using Sluice.Cli.Tools.Replicas;
 using Sluice.Cli.Tools.Topics;
+using Sluice.Cli.Tools.Verifiable;
 
 namespace Sluice.Cli.Tools;
 
@@ -24,10 +26,12 @@ internal static class KafkaTools
         ("kafka-configs", ConfigsTool.Describe),
         ("kafka-console-consumer", ConsoleConsumerTool.Describe),
         ("kafka-console-producer", ConsoleProducerTool.Describe),
+        ("kafka-consumer-groups", ConsumerGroupsTool.Describe),
         ("kafka-consumer-perf-test", ConsumerPerfTool.Describe),
         ("kafka-delete-records", DeleteRecordsTool.Describe),
         ("kafka-e2e-latency", EndToEndLatencyTool.Describe),
         ("kafka-get-offsets", GetOffsetsTool.Describe),
+        ("kafka-groups", GroupsTool.Describe),
         ("kafka-leader-election", LeaderElectionTool.Describe),
         ("kafka-log-dirs", LogDirsTool.Describe),
         ("kafka-producer-perf-test", ProducerPerfTool.Describe),
@@ -35,6 +39,8 @@ internal static class KafkaTools
         ("kafka-replica-verification", ReplicaVerificationTool.Describe),
         ("kafka-storage", StorageTool.Describe),
         ("kafka-topics", TopicsTool.Describe),
+        ("kafka-verifiable-consumer", VerifiableConsumerTool.Describe),
+        ("kafka-verifiable-producer", VerifiableProducerTool.Describe),
     ];
 
     /// <summary>The names of all tools that Sluice has.</summary>

@@ -28,6 +28,9 @@ internal static class JavaOrder
         return items.Where(item => !seen.Add(item)).Distinct().InHashOrder(hashOf);
     }
 
+    /// <summary>Returns the capacity of a table that is filled with another's items at once. It can be less than the default.</summary>
+    public static int CapacityOfCopy(int count) => (int)((count / 0.75f) + 1);
+
     /// <summary>Returns the hash code of Java's <c>String</c>.</summary>
     public static int HashOf(string text)
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Numerics;
+using System.Text;
 
 namespace Sluice.Cli.Tools.Java;
 
@@ -31,4 +32,18 @@ internal static class JavaText
 
     /// <summary>Formats a list or set: <c>[a, b]</c>.</summary>
     public static string FormatList<T>(IEnumerable<T> items) => $"[{string.Join(", ", items)}]";
+
+    /// <summary>Returns a JSON string in which only quotes, backslashes and control characters are escaped.</summary>
+    public static string QuoteJson(string text)
+    {
+        var json = new StringBuilder("\"");
+        foreach (char letter in text)
+        {
+            int known = "\"\\\b\t\n\f\r".IndexOf(letter, StringComparison.Ordinal);
+            if (known >= 0) json.Append('\\').Append("\"\\btnfr"[known]);
+            else if (letter < ' ') json.Append(CultureInfo.InvariantCulture, $"\\u{(int)letter:X4}");
+            else json.Append(letter);
+        }
+        return json.Append('"').ToString();
+    }
 }

@@ -59,25 +59,12 @@ internal sealed class RecordJson
             case null: _json.Append("null"); break;
             case bool flag: _json.Append(JavaText.Format(flag)); break;
             case double number when double.IsFinite(number): _json.Append(JavaText.Format(number)); break;
-            case double number: WriteString(JavaText.Format(number)); break;
-            case string or Uuid: WriteString(value.ToString()!); break;
-            case byte[] bytes: WriteString(Convert.ToBase64String(bytes)); break;
+            case double number: _json.Append(JavaText.QuoteJson(JavaText.Format(number))); break;
+            case string or Uuid: _json.Append(JavaText.QuoteJson(value.ToString()!)); break;
+            case byte[] bytes: _json.Append(JavaText.QuoteJson(Convert.ToBase64String(bytes))); break;
             case IFieldList record: WriteObject(record); break;
             case IList items: WriteArray(items); break;
             default: _json.Append(CultureInfo.InvariantCulture, $"{value}"); break;
         }
-    }
-
-    private void WriteString(string text)
-    {
-        _json.Append('"');
-        foreach (char letter in text)
-        {
-            int known = "\"\\\b\t\n\f\r".IndexOf(letter, StringComparison.Ordinal);
-            if (known >= 0) _json.Append('\\').Append("\"\\btnfr"[known]);
-            else if (letter < ' ') _json.Append(CultureInfo.InvariantCulture, $"\\u{(int)letter:X4}");
-            else _json.Append(letter);
-        }
-        _json.Append('"');
     }
 }

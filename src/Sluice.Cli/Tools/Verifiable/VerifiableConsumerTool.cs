@@ -1,0 +1,85 @@
+using System.Globalization;
+using Sluice.Cli.Clients;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Tools.Arguments;
+using Sluice.Cli.Tools.Java;
+
+namespace Sluice.Cli.Tools.Verifiable;
+
+/// <summary><c>kafka-verifiable-consumer</c>: its flags, and the consumer that they describe.</summary>
+internal static class VerifiableConsumerTool
+{
+    private const string OldConfigName = "consumer.config";
+
+    private static readonly string[] OnlyClassic = ["session.timeout.ms", "heartbeat.interval.ms", "partition.assignment.strategy"];
+
+    public static ToolDefinition Describe() => new(
+        "kafka-verifiable-consumer", "Reads a topic in a group, and prints as JSON which partitions it has, what it reads and commits.")
+    {
+        Notation = ToolNotation.Argparse,
+        PrintsHelpWithoutArguments = true,
+        Flags =
+        [
+            .. VerifiableFlags.Describe(OldConfigName),
+            new("group-id", "ID", "The group.") { IsRequired = true },
+            new("group-protocol", "NAME", "The protocol of the group: classic or consumer.") { Default = "classic" },
+            new("group-instance-id", "ID", "Makes the consumer a static member with this name."),
+            new("group-remote-assignor", "NAME", "How the broker assigns partitions, with the consumer protocol: uniform or range."),
+            new("assignment-strategy", "NAME", "How the members assign partitions, with the classic protocol.") { Default = "range" },
+            new("session-timeout", "MS", "How long the group waits for a silent member, with the classic protocol."),
+            new("reset-policy", "POLICY", "Where to begin without a committed offset: earliest, latest or none.") { Default = "earliest" },
+            new("enable-autocommit", "Commits in the background and without events, instead of after each batch."),
+            new("verbose", "Prints an event for each record."),
+        ],
+        Examples = ["kafka-verifiable-consumer --bootstrap-server localhost:9092 --topic numbers --group-id check --max-messages 1000"],
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
+    {
+        using var events = new EventLog(terminal.RawOut);
+        var reader = new VerifiedReader(new ConsumerEvents(events), terminal)
+        {
+            Limit = VerifiableFlags.ReadLimit(arguments),
+            IsVerbose = arguments.Has("verbose"),
+            CommitsAutomatically = arguments.Has("enable-autocommit"),
+        };
+        await using KafkaClient client = ReadSettings(arguments, terminal).CreateClient<ConsumerConfig>(terminal);
+        IConsumer<byte[]?, byte[]?> consumer = client.CreateConsumer(options: reader.CreateOptions());
+        CancellationToken stop = terminal.ListenForStop();
+        events.Write("startup_complete");
+        await reader.ReadAsync(consumer, arguments.Value("topic")!, stop);
+
+        // Kafka's tool prints this event whenever its process is about to end, so without a signal it is the last one.
+        bool isRequested = stop.IsCancellationRequested;
+        if (isRequested) events.Write("shutdown_requested");
+        await consumer.DisposeAsync();
+        events.Write("shutdown_complete");
+        if (!isRequested) events.Write("shutdown_requested");
+        return ExitCode.Ok;
+    }
+
+    private static ClientProperties ReadSettings(ToolArguments arguments, Output output)
+    {
+        int? sessionMs = arguments.Number<int>("session-timeout");
+        string protocol = arguments.Value("group-protocol")!;
+        bool isClassic = protocol.Equals("classic", StringComparison.OrdinalIgnoreCase);
+        ClientProperties settings = new ClientProperties()
+            .AddFile(VerifiableFlags.FindConfigFile(arguments, OldConfigName, output))
+            .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name))
+            .Set("group.id", arguments.Value("group-id"))
+            .Set("group.protocol", isClassic ? "classic" : "consumer")
+            .Set("group.instance.id", arguments.Value("group-instance-id"))
+            .Set("group.remote.assignor", isClassic ? null : arguments.Value("group-remote-assignor"))
+            .Set("partition.assignment.strategy", isClassic ? arguments.Value("assignment-strategy") : null)
+            .Set("session.timeout.ms", sessionMs?.ToString(CultureInfo.InvariantCulture))
+            .Set("auto.offset.reset", arguments.Value("reset-policy"))
+            .Set("enable.auto.commit", JavaText.Format(arguments.Has("enable-autocommit")));
+        if (isClassic) return settings;
+        if (!protocol.Equals("consumer", StringComparison.OrdinalIgnoreCase))
+            throw new ToolUsageException($"argument --group-protocol: invalid choice: '{protocol}' (choose from classic, consumer)");
+        return Array.Find(OnlyClassic, settings.Values.ContainsKey) is { } useless
+            ? throw new CommandFailedException($"{useless} cannot be set when group.protocol=CONSUMER")
+            : settings;
+    }
+}
