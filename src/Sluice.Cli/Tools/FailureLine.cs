@@ -17,10 +17,10 @@ internal sealed class FailureLine(string subject, string firstCall)
             await action();
             return ExitCode.Ok;
         }
-        catch (Exception e) when (e is KafkaException or ConfigException or CommandFailedException or ToolUsageException)
+        catch (Exception e) when (e is KafkaException or CommandFailedException or ToolUsageException)
         {
             output.Out.WriteLine($"Error while executing {subject} command : {MessageOf(e)}");
-            return e is ConfigException or KafkaException { Error.BrokerMessage: null } ? output.Fail(e.Message) : ExitCode.Failed;
+            return e is KafkaException { Error.BrokerMessage: null } ? output.Fail(e.Message) : ExitCode.Failed;
         }
     }
 
@@ -28,7 +28,6 @@ internal sealed class FailureLine(string subject, string firstCall)
     {
         KafkaTimeoutException => $"Timed out waiting for a node assignment. Call: {firstCall}",
         KafkaException refused => JavaExceptions.MessageOf(refused.Error),
-        ConfigException => "Failed to create new KafkaAdminClient",
         _ => failure.Message,
     };
 }

@@ -27,8 +27,14 @@ internal static class ToolClient
     }
 
     /// <summary>Creates a client for administration. It connects when it is first used.</summary>
-    public static KafkaClient Create(ToolArguments arguments, Output output) =>
-        ReadProperties(arguments).CreateClient<ClientConfig>(output);
+    public static KafkaClient Create(ToolArguments arguments, Output output) => Create(ReadProperties(arguments), output);
+
+    /// <summary>Creates a client for administration, unless the hosts of all its brokers are unknown.</summary>
+    public static KafkaClient Create(ClientProperties properties, Output output)
+    {
+        if (properties.Values.GetValueOrDefault("bootstrap.servers") is { } servers) RequireKnownHost(servers);
+        return properties.CreateClient<ClientConfig>(output);
+    }
 
     /// <summary>Returns the addresses if one of them has a host that exists. Otherwise, a client would keep trying it.</summary>
     /// <exception cref="CommandFailedException">None has.</exception>

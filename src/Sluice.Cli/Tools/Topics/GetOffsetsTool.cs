@@ -9,6 +9,9 @@ namespace Sluice.Cli.Tools.Topics;
 /// <summary><c>kafka-get-offsets</c>, which prints <c>topic:partition:offset</c> for each chosen partition with such an offset.</summary>
 internal static class GetOffsetsTool
 {
+    /// <summary>Kafka's tool has this id, so quotas may name it.</summary>
+    private const string ClientId = "GetOffsetShell";
+
     /// <summary>The special offsets. Their numbers are −1, −2 and so on.</summary>
     private static readonly (string Name, OffsetSpec Spec)[] Named =
     [
@@ -48,8 +51,7 @@ internal static class GetOffsetsTool
         {
             PartitionRule[] rules = ReadRules(arguments);
             OffsetSpec? at = ReadTime(arguments.Value("time")!);
-            await using KafkaClient client = ToolClient.ReadProperties(arguments).Set("client.id", "GetOffsetShell")
-                .CreateClient<ClientConfig>(terminal);
+            await using KafkaClient client = ToolClient.Create(ToolClient.ReadProperties(arguments).Set("client.id", ClientId), terminal);
             TopicPartition[] partitions = await ChooseAsync(client.Admin, rules, arguments.Has("exclude-internal-topics"));
             if (at is null) terminal.Warn($"No offset has the time {arguments.Value("time")}. Use {Choices}.");
             else Print(await client.Admin.ListOffsetsAsync(partitions, at.Value), terminal);
