@@ -50,6 +50,9 @@ internal static class JavaJson
     public static int ReadInt(this JsonElement json) =>
         json.ValueKind == JsonValueKind.Number && json.TryGetInt32(out int number) ? number : throw Unexpected("`Integer` value", json);
 
+    public static long ReadLong(this JsonElement json) =>
+        json.ValueKind == JsonValueKind.Number && json.TryGetInt64(out long number) ? number : throw Unexpected("`Long` value", json);
+
     public static string ReadText(this JsonElement json)
     {
         try
