@@ -67,8 +67,8 @@ internal sealed class EntitySettings(IAdminClient admin, EntityType type)
         ConfigTargetType.Group => (await admin.ListGroupsAsync()).Select(static group => group.Id).InHashOrder(JavaOrder.HashOf)
             .Concat(await ListConfiguredGroupsAsync()).InSetOrder(),
         ConfigTargetType.ClientMetrics => await ListConfiguredAsync(),
-        _ => (await admin.DescribeClusterAsync()).Brokers.Select(static broker => broker.Id).InHashOrder(static id => id)
-            .Select(static id => id.ToString(CultureInfo.InvariantCulture)).Append(""),
+        _ => (await admin.DescribeClusterAsync()).Brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.Id)
+            .InHashOrder(static id => id).Select(static id => id.ToString(CultureInfo.InvariantCulture)).Append(""),
     };
 
     private async Task<IEnumerable<string>> ListConfiguredAsync() =>

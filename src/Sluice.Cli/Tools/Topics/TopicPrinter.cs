@@ -48,8 +48,8 @@ internal sealed class TopicPrinter(IAdminClient admin, PartitionFilter filter, T
     private async Task<TopicReport> CreateReportAsync()
     {
         Task<IReadOnlyList<PartitionReassignment>> reassignments = ListReassignmentsAsync();
-        ClusterDescription cluster = await admin.DescribeClusterAsync();
-        return new TopicReport(filter, await reassignments, cluster.Brokers.Select(static broker => broker.Id).ToHashSet());
+        IEnumerable<BrokerDescription> running = (await admin.DescribeClusterAsync()).Brokers.Where(static broker => !broker.IsFenced);
+        return new TopicReport(filter, await reassignments, running.Select(static broker => broker.Id).ToHashSet());
     }
 
     /// <summary>Whoever may describe topics need not be allowed to list reassignments.</summary>
