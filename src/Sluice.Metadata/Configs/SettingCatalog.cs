@@ -56,6 +56,7 @@ public sealed class SettingCatalog
             Default = Default(columns[3]),
             IsRequired = columns[3] == "(required)",
             Rule = SettingRule.Parse(columns[4]),
+            ValidValues = columns[4],
             UpdateMode = Mode(mode),
             IsDynamicOnly = mode.EndsWith("(dynamic only)", StringComparison.Ordinal),
             IsInternal = isInternal,

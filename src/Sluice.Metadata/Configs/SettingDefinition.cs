@@ -21,6 +21,9 @@ public sealed record SettingDefinition
     /// <summary>Which values of its type the setting accepts.</summary>
     public SettingRule Rule { get; init; } = SettingRule.Any;
 
+    /// <summary>The <see cref="Rule"/> as people read it, such as <c>[0,...]</c>. It is empty if all values are accepted.</summary>
+    public string ValidValues { get; init; } = "";
+
     /// <summary>The default as a file would say it, or null.</summary>
     public string? Default { get; init; }
 
