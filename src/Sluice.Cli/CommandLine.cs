@@ -3,6 +3,7 @@ using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using Sluice.Base.Transports.Sockets;
 using Sluice.Cli.Commands;
+using Sluice.Cli.Commands.Completion;
 using Sluice.Cli.Commands.Frame;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools;
@@ -40,7 +41,9 @@ internal static class CommandLine
 
     private static int RunOwn(string[] args, Terminal terminal)
     {
-        ParseResult parsed = SluiceCommand.Parse(args is ["--version"] ? ["version"] : args, terminal);
+        if (args is [Completer.CommandName, string line]) return Completer.Run(line, terminal);
+        string[] words = args switch { ["--version"] => ["version"], ["help", .. var topic] => [.. topic, "--help"], _ => args };
+        ParseResult parsed = SluiceCommand.Parse(words, terminal);
         Command command = parsed.CommandResult.Command;
         if (parsed.Action is HelpAction || (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0))
         {

@@ -3,6 +3,9 @@ namespace Sluice.Cli;
 /// <summary>Where a command writes: its results to <see cref="Out"/>, everything else to <see cref="Error"/>.</summary>
 internal class Output(TextWriter output, TextWriter error)
 {
+    /// <summary>Forgets all that is written to it.</summary>
+    public static Output Nowhere { get; } = new(TextWriter.Null, TextWriter.Null);
+
     /// <summary>Standard output.</summary>
     public TextWriter Out { get; } = output;
 

@@ -22,9 +22,9 @@ public sealed class CommandLineTests : IDisposable
     [Fact]
     public void The_help_lists_the_tools_of_Kafka()
     {
-        string help = SluiceProgram.Run("--help").Out;
-        Assert.Contains("kafka-storage ", help, StringComparison.Ordinal);
-        Assert.Contains("kafka-server-start ", help, StringComparison.Ordinal);
+        string help = SluiceProgram.Run("kafka-help").Out;
+        Assert.Contains("kafka-storage\t", help, StringComparison.Ordinal);
+        Assert.Contains("kafka-server-start\t", help, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -33,6 +33,8 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("sluice cluster balance --rem", "--remove")]
     [InlineData("sluice kafka-storage f", "feature-dependencies format")]
     [InlineData("sluice kafka-storage format --sta", "--standalone")]
+    [InlineData("kafka-storage.sh format --sta", "--standalone")]
+    [InlineData("sluice topic list -b localhost:9092 --output=ta", "table")]
     public void Shells_complete_commands_and_flags(string line, string completions)
     {
         Assert.SkipUnless(File.Exists("/bin/bash"), "needs bash");

@@ -53,8 +53,9 @@ internal sealed class ClientProperties
     /// </summary>
     /// <typeparam name="TConfig"><see cref="ClientConfig"/>, <see cref="ProducerConfig"/> or <see cref="ConsumerConfig"/>.</typeparam>
     /// <param name="output">Receives the warnings, also those of the running client.</param>
+    /// <param name="warnings">Receives those of the running client instead, or null.</param>
     /// <exception cref="ConfigException">A value is wrong.</exception>
-    public KafkaClient CreateClient<TConfig>(Output output) where TConfig : ClientConfig, new()
+    public KafkaClient CreateClient<TConfig>(Output output, ClientWarnings? warnings = null) where TConfig : ClientConfig, new()
     {
         var config = new TConfig();
         foreach ((string name, string value) in _values)
@@ -69,6 +70,6 @@ internal sealed class ClientProperties
                 if (problem.Id == UnknownSetting) output.Warn($"{problem.Message} It is ignored. {problem.Suggestion}".TrimEnd());
             }
         }
-        return new KafkaClient(config, new KafkaClientOptions { LoggerFactory = new ClientWarnings(output) });
+        return new KafkaClient(config, new KafkaClientOptions { LoggerFactory = warnings ?? new ClientWarnings(output) });
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Clients;
 
@@ -7,16 +8,19 @@ internal sealed class ClientWarnings(Output output) : ILoggerFactory, ILogger
 {
     private string? _last;
 
+    /// <summary>True while the command itself reports what goes wrong.</summary>
+    public bool IsMuted { get; set; }
+
     public ILogger CreateLogger(string categoryName) => this;
 
-    public bool IsEnabled(LogLevel logLevel) => logLevel is >= LogLevel.Warning and not LogLevel.None;
+    public bool IsEnabled(LogLevel logLevel) => !IsMuted && logLevel is >= LogLevel.Warning and not LogLevel.None;
 
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
         if (!IsEnabled(logLevel)) return;
         string message = formatter(state, exception);
-        if (Interlocked.Exchange(ref _last, message) != message) output.Warn(message);
+        if (Interlocked.Exchange(ref _last, message) != message) output.Warn(HumanText.Escape(message));
     }
 
     public IDisposable? BeginScope<TState>(TState state)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Sluice.Cli.Commands.Frame;
 using Sluice.Cli.Hosting;
 using Sluice.Server.Settings;
 using Sluice.Storage.Logs;
@@ -15,13 +16,19 @@ internal static class ServerCommand
         var file = new Argument<string>("FILE") { Description = "Kafka's server.properties." };
         var overrides = new Option<string[]>("--override")
         {
-            Description = "key=value: a setting that wins over KAFKA_… variables and the file. May be repeated.",
+            HelpName = "NAME=VALUE", Description = "A setting that wins over KAFKA_… variables and the file. May be repeated.",
         };
         Option<string?> logLevel = LogLevelOption.Create();
-        var command = new Command(
+        var command = new DocumentedCommand(
             Name, "Starts a node with a server.properties. Its directories must be formatted (kafka-storage format).")
         {
-            file, overrides, logLevel,
+            Arguments = { file },
+            Options = { overrides, logLevel },
+            Examples =
+            [
+                new("Start a node", "sluice server server.properties"),
+                new("Start it with another setting", "sluice server server.properties --override num.partitions=6"),
+            ],
         };
         command.SetAction(parsed => Run(parsed.GetValue(file)!, parsed.GetValue(overrides) ?? [], parsed.GetValue(logLevel), output));
         return command;

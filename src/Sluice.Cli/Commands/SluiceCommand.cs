@@ -1,8 +1,13 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using Sluice.Cli.Commands.Bench;
+using Sluice.Cli.Commands.Clusters;
+using Sluice.Cli.Commands.Completion;
+using Sluice.Cli.Commands.Configs;
 using Sluice.Cli.Commands.Consuming;
+using Sluice.Cli.Commands.Contexts;
 using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Groups;
 using Sluice.Cli.Commands.Producing;
 using Sluice.Cli.Commands.Topics;
 using Sluice.Cli.Terminals;
@@ -20,9 +25,13 @@ internal static class SluiceCommand
         ("produce", static _ => new ProduceCommand()),
         ("consume", static _ => new ConsumeCommand(isTail: false)),
         ("tail", static _ => new ConsumeCommand(isTail: true)),
-        ("cluster", static _ => ClusterCommand.Create()),
+        ("group", static _ => GroupCommands.Create()),
+        ("config", static _ => ConfigCommands.Create()),
+        ("cluster", static _ => ClusterCommands.Create()),
         ("bench", static _ => new BenchCommand()),
+        ("context", static _ => ContextCommands.Create()),
         ("server", ServerCommand.Create),
+        (KafkaHelp.CommandName, static _ => new KafkaHelp()),
         ("links", static _ => new LinksCommand()),
         ("completion", CompletionCommand.Create),
         ("version", VersionCommand.Create),
@@ -42,7 +51,15 @@ internal static class SluiceCommand
             [
                 new("Start a broker, and leave it running in a terminal of its own", "sluice up"),
                 new("Make a topic", "sluice topic create greetings"),
+                new("Write a record", "sluice produce greetings hello"),
+                new("Read it as the group \"me\", which remembers how far it has come", "sluice consume greetings -g me"),
+                new("Let the group read everything again", "sluice group reset me --to start"),
+                new("Delete the topic", "sluice topic delete greetings"),
             ],
+            Remarks = """
+                Commands use localhost:9092, unless -b HOST:PORT, SLUICE_BOOTSTRAP_SERVER or a context names another cluster.
+                Exit codes: 0 done, 1 failed, 2 wrong usage, 3 not found, 4 not allowed, 5 unreachable, 6 partly done, 130 Ctrl-C.
+                """,
             Options = { new HelpOption("--help", "-h") { Description = "Shows the help of any command, with examples." } },
         };
         bool isKnown = Array.Exists(All, command => command.Name == only);

@@ -145,7 +145,7 @@ internal sealed class UpCluster(StopSignals signals, string? logLevel, Output ou
         }
         string all = string.Join(',', processes.Select(static one =>
             string.Create(CultureInfo.InvariantCulture, $"localhost:{one.Node.ClientPort}")));
-        output.Out.WriteLine($"  try      kcat -P -b {all} -t greetings   then type;   kcat -C -b {all} -t greetings");
+        output.Out.WriteLine($"  try      {UpCommand.SuggestFirstStep(all)}");
         output.Out.WriteLine("  stop     Ctrl-C");
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Sluice.Cli.Commands.Frame;
 using Sluice.Cli.Hosting;
 using Sluice.Cli.Storage;
 using Sluice.Server.Settings;
@@ -16,7 +17,7 @@ internal sealed class UpCommand(Output output)
 
     private readonly Option<string?> _data = new("--data")
     {
-        Description = "The data directory. Default: sluice/dev in the user's data directory.",
+        HelpName = "DIRECTORY", Description = "The data directory. Default: sluice/dev in the user's data directory.",
     };
 
     private readonly Option<bool> _ephemeral = new("--ephemeral") { Description = "Uses a temporary directory and deletes it at the end." };
@@ -28,24 +29,38 @@ internal sealed class UpCommand(Output output)
 
     private readonly Option<int> _nodes = new("--nodes")
     {
+        HelpName = "N",
         Description = "Starts a cluster of this many nodes, each in a process of its own.",
         DefaultValueFactory = static _ => 1,
     };
 
     private readonly Option<string[]> _overrides = new("--override")
     {
-        Description = "key=value: any setting of server.properties; wins over everything else. May be repeated.",
+        HelpName = "NAME=VALUE", Description = "Any setting of server.properties; wins over everything else. May be repeated.",
     };
 
     private readonly Option<string?> _logLevel = LogLevelOption.Create();
 
     public static Command Create(Output output) => new UpCommand(output).Create();
 
+    /// <summary>Returns what a newcomer can do with the cluster that has just started.</summary>
+    public static string SuggestFirstStep(string address)
+    {
+        string flag = address == ChosenCluster.DefaultAddress ? "" : $" -b {address}";
+        return $"sluice topic create greetings{flag}   in another terminal; 'sluice' alone shows the next steps";
+    }
+
     private Command Create()
     {
-        var command = new Command("up", "Starts a broker for development, without configuration.")
+        var command = new DocumentedCommand("up", "Starts a broker for development, without configuration. It runs until Ctrl-C.")
         {
-            _nodes, _data, _ephemeral, _port, _overrides, _logLevel,
+            Options = { _nodes, _data, _ephemeral, _port, _overrides, _logLevel },
+            Examples =
+            [
+                new("Start a broker on localhost:9092 that keeps its records", "sluice up"),
+                new("Start three that forget everything at the end", "sluice up --nodes 3 --ephemeral"),
+                new("Use another port, and change a setting", "sluice up --port 19092 --override num.partitions=6"),
+            ],
         };
         command.SetAction(Run);
         return command;
@@ -111,10 +126,6 @@ internal sealed class UpCommand(Output output)
     {
         string host = listener.IsWildcard ? "localhost" : listener.Host;
         string address = string.Create(CultureInfo.InvariantCulture, $"{host}:{listener.Port}");
-        return
-        [
-            $"try   kcat -P -b {address} -t greetings   then type;   kcat -C -b {address} -t greetings",
-            "stop  Ctrl-C",
-        ];
+        return [$"try   {SuggestFirstStep(address)}", "stop  Ctrl-C"];
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Sluice.Cli.Commands.Frame;
 
 namespace Sluice.Cli.Commands;
 
@@ -12,7 +13,10 @@ internal static class VersionCommand
 
     public static Command Create(Output output)
     {
-        var command = new Command("version", "Prints the version of Sluice and of the Kafka that it is compatible with.");
+        var command = new DocumentedCommand("version", "Prints the version of Sluice and of the Kafka that it is compatible with.")
+        {
+            Examples = [new("Find out what to write into a bug report", "sluice version")],
+        };
         command.SetAction(_ =>
         {
             output.Out.WriteLine($"sluice {Sluice} (Kafka {Kafka})");

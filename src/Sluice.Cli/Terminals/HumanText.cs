@@ -36,6 +36,9 @@ internal static class HumanText
     public static string FormatTime(DateTimeOffset time) =>
         time.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss zzz", CultureInfo.InvariantCulture);
 
+    /// <summary>Returns HOST:PORT, with brackets around an address of IPv6.</summary>
+    public static string FormatAddress(string host, int port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
+
     /// <summary>
     /// Replaces control characters with escapes such as <c>\t</c> and <c>\x1B</c>. Anybody can put them into the name of a group or a
     /// client, and a terminal would obey them.

@@ -54,7 +54,7 @@ internal static class KafkaTools
     ];
 
     /// <summary>True for the name of any of Kafka's tools, with or without ".sh", even if Sluice does not have that tool.</summary>
-    public static bool IsTool(string name) => name.StartsWith("kafka-", StringComparison.Ordinal);
+    public static bool IsTool(string name) => name.StartsWith("kafka-", StringComparison.Ordinal) && name != KafkaHelp.CommandName;
 
     /// <summary>Runs a tool.</summary>
     /// <returns>The exit code of the process.</returns>
@@ -71,7 +71,10 @@ internal static class KafkaTools
     {
         var command = new Command(tool.Name, tool.Description);
         foreach (ToolFlag flag in tool.Flags)
-            command.Add(flag.TakesValue ? new Option<string>($"--{flag.Name}") : new Option<bool>($"--{flag.Name}"));
+        {
+            string name = $"--{flag.Name}";
+            command.Add(flag.TakesValue ? new Option<string>(name) { HelpName = flag.Name.ToUpperInvariant() } : new Option<bool>(name));
+        }
         foreach (ToolDefinition inner in tool.Commands) command.Add(ToCommand(inner));
         return command;
     }

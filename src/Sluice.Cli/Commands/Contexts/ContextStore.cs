@@ -1,4 +1,6 @@
+using System.Text;
 using Sluice.Cli.Clients;
+using Sluice.Storage.Properties;
 
 namespace Sluice.Cli.Commands.Contexts;
 
@@ -8,6 +10,8 @@ namespace Sluice.Cli.Commands.Contexts;
 /// </summary>
 internal sealed class ContextStore(Func<string, string?> getVariable)
 {
+    public const string Variable = "SLUICE_CONTEXT";
+
     private const string Extension = ".properties";
 
     /// <summary>Null if the user has no home.</summary>
@@ -15,10 +19,12 @@ internal sealed class ContextStore(Func<string, string?> getVariable)
 
     private string Folder => _folder ?? throw new CommandFailedException("There is no place for contexts.\nSet HOME or XDG_CONFIG_HOME.");
 
+    private string ContextsFolder => Path.Combine(Folder, "contexts");
+
     private string CurrentFile => Path.Combine(Folder, "current-context");
 
     /// <summary>Returns the context of SLUICE_CONTEXT, or else the current one, or null.</summary>
-    public string? FindChosen() => getVariable("SLUICE_CONTEXT") is { Length: > 0 } name ? name : FindCurrent();
+    public string? FindChosen() => getVariable(Variable) is { Length: > 0 } name ? name : FindCurrent();
 
     public string? FindCurrent() =>
         _folder is not null && File.Exists(CurrentFile) && File.ReadAllText(CurrentFile).Trim() is { Length: > 0 } name ? name : null;
@@ -30,10 +36,46 @@ internal sealed class ContextStore(Func<string, string?> getVariable)
         ? new ClientProperties().AddFile(GetPath(name)).Values
         : throw CommandFailedException.NotFound($"There is no context \"{name}\".\n'sluice context list' shows the contexts.");
 
-    public string GetPath(string name) =>
-        name is [not '.', ..] && name.Length <= 100 && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')
-            ? Path.Combine(Folder, "contexts", name + Extension)
-            : throw CommandFailedException.Usage($"\"{name}\" cannot be a context.\nUse letters, digits, dots, underscores and hyphens.");
+    /// <summary>Returns the names of all contexts, sorted.</summary>
+    public IEnumerable<string> List() => _folder is null || !Directory.Exists(ContextsFolder)
+        ? []
+        : Directory.GetFiles(ContextsFolder, "*" + Extension).Select(static path => Path.GetFileNameWithoutExtension(path))
+            .Where(IsValid).Order(StringComparer.Ordinal);
+
+    public void Write(string name, IReadOnlyDictionary<string, string> settings) => Replace(
+        GetPath(name), JavaProperties.Format([.. settings], "A context of sluice.", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
+
+    /// <summary>Chooses the current context, or none if the name is null.</summary>
+    public void SetCurrent(string? name) => Replace(CurrentFile, Encoding.UTF8.GetBytes($"{name}\n"));
+
+    public string GetPath(string name) => IsValid(name)
+        ? Path.Combine(ContextsFolder, name + Extension)
+        : throw CommandFailedException.Usage($"\"{name}\" cannot be a context.\nUse letters, digits, dots, underscores and hyphens.");
+
+    private static bool IsValid(string name) =>
+        name is [not '.', ..] && name.Length <= 100 && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
+
+    /// <summary>Other users can read the file at no time, and other commands see either all of the old one or all of the new one.</summary>
+    private static void Replace(string path, byte[] content)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        string temporary = $"{path}.{Path.GetRandomFileName()}.tmp";
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        try
+        {
+            using (var file = new FileStream(temporary, options))
+            {
+                file.Write(content);
+                file.Flush(flushToDisk: true);
+            }
+            File.Move(temporary, path, overwrite: true);
+        }
+        finally
+        {
+            File.Delete(temporary);
+        }
+    }
 
     private static string? FindSettingsFolder(Func<string, string?> getVariable) =>
         getVariable("XDG_CONFIG_HOME") is { Length: > 0 } chosen ? chosen

@@ -9,8 +9,9 @@ namespace Sluice.Cli.Commands.Frame;
 internal sealed record ChosenCluster(ClientProperties Properties, string? Origin)
 {
     public const string AddressSetting = "bootstrap.servers";
+    public const string AddressVariable = "SLUICE_BOOTSTRAP_SERVER";
+    public const string DefaultAddress = "localhost:9092";
 
-    private const string AddressVariable = "SLUICE_BOOTSTRAP_SERVER";
     private const string DefaultOrigin = "the default";
     private const string TimeoutSetting = "default.api.timeout.ms";
 
@@ -38,7 +39,7 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
             foreach ((string name, string value) in store.Read(context)) flags.SetDefault(name, value);
         }
         string? origin = hasAddress ? null : context is null ? DefaultOrigin : $"the context \"{context}\"";
-        return new(flags.SetDefault(AddressSetting, "localhost:9092"), origin);
+        return new(flags.SetDefault(AddressSetting, DefaultAddress), origin);
     }
 
     /// <summary>
@@ -53,10 +54,13 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
 
         // A silent address must leave time for the next one.
         if (Address.Contains(',')) Properties.SetDefault("socket.connection.setup.timeout.ms", "2000");
-        KafkaClient client = Properties.SetDefault("client.id", "sluice").CreateClient<TConfig>(output);
+        var warnings = new ClientWarnings(output);
+        KafkaClient client = Properties.CreateClient<TConfig>(output, warnings);
         try
         {
+            warnings.IsMuted = true;
             await client.PingAsync(stop).AsTask().WaitAsync(limit, stop);
+            warnings.IsMuted = false;
             return client;
         }
         catch (Exception e)
@@ -69,12 +73,14 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
         }
     }
 
+    /// <summary>Returns the address, and where it comes from.</summary>
+    public string Describe() => Origin is null ? Address : $"{Address} ({Origin})";
+
     private CommandFailedException Unreachable(string why)
     {
         string advice = Origin == DefaultOrigin
             ? "Start a broker with 'sluice up', or name a cluster with -b HOST:PORT."
             : "Check the address, and that the broker runs. 'sluice doctor' looks closer.";
-        string origin = Origin is null ? "" : $" ({Origin})";
-        return new($"Cannot reach a cluster at {Address}{origin}.\n{why}\n{advice}") { Code = ExitCode.Unreachable };
+        return new($"Cannot reach a cluster at {Describe()}.\n{why}\n{advice}") { Code = ExitCode.Unreachable };
     }
 }

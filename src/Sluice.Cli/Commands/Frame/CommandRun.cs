@@ -16,6 +16,9 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
 
     public bool IsDryRun => Get(shared.DryRun);
 
+    /// <summary>True if <c>--yes</c> has answered all questions.</summary>
+    public bool IsConfirmed => Get(shared.Yes);
+
     /// <summary>The format of <c>-o</c>, or the one that suits standard output.</summary>
     public OutputFormat Format => Get(shared.Output) is { } name ? Enum.Parse<OutputFormat>(name, ignoreCase: true)
         : terminal.IsOutInteractive ? OutputFormat.Table : OutputFormat.Plain;
@@ -41,13 +44,38 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
         .Set(ChosenCluster.AddressSetting, Get(shared.BootstrapServer));
 
     /// <summary>Returns a client for administration that has reached its cluster.</summary>
-    public Task<KafkaClient> ConnectAsync() => ChooseCluster().ConnectAsync<ClientConfig>(terminal);
+    /// <param name="showsWarnings">False if the client's warnings would disturb what the command draws.</param>
+    public Task<KafkaClient> ConnectAsync(bool showsWarnings = true) =>
+        ChooseCluster().ConnectAsync<ClientConfig>(showsWarnings ? terminal : Output.Nowhere);
 
     /// <summary>Writes the result to standard output.</summary>
     public void Print(Table table) => terminal.Out.Write(table.Format(Format, OutColors));
 
+    /// <summary>Prints the result for <c>-o name</c>, for which a command need not read the rest of its table.</summary>
+    /// <returns>The exit code of success.</returns>
+    public int PrintNames(IEnumerable<string> names)
+    {
+        Print(names.Aggregate(new Table("name"), static (table, name) => table.Add(name)));
+        return ExitCode.Ok;
+    }
+
     /// <summary>Writes sentences to standard error: what was done, or what to do next.</summary>
     public void Say(string text) => Output.TryWrite(terminal.Error, EscapeLines(text, "\n"));
+
+    /// <summary>Says the last sentence of a command.</summary>
+    /// <returns>The exit code of success.</returns>
+    public int Finish(string text)
+    {
+        Say(text);
+        return ExitCode.Ok;
+    }
+
+    /// <summary>Fails with the reason. A dry run only warns, so that a change can be planned before it is possible.</summary>
+    public void RefuseUnlessDryRun(string reason)
+    {
+        if (!IsDryRun) throw new CommandFailedException(reason);
+        Warn(reason);
+    }
 
     /// <summary>Writes a warning to standard error.</summary>
     public void Warn(string text) => Output.TryWrite(terminal.Error, $"{ErrorColors.Paint("warning:", Tint.Yellow)} {EscapeLines(text)}");
@@ -75,9 +103,9 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
     /// <param name="name">What the user must type, or null if "y" is enough.</param>
     public void Confirm(string consequence, string? name = null)
     {
-        if (Get(shared.Yes)) return;
+        if (IsConfirmed) return;
         if (!terminal.IsInputInteractive || !terminal.IsErrorInteractive)
-            throw CommandFailedException.Usage($"Nothing was changed yet.\n{consequence}\nAdd --yes to do it. Only a terminal is asked.");
+            throw CommandFailedException.Usage($"Nothing was changed.\n{consequence}\nThere is no terminal to ask on: add --yes.");
         Say(consequence);
         terminal.Error.Write(name is null ? "Go on? [y/N] " : $"To go on, type {HumanText.Escape(name)}: ");
         string answer = ReadLine().Trim();

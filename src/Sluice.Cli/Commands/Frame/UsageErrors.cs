@@ -29,6 +29,8 @@ internal static class UsageErrors
 
     private static string Suggest(string word, Command command)
     {
+        if (command.Options.Any(one => one.Name == word || one.Aliases.Contains(word))) return " Options stand behind the command.";
+        if (word is ['-', _]) return ""; // Every short flag is similar to every other.
         IEnumerable<string> names = command.Options.Select(static o => o.Name).Concat(command.Subcommands.Select(static c => c.Name));
         return NearestName.Find(word.Split('=')[0], names) is { } meant ? $" Did you mean {meant}?" : "";
     }

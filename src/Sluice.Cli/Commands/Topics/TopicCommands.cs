@@ -7,6 +7,6 @@ internal static class TopicCommands
 {
     public static Command Create() => new("topic", "Creates, shows, changes and deletes topics.")
     {
-        new TopicList(), new TopicCreate(),
+        new TopicList(), new TopicDescribe(), new TopicCreate(), new TopicAlter(), new TopicDelete(), new TopicOffsets(), new TopicTrim(),
     };
 }

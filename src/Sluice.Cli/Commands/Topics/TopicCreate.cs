@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Sluice.Cli.Commands.Configs;
 using Sluice.Cli.Commands.Frame;
 using Sluice.Cli.Terminals;
 
@@ -14,7 +15,7 @@ internal sealed class TopicCreate : FriendlyCommand
 
     private readonly Option<int?> _partitions = new("--partitions", "-p")
     {
-        HelpName = "N", Description = "The number of partitions: so many consumers of a group can share the topic. Default: the cluster's.",
+        HelpName = "N", Description = "The number of partitions, which limits the consumers of a group. Default: the cluster's.",
     };
 
     private readonly Option<short?> _replicas = new("--replicas", "-r", "--replication-factor")
@@ -48,7 +49,8 @@ internal sealed class TopicCreate : FriendlyCommand
     {
         if (run.Get(_partitions) < 1 || run.Get(_replicas) < 1)
             throw CommandFailedException.Usage("A topic needs at least one partition and one replica.");
-        Dictionary<string, string> settings = InputText.ParsePairs(_settings.Name, run.Get(_settings));
+        Dictionary<string, string> settings = SettingInput.ParseChanges(run, ConfigTarget.Topic(""), run.Get(_settings), null)
+            .ToDictionary(static change => change.Name, static change => change.Value!);
         IEnumerable<NewTopic> topics = run.Get(_topics).Distinct()
             .Select(name => new NewTopic(name, run.Get(_partitions) ?? -1, run.Get(_replicas) ?? -1) { Configs = settings });
         await using KafkaClient client = await run.ConnectAsync();

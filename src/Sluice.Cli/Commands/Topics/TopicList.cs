@@ -10,9 +10,10 @@ internal sealed class TopicList : FriendlyCommand
     private readonly Option<bool> _all = new("--all", "-a") { Description = "Also lists Kafka's own topics, such as __consumer_offsets." };
 
     public TopicList()
-        : base("list", "Lists the topics.", SharedFlags.Cluster | SharedFlags.Output)
+        : base("list", "Lists the topics, with their records and sizes.", SharedFlags.Cluster | SharedFlags.Output)
     {
         Add(_all);
+        Remarks = "The size is that of one copy. Compacted topics and those with transactions have fewer records than is shown.";
         Examples =
         [
             new("List the topics", "sluice topic list"),
@@ -23,12 +24,23 @@ internal sealed class TopicList : FriendlyCommand
     protected override async Task<int> RunAsync(CommandRun run)
     {
         await using KafkaClient client = await run.ConnectAsync();
-        var topics = await client.Admin.DescribeTopicsAsync(await client.Admin.ListTopicsAsync(run.Get(_all)));
-        var table = new Table("topic", "partitions", "replicas");
-        foreach (TopicDescription topic in topics.Select(static one => one.Value).OfType<TopicDescription>())
-            table.Add(topic.Name, topic.Partitions.Count, topic.Partitions[0].Replicas.Count);
+        IReadOnlyList<string> names = await client.Admin.ListTopicsAsync(run.Get(_all));
+        if (names.Count == 0) run.Say("There are no topics. 'sluice topic create NAME' makes one.");
+        if (run.Format == OutputFormat.Name) return run.PrintNames(names);
+
+        // A topic may have been deleted meanwhile.
+        var results = (await client.Admin.DescribeTopicsAsync(names))
+            .Where(static one => one.Error?.Code != ErrorCode.UnknownTopicOrPartition).ToList();
+        TopicDescription[] topics = [.. results.Select(static one => one.Value).OfType<TopicDescription>()];
+        TopicContents contents = await TopicContents.ReadAsync(run, client.Admin, topics);
+        var table = new Table("topic", "partitions", "replicas", "records", "sizeBytes");
+        foreach (TopicDescription topic in topics)
+        {
+            table.Add(
+                topic.Name, topic.Partitions.Count, topic.Partitions.Min(static one => (int?)one.Replicas.Count),
+                Cell.Count(contents.CountRecords(topic)), Cell.Size(contents.GetSize(topic)));
+        }
         run.Print(table);
-        if (topics.Count == 0) run.Say("There are no topics. 'sluice topic create NAME' makes one.");
-        return run.Report(topics);
+        return run.Report(results);
     }
 }

@@ -1,0 +1,41 @@
+using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Terminals.Tables;
+
+namespace Sluice.Cli.Commands.Clusters;
+
+/// <summary><c>sluice cluster brokers</c>.</summary>
+internal sealed class ClusterBrokers : FriendlyCommand
+{
+    public ClusterBrokers()
+        : base("brokers", "Lists the brokers, with their partitions and sizes.", SharedFlags.Cluster | SharedFlags.Output)
+    {
+        Remarks = "A broker is fenced while it is down, starting or cut off. The numbers include Kafka's own topics.";
+        Examples = [new("See whether the brokers have equal shares", "sluice cluster brokers")];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        await using KafkaClient client = await run.ConnectAsync();
+        IAdminClient admin = client.Admin;
+        ClusterDescription cluster = await admin.DescribeClusterAsync();
+        var topics = await admin.DescribeTopicsAsync(await admin.ListTopicsAsync(includeInternal: true));
+        PartitionDescription[] partitions = [.. topics.SelectMany(static topic => topic.Value?.Partitions ?? [])];
+        var disks = await run.TryReadAsync("sizes", limit => admin.DescribeLogDirectoriesAsync(null, limit));
+        var table = new Table("broker", "address", "rack", "state", "leaders", "replicas", "sizeBytes");
+        foreach (BrokerDescription broker in cluster.Brokers)
+        {
+            IReadOnlyList<LogDirectoryDescription>? directories = disks?.FirstOrDefault(one => one.Item == broker.Id)?.Value;
+            table.Add(
+                broker.Id,
+                HumanText.FormatAddress(broker.Host, broker.Port),
+                broker.Rack,
+                broker.IsFenced ? (Cell)"fenced" with { Tint = Tint.Red } : (Cell)"up" with { Tint = Tint.Green },
+                Cell.Count(partitions.Count(one => one.Leader == broker.Id)),
+                Cell.Count(partitions.Count(one => one.Replicas.Contains(broker.Id))),
+                Cell.Size(directories?.SelectMany(static directory => directory.Replicas).Sum(static replica => replica.SizeBytes)));
+        }
+        run.Print(table);
+        return ExitCode.Ok;
+    }
+}

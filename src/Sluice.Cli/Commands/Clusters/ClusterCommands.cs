@@ -1,0 +1,13 @@
+using System.CommandLine;
+using Sluice.Cli.Balancing;
+
+namespace Sluice.Cli.Commands.Clusters;
+
+/// <summary><c>sluice cluster</c>.</summary>
+internal static class ClusterCommands
+{
+    public static Command Create() => new("cluster", "Shows the brokers and the health of a cluster, and balances it.")
+    {
+        new ClusterInfo(), new ClusterBrokers(), new ClusterHealth(), new ClusterQuorum(), new ClusterFeatureList(), new BalanceCommand(),
+    };
+}

@@ -1,0 +1,49 @@
+using System.CommandLine;
+using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Terminals.Tables;
+using Sluice.Server.Settings;
+
+namespace Sluice.Cli.Commands.Configs;
+
+/// <summary><c>sluice config check</c>.</summary>
+internal sealed class ConfigCheck : FriendlyCommand
+{
+    private readonly Argument<string> _file = new("FILE") { Description = "A server.properties." };
+
+    public ConfigCheck()
+        : base("check", "Finds the mistakes in a server.properties, without starting a node.", SharedFlags.Output)
+    {
+        Add(_file);
+        Remarks = "KAFKA_… variables count as they do for 'sluice server'. The exit code is 1 if a node would refuse the settings.";
+        Examples = [new("Check a file before a restart", "sluice config check server.properties")];
+    }
+
+    protected override Task<int> RunAsync(CommandRun run)
+    {
+        string file = run.Get(_file);
+        (IReadOnlyList<SettingProblem> errors, IReadOnlyList<SettingProblem> warnings) = Check(file);
+        var table = new Table("setting", "severity", "origin", "problem");
+        foreach (SettingProblem one in errors) table.Add(one.Setting, (Cell)"error" with { Tint = Tint.Red }, one.Origin, one.Message);
+        foreach (SettingProblem one in warnings)
+            table.Add(one.Setting, (Cell)"warning" with { Tint = Tint.Yellow }, one.Origin, one.Message);
+        run.Print(table);
+        run.Say($"{file} has {HumanText.FormatCount(errors.Count, "error")} and {HumanText.FormatCount(warnings.Count, "warning")}.");
+        return Task.FromResult(errors.Count == 0 ? ExitCode.Ok : ExitCode.Failed);
+    }
+
+    private static (IReadOnlyList<SettingProblem> Errors, IReadOnlyList<SettingProblem> Warnings) Check(string file)
+    {
+        try
+        {
+            BrokerSettings settings = SettingsLoader.LoadFile(file, [], Output.Nowhere);
+            IEnumerable<SettingProblem> unused = settings.WithoutEffect.Select(name =>
+                new SettingProblem(name, "This version of Sluice does nothing with it.", settings.Properties.OriginOf(name)));
+            return ([], [.. settings.Warnings, .. unused]);
+        }
+        catch (SettingsException e)
+        {
+            return (e.Problems, e.Warnings);
+        }
+    }
+}

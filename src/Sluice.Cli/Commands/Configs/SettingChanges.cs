@@ -1,0 +1,79 @@
+using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Topics;
+
+namespace Sluice.Cli.Commands.Configs;
+
+/// <summary>Changes the settings of a topic, a group or brokers, and says what they were before.</summary>
+internal static class SettingChanges
+{
+    /// <summary>Returns the settings. A topic that does not exist gets the usual error.</summary>
+    public static async Task<IReadOnlyDictionary<string, ConfigValue>> ReadAsync(IAdminClient admin, ConfigTarget target)
+    {
+        if (target.Type == ConfigTargetType.Topic) await admin.FindTopicAsync(target.Name);
+        return await admin.DescribeConfigAsync(target);
+    }
+
+    /// <summary>Returns words such as <c>the topic "orders"</c>.</summary>
+    public static string Describe(ConfigTarget target) => target.Type switch
+    {
+        ConfigTargetType.Topic => $"the topic \"{target.Name}\"",
+        ConfigTargetType.Group => $"the group \"{target.Name}\"",
+        _ => target == ConfigTarget.AllBrokers ? "all brokers" : $"broker {target.Name}",
+    };
+
+    /// <summary>Lets the cluster check the changes, asks if records may be lost, and then makes all changes or none.</summary>
+    public static async Task ApplyAsync(CommandRun run, IAdminClient admin, ConfigTarget target, ConfigChange[] changes)
+    {
+        IReadOnlyDictionary<string, ConfigValue> settings = await ReadAsync(admin, target);
+        await admin.AlterConfigAsync(target, changes, validateOnly: true);
+        if (Array.Find(changes, IsRisky) is { } risky && !run.IsConfirmed && await MayHaveRecordsAsync(run, admin, target))
+        {
+            string risk = $"With this change of {risky.Name}, records of {Describe(target)} may be deleted sooner.";
+            if (run.IsDryRun) run.Warn(risk);
+            else run.Confirm(risk);
+        }
+        if (!run.IsDryRun) await admin.AlterConfigAsync(target, changes);
+        foreach (ConfigChange change in changes) run.Say(Describe(target, change, settings.GetValueOrDefault(change.Name), run.IsDryRun));
+
+        bool IsRisky(ConfigChange change)
+        {
+            ConfigValue? before = settings.GetValueOrDefault(change.Name);
+            if (change.Value is null && !IsOwn(target, before)) return false;
+            return RetentionRisk.MayDeleteRecords(change.Name, before?.Value, change.Value ?? FindFallback(target, change.Name, before!));
+        }
+    }
+
+    /// <summary>True if the value was set for exactly this target, and is not inherited.</summary>
+    private static bool IsOwn(ConfigTarget target, ConfigValue? setting) => setting?.Origin == target.Type switch
+    {
+        ConfigTargetType.Topic => ConfigOrigin.Topic,
+        ConfigTargetType.Group => ConfigOrigin.Group,
+        _ => target == ConfigTarget.AllBrokers ? ConfigOrigin.AllBrokers : ConfigOrigin.Broker,
+    };
+
+    /// <summary>Returns the value that counts after the target's own is unset, or null if it is unknown or has another unit.</summary>
+    private static string? FindFallback(ConfigTarget target, string name, ConfigValue setting) =>
+        target.Type != ConfigTargetType.Topic ? null
+        : setting.Layers.ElementAtOrDefault(1) is not { Origin: not ConfigOrigin.Default } next ? SettingInput.Find(target, name)?.Default
+        : next.Name == $"log.{name}" ? next.Value
+        : null;
+
+    private static async Task<bool> MayHaveRecordsAsync(CommandRun run, IAdminClient admin, ConfigTarget target)
+    {
+        if (target.Type != ConfigTargetType.Topic) return true;
+        TopicDescription topic = await admin.FindTopicAsync(target.Name);
+        return (await TopicContents.ReadAsync(run, admin, [topic])).CountRecords(topic) != 0;
+    }
+
+    private static string Describe(ConfigTarget target, ConfigChange change, ConfigValue? before, bool isDryRun)
+    {
+        string what = $"{change.Name} of {Describe(target)}";
+        string was = before?.Value is null ? "" : $" It {(isDryRun ? "is" : "was")} {Show(before.Value)}.";
+        if (change.Value is not null) return $"{(isDryRun ? "Would set" : "Set")} {what} to {Show(change.Value)}.{was}";
+        return IsOwn(target, before) ? $"{(isDryRun ? "Would unset" : "Unset")} {what}.{was}" : $"{what} was not set.";
+
+        string Show(string value) => before is { IsSecret: true } || SettingInput.Find(target, change.Name) is not { IsSensitive: false }
+            ? "(not shown)"
+            : SettingRows.DescribeValue(change.Name, value).FormatForPeople();
+    }
+}

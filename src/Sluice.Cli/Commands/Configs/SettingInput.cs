@@ -1,0 +1,53 @@
+using System.Globalization;
+using Sluice.Cli.Commands.Frame;
+using Sluice.Metadata.Configs;
+using Sluice.Server.Settings;
+
+namespace Sluice.Cli.Commands.Configs;
+
+/// <summary>Reads the settings that a user has typed. Times and sizes may have units, as in <c>retention.ms=7d</c>.</summary>
+internal static class SettingInput
+{
+    /// <summary>Parses the texts SETTING=VALUE and the names of the settings to unset.</summary>
+    public static ConfigChange[] ParseChanges(CommandRun run, ConfigTarget target, string[]? pairs, string[]? unset)
+    {
+        ConfigChange[] changes =
+        [
+            .. InputText.ParsePairs("The setting", pairs).Select(static one => ConfigChange.Set(one.Key, RemoveUnit(one.Key, one.Value))),
+            .. (unset ?? []).Distinct().Select(ConfigChange.Reset),
+        ];
+
+        // Only the cluster can refuse a name, because it may be newer or have plugins. But brokers accept any name without a word.
+        foreach (ConfigChange change in changes.Where(change => Find(target, change.Name) is null))
+            run.Warn($"Kafka {VersionCommand.Kafka} has no such setting: {change.Name}.{Suggest(change.Name, ListNames(ToScope(target)))}");
+        return changes;
+    }
+
+    /// <summary>Returns the definition of a setting, or null.</summary>
+    public static SettingDefinition? Find(ConfigTarget target, string name) => target.Type == ConfigTargetType.Broker
+        ? SettingCatalog.Instance.FindBroker(name)
+        : SettingCatalog.Instance.Find(ToScope(target), name);
+
+    public static IEnumerable<string> ListNames(SettingScope scope) =>
+        SettingCatalog.Instance.All(scope).Where(static one => !one.IsInternal).Select(static one => one.Name);
+
+    /// <summary>Returns a question that begins with a space, or nothing if no name is similar.</summary>
+    public static string Suggest(string name, IEnumerable<string> names) =>
+        NearestName.Find(name, names) is { } meant ? $" Did you mean {meant}?" : "";
+
+    private static SettingScope ToScope(ConfigTarget target) => target.Type switch
+    {
+        ConfigTargetType.Topic => SettingScope.Topic,
+        ConfigTargetType.Group => SettingScope.Group,
+        _ => SettingScope.Broker,
+    };
+
+    private static string RemoveUnit(string name, string value)
+    {
+        if (value is not [>= '0' and <= '9', .., > '9']) return value;
+        long? number = SettingRows.IsDuration(name) ? (long)InputText.ParseDuration(name, value).TotalMilliseconds
+            : SettingRows.IsSize(name) ? InputText.ParseSize(name, value)
+            : null;
+        return number?.ToString(CultureInfo.InvariantCulture) ?? value;
+    }
+}

@@ -1,0 +1,38 @@
+using System.CommandLine;
+using Sluice.Cli.Commands.Frame;
+
+namespace Sluice.Cli.Commands.Groups;
+
+/// <summary><c>sluice group delete</c>.</summary>
+internal sealed class GroupDelete : FriendlyCommand
+{
+    private readonly Argument<string[]> _groups = new("GROUP")
+    {
+        Description = "The name of a group. Its consumers must be stopped.", Arity = ArgumentArity.OneOrMore,
+    };
+
+    public GroupDelete()
+        : base("delete", "Deletes groups with their offsets. The records stay.", SharedFlags.Cluster | SharedFlags.DryRun | SharedFlags.Yes)
+    {
+        Add(_groups);
+        Examples =
+        [
+            new("Delete a group, after a question", "sluice group delete billing"),
+            new("Delete two in a script", "sluice group delete billing shipping --yes"),
+        ];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        string[] names = [.. run.Get(_groups).Distinct()];
+        await using KafkaClient client = await run.ConnectAsync();
+        GroupDescription[] groups = await Task.WhenAll(names.Select(client.Admin.FindGroupAsync));
+        foreach (string obstacle in groups.Select(GroupCommands.FindObstacle).OfType<string>()) run.RefuseUnlessDryRun(obstacle);
+        string loss = string.Join(", and ", names.Select(static name => $"the group \"{name}\" with its offsets"));
+        if (run.IsDryRun) return run.Finish($"Would delete {loss}.");
+        run.Confirm($"This deletes {loss}. It cannot be undone.");
+        IReadOnlyList<AdminResult<string>> results = await client.Admin.DeleteGroupsAsync(names);
+        foreach (var deleted in results.Where(static one => one.Error is null)) run.Say($"Deleted the group \"{deleted.Item}\".");
+        return run.Report(results);
+    }
+}

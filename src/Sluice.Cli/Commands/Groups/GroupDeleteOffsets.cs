@@ -1,0 +1,57 @@
+using System.CommandLine;
+using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Terminals.Tables;
+
+namespace Sluice.Cli.Commands.Groups;
+
+/// <summary><c>sluice group delete-offsets</c>.</summary>
+internal sealed class GroupDeleteOffsets : FriendlyCommand
+{
+    private const SharedFlags Flags = SharedFlags.Cluster | SharedFlags.Output | SharedFlags.DryRun | SharedFlags.Yes;
+
+    private readonly Argument<string> _group = new("GROUP") { Description = "The name of the group." };
+
+    private readonly Option<string> _topic = new("--topic", "-t")
+    {
+        HelpName = "TOPIC", Description = "The topic, which no member of the group may be reading.", Required = true,
+    };
+
+    private readonly PartitionsOption _partitions = new();
+
+    public GroupDeleteOffsets()
+        : base("delete-offsets", "Lets a group forget how far it has read one topic.", Flags)
+    {
+        Add(_group);
+        Add(_topic);
+        Add(_partitions);
+        Examples = [new("Forget a topic that the group no longer reads", "sluice group delete-offsets billing -t orders")];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        (string topic, int[] numbers) = (run.Get(_topic)!, _partitions.Read(run));
+        await using KafkaClient client = await run.ConnectAsync();
+        GroupDescription group = await client.Admin.FindGroupAsync(run.Get(_group));
+        if (group.Members.Any(member => member.Partitions.Any(one => one.Topic == topic)))
+            run.RefuseUnlessDryRun(GroupCommands.FindObstacle(group)!);
+        TopicPartitionOffset[] offsets =
+        [
+            .. (await client.Admin.ListGroupOffsetsAsync(group.Id))
+            .Where(one => one.Topic == topic && (numbers.Length == 0 || numbers.Contains(one.Partition))),
+        ];
+        if (offsets.Length == 0)
+            throw CommandFailedException.NotFound($"The group \"{group.Id}\" has no such offsets.\n'sluice group lag' shows those it has.");
+        var table = new Table("topic", "partition", "committed");
+        foreach (TopicPartitionOffset one in offsets) table.Add(one.Topic, one.Partition, one.Offset.Value);
+        run.Print(table);
+
+        if (run.IsDryRun) return run.Finish($"Would delete {Describe(offsets.Length)}.");
+        run.Confirm($"This deletes {Describe(offsets.Length)}.");
+        var results = await client.Admin.DeleteGroupOffsetsAsync(group.Id, offsets.Select(static one => one.TopicPartition));
+        if (results.Count(static one => one.Error is null) is > 0 and int deleted) run.Say($"Deleted {Describe(deleted)}.");
+        return run.Report(results);
+
+        string Describe(int count) => $"{HumanText.FormatCount(count, "offset")} of the group \"{group.Id}\"";
+    }
+}

@@ -1,0 +1,94 @@
+using System.CommandLine;
+using Sluice.Cli.Commands.Frame;
+
+namespace Sluice.Cli.Commands.Groups;
+
+/// <summary><c>sluice group reset</c>.</summary>
+internal sealed class GroupReset : FriendlyCommand
+{
+    private const SharedFlags Flags = SharedFlags.Cluster | SharedFlags.Output | SharedFlags.DryRun | SharedFlags.Yes;
+
+    private readonly Argument<string> _group = new("GROUP") { Description = "The name of the group. Its consumers must be stopped." };
+
+    private readonly Option<string?> _to = new("--to")
+    {
+        HelpName = "POSITION", Description = $"Where the group goes on in each partition: {Position.Forms}.",
+    };
+
+    private readonly Option<int?> _shift = new("--shift")
+    {
+        HelpName = "N", Description = "Instead of --to: moves the committed offsets forward by N, or back by -N.",
+    };
+
+    private readonly Option<string[]> _topics = new("--topic", "-t")
+    {
+        HelpName = "TOPIC", Description = "Only this topic. May be repeated. Default: all in which the group has offsets.",
+    };
+
+    private readonly PartitionsOption _partitions = new();
+
+    public GroupReset()
+        : base("reset", "Lets a group read records again, or skip them. It shows the plan first.", Flags)
+    {
+        Add(_group);
+        Add(_to);
+        Add(_shift);
+        Add(_topics);
+        Add(_partitions);
+        Examples =
+        [
+            new("Read everything again", "sluice group reset billing --to start"),
+            new("See what going back an hour would do", "sluice group reset billing --to @-1h --dry-run"),
+            new("Skip one bad record, without a question", "sluice group reset billing -t orders -p 3 --shift 1 --yes"),
+        ];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        if ((run.Get(_to) is null) == (run.Get(_shift) is null))
+            throw CommandFailedException.Usage($"Say where the group goes on, with either --to or --shift.\n--to takes {Position.Forms}.");
+        Position to = run.Get(_to) is { } text ? Position.Parse(_to.Name, text, DateTimeOffset.UtcNow) : Position.End;
+        string name = run.Get(_group);
+        await using KafkaClient client = await run.ConnectAsync();
+        IAdminClient admin = client.Admin;
+
+        // With a topic, a group can get its first offsets before any consumer has joined it.
+        GroupDescription? group = run.Get(_topics) is [_, ..] ? await admin.TryFindGroupAsync(name) : await admin.FindGroupAsync(name);
+        if (group is null) run.Warn($"There is no group \"{name}\" yet. A reset creates it.");
+        else if (GroupCommands.FindObstacle(group) is { } obstacle) run.RefuseUnlessDryRun(obstacle);
+        OffsetMove[] plan = await PlanAsync(run, admin, to);
+        run.Print(OffsetMove.List(plan));
+
+        var moves = plan.Where(static move => move.From != move.To).ToDictionary(static move => move.Partition);
+        if (moves.Count == 0) return run.Finish($"The group \"{name}\" is there already, so nothing was changed.");
+        if (run.IsDryRun) return run.Finish($"The group \"{name}\" would {OffsetMove.Summarize(moves.Values)}. Nothing was changed.");
+        run.Confirm($"After the reset, the group \"{name}\" will {OffsetMove.Summarize(moves.Values)}.");
+        var results = await admin.AlterGroupOffsetsAsync(
+            name, moves.Values.Select(static move => new TopicPartitionOffset(move.Partition.Topic, move.Partition.Partition, move.To)));
+        OffsetMove[] done = [.. results.Where(static one => one.Error is null).Select(one => moves[one.Item])];
+        if (done.Length > 0) run.Say($"Reset the group \"{name}\". It will {OffsetMove.Summarize(done)}.");
+        return run.Report(results);
+    }
+
+    private async Task<OffsetMove[]> PlanAsync(CommandRun run, IAdminClient admin, Position to)
+    {
+        string group = run.Get(_group);
+        int[] numbers = _partitions.Read(run);
+        Dictionary<TopicPartition, long> committed = (await admin.ListGroupOffsetsAsync(group))
+            .ToDictionary(static one => one.TopicPartition, static one => one.Offset.Value);
+        IEnumerable<string> names = run.Get(_topics) is [_, ..] named ? named : committed.Keys.Select(static one => one.Topic);
+        TopicDescription[] topics = await Task.WhenAll(names.Distinct().Select(admin.FindTopicAsync));
+        IReadOnlyList<FoundPosition> found = await to.FindAsync(admin, [.. topics.SelectMany(topic => topic.SelectPartitions(numbers))]);
+        OffsetMove[] plan = [.. found.Select(Plan).OfType<OffsetMove>()];
+        return plan.Length > 0
+            ? plan
+            : throw CommandFailedException.NotFound($"The group \"{group}\" has no offsets to move.\nGive it some with --topic and --to.");
+
+        OffsetMove? Plan(FoundPosition one)
+        {
+            long? from = committed.TryGetValue(one.Partition, out long offset) ? offset : null;
+            if (run.Get(_shift) is not { } shift) return new OffsetMove(one.Partition, from, one.Offset);
+            return from is null ? null : new OffsetMove(one.Partition, from, Math.Clamp(offset + shift, one.Start, one.End));
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Terminals.Tables;
+
+namespace Sluice.Cli.Commands.Groups;
+
+/// <summary>The tables and cells that several commands show of groups.</summary>
+internal static class GroupRows
+{
+    public static Cell DescribeKind(GroupKind kind) => kind.ToString().ToLowerInvariant();
+
+    public static Cell DescribeState(GroupState state) => (Cell)state.ToString() with
+    {
+        Tint = state switch { GroupState.Stable => Tint.Green, GroupState.Empty or GroupState.Dead => Tint.None, _ => Tint.Yellow },
+    };
+
+    /// <summary>The lag of all partitions. It is unknown if the end of one cannot be read.</summary>
+    public static Cell SumLag(GroupLag? lag) =>
+        lag is null || lag.Partitions.Any(static one => one.End.IsSpecial) ? default : Cell.Count(lag.TotalRecords);
+
+    public static Table ListMembers(GroupDescription group)
+    {
+        var table = new Table("member", "client", "host", "instance", "partitions");
+        foreach (GroupMember member in group.Members.OrderBy(static member => member.Id, StringComparer.Ordinal))
+        {
+            IEnumerable<TopicPartition> partitions = member.Partitions.Order();
+            IEnumerable<string> topics = partitions.GroupBy(static one => one.Topic, static one => one.Partition)
+                .Select(static topic => $"{topic.Key}:{string.Join(',', topic)}");
+            Cell cell = Cell.List(partitions.Select(static one => one.ToString()));
+            table.Add(
+                member.Id, member.ClientId, member.Host.TrimStart('/'), member.InstanceId,
+                member.Partitions.Count == 0 ? cell : cell with { Text = string.Join(' ', topics) });
+        }
+        return table;
+    }
+
+    public static Table ListLag(params IEnumerable<GroupLag> groups)
+    {
+        var table = new Table("group", "topic", "partition", "committed", "end", "lag", "client");
+        foreach (GroupLag group in groups)
+        {
+            foreach (PartitionLag one in group.Partitions)
+            {
+                table.Add(
+                    group.Group, one.Partition.Topic, one.Partition.Partition, ToCell(one.Committed), ToCell(one.End),
+                    Cell.Count(one.Records), one.Member?.ClientId);
+            }
+        }
+        return table;
+    }
+
+    private static Cell ToCell(Offset offset) => offset.IsSpecial ? default(Cell) : offset.Value;
+}

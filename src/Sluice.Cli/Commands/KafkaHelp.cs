@@ -1,0 +1,28 @@
+using System.CommandLine;
+using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Terminals.Tables;
+using Sluice.Cli.Tools;
+
+namespace Sluice.Cli.Commands;
+
+/// <summary><c>sluice kafka-help</c>. The main help leaves Kafka's tools out, because there are so many.</summary>
+internal sealed class KafkaHelp : FriendlyCommand
+{
+    public const string CommandName = "kafka-help";
+
+    public KafkaHelp()
+        : base(CommandName, "Lists Kafka's own tools, such as kafka-topics. Sluice has them with the same flags.", SharedFlags.Output)
+    {
+        Examples = [new("List the tools", "sluice kafka-help"), new("Print only their names", "sluice kafka-help -o name")];
+    }
+
+    protected override Task<int> RunAsync(CommandRun run)
+    {
+        var table = new Table("tool", "description");
+        foreach (Command tool in KafkaTools.DescribeCommands().OrderBy(static tool => tool.Name, StringComparer.Ordinal))
+            table.Add(tool.Name, tool.Description);
+        run.Print(table);
+        if (!run.HasFormat) run.Say("Run one as 'sluice kafka-topics --help', or through a link with its name, with or without \".sh\".");
+        return Task.FromResult(ExitCode.Ok);
+    }
+}

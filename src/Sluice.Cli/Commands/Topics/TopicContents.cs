@@ -1,0 +1,63 @@
+using Sluice.Cli.Commands.Frame;
+
+namespace Sluice.Cli.Commands.Topics;
+
+/// <summary>How much is in the partitions of some topics. What cannot be read now is null, and so is a sum that would need it.</summary>
+internal sealed class TopicContents(
+    Dictionary<TopicPartition, long>? starts, Dictionary<TopicPartition, long>? ends, Dictionary<TopicPartition, long>? sizes)
+{
+    public static async Task<TopicContents> ReadAsync(CommandRun run, IAdminClient admin, IEnumerable<TopicDescription> topics)
+    {
+        Dictionary<TopicPartition, int> leaders =
+            (from topic in topics
+             from partition in topic.Partitions
+             where partition.Leader is not null
+             select KeyValuePair.Create(new TopicPartition(topic.Name, partition.Id), partition.Leader!.Value)).ToDictionary();
+        if (leaders.Count == 0) return new TopicContents(null, null, null);
+        Dictionary<TopicPartition, long>?[] read = await Task.WhenAll(
+            run.TryReadAsync("first offsets", limit => ListOffsetsAsync(admin, leaders.Keys, OffsetSpec.Earliest, limit)),
+            run.TryReadAsync("last offsets", limit => ListOffsetsAsync(admin, leaders.Keys, OffsetSpec.Latest, limit)),
+            run.TryReadAsync("sizes", limit => ReadSizesAsync(admin, leaders, limit)));
+        return new TopicContents(read[0], read[1], read[2]);
+    }
+
+    public long? GetStart(TopicPartition partition) => Find(starts, partition);
+
+    public long? GetEnd(TopicPartition partition) => Find(ends, partition);
+
+    /// <summary>The bytes of the leader's copy.</summary>
+    public long? GetSize(TopicPartition partition) => Find(sizes, partition);
+
+    /// <summary>The number of offsets. There are fewer records where compaction or transactions have left gaps.</summary>
+    public long? CountRecords(TopicPartition partition) => GetEnd(partition) - GetStart(partition);
+
+    public long? CountRecords(TopicDescription topic) => Sum(topic, CountRecords);
+
+    public long? GetSize(TopicDescription topic) => Sum(topic, GetSize);
+
+    private static long? Find(Dictionary<TopicPartition, long>? values, TopicPartition partition) =>
+        values is not null && values.TryGetValue(partition, out long value) ? value : null;
+
+    private static long? Sum(TopicDescription topic, Func<TopicPartition, long?> get) =>
+        topic.Partitions.Aggregate((long?)0, (sum, one) => sum + get(new TopicPartition(topic.Name, one.Id)));
+
+    private static async Task<Dictionary<TopicPartition, long>> ListOffsetsAsync(
+        IAdminClient admin, IEnumerable<TopicPartition> partitions, OffsetSpec at, CancellationToken limit) =>
+        (await admin.ListOffsetsAsync(partitions, at, cancellationToken: limit))
+        .Where(static one => one.IsSuccess).ToDictionary(static one => one.Item, static one => one.Value!.Offset.Value);
+
+    private static async Task<Dictionary<TopicPartition, long>> ReadSizesAsync(
+        IAdminClient admin, Dictionary<TopicPartition, int> leaders, CancellationToken limit)
+    {
+        var sizes = new Dictionary<TopicPartition, long>();
+        foreach (var broker in await admin.DescribeLogDirectoriesAsync(leaders.Values.Distinct(), limit))
+        {
+            foreach (ReplicaDescription replica in (broker.Value ?? []).SelectMany(static directory => directory.Replicas))
+            {
+                if (!replica.IsFuture && leaders.GetValueOrDefault(replica.Partition, -1) == broker.Item)
+                    sizes[replica.Partition] = replica.SizeBytes;
+            }
+        }
+        return sizes;
+    }
+}

@@ -1,0 +1,49 @@
+using System.CommandLine;
+using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.Topics;
+
+/// <summary><c>sluice topic delete</c>.</summary>
+internal sealed class TopicDelete : FriendlyCommand
+{
+    private readonly Argument<string[]> _topics = new("TOPIC") { Description = "The name of a topic.", Arity = ArgumentArity.OneOrMore };
+
+    private readonly Option<bool> _ifExists = new("--if-exists") { Description = "Succeeds also if a topic does not exist." };
+
+    public TopicDelete()
+        : base("delete", "Deletes topics with all their records.", SharedFlags.Cluster | SharedFlags.DryRun | SharedFlags.Yes)
+    {
+        Add(_topics);
+        Add(_ifExists);
+        Examples =
+        [
+            new("Delete a topic, after a question", "sluice topic delete orders"),
+            new("Delete two in a script", "sluice topic delete orders prices --if-exists --yes"),
+        ];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        await using KafkaClient client = await run.ConnectAsync();
+        IEnumerable<string> names = run.Get(_topics).Distinct();
+        if (run.Get(_ifExists)) names = names.Intersect(await client.Admin.ListTopicsAsync(includeInternal: true));
+        TopicDescription[] topics = await Task.WhenAll(names.Select(client.Admin.FindTopicAsync));
+        if (Array.Find(topics, static topic => topic.IsInternal) is { } own)
+            throw new CommandFailedException($"The cluster itself needs the topic \"{own.Name}\".\nOnly kafka-topics deletes it.");
+        if (topics.Length == 0) return run.Finish("There is no such topic, so nothing was deleted.");
+        if (run.IsDryRun || !run.IsConfirmed)
+        {
+            TopicContents contents = await TopicContents.ReadAsync(run, client.Admin, topics);
+            string loss = string.Join(", and ", topics.Select(topic => Describe(topic, contents)));
+            if (run.IsDryRun) return run.Finish($"Would delete {loss}.");
+            run.Confirm($"This deletes {loss}. It cannot be undone.", topics is [var only] ? only.Name : $"{topics.Length} topics");
+        }
+        var results = await client.Admin.DeleteTopicsAsync(topics.Select(static topic => topic.Name));
+        foreach (var deleted in results.Where(static one => one.Error is null)) run.Say($"Deleted the topic \"{deleted.Item}\".");
+        return run.Report(results);
+    }
+
+    private static string Describe(TopicDescription topic, TopicContents contents) =>
+        $"the topic \"{topic.Name}\" with {(contents.CountRecords(topic) is { } n ? HumanText.FormatCount(n, "record") : "its records")}";
+}
