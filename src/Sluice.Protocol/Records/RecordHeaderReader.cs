@@ -43,7 +43,7 @@ public ref struct RecordHeaderReader
     }
 
     /// <summary>Reads all headers. Returns true if they are valid and nothing follows them.</summary>
-    internal bool IsWellFormed()
+    public bool IsWellFormed()
     {
         while (Read())
         {

@@ -88,6 +88,6 @@ internal sealed class OffsetIndex(IndexEntries entries, long baseOffset)
         return high;
     }
 
-    private static int Field(ReadOnlySpan<byte> bytes, int entry, int field) =>
+    public static int Field(ReadOnlySpan<byte> bytes, int entry, int field) =>
         BinaryPrimitives.ReadInt32BigEndian(bytes[((entry * EntrySize) + field)..]);
 }

@@ -64,8 +64,8 @@ internal sealed class TimeIndex(IndexEntries entries, long baseOffset)
         Entries.TruncateTo(keep);
     }
 
-    private static long Timestamp(ReadOnlySpan<byte> bytes, int entry) => BinaryPrimitives.ReadInt64BigEndian(bytes[(entry * EntrySize)..]);
+    public static long Timestamp(ReadOnlySpan<byte> bytes, int entry) => BinaryPrimitives.ReadInt64BigEndian(bytes[(entry * EntrySize)..]);
 
-    private static int RelativeOffset(ReadOnlySpan<byte> bytes, int entry) =>
+    public static int RelativeOffset(ReadOnlySpan<byte> bytes, int entry) =>
         BinaryPrimitives.ReadInt32BigEndian(bytes[((entry * EntrySize) + 8)..]);
 }

@@ -67,7 +67,7 @@ internal sealed class TransactionIndex(IndexEntries entries)
         Entries.TruncateTo(keep);
     }
 
-    private static AbortedTxn Read(ReadOnlySpan<byte> entry) => new(
+    public static AbortedTxn Read(ReadOnlySpan<byte> entry) => new(
         BinaryPrimitives.ReadInt64BigEndian(entry[2..]),
         BinaryPrimitives.ReadInt64BigEndian(entry[10..]),
         BinaryPrimitives.ReadInt64BigEndian(entry[18..]),
