@@ -5,7 +5,9 @@ using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
 using Sluice.Cli.Tools.Configs;
 using Sluice.Cli.Tools.Consoles;
+using Sluice.Cli.Tools.DumpLog;
 using Sluice.Cli.Tools.Groups;
+using Sluice.Cli.Tools.MetadataShell;
 using Sluice.Cli.Tools.Partitions;
 using Sluice.Cli.Tools.Performance;
 using Sluice.Cli.Tools.Replicas;
@@ -29,11 +31,13 @@ internal static class KafkaTools
         ("kafka-consumer-groups", ConsumerGroupsTool.Describe),
         ("kafka-consumer-perf-test", ConsumerPerfTool.Describe),
         ("kafka-delete-records", DeleteRecordsTool.Describe),
+        ("kafka-dump-log", DumpLogTool.Describe),
         ("kafka-e2e-latency", EndToEndLatencyTool.Describe),
         ("kafka-get-offsets", GetOffsetsTool.Describe),
         ("kafka-groups", GroupsTool.Describe),
         ("kafka-leader-election", LeaderElectionTool.Describe),
         ("kafka-log-dirs", LogDirsTool.Describe),
+        ("kafka-metadata-shell", MetadataShellTool.Describe),
         ("kafka-producer-perf-test", ProducerPerfTool.Describe),
         ("kafka-reassign-partitions", ReassignTool.Describe),
         ("kafka-replica-verification", ReplicaVerificationTool.Describe),

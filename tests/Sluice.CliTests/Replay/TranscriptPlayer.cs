@@ -42,6 +42,8 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
         switch (step.Text.Split(' ', 2))
         {
             case ["file", string name]: File.WriteAllBytes(Path.Combine(cluster.Folder, name), InputOf(step)); break;
+            case ["golden"]: UnpackGolden(); break;
+            case ["patch" or "cut", string place]: Damage(place.Split(' '), step); break;
             case ["mask", string pattern]: _masks.Add(new Regex(pattern, RegexOptions.Multiline)); break;
             case ["unmask"]: _masks.Clear(); break;
             case ["sorted"]: _isNextSorted = true; break;
@@ -51,6 +53,23 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
             case ["nodes" or "set", _]: break;
             default: Assert.Fail($"Line {step.Number} has an unknown directive."); break;
         }
+    }
+
+    private void UnpackGolden()
+    {
+        string archive = Path.Combine(ApacheKafka.Golden, "kafka-4.3.1-data.tar.xz");
+        Assert.SkipUnless(File.Exists(archive), $"{archive} is missing");
+        string folder = Directory.CreateDirectory(Path.Combine(cluster.Folder, "golden")).FullName;
+        ProgramResult unpacked = SluiceProgram.RunAs("tar", null, "-xJf", archive, "-C", folder, "--strip-components=1", "data");
+        Assert.SkipWhen(unpacked.ExitCode != 0, "tar cannot unpack .xz here");
+    }
+
+    private void Damage(string[] place, Step step)
+    {
+        using FileStream file = File.OpenWrite(Path.Combine(cluster.Folder, place[0]));
+        file.Position = long.Parse(place[1], CultureInfo.InvariantCulture);
+        if (step.Below('<').Any()) file.Write(InputOf(step));
+        else file.SetLength(file.Position);
     }
 
     private void Prepare(Step step)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using System.Text;
+using System.Text.Json;
 
 namespace Sluice.Cli.Tools.Java;
 
@@ -29,6 +30,14 @@ internal static class JavaText
     }
 
     public static string Format(bool value) => value ? "true" : "false";
+
+    public static string FormatOptionalLong(long? number) => number is null ? "OptionalLong.empty" : $"OptionalLong[{number}]";
+
+    /// <summary>Formats an <c>Optional</c>, which is empty if the value is null.</summary>
+    public static string FormatOptional(string? value) => value is null ? "Optional.empty" : $"Optional[{value}]";
+
+    /// <summary>Spells a name as Java's constants are spelled: <c>NO_OP_RECORD</c> for <c>NoOpRecord</c>.</summary>
+    public static string FormatConstant(string name) => JsonNamingPolicy.SnakeCaseUpper.ConvertName(name);
 
     /// <summary>Formats a list or set: <c>[a, b]</c>.</summary>
     public static string FormatList<T>(IEnumerable<T> items) => $"[{string.Join(", ", items)}]";
