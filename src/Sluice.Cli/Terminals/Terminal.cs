@@ -1,3 +1,4 @@
+using Microsoft.Win32.SafeHandles;
 using Sluice.Cli.Hosting;
 
 namespace Sluice.Cli.Terminals;
@@ -46,7 +47,7 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     /// <summary>Returns the terminal of this process.</summary>
     public static Terminal OfProcess() => new(Console.Out, Console.Error)
     {
-        Input = Console.OpenStandardInput(),
+        Input = OpenInput(),
         RawOut = OperatingSystem.IsWindows() ? Console.OpenStandardOutput() : new UnixOutputStream(),
         IsInputInteractive = !Console.IsInputRedirected,
         IsOutInteractive = !Console.IsOutputRedirected,
@@ -74,4 +75,9 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
 
     private static (int Columns, int Rows) MeasureWindow() =>
         !Console.IsErrorRedirected && (Console.WindowWidth, Console.WindowHeight) is ( > 0, > 0) size ? size : UsualSize;
+
+    /// <summary>On Unix, <see cref="Console"/> edits typed lines itself, and shows a second time what was typed ahead.</summary>
+    private static Stream OpenInput() => Console.IsInputRedirected || OperatingSystem.IsWindows()
+        ? Console.OpenStandardInput()
+        : new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0);
 }
