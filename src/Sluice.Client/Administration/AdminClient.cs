@@ -190,7 +190,13 @@ internal sealed class AdminClient : IAdminClient
         _cluster.UnregisterBrokerAsync(broker, cancellationToken);
 
     public Task<ClusterFeatures> DescribeFeaturesAsync(CancellationToken cancellationToken) =>
-        _cluster.DescribeFeaturesAsync(cancellationToken);
+        _cluster.DescribeFeaturesAsync(node: null, cancellationToken);
+
+    public Task<ClusterFeatures> DescribeFeaturesAsync(int node, CancellationToken cancellationToken) =>
+        _cluster.DescribeFeaturesAsync(node, cancellationToken);
+
+    public Task<IReadOnlyList<ApiVersionRange>> DescribeApiVersionsAsync(int node, CancellationToken cancellationToken) =>
+        _cluster.DescribeApiVersionsAsync(node, cancellationToken);
 
     public Task UpdateFeaturesAsync(
         IReadOnlyDictionary<string, short> levels, FeatureChange change, bool validateOnly, CancellationToken cancellationToken) =>

@@ -210,6 +210,8 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         where TResponse : IMessage, new()
     {
         if (UsesControllers && !connection.Versions.Has(key)) throw AdminErrors.NotForControllers(key);
+        // A controller in bootstrap.servers is a mistake. It would serve some calls, and hide the mistake until the others fail.
+        if (!UsesControllers && connection.Versions.IsOfController) throw ClientErrors.UnsupportedApi(connection.Address, ApiKey.Metadata);
         short version = connection.Versions.Choose(key, highestVersion, connection.Address);
         try
         {

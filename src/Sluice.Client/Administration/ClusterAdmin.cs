@@ -45,21 +45,23 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
             cancellationToken);
     }
 
-    public Task<ClusterFeatures> DescribeFeaturesAsync(CancellationToken cancellationToken)
-    {
-        var request = new ApiVersionsRequest
-        {
-            ClientSoftwareName = "sluice", ClientSoftwareVersion = typeof(ClusterAdmin).Assembly.GetName().Version?.ToString(3) ?? "0",
-        };
-        return calls.RunAsync(
+    public Task<ClusterFeatures> DescribeFeaturesAsync(int? node, CancellationToken cancellationToken) => calls.RunAsync(
+        async token => ReadFeatures(await AskForVersionsAsync(node, "describe the features", token).ConfigureAwait(false)),
+        cancellationToken);
+
+    public Task<IReadOnlyList<ApiVersionRange>> DescribeApiVersionsAsync(int node, CancellationToken cancellationToken) =>
+        calls.RunAsync<IReadOnlyList<ApiVersionRange>>(
             async token =>
             {
-                var response = await requests.SendToAnyAsync<ApiVersionsResponse>(ApiKey.ApiVersions, request, token).ConfigureAwait(false);
-                AdminErrors.OfBroker("describe the features", response.ErrorCode).ThrowIfAny();
-                return ReadFeatures(response);
+                ApiVersionsResponse response = await AskForVersionsAsync(node, "describe the APIs", token).ConfigureAwait(false);
+                return
+                [
+                    .. from api in response.ApiKeys
+                       orderby api.ApiKey
+                       select new ApiVersionRange(api.ApiKey, api.MinVersion, api.MaxVersion),
+                ];
             },
             cancellationToken);
-    }
 
     public Task UpdateFeaturesAsync(
         IReadOnlyDictionary<string, short> levels, FeatureChange change, bool validateOnly, CancellationToken cancellationToken)
@@ -104,6 +106,22 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
             features[one.Name] = supported with { Current = one.MaxVersionLevel };
         }
         return new ClusterFeatures(response.FinalizedFeaturesEpoch, features);
+    }
+
+    /// <summary>Asks one node, or any for null.</summary>
+    private async Task<ApiVersionsResponse> AskForVersionsAsync(int? node, string action, CancellationToken cancellationToken)
+    {
+        var request = new ApiVersionsRequest
+        {
+            ClientSoftwareName = "sluice", ClientSoftwareVersion = typeof(ClusterAdmin).Assembly.GetName().Version?.ToString(3) ?? "0",
+        };
+        Task<ApiVersionsResponse> sending = node is { } id
+            ? requests.SendAsync<ApiVersionsResponse>(
+                await requests.FindBrokerAsync(id, cancellationToken).ConfigureAwait(false), ApiKey.ApiVersions, request, cancellationToken)
+            : requests.SendToAnyAsync<ApiVersionsResponse>(ApiKey.ApiVersions, request, cancellationToken);
+        ApiVersionsResponse response = await sending.ConfigureAwait(false);
+        AdminErrors.OfBroker(action, response.ErrorCode).ThrowIfAny();
+        return response;
     }
 
     private DescribeClusterRequest AskForNodes(short version) => requests.UsesControllers

@@ -16,6 +16,9 @@ internal sealed class BrokerVersions
     public static BrokerVersions Unknown { get; } =
         new([new ApiVersionsResponseApiKey { ApiKey = (short)ApiKey.ApiVersions, MinVersion = 0, MaxVersion = short.MaxValue }]);
 
+    /// <summary>True if the connection leads to the listener of a controller.</summary>
+    public bool IsOfController => Has(ApiKey.BrokerHeartbeat) && !Has(ApiKey.Metadata);
+
     /// <summary>Returns true if there is a version that this client and the broker have.</summary>
     public bool Has(ApiKey key, short lowestVersion = 0) => Find(key, short.MaxValue) is { } version && version >= lowestVersion;
 

@@ -15,6 +15,16 @@ public interface IClusterAdmin
     /// <summary>Returns the features, such as <c>metadata.version</c>, with the levels that the cluster uses and could use.</summary>
     Task<ClusterFeatures> DescribeFeaturesAsync(CancellationToken cancellationToken = default);
 
+    /// <summary>Returns the features as one node sees them. During an upgrade, nodes support different levels.</summary>
+    /// <param name="node">A running broker, or with <c>bootstrap.controllers</c> a controller.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    Task<ClusterFeatures> DescribeFeaturesAsync(int node, CancellationToken cancellationToken = default);
+
+    /// <summary>Returns the APIs of the protocol that a node serves, sorted by their keys.</summary>
+    /// <param name="node">A running broker, or with <c>bootstrap.controllers</c> a controller.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    Task<IReadOnlyList<ApiVersionRange>> DescribeApiVersionsAsync(int node, CancellationToken cancellationToken = default);
+
     /// <summary>Changes the levels of features. Either all of them are changed or none. It needs Kafka 2.7.</summary>
     /// <param name="levels">The new levels. 0 switches a feature off.</param>
     /// <param name="change">Must allow a lower level if there is one.</param>
