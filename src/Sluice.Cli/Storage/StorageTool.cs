@@ -2,7 +2,7 @@ using Sluice.Base;
 using Sluice.Cli.Hosting;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
-using Sluice.Metadata.Features;
+using Sluice.Cli.Tools.Cluster;
 using Sluice.Server.Formatting;
 using Sluice.Server.Settings;
 using Sluice.Storage.Logs;
@@ -50,15 +50,8 @@ internal static class StorageTool
                 Groups = [new(IsRequired: false, "standalone", "no-initial-controllers", "initial-controllers")],
                 Run = Synchronously(Format),
             },
-            new("version-mapping", "Shows the features that a release begins with.")
-            {
-                Flags = [Release], Run = Synchronously(static (given, output) => VersionMapping(given.Value(Release.Name), output)),
-            },
-            new("feature-dependencies", "Shows what a level of a feature needs.")
-            {
-                Flags = [Feature with { IsRequired = true }],
-                Run = Synchronously(static (given, output) => FeatureDependencies(given.Values(Feature.Name), output)),
-            },
+            FeatureLookups.DescribeVersionMapping(Release),
+            FeatureLookups.DescribeDependencies(Feature),
             new("random-uuid", "Prints an id for a new cluster or directory.") { Run = Synchronously(PrintRandomId) },
         ],
     };
@@ -100,38 +93,6 @@ internal static class StorageTool
                 IgnoreFormatted = arguments.Has("ignore-formatted"),
             },
             output.Out);
-        return ExitCode.Ok;
-    }
-
-    private static int VersionMapping(string? release, Output output)
-    {
-        short level = release is null ? MetadataVersions.Latest
-            : BootstrapFeatures.ParseRelease(release, FeatureCatalog.MetadataVersion(unstable: true));
-        output.Out.WriteLine($"metadata.version={level} ({MetadataVersions.Name(level)})");
-        foreach (FeatureDefinition feature in FeatureCatalog.Features)
-            output.Out.WriteLine($"{feature.Name}={feature.DefaultLevel(level)}");
-        return ExitCode.Ok;
-    }
-
-    private static int FeatureDependencies(IReadOnlyList<string> features, Output output)
-    {
-        foreach (string text in features)
-        {
-            string[] parts = text.Split('=');
-            if (parts.Length != 2 || !short.TryParse(parts[1], System.Globalization.CultureInfo.InvariantCulture, out short level))
-            {
-                return output.Fail($"Invalid feature format: {text}. Expected format: 'feature=version' (e.g. 'group.version=1')");
-            }
-            if (FeatureCatalog.Find(parts[0]) is not { } feature) return output.Fail($"Unknown feature: {parts[0]}");
-            if (level < feature.Supported.Min || level > feature.Supported.Max)
-            {
-                return output.Fail($"Feature level {level} is not supported for feature {parts[0]}");
-            }
-            short needs = feature.MetadataVersionNeededBy(level);
-            output.Out.WriteLine(needs == 0
-                ? $"{text} has no dependencies."
-                : $"{text} requires:\n    metadata.version={needs} ({MetadataVersions.Name(needs)})");
-        }
         return ExitCode.Ok;
     }
 }

@@ -3,6 +3,7 @@ using Sluice.Cli.Commands;
 using Sluice.Cli.Storage;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Cli.Tools.Cluster;
 using Sluice.Cli.Tools.Configs;
 using Sluice.Cli.Tools.Consoles;
 using Sluice.Cli.Tools.DumpLog;
@@ -24,7 +25,9 @@ internal static class KafkaTools
     /// <summary>Sorted by name. A tool is described only when it is needed.</summary>
     private static readonly (string Name, Func<ToolDefinition> Describe)[] All =
     [
+        ("kafka-broker-api-versions", ApiVersionsTool.Describe),
         ("kafka-client-metrics", ClientMetricsTool.Describe),
+        ("kafka-cluster", ClusterTool.Describe),
         ("kafka-configs", ConfigsTool.Describe),
         ("kafka-console-consumer", ConsoleConsumerTool.Describe),
         ("kafka-console-producer", ConsoleProducerTool.Describe),
@@ -33,10 +36,12 @@ internal static class KafkaTools
         ("kafka-delete-records", DeleteRecordsTool.Describe),
         ("kafka-dump-log", DumpLogTool.Describe),
         ("kafka-e2e-latency", EndToEndLatencyTool.Describe),
+        ("kafka-features", FeaturesTool.Describe),
         ("kafka-get-offsets", GetOffsetsTool.Describe),
         ("kafka-groups", GroupsTool.Describe),
         ("kafka-leader-election", LeaderElectionTool.Describe),
         ("kafka-log-dirs", LogDirsTool.Describe),
+        ("kafka-metadata-quorum", QuorumTool.Describe),
         ("kafka-metadata-shell", MetadataShellTool.Describe),
         ("kafka-producer-perf-test", ProducerPerfTool.Describe),
         ("kafka-reassign-partitions", ReassignTool.Describe),

@@ -1,0 +1,125 @@
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Tools.Arguments;
+using Sluice.Cli.Tools.Java;
+using Sluice.Protocol;
+
+namespace Sluice.Cli.Tools.Cluster;
+
+/// <summary><c>kafka-cluster</c>: the id of a cluster and its nodes.</summary>
+internal static class ClusterTool
+{
+    private const int HostWidthWithoutNodes = 100;
+    private const int RackWidthWithoutRacks = 10;
+
+    private const string OldConfigNotice =
+        "Option --config has been deprecated and will be removed in a future version. Use --command-config instead.";
+
+    private static readonly ToolFlag OldConfig = new("config", "FILE", "The old name of --command-config.");
+
+    private static readonly ToolFlag Id = new("id", "ID", "The broker.") { Letter = 'i', IsRequired = true };
+
+    private static readonly ToolFlag IncludeFenced = new("include-fenced-brokers", "Also lists registered brokers that are not in use.");
+
+    public static ToolDefinition Describe() => new("kafka-cluster", "Shows the id and the nodes of a cluster, and removes brokers.")
+    {
+        Notation = ToolNotation.Argparse,
+        Examples =
+        [
+            "kafka-cluster cluster-id -b localhost:9092",
+            "kafka-cluster list-endpoints -b localhost:9092 --include-fenced-brokers",
+            "kafka-cluster unregister -b localhost:9092 --id 3",
+        ],
+        Commands =
+        [
+            DescribeCommand("cluster-id", "Prints the id of the cluster.", PrintIdAsync),
+            DescribeCommand("unregister", "Removes a stopped broker that will not come back.", UnregisterAsync, Id),
+            DescribeCommand("list-endpoints", "Lists the brokers or the controllers.", ListEndpointsAsync, IncludeFenced),
+        ],
+    };
+
+    private static ToolDefinition DescribeCommand(
+        string name, string description, Func<ToolArguments, Terminal, Task<int>> run, params ToolFlag[] flags) => new(name, description)
+        {
+            Flags =
+            [
+                ToolClient.BootstrapServer with { Letter = 'b' }, ToolClient.BootstrapController with { Letter = 'C' },
+                ToolClient.CommandConfig with { Letter = 'c' }, OldConfig, .. flags,
+            ],
+            Groups = [new(IsRequired: true, ToolClient.BootstrapServer.Name, ToolClient.BootstrapController.Name)],
+            Run = run,
+        };
+
+    private static async Task<int> PrintIdAsync(ToolArguments arguments, Terminal terminal)
+    {
+        await using KafkaClient kafka = CreateClient(arguments, terminal);
+        terminal.Out.WriteLine($"Cluster ID: {(await kafka.Admin.DescribeClusterAsync()).Id}");
+        return ExitCode.Ok;
+    }
+
+    private static async Task<int> UnregisterAsync(ToolArguments arguments, Terminal terminal)
+    {
+        int id = arguments.Number<int>(Id.Name)!.Value;
+        await using KafkaClient kafka = CreateClient(arguments, terminal);
+        try
+        {
+            await kafka.Admin.UnregisterBrokerAsync(id);
+            terminal.Out.WriteLine($"Broker {id} is no longer registered.");
+        }
+        catch (KafkaException e) when (e.Error.Code == ErrorCode.UnsupportedVersion)
+        {
+            terminal.Out.WriteLine("The target cluster does not support the broker unregistration API.");
+        }
+        catch (KafkaException e) when (e.Error.BrokerMessage is not null)
+        {
+            return terminal.Fail(JavaExceptions.Format(e.Error));
+        }
+        return ExitCode.Ok;
+    }
+
+    private static async Task<int> ListEndpointsAsync(ToolArguments arguments, Terminal terminal)
+    {
+        await using KafkaClient kafka = CreateClient(arguments, terminal);
+        bool areControllers = arguments.Has(ToolClient.BootstrapController.Name);
+        bool includesFenced = arguments.Has(IncludeFenced.Name);
+        if (areControllers && includesFenced)
+            return terminal.Fail("The option --include-fenced-brokers is only supported with --bootstrap-server option");
+        try
+        {
+            ClusterDescription cluster = await kafka.Admin.DescribeClusterAsync();
+            PrintNodes([.. cluster.Brokers.Where(node => includesFenced || !node.IsFenced)], areControllers, terminal.Out);
+        }
+        catch (KafkaException e) when (e.Error.Code == ErrorCode.UnsupportedVersion)
+        {
+            terminal.Warn(e.Message);
+            terminal.Out.WriteLine(e.Error.BrokerMessage ?? "The node does not support METADATA");
+        }
+        return ExitCode.Ok;
+    }
+
+    private static void PrintNodes(BrokerDescription[] nodes, bool areControllers, TextWriter output)
+    {
+        int hostWidth = nodes.Max(static int? (node) => node.Host.Length) ?? HostWidthWithoutNodes;
+        int rackWidth = nodes.Max(static node => node.Rack?.Length) ?? RackWidthWithoutRacks;
+        Print("ID", "HOST", "PORT", "RACK", "STATE", "ENDPOINT_TYPE");
+        foreach ((int id, string host, int port, string? rack, bool isFenced) in nodes.InHashOrder(static node => node.Id))
+            Print($"{id}", host, $"{port}", rack ?? "null", isFenced ? "fenced" : "unfenced", areControllers ? "controller" : "broker");
+
+        void Print(string id, string host, string port, string rack, string state, string type)
+        {
+            string rest = areControllers ? $"{type,-15}" : $"{state,-10} {type,-15}";
+            output.WriteLine($"{id,-10} {host.PadRight(hostWidth)} {port,-10} {rack.PadRight(rackWidth)} {rest}");
+        }
+    }
+
+    private static KafkaClient CreateClient(ToolArguments arguments, Output output)
+    {
+        if (arguments.Value(OldConfig.Name) is { } file)
+        {
+            if (arguments.Has(ToolClient.CommandConfig.Name))
+                throw new ToolUsageException("--config and --command-config cannot be specified together.");
+            output.Out.WriteLine(OldConfigNotice);
+            arguments.Add(ToolClient.CommandConfig.Name, file);
+        }
+        return ToolClient.Create(arguments, output);
+    }
+}
