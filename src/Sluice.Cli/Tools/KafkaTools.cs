@@ -8,6 +8,7 @@ using Sluice.Cli.Tools.Configs;
 using Sluice.Cli.Tools.Consoles;
 using Sluice.Cli.Tools.DumpLog;
 using Sluice.Cli.Tools.Groups;
+using Sluice.Cli.Tools.Jmx;
 using Sluice.Cli.Tools.MetadataShell;
 using Sluice.Cli.Tools.Partitions;
 using Sluice.Cli.Tools.Performance;
@@ -39,6 +40,7 @@ internal static class KafkaTools
         ("kafka-features", FeaturesTool.Describe),
         ("kafka-get-offsets", GetOffsetsTool.Describe),
         ("kafka-groups", GroupsTool.Describe),
+        ("kafka-jmx", JmxTool.Describe),
         ("kafka-leader-election", LeaderElectionTool.Describe),
         ("kafka-log-dirs", LogDirsTool.Describe),
         ("kafka-metadata-quorum", QuorumTool.Describe),
