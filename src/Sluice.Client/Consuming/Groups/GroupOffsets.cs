@@ -75,7 +75,7 @@ internal sealed class GroupOffsets(GroupCoordinator coordinator, ConsumerSetting
             {
                 OffsetFetchResponse response = await coordinator.SendAsync(request, token).ConfigureAwait(false);
                 return OffsetFetches.Read(response, (code, partition) => GroupErrors.FetchRefused(coordinator.GroupId, code, partition))
-                    .ToDictionary(static one => one.TopicPartition);
+                    .OrderBy(static one => one.TopicPartition).ToDictionary(static one => one.TopicPartition);
             },
             settings.ApiTimeout,
             cancellationToken);
