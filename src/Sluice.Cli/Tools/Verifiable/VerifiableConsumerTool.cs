@@ -68,6 +68,7 @@ internal static class VerifiableConsumerTool
             .AddFile(VerifiableFlags.FindConfigFile(arguments, OldConfigName, output))
             .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name))
             .Set("group.id", arguments.Value("group-id"))
+            .SetDefault("client.id", $"consumer-{arguments.Value("group-id")}-{arguments.Value("group-instance-id") ?? "1"}")
             .Set("group.protocol", isClassic ? "classic" : "consumer")
             .Set("group.instance.id", arguments.Value("group-instance-id"))
             .Set("group.remote.assignor", isClassic ? null : arguments.Value("group-remote-assignor"))
