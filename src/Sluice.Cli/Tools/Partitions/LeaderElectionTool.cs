@@ -85,7 +85,7 @@ internal static class LeaderElectionTool
         }
         return new ClientProperties()
             .AddFile(arguments.Value(OldConfig) ?? arguments.Value(ToolClient.CommandConfig.Name))
-            .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name))
+            .Set("bootstrap.servers", ToolClient.RequireKnownHost(arguments.Value(ToolClient.BootstrapServer.Name)!))
             .SetDefault("default.api.timeout.ms", "30000")
             .SetDefault("request.timeout.ms", "15000");
     }

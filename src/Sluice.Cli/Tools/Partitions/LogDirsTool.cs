@@ -24,6 +24,7 @@ internal static class LogDirsTool
 
     private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
     {
+        ToolClient.RequireKnownHost(arguments.Value(ToolClient.BootstrapServer.Name)!);
         await using KafkaClient kafka =
             ToolClient.ReadProperties(arguments).SetDefault("client.id", "log-dirs-tool").CreateClient<ClientConfig>(terminal);
         HashSet<string> topics = [.. ReadList(arguments, "topic-list")];

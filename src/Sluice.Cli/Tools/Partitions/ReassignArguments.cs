@@ -23,7 +23,7 @@ internal sealed class ReassignArguments(ToolArguments arguments)
         }
         catch (ToolUsageException e)
         {
-            throw new JavaException("joptsimple.MultipleArgumentsForOptionException", e.Message);
+            throw ExplainRepetition(e);
         }
     }
 
@@ -59,28 +59,41 @@ internal sealed class ReassignArguments(ToolArguments arguments)
 
     public KafkaClient CreateClient(Output output)
     {
-        string config = ReadText(ToolClient.CommandConfig.Name);
-        string address = Has(ToolClient.BootstrapServer.Name) ? ToolClient.BootstrapServer.Name : ToolClient.BootstrapController.Name;
-        if (ReadText(address).Length == 0) throw new ToolUsageException($"Option {address} requires an argument");
+        ClientProperties properties = ReadProperties().SetDefault("client.id", "reassign-partitions-tool");
+        string addresses = ReadText(Has(ReassignTool.Server) ? ReassignTool.Server : ReassignTool.Controller);
         try
         {
-            ClientProperties properties = ToolClient.ReadProperties(arguments).SetDefault("client.id", "reassign-partitions-tool");
+            ToolClient.RequireKnownHost(addresses);
             return properties.CreateClient<ClientConfig>(output);
         }
-        catch (CommandFailedException e)
+        catch (Exception e) when (e is ConfigException or CommandFailedException)
         {
-            throw ExplainFile(config, e);
-        }
-        catch (ConfigException e)
-        {
-            ConfigProblem problem = e.Problems[0];
-            string message = problem.Key.StartsWith("bootstrap.", StringComparison.Ordinal)
-                ? $"Invalid url in bootstrap.servers: {problem.Value}"
-                : problem.Message;
+            string message = e is ConfigException wrong ? wrong.Problems[0].Message
+                : addresses.Contains(':', StringComparison.Ordinal) ? "No resolvable bootstrap urls given in bootstrap.servers"
+                : $"Invalid url in bootstrap.servers: {addresses}";
             var cause = new JavaException("org.apache.kafka.common.config.ConfigException", message, e);
             throw new JavaException("org.apache.kafka.common.KafkaException", "Failed to create new KafkaAdminClient", cause);
         }
     }
+
+    private ClientProperties ReadProperties()
+    {
+        try
+        {
+            return ToolClient.ReadProperties(arguments);
+        }
+        catch (ToolUsageException e)
+        {
+            throw ExplainRepetition(e);
+        }
+        catch (CommandFailedException e)
+        {
+            throw ExplainFile(ReadText(ToolClient.CommandConfig.Name), e);
+        }
+    }
+
+    private static JavaException ExplainRepetition(ToolUsageException e) =>
+        new("joptsimple.MultipleArgumentsForOptionException", e.Message);
 
     private static T Parse<T>(string text) where T : struct, IBinaryInteger<T> =>
         T.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out T number)

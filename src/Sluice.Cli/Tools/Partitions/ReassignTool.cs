@@ -7,8 +7,9 @@ namespace Sluice.Cli.Tools.Partitions;
 /// <summary><c>kafka-reassign-partitions</c>: moves replicas to the brokers and log directories that a JSON file names.</summary>
 internal static class ReassignTool
 {
-    private const string Server = "bootstrap-server";
-    private const string Controller = "bootstrap-controller";
+    public const string Server = "bootstrap-server";
+    public const string Controller = "bootstrap-controller";
+
     private const string PlanFile = "reassignment-json-file";
     private const string TopicsFile = "topics-to-move-json-file";
     private const string DirectoryThrottle = "replica-alter-log-dirs-throttle";
