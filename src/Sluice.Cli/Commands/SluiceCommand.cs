@@ -6,6 +6,7 @@ using Sluice.Cli.Commands.Completion;
 using Sluice.Cli.Commands.Configs;
 using Sluice.Cli.Commands.Consuming;
 using Sluice.Cli.Commands.Contexts;
+using Sluice.Cli.Commands.Doctor;
 using Sluice.Cli.Commands.Frame;
 using Sluice.Cli.Commands.Groups;
 using Sluice.Cli.Commands.Producing;
@@ -30,6 +31,7 @@ internal static class SluiceCommand
         ("cluster", static _ => ClusterCommands.Create()),
         ("bench", static _ => new BenchCommand()),
         ("context", static _ => ContextCommands.Create()),
+        ("doctor", static _ => new DoctorCommand()),
         ("server", ServerCommand.Create),
         (KafkaHelp.CommandName, static _ => new KafkaHelp()),
         ("links", static _ => new LinksCommand()),

@@ -1,0 +1,108 @@
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.Doctor;
+
+/// <summary>Judges what a cluster says about itself.</summary>
+internal static class ClusterFindings
+{
+    public const string QuorumCheck = "quorum";
+    public const string PartitionsCheck = "partitions";
+    public const string DiskCheck = "disk";
+    public const string GroupsCheck = "groups";
+    public const string OffsetsFactor = "offsets.topic.replication.factor";
+
+    private const int MaxNamed = 3;
+    private const long FullBytes = 100L << 20;
+    private const double LeastFreeShare = 0.1;
+
+    /// <summary>Controllers fetch from their leader twice a second.</summary>
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan LargestSkew = TimeSpan.FromSeconds(2);
+
+    public static Finding JudgeQuorum(MetadataQuorum quorum)
+    {
+        DateTimeOffset? now = ReadLeaderClock(quorum);
+        int[] behind =
+        [
+            .. from voter in quorum.Voters
+            where voter.Id != quorum.LeaderId && now is not null && !(now - voter.LastCaughtUp <= LongestSilence)
+            select voter.Id,
+        ];
+        string message = $"Controller {quorum.LeaderId} leads {HumanText.FormatCount(quorum.Voters.Count, "voter")}.";
+        return behind.Length == 0 ? Finding.Ok(QuorumCheck, message) : Finding.Warning(
+            QuorumCheck,
+            $"{message} These do not keep up: {string.Join(", ", behind)}.",
+            "Start them, or look at their logs. The cluster stops when it loses the majority of its voters.");
+    }
+
+    /// <summary>Compares the clock of the active controller with that of this machine. Returns null if it doesn't tell its time.</summary>
+    /// <param name="quorum">The response.</param>
+    /// <param name="asked">When the request was sent.</param>
+    /// <param name="answered">When the response came. The controller has read its clock at some time in between.</param>
+    public static Finding? JudgeClock(MetadataQuorum quorum, DateTimeOffset asked, DateTimeOffset answered)
+    {
+        if (ReadLeaderClock(quorum) is not { } theirs) return null;
+        (TimeSpan skew, string direction) = theirs > answered ? (theirs - answered, "ahead of") : (asked - theirs, "behind");
+        string clock = $"The clock of controller {quorum.LeaderId}";
+        return skew <= LargestSkew ? Finding.Ok("clock", $"{clock} agrees with this machine's.") : Finding.Warning(
+            "clock",
+            $"{clock} is {HumanText.FormatDuration(skew)} {direction} this machine's.",
+            "Synchronize both with NTP. Producers stamp records with their own time, and brokers delete records by it.");
+    }
+
+    public static IEnumerable<Finding> JudgePartitions(IReadOnlyList<TopicDescription> topics)
+    {
+        var all = topics.SelectMany(static topic => topic.Partitions, static (topic, one) => (Name: $"{topic.Name}-{one.Id}", State: one));
+        string[] offline = [.. all.Where(static one => one.State.Leader is null).Select(static one => one.Name)];
+        string[] behind = [.. all.Where(static one => IsUnderReplicated(one.State)).Select(static one => one.Name)];
+        if (offline.Length > 0)
+        {
+            yield return Finding.Problem(
+                PartitionsCheck,
+                $"Without a leader: {Summarize(offline)}.",
+                "Start the brokers with their replicas. 'sluice topic describe TOPIC' names them.");
+        }
+        if (behind.Length > 0)
+        {
+            yield return Finding.Warning(
+                PartitionsCheck,
+                $"With replicas that are not in sync: {Summarize(behind)}.",
+                "Start the brokers that are down. Replicas that are new or were stopped catch up by themselves.");
+        }
+        if (offline.Length + behind.Length > 0) yield break;
+        yield return Finding.Ok(PartitionsCheck, $"{HumanText.FormatCount(all.Count(), "partition")}, none offline or under-replicated.");
+    }
+
+    public static Finding JudgeDirectory(int broker, LogDirectoryDescription directory)
+    {
+        string name = $"{directory.Path} of broker {broker}";
+        if (directory.Error is not null)
+            return Finding.Problem(DiskCheck, $"{name} is offline.", "The broker's log says why. Repair the disk, and restart the broker.");
+        if (directory is not { UsableBytes: { } free, TotalBytes: { } total }) return Finding.Ok(DiskCheck, $"{name} is online.");
+        string message = $"{name} has {HumanText.FormatSize(free)} of {HumanText.FormatSize(total)} free.";
+        const string Remedy = "Add space, or lower retention.ms or retention.bytes of big topics. A full disk goes offline.";
+        return free < FullBytes ? Finding.Problem(DiskCheck, message, Remedy)
+            : free < total * LeastFreeShare ? Finding.Warning(DiskCheck, message, Remedy)
+            : Finding.Ok(DiskCheck, message);
+    }
+
+    /// <summary>Judges whether the topic of the committed offsets, which doesn't exist yet, can be created.</summary>
+    /// <param name="factor">How many replicas it would have.</param>
+    /// <param name="brokers">How many brokers are registered. Those that are down get replicas too.</param>
+    public static Finding JudgeOffsetsTopic(int factor, int brokers) => factor <= brokers
+        ? Finding.Ok(GroupsCheck, $"The first group will create __consumer_offsets with {HumanText.FormatCount(factor, "replica")}.")
+        : Finding.Problem(
+            GroupsCheck,
+            $"Consumer groups will wait forever: __consumer_offsets needs {factor} brokers, but the cluster has {brokers}.",
+            $"Add brokers, or set {OffsetsFactor}={brokers} in the file of each broker and restart it.");
+
+    /// <summary>The leader has always caught up, so it names its present time for that.</summary>
+    private static DateTimeOffset? ReadLeaderClock(MetadataQuorum quorum) =>
+        quorum.Voters.FirstOrDefault(voter => voter.Id == quorum.LeaderId)?.LastCaughtUp;
+
+    private static bool IsUnderReplicated(PartitionDescription one) => one.Leader is not null && one.InSync.Count < one.Replicas.Count;
+
+    private static string Summarize(string[] names) =>
+        string.Join(", ", names.Take(MaxNamed)) + (names.Length > MaxNamed ? $" and {names.Length - MaxNamed} more" : "");
+}

@@ -1,0 +1,118 @@
+using System.CommandLine;
+using System.Globalization;
+using Sluice.Base.Linux;
+using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Terminals.Tables;
+
+namespace Sluice.Cli.Commands.Doctor;
+
+/// <summary><c>sluice doctor</c>: follows the way of a client to a cluster, and says for each problem what to do.</summary>
+internal sealed class DoctorCommand : FriendlyCommand
+{
+    private const string SettingsCheck = "settings";
+    private const int EnoughOpenFiles = 10_000;
+
+    private static readonly TimeSpan LongestLimit = TimeSpan.FromHours(1);
+
+    private readonly Option<string?> _timeout = new("--timeout")
+    {
+        HelpName = "DURATION", Description = "How long one step may take. Default: 3s.",
+    };
+
+    public DoctorCommand()
+        : base("doctor", "Finds out why a cluster can't be reached or doesn't work.", SharedFlags.Cluster | SharedFlags.Output)
+    {
+        Add(_timeout);
+        Remarks = "It changes nothing. The exit code is 0 if there are at most warnings (!), 2 for wrong settings,\n"
+            + "5 if no broker can be reached, and 1 for other problems (✘).";
+        Examples =
+        [
+            new("Check the cluster of the current context", "sluice doctor"),
+            new("Check another one, for a script", "sluice doctor -b kafka1:9092 -o json"),
+        ];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        TimeSpan limit = InputText.ParseDuration(_timeout.Name, run.Get(_timeout) ?? "3s");
+        if (limit <= TimeSpan.Zero || limit > LongestLimit) throw CommandFailedException.Usage("--timeout must be between 1ms and 1h.");
+        bool isForPeople = !run.HasFormat || run.Format == OutputFormat.Table;
+        List<Finding> findings = [];
+        await foreach (Finding finding in ExamineAsync(run.ChooseCluster(), limit))
+        {
+            findings.Add(finding);
+            if (isForPeople) run.Terminal.Out.WriteLine(finding.Format(run.OutColors));
+        }
+        int problems = findings.Count(static one => one.Verdict == Verdict.Problem);
+        int warnings = findings.Count(static one => one.Verdict == Verdict.Warning);
+        if (isForPeople) run.Say($"{HumanText.FormatCount(problems, "problem")}, {HumanText.FormatCount(warnings, "warning")}.");
+        else run.Print(ToTable(findings));
+        return problems == 0 ? ExitCode.Ok
+            : findings.Exists(static one => one is { Check: SettingsCheck, Verdict: Verdict.Problem }) ? ExitCode.Usage
+            : findings.Exists(static one => one is { Check: ClusterExamination.IdentityCheck, Verdict: Verdict.Ok }) ? ExitCode.Failed
+            : ExitCode.Unreachable;
+    }
+
+    private static async IAsyncEnumerable<Finding> ExamineAsync(ChosenCluster chosen, TimeSpan limit)
+    {
+        Finding[] settings = await CheckSettingsAsync(chosen);
+        foreach (Finding finding in settings) yield return finding;
+        if (settings[^1].Verdict == Verdict.Problem) yield break;
+        if (OperatingSystem.IsLinux()) yield return CheckOpenFiles(ProcessCalls.DescriptorLimit().Value);
+        ProbedPort[] ports = await Task.WhenAll(
+            chosen.Address.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(ProbeAsync));
+        ProbedPort? working = Array.Find(ports, static port => port.Kind == PortKind.Broker);
+
+        // A client needs only one address that works.
+        foreach (Finding finding in ports.SelectMany(PortFindings.JudgeBootstrap))
+            yield return working is not null && finding.Verdict == Verdict.Problem ? finding with { Verdict = Verdict.Warning } : finding;
+        if (working is null) yield break;
+        yield return PortFindings.JudgeVersions(working);
+        await foreach (Finding finding in new ClusterExamination(chosen.Properties, working, limit).RunAsync()) yield return finding;
+
+        // The client has checked the form of the address.
+        Task<ProbedPort> ProbeAsync(string address)
+        {
+            int colon = address.LastIndexOf(':');
+            string host = address[..colon].Split("://")[^1].Trim('[', ']');
+            return PortProbe.ProbeAsync(host, int.Parse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture), limit);
+        }
+    }
+
+    /// <summary>Only the names of the settings are shown, because their values may be secrets.</summary>
+    private static async Task<Finding[]> CheckSettingsAsync(ChosenCluster chosen)
+    {
+        const string Remedy = "Correct it in the context, in the file of --command-config, or in -X.";
+        string[] names = [.. chosen.Properties.Values.Keys.Except([ChosenCluster.AddressSetting]).Order(StringComparer.Ordinal)];
+        string others = names.Length == 0 ? "" : $" Also set: {string.Join(", ", names)}.";
+        Finding inUse = Finding.Ok(SettingsCheck, $"The address is {chosen.Address}, from {chosen.Origin ?? "the command line"}.{others}");
+        try
+        {
+            using var said = new StringWriter();
+            await chosen.Properties.CreateClient<ClientConfig>(new Output(TextWriter.Null, said)).DisposeAsync();
+            string[] warnings = said.ToString().Split("warning: ", StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+            return [inUse, .. warnings.Select(static warning => Finding.Warning(SettingsCheck, warning, Remedy))];
+        }
+        catch (ConfigException e)
+        {
+            return [inUse, .. e.Problems.Select(static one => Finding.Problem(SettingsCheck, one.Message, one.Suggestion ?? Remedy))];
+        }
+    }
+
+    /// <summary>.NET has raised the soft limit to the hard one, as it would for a node.</summary>
+    private static Finding CheckOpenFiles(long limit)
+    {
+        string message = $"A process on this machine may open {HumanText.FormatCount(limit)} files and connections.";
+        return limit >= EnoughOpenFiles
+            ? Finding.Ok("open-files", message)
+            : Finding.Warning("open-files", message, "If a broker runs here, raise 'ulimit -Hn', or its LimitNOFILE, to 100000.");
+    }
+
+    private static Table ToTable(List<Finding> findings)
+    {
+        var table = new Table("check", "status", "message", "remedy");
+        foreach (Finding one in findings) table.Add(one.Check, one.Verdict.ToString().ToLowerInvariant(), one.Message, one.Remedy);
+        return table;
+    }
+}

@@ -1,0 +1,32 @@
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.Doctor;
+
+/// <summary>The result of one check.</summary>
+/// <param name="Check">The name of the check. Scripts rely on these names, so they must not change.</param>
+/// <param name="Verdict">How bad it is.</param>
+/// <param name="Message">What was found.</param>
+/// <param name="Remedy">What to do about it, or null if all is well.</param>
+internal sealed record Finding(string Check, Verdict Verdict, string Message, string? Remedy)
+{
+    private const int CheckWidth = 11;
+
+    public static Finding Ok(string check, string message) => new(check, Verdict.Ok, message, null);
+
+    public static Finding Warning(string check, string message, string remedy) => new(check, Verdict.Warning, message, remedy);
+
+    public static Finding Problem(string check, string message, string remedy) => new(check, Verdict.Problem, message, remedy);
+
+    /// <summary>Returns one line for people, and a second one for the remedy.</summary>
+    public string Format(Colors colors)
+    {
+        string mark = Verdict switch
+        {
+            Verdict.Ok => colors.Paint("✔", Tint.Green),
+            Verdict.Warning => colors.Paint("!", Tint.Yellow),
+            _ => colors.Paint("✘", Tint.Red),
+        };
+        string line = $"{mark} {Check,-CheckWidth} {HumanText.Escape(Message)}";
+        return Remedy is null ? line : $"{line}\n  {"",CheckWidth} → {HumanText.Escape(Remedy)}";
+    }
+}
