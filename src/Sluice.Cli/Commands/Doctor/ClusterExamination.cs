@@ -24,7 +24,7 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
     /// <summary>Returns the findings as they come, but always in the same order.</summary>
     public async IAsyncEnumerable<Finding> RunAsync()
     {
-        properties.Set(ChosenCluster.AddressSetting, bootstrap.Address).SetDefault("client.id", "sluice");
+        properties.Set(ChosenCluster.AddressSetting, bootstrap.Address);
         const string MayNeedLogin = $"The listener may need SASL, which this version of Sluice lacks. {LookAtLog}";
         yield return (await CheckAsync(IdentityCheck, MayNeedLogin, IdentifyAsync))[0];
         if (_cluster is not { } cluster) yield break;
@@ -108,7 +108,7 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
     /// <summary>Runs a check, and turns its failure into a finding.</summary>
     private async Task<Finding[]> CheckAsync(string name, string remedy, Func<IAdminClient, CancellationToken, Task<Finding[]>> check)
     {
-        await using KafkaClient client = properties.CreateClient<ClientConfig>(new Output(TextWriter.Null, TextWriter.Null));
+        await using KafkaClient client = properties.CreateClient<ClientConfig>(Output.Nowhere);
         using var deadline = new CancellationTokenSource(limit);
         try
         {

@@ -43,7 +43,7 @@ internal static class LeaderElectionTool
         TopicPartition[]? partitions = arguments.Value("path-to-json-file") is { } path ? ReadFile(path)
             : arguments.Value("topic") is { } topic ? [new TopicPartition(topic, arguments.Number<int>("partition")!.Value)]
             : null;
-        await using KafkaClient kafka = ReadProperties(arguments, terminal).CreateClient<ClientConfig>(terminal);
+        await using KafkaClient kafka = ToolClient.Create(ReadProperties(arguments, terminal), terminal);
         try
         {
             return Report(await kafka.Admin.ElectLeadersAsync(partitions, type), type.ToString().ToUpperInvariant(), terminal);
@@ -85,7 +85,7 @@ internal static class LeaderElectionTool
         }
         return new ClientProperties()
             .AddFile(arguments.Value(OldConfig) ?? arguments.Value(ToolClient.CommandConfig.Name))
-            .Set("bootstrap.servers", ToolClient.RequireKnownHost(arguments.Value(ToolClient.BootstrapServer.Name)!))
+            .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name))
             .SetDefault("default.api.timeout.ms", "30000")
             .SetDefault("request.timeout.ms", "15000");
     }
