@@ -73,7 +73,7 @@ internal sealed class BenchCommand : FriendlyCommand
         await using KafkaClient reading = await cluster.ConnectAsync<ConsumerConfig>(run.Terminal);
         if (run.Get(_topic) is { } existing)
         {
-            await ExistingTopics.FindPartitionsAsync(reading.Admin, [existing]);
+            await reading.Admin.FindTopicAsync(existing);
             if (run.Get(_test) != Benchmarks.Consume)
                 run.Confirm($"This writes records of random letters to \"{existing}\". They stay there, and its consumers will get them.");
             await MeasureAsync(run, cluster, reading, existing, load);

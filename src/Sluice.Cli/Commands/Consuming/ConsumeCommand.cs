@@ -31,10 +31,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
 
     private readonly Option<long?> _count = new("--count", "-n") { HelpName = "N", Description = "Stops after printing so many records." };
 
-    private readonly Option<string[]> _partitions = new("--partition", "-p")
-    {
-        HelpName = "N,N", Description = "Reads only these partitions.",
-    };
+    private readonly PartitionsOption _partitions = new();
 
     private readonly Option<string?> _format = new("--format", "-f")
     {
@@ -85,7 +82,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
         Check(run);
         Position from = Position.Parse(_from.Name, run.Get(_from) ?? "start", DateTimeOffset.Now);
         Position? until = Follows(run) ? null : Position.Parse(_until.Name, run.Get(_until) ?? "end", DateTimeOffset.Now);
-        int[] numbers = InputText.ParseNumbers(_partitions.Name, run.Get(_partitions));
+        int[] numbers = _partitions.Read(run);
         var output = new OutputBuffer(run.Terminal.RawOut);
         var format = new RecordFormat(run.Get(_format) ?? "%v", output, run.Terminal.IsOutInteractive);
         using JsonRecordWriter? json = run.Get(_json) ? new JsonRecordWriter(output) : null;
@@ -96,7 +93,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
 
         ChosenCluster cluster = ChooseCluster(run);
         await using KafkaClient client = await cluster.ConnectAsync<ConsumerConfig>(run.Terminal);
-        TopicPartition[] partitions = await ExistingTopics.FindPartitionsAsync(client.Admin, run.Get(_topics), numbers);
+        TopicPartition[] partitions = await client.Admin.FindPartitionsAsync(run.Get(_topics), numbers);
         bool readsCommitted = cluster.Properties.Values.GetValueOrDefault(Isolation)?.ToUpperInvariant() == "READ_COMMITTED";
         IsolationLevel isolation = readsCommitted ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted;
         ReadingPlan plan = await ReadingPlan.FindAsync(client.Admin, partitions, from, until, run.Get(_group), isolation);

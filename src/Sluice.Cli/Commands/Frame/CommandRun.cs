@@ -105,7 +105,7 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
     {
         if (IsConfirmed) return;
         if (!terminal.IsInputInteractive || !terminal.IsErrorInteractive)
-            throw CommandFailedException.Usage($"Nothing was changed.\n{consequence}\nThere is no terminal to ask on: add --yes.");
+            throw CommandFailedException.Usage($"Nothing was changed.\n{consequence}\nAdd --yes to do it without a terminal.");
         Say(consequence);
         terminal.Error.Write(name is null ? "Go on? [y/N] " : $"To go on, type {HumanText.Escape(name)}: ");
         string answer = ReadLine().Trim();

@@ -26,7 +26,9 @@ internal sealed class LiveView(CommandRun run)
     public void Show(Table table)
     {
         bool isJson = run.HasFormat ? run.Format is OutputFormat.Json or OutputFormat.Jsonl : !run.Terminal.IsOutInteractive;
-        string text = isJson ? ((Cell)table).FormatExact() + "\n" : table.Format(run.Format, run.OutColors);
+        string text = !isJson ? table.Format(run.Format, run.OutColors)
+            : table.IsDetails ? table.Format(OutputFormat.Jsonl)
+            : JsonRows.Format(table.Columns, table.Rows, isIndented: false) + "\n";
         if (text == _shown) return;
         _shown = text;
         run.Terminal.RawOut.Write(Encoding.UTF8.GetBytes(_redraws ? Redraw(text) : text));

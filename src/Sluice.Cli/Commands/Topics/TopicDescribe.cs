@@ -75,9 +75,12 @@ internal sealed class TopicDescribe : FriendlyCommand
         IAdminClient admin, string topic, CancellationToken limit)
     {
         IEnumerable<GroupListing> groups = (await admin.ListGroupsAsync(limit)).Where(static group => group.Kind != GroupKind.Share);
-        return [.. (await Task.WhenAll(groups.Select(ReadAsync))).Where(static group => group.Offsets.Length > 0)];
-
-        async Task<(string Group, TopicPartitionOffset[] Offsets)> ReadAsync(GroupListing group) =>
-            (group.Id, [.. (await admin.ListGroupOffsetsAsync(group.Id, null, limit)).Where(one => one.Topic == topic)]);
+        return
+        [
+            .. from result in await admin.ListOffsetsOfGroupsAsync(groups.Select(static one => one.Id), limit)
+            let offsets = (result.Value ?? []).Where(one => one.Topic == topic).ToArray()
+            where offsets.Length > 0
+            select (result.Item, offsets),
+        ];
     }
 }
