@@ -13,13 +13,17 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     /// <summary>Earlier versions of Metadata always create topics, if the broker may.</summary>
     private const short OptionalCreationVersion = 4;
 
+    /// <summary>A program needs several requests before its first record. These have no pause between them, unless one fails.</summary>
+    internal const int RequestsOfStart = 4;
+
     private readonly CancellationTokenSource _disposal = new();
     private readonly Lock _lock = new(); // for the next three
     private HashSet<string> _wanted = []; // the topics for the next request
     private Task? _running;
     private Task? _queued;
     private long _lastResponse;
-    private long _lastRequest; // only the refresh that is running uses this and the next
+    private long _lastRequest; // only the refresh that is running uses this and the next two
+    private long _requests;
     private int _failures;
     private volatile ClusterView _view = ClusterView.Empty;
     private volatile MetadataHealth _health = new();
@@ -154,7 +158,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
         if (before is not null) await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         // The first repetition comes at once, because a new leader is usually known by then.
         Backoff backoff = runtime.Settings.Retry;
-        TimeSpan pause = _lastRequest == 0
+        TimeSpan pause = _requests < RequestsOfStart && _failures == 0
             ? TimeSpan.Zero
             : backoff.After(Math.Max(_failures, 1)) - runtime.Time.GetElapsedTime(_lastRequest);
         if (pause > TimeSpan.Zero) await Task.Delay(pause, runtime.Time, _disposal.Token).ConfigureAwait(false);
@@ -184,6 +188,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
         finally
         {
             _failures = isComplete ? 0 : _failures + 1;
+            _requests++;
             _lastRequest = runtime.Time.GetTimestamp();
         }
     }

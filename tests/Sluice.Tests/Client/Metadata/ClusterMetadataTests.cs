@@ -49,6 +49,18 @@ public sealed class ClusterMetadataTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Only_the_first_requests_follow_one_another_without_a_pause()
+    {
+        ClientSettings settings = _runtime.Settings with { RetryBackoff = TimeSpan.FromDays(1), RetryBackoffMax = TimeSpan.FromDays(1) };
+        using var metadata = new ClusterMetadata(
+            new ClientRuntime(settings, TimeProvider.System, NullLoggerFactory.Instance, DialAsync), _connections);
+        for (int i = 0; i < ClusterMetadata.RequestsOfStart; i++) await metadata.RefreshAsync("t").WaitAsync(Patience);
+        Task later = metadata.RefreshAsync("t");
+        for (int i = 0; i < 10; i++) await _metadata.RefreshAsync("t");
+        Assert.False(later.IsCompleted);
+    }
+
+    [Fact]
     public async Task Only_some_of_many_lost_brokers_are_tried()
     {
         var lost = new ClusterView
