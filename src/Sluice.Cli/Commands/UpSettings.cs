@@ -32,6 +32,7 @@ internal static class UpSettings
         Set("log.dir", DefaultDirectory());
         foreach (string name in OneReplica) Set(name, "1");
         Set("group.initial.rebalance.delay.ms", "0");
+        Set("group.consumer.assignment.interval.ms", "0"); // otherwise a consumer that is started again waits for a heartbeat
         Set(OwnSettings.HttpListeners, string.Create(CultureInfo.InvariantCulture, $"http://localhost:{DefaultHttpPort}"));
         foreach (RawSetting setting in Listeners(DefaultPort, DefaultPort + 1, Assumed)) Set(setting.Name, setting.Value);
         return properties;
