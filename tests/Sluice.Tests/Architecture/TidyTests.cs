@@ -12,7 +12,7 @@ public sealed class TidyTests
         ".sh", ".java", ".js", ".html", ".hex", ".properties", ".gz", ".bin", ".c", ".svg", ".png",
     ];
 
-    private static readonly string[] Nameless = ["LICENSE", "campaign", ".ci/run"];
+    private static readonly string[] Nameless = ["LICENSE", "campaign", "package", ".ci/run"];
 
     /// <summary>Messages that Apache Kafka encoded. The file can't be smaller.</summary>
     private static readonly string[] Large = ["tests/Sluice.Tests/Protocol/golden-messages.tsv.gz"];
