@@ -34,7 +34,7 @@ internal sealed partial class ShellSession
     /// <summary>Returns the script for some lines of a page.</summary>
     public string Write(IEnumerable<string> commands)
     {
-        var script = new StringBuilder(Start);
+        var script = new StringBuilder(Start).AppendLine(ReplacePorts("export SLUICE_BOOTSTRAP_SERVER=localhost:9092"));
         foreach (string command in commands)
         {
             Match parts = Command().Match(command);

@@ -26,6 +26,7 @@ public sealed class ShellTests(PackageFolder packages) : IDisposable
 
     [Theory]
     [InlineData("README.md")]
+    [InlineData("docs/command-line.md")]
     [InlineData("docs/tutorial/1-first-record.md")]
     [InlineData("docs/tutorial/3-lose-a-node.md")]
     [InlineData("docs/how-to/move-from-confluent.md")]
