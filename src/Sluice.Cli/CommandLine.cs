@@ -4,7 +4,8 @@ using System.CommandLine.Invocation;
 using Sluice.Base.Transports.Sockets;
 using Sluice.Cli.Commands;
 using Sluice.Cli.Commands.Completion;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Nodes;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools;
 

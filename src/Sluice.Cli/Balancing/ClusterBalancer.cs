@@ -1,4 +1,4 @@
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Balancing;

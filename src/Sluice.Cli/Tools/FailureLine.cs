@@ -27,7 +27,7 @@ internal sealed class FailureLine(string subject, string firstCall)
     private string MessageOf(Exception failure) => failure switch
     {
         KafkaTimeoutException => $"Timed out waiting for a node assignment. Call: {firstCall}",
-        KafkaException refused => JavaExceptions.MessageOf(refused.Error),
+        KafkaException refused => JavaErrorNames.MessageOf(refused.Error),
         _ => failure.Message,
     };
 }

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Sluice.Cli.Commands;
-using Sluice.Cli.Storage;
+using Sluice.Cli.Commands.Nodes;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
 using Sluice.Cli.Tools.Cluster;
@@ -10,9 +10,9 @@ using Sluice.Cli.Tools.DumpLog;
 using Sluice.Cli.Tools.Groups;
 using Sluice.Cli.Tools.Jmx;
 using Sluice.Cli.Tools.MetadataShell;
+using Sluice.Cli.Tools.Nodes;
 using Sluice.Cli.Tools.Partitions;
 using Sluice.Cli.Tools.Performance;
-using Sluice.Cli.Tools.Replicas;
 using Sluice.Cli.Tools.Topics;
 using Sluice.Cli.Tools.Verifiable;
 

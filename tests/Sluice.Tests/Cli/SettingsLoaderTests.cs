@@ -1,6 +1,6 @@
 using System.Text;
 using Sluice.Cli;
-using Sluice.Cli.Commands;
+using Sluice.Cli.Commands.Nodes;
 using Sluice.Server.Settings;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Sluice.Cli.Commands;
+using Sluice.Cli.Commands.Nodes;
 using Sluice.Server.Settings;
 using Sluice.Storage.Disks;
 using Xunit;

@@ -1,5 +1,6 @@
 using Sluice.Cli.Clients;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Measuring;
 using Sluice.Cli.Terminals;
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Sluice.Cli.Balancing;
 
 namespace Sluice.Cli.Commands.Clusters;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 
 namespace Sluice.Cli.Commands.Clusters;
 
@@ -51,7 +52,7 @@ internal sealed class ClusterHealth : FriendlyCommand
         MetadataQuorum? quorum = null;
         try
         {
-            quorum = await admin.DescribeMetadataQuorumAsync(stop).WaitAsync(Extras.Limit, stop);
+            quorum = await admin.DescribeMetadataQuorumAsync(stop).WaitAsync(OptionalReads.Limit, stop);
         }
         catch (Exception e) when (e is TimeoutException or KafkaException { IsRetriable: true })
         {

@@ -1,4 +1,5 @@
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Terminals.Tables;
 using Sluice.Metadata.Features;
 

@@ -3,7 +3,7 @@ using System.CommandLine.Completions;
 using Sluice.Cli.Clients;
 using Sluice.Cli.Commands.Configs;
 using Sluice.Cli.Commands.Contexts;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools;
 using Sluice.Metadata.Configs;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Terminals.Tables;
 using Sluice.Server.Settings;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
 
 namespace Sluice.Cli.Commands.Configs;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
 using Sluice.Metadata.Configs;
 using Sluice.Server.Settings;
 

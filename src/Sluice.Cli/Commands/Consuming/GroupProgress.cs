@@ -1,4 +1,4 @@
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
 using Consumer = Sluice.IConsumer<byte[]?, byte[]?>;
 
 namespace Sluice.Cli.Commands.Consuming;

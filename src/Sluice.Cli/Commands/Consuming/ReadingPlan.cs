@@ -1,4 +1,4 @@
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Lookups;
 
 namespace Sluice.Cli.Commands.Consuming;
 

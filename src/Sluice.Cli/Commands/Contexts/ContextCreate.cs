@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Sluice.Cli.Clients;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
 
 namespace Sluice.Cli.Commands.Contexts;
 

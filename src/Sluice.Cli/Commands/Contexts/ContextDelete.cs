@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Commands.Contexts;

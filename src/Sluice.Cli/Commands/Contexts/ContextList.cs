@@ -1,4 +1,4 @@
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals.Tables;
 
 namespace Sluice.Cli.Commands.Contexts;

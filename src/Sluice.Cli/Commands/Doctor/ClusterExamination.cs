@@ -1,6 +1,6 @@
 using System.Globalization;
 using Sluice.Cli.Clients;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Commands.Doctor;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Sluice.Base.Linux;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Terminals.Tables;
 

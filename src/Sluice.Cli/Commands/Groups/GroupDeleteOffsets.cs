@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Terminals.Tables;
 

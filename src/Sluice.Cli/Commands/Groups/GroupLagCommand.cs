@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 
 namespace Sluice.Cli.Commands.Groups;
 
@@ -55,11 +56,11 @@ internal sealed class GroupLagCommand : FriendlyCommand
             await LiveView.PauseAsync(stop);
             try
             {
-                lags = await ReadAsync(admin, names, stop).WaitAsync(Extras.Limit, stop);
+                lags = await ReadAsync(admin, names, stop).WaitAsync(OptionalReads.Limit, stop);
             }
             catch (Exception e) when (e is TimeoutException or KafkaException { IsRetriable: true })
             {
-                view.Warn($"These numbers are old. {Extras.Explain(e)}");
+                view.Warn($"These numbers are old. {OptionalReads.Explain(e)}");
             }
         }
     }

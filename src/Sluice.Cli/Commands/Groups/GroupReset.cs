@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 
 namespace Sluice.Cli.Commands.Groups;
 

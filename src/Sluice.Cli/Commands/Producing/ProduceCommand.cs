@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Commands.Records;
 
 namespace Sluice.Cli.Commands.Producing;
@@ -85,7 +86,7 @@ internal sealed class ProduceCommand : FriendlyCommand
         string endKey = OperatingSystem.IsWindows() ? "Ctrl-Z" : "Ctrl-D";
         if (source.IsTyped) run.Say($"Type {DescribeLine(run)} and press Enter to send it. End with {endKey}.");
         var producer = client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>();
-        return await new Shipment(producer, maker, run) { RecordsPerSecond = rate }.SendAsync(source);
+        return await new RecordSender(producer, maker, run) { RecordsPerSecond = rate }.SendAsync(source);
     }
 
     private static Header ParseHeader(string text) => text.Split(':', 2) is [{ Length: > 0 } name, string value]

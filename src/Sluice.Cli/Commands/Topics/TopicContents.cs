@@ -1,4 +1,5 @@
-using Sluice.Cli.Commands.Frame;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 
 namespace Sluice.Cli.Commands.Topics;
 

@@ -71,7 +71,7 @@ internal static class ClusterTool
         }
         catch (KafkaException e) when (e.Error.BrokerMessage is not null)
         {
-            return terminal.Fail(JavaExceptions.Format(e.Error));
+            return terminal.Fail(JavaErrorNames.Format(e.Error));
         }
         return ExitCode.Ok;
     }

@@ -53,7 +53,7 @@ internal static class ConfigsTool
         catch (KafkaException e)
         {
             return terminal.Fail($"Error while executing config command with args '{string.Join(' ', arguments.Typed)}'\n"
-                + JavaExceptions.Format(e.Error.Code, e.Error.BrokerMessage ?? e.Error.Reason));
+                + JavaErrorNames.Format(e.Error.Code, e.Error.BrokerMessage ?? e.Error.Reason));
         }
     }
 

@@ -100,7 +100,7 @@ internal sealed class EntitySettings(IAdminClient admin, EntityType type)
         try
         {
             if (type == EntityType.Topics && !(await admin.ListTopicsAsync(includeInternal: true)).Contains(name))
-                throw new CommandFailedException(JavaExceptions.Format(ErrorCode.UnknownTopicOrPartition, $"There is no topic '{name}'."));
+                throw new CommandFailedException(JavaErrorNames.Format(ErrorCode.UnknownTopicOrPartition, $"There is no topic '{name}'."));
         }
         catch (KafkaException e) when (e.Error.Code == ErrorCode.UnsupportedEndpointType)
         {

@@ -13,7 +13,7 @@ internal static class ConsoleConsumerTool
 
     public static ToolDefinition Describe() => new("kafka-console-consumer", "Prints the records of topics.")
     {
-        Flags = ConsumerFlags.All,
+        Flags = ConsoleConsumerFlags.All,
         Examples =
         [
             "kafka-console-consumer --bootstrap-server localhost:9092 --topic orders --from-beginning",
@@ -25,7 +25,7 @@ internal static class ConsoleConsumerTool
 
     private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
     {
-        ConsumerFlags.Check(arguments, terminal);
+        ConsoleConsumerFlags.Check(arguments, terminal);
         ClientProperties settings = ReadSettings(arguments);
         Offset start = ReadOffset(arguments);
         long? timeoutMs = arguments.Number<long>("timeout-ms");
@@ -34,7 +34,7 @@ internal static class ConsoleConsumerTool
         ToolClient.RequireKnownHost(settings.Values["bootstrap.servers"]);
         await using KafkaClient client = settings.CreateClient<ConsumerConfig>(terminal);
         IConsumer<byte[]?, byte[]?> consumer = client.CreateConsumer<byte[]?, byte[]?>();
-        var printer = new RecordPrinter(consumer, formatter, terminal)
+        var printer = new ConsumerPrinter(consumer, formatter, terminal)
         {
             MaxRecords = arguments.Number<int>("max-messages") is { } count and not -1 ? count : long.MaxValue,
             Patience = timeoutMs is >= 0 and < uint.MaxValue ? TimeSpan.FromMilliseconds(timeoutMs.Value) : Timeout.InfiniteTimeSpan,
@@ -49,9 +49,9 @@ internal static class ConsoleConsumerTool
 
     private static ClientProperties ReadSettings(ToolArguments arguments)
     {
-        ClientProperties settings = new ClientProperties().AddFile(arguments.Value(ConsumerFlags.Config.UsedName(arguments)));
+        ClientProperties settings = new ClientProperties().AddFile(arguments.Value(ConsoleConsumerFlags.Config.UsedName(arguments)));
         string? groupOfFile = settings.Values.GetValueOrDefault(GroupId);
-        settings.AddPairs(arguments.Values(ConsumerFlags.Property.UsedName(arguments)));
+        settings.AddPairs(arguments.Values(ConsoleConsumerFlags.Property.UsedName(arguments)));
         string? group = ChooseGroup(arguments, groupOfFile, settings.Values.GetValueOrDefault(GroupId));
         if (group is null) settings.SetDefault("enable.auto.commit", "false");
         if (arguments.Has("from-beginning") && settings.SetDefault(OffsetReset, "earliest").Values[OffsetReset] != "earliest")
@@ -96,13 +96,13 @@ internal static class ConsoleConsumerTool
         string name = arguments.Value("formatter")!;
         Func<ClientProperties, IRecordFormatter> create = Formatters.Find(name, output)
             ?? throw new ToolUsageException($"{name}\nThis is none of Kafka's built-in formatters, and Sluice can't load Java classes.");
-        ConsumerFlags.FormatterProperty.RefuseBoth(arguments);
-        ConsumerFlags.FormatterProperty.PrintNotice(arguments, output, "Option");
+        ConsoleConsumerFlags.FormatterProperty.RefuseBoth(arguments);
+        ConsoleConsumerFlags.FormatterProperty.PrintNotice(arguments, output, "Option");
         return create(new ClientProperties()
             .AddFile(arguments.Value("formatter-config"))
             .Set("key.deserializer", arguments.Value("key-deserializer") is { Length: > 0 } forKeys ? forKeys : null)
             .Set("value.deserializer", arguments.Value("value-deserializer") is { Length: > 0 } forValues ? forValues : null)
-            .AddPairs(arguments.Values(ConsumerFlags.FormatterProperty.UsedName(arguments))));
+            .AddPairs(arguments.Values(ConsoleConsumerFlags.FormatterProperty.UsedName(arguments))));
     }
 
     /// <summary>Returns false for a topic or partition that can't exist. Kafka's tool ends with 0 for those.</summary>

@@ -1,6 +1,6 @@
 using Sluice.Cli.Clients;
 using Sluice.Cli.Terminals;
-using Sluice.Cli.Tools.Records;
+using Sluice.Cli.Tools.LogFiles;
 using Sluice.Protocol.Messages;
 
 namespace Sluice.Cli.Tools.Consoles;

@@ -63,15 +63,15 @@ internal sealed class LineSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory
 
     private string Describe(Exception refusal) => refusal switch
     {
-        KafkaException { IsRetriable: true } and not BufferFullException => JavaExceptions.Format(
+        KafkaException { IsRetriable: true } and not BufferFullException => JavaErrorNames.Format(
             ErrorCode.RequestTimedOut, $"Topic {parser.Topic} not present in metadata after {MaxBlockMs} ms.\n{refusal.Message}"),
-        KafkaException { Error: var error } => JavaExceptions.Format(error.Code, error.Reason),
-        _ => JavaExceptions.Format(ErrorCode.InvalidTopicException, refusal.Message),
+        KafkaException { Error: var error } => JavaErrorNames.Format(error.Code, error.Reason),
+        _ => JavaErrorNames.Format(ErrorCode.InvalidTopicException, refusal.Message),
     };
 
     private void OnDelivery(in DeliveryReport report, object? state)
     {
-        if (report.Error is { } error) Report(JavaExceptions.Format(error.Code, error.Reason));
+        if (report.Error is { } error) Report(JavaErrorNames.Format(error.Code, error.Reason));
     }
 
     private void Report(string exception)

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
 using Sluice.Cli.Tools.Java;
-using Sluice.Cli.Tools.Records;
+using Sluice.Cli.Tools.LogFiles;
 using Sluice.Server.Quorum;
 using Sluice.Storage.Segments;
 

@@ -1,5 +1,5 @@
 using Sluice.Cli.Tools.Java;
-using Sluice.Cli.Tools.Records;
+using Sluice.Cli.Tools.LogFiles;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
@@ -44,7 +44,7 @@ internal static class MetadataDecoder
         short version = ReadNumber(ref reader, "version");
         return MessageCatalog.Find(kind, type) is { } schema
             ? (schema, version)
-            : throw new MetadataFaultException(JavaExceptions.Format(ErrorCode.UnsupportedVersion, $"Unknown metadata id {type}"));
+            : throw new MetadataFaultException(JavaErrorNames.Format(ErrorCode.UnsupportedVersion, $"Unknown metadata id {type}"));
     }
 
     private static short ReadNumber(ref WireReader reader, string name)

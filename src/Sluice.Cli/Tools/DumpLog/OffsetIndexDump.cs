@@ -1,5 +1,5 @@
 using Sluice.Cli.Terminals;
-using Sluice.Cli.Tools.Records;
+using Sluice.Cli.Tools.LogFiles;
 using Sluice.Storage.Indexes;
 
 namespace Sluice.Cli.Tools.DumpLog;

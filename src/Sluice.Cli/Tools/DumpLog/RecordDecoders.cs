@@ -2,9 +2,9 @@ using System.Buffers.Binary;
 using System.Text;
 using Sluice.Base;
 using Sluice.Cli.Tools.Arguments;
-using Sluice.Cli.Tools.Records;
+using Sluice.Cli.Tools.LogFiles;
 using Sluice.Protocol.Messages;
-using Decoder = System.Func<Sluice.Cli.Tools.Records.StoredRecord, Sluice.Cli.Tools.Records.StoredRecord>;
+using Decoder = System.Func<Sluice.Cli.Tools.LogFiles.StoredRecord, Sluice.Cli.Tools.LogFiles.StoredRecord>;
 using FieldDecoder = System.Func<System.ReadOnlySpan<byte>, System.ReadOnlySpan<byte>>;
 
 namespace Sluice.Cli.Tools.DumpLog;

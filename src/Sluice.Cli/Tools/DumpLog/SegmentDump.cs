@@ -1,6 +1,6 @@
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Java;
-using Sluice.Cli.Tools.Records;
+using Sluice.Cli.Tools.LogFiles;
 using Sluice.Protocol.Records;
 
 namespace Sluice.Cli.Tools.DumpLog;

@@ -63,7 +63,7 @@ internal static class ConsumerGroupsTool
 
     private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
     {
-        var request = new ConsumerGroupsRequest(arguments, terminal);
+        var request = new ConsumerGroupsArguments(arguments, terminal);
         if (request.Action == "validate-regex") return ValidateRegex(arguments.Value("validate-regex")!, terminal);
         try
         {
@@ -77,7 +77,7 @@ internal static class ConsumerGroupsTool
         return ExitCode.Ok;
     }
 
-    private static async Task ActAsync(GroupQueries queries, ConsumerGroupsRequest request, Terminal terminal)
+    private static async Task ActAsync(GroupQueries queries, ConsumerGroupsArguments request, Terminal terminal)
     {
         var scenario = new ResetScenario(queries, request, terminal, request.Number("to-offset") ?? request.Number("shift-by") ?? 0);
         await (request.Action switch
@@ -86,7 +86,7 @@ internal static class ConsumerGroupsTool
             "describe" => new GroupReports(queries, request, terminal).DescribeAsync(await FindGroupsAsync()),
             "delete" => new GroupDeletions(queries, terminal).DeleteGroupsAsync(await FindGroupsAsync()),
             "delete-offsets" => new GroupDeletions(queries, terminal).DeleteOffsetsAsync(request.Value("group")!, request.Topics),
-            _ => new GroupReset(queries, request, scenario, terminal).RunAsync(await FindGroupsAsync()),
+            _ => new ResetAction(queries, request, scenario, terminal).RunAsync(await FindGroupsAsync()),
         });
 
         async Task<string[]> FindGroupsAsync() => request.Has("all-groups")
@@ -94,7 +94,7 @@ internal static class ConsumerGroupsTool
             : [.. request.Groups.Distinct()];
     }
 
-    private static KafkaClient CreateClient(ConsumerGroupsRequest request, Output output)
+    private static KafkaClient CreateClient(ConsumerGroupsArguments request, Output output)
     {
         if (request.Value("command-config") is { } path && !Path.Exists(path))
             throw new CommandFailedException($"java.nio.file.NoSuchFileException: {path}");

@@ -23,7 +23,7 @@ internal sealed class GroupDeletions(GroupQueries queries, Output output)
         }
         ConsumerGroupsTool.WriteError(output, "Deletion of some consumer groups failed:");
         foreach ((string group, Error? error) in failed)
-            output.Out.WriteLine($"* Group '{group}' could not be deleted due to: {JavaExceptions.Format(error!)}");
+            output.Out.WriteLine($"* Group '{group}' could not be deleted due to: {JavaErrorNames.Format(error!)}");
         if (deleted.Length > 0) output.Out.WriteLine($"\nThese consumer groups were deleted successfully: {deleted}");
 
         AdminResult<string>[] Select(bool hasFailed) =>
@@ -32,7 +32,7 @@ internal sealed class GroupDeletions(GroupQueries queries, Output output)
 
     public async Task DeleteOffsetsAsync(string group, IReadOnlyList<string> names)
     {
-        (string[] topics, TopicPartition[] named) = GroupNames.ParseTopics(names);
+        (string[] topics, TopicPartition[] named) = GroupFlagParser.ParseTopics(names);
         IReadOnlyList<AdminResult<string, TopicDescription>> described = await queries.DescribeTopicsAsync(topics);
         TopicPartition[] partitions = named.Union(described.SelectMany(GroupQueries.PartitionsOf)).InHashOrder(JavaOrder.HashOf);
         IReadOnlyList<AdminResult<TopicPartition>> results = await queries.RunAsync(
@@ -69,5 +69,5 @@ internal sealed class GroupDeletions(GroupQueries queries, Output output)
             [.. results.OrderBy(static result => $"{result.Item.Topic}{result.Item.Partition}", StringComparer.Ordinal)],
             new("TOPIC", 15, static result => result.Item.Topic) { Grows = true },
             new("PARTITION", 10, static result => result.Item.Partition < 0 ? null : result.Item.Partition),
-            new("STATUS", 15, static result => result.Error is null ? "Successful" : $"Error: {JavaExceptions.Format(result.Error)}"));
+            new("STATUS", 15, static result => result.Error is null ? "Successful" : $"Error: {JavaErrorNames.Format(result.Error)}"));
 }

@@ -65,7 +65,7 @@ internal sealed class GroupQueries(IAdminClient admin, Output output)
         { Value: { } group } => throw new CommandFailedException(
             $"{(isWrapped ? Wrapped : "")}java.lang.IllegalArgumentException: "
             + $"GroupId {group.Id} is not a consumer group ({group.ProtocolType})."),
-        _ => throw new CommandFailedException((isWrapped ? Wrapped : "") + JavaExceptions.Format(result.Error!)),
+        _ => throw new CommandFailedException((isWrapped ? Wrapped : "") + JavaErrorNames.Format(result.Error!)),
     };
 
     public async Task<Dictionary<string, IReadOnlyList<TopicPartitionOffset>>> ListCommittedAsync(IEnumerable<string> groups) =>
@@ -120,7 +120,7 @@ internal sealed class GroupQueries(IAdminClient admin, Output output)
         throw Failure(first);
     }
 
-    private static CommandFailedException Failure(Error error) => new(Wrapped + JavaExceptions.Format(error));
+    private static CommandFailedException Failure(Error error) => new(Wrapped + JavaErrorNames.Format(error));
 
     /// <summary>Sluice's client describes share groups too, and quotes another response than Java's for streams groups.</summary>
     private static AdminResult<string, GroupDescription> RefuseOtherKinds(AdminResult<string, GroupDescription> result)

@@ -1,7 +1,7 @@
 namespace Sluice.Cli.Tools.Groups;
 
 /// <summary><c>kafka-consumer-groups --list</c> and <c>--describe</c>.</summary>
-internal sealed class GroupReports(GroupQueries queries, ConsumerGroupsRequest request, Output output)
+internal sealed class GroupReports(GroupQueries queries, ConsumerGroupsArguments request, Output output)
 {
     private bool IsVerbose => request.Has("verbose");
 
@@ -10,8 +10,8 @@ internal sealed class GroupReports(GroupQueries queries, ConsumerGroupsRequest r
         bool showsKind = request.Has("type");
         bool showsState = request.Has("state");
         bool isTable = showsKind || showsState;
-        GroupKind[] kinds = GroupNames.ParseKinds(request.Value("type"));
-        GroupListing[] groups = await queries.ListAsync(GroupNames.ParseStates(request.Value("state")), kinds, isWrapped: !isTable);
+        GroupKind[] kinds = GroupFlagParser.ParseKinds(request.Value("type"));
+        GroupListing[] groups = await queries.ListAsync(GroupFlagParser.ParseStates(request.Value("state")), kinds, isWrapped: !isTable);
         output.Out.Write(
             isTable ? GroupTables.FormatListing(groups, showsKind, showsState) : string.Concat(groups.Select(static g => g.Id + "\n")));
     }

@@ -33,7 +33,7 @@ internal static class GroupsTool
     private static Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
     {
         if (!arguments.Has("list")) throw new ToolUsageException("Command must include exactly one action: --list.");
-        GroupKind? kind = arguments.Value("group-type") is { } name ? GroupNames.Parse<GroupKind>(name) : null;
+        GroupKind? kind = arguments.Value("group-type") is { } name ? GroupFlagParser.Parse<GroupKind>(name) : null;
         if (kind == GroupKind.Unknown) throw new ToolUsageException("--group-type must be a valid group type.");
         foreach (string shortcut in Shortcuts) arguments.Exclude(shortcut, ["group-type", "protocol", .. Shortcuts]);
         ClientProperties properties = ToolClient.ReadProperties(arguments);

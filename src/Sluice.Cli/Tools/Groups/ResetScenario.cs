@@ -8,7 +8,7 @@ namespace Sluice.Cli.Tools.Groups;
 /// <param name="request">Names the scenario.</param>
 /// <param name="output">Receives the warnings.</param>
 /// <param name="number">The value of <c>--to-offset</c> or <c>--shift-by</c>.</param>
-internal sealed class ResetScenario(GroupQueries queries, ConsumerGroupsRequest request, Output output, long number)
+internal sealed class ResetScenario(GroupQueries queries, ConsumerGroupsArguments request, Output output, long number)
 {
     /// <summary>The file is read once for all groups, because it may be a pipe.</summary>
     private GroupOffset[]? _file;
@@ -17,7 +17,7 @@ internal sealed class ResetScenario(GroupQueries queries, ConsumerGroupsRequest 
     public async Task<TopicPartitionOffset[]> PlanAsync(
         string group, TopicPartition[] partitions, IReadOnlyDictionary<TopicPartition, long> committed)
     {
-        string? name = Array.Find(ConsumerGroupsRequest.Scenarios, request.Has);
+        string? name = Array.Find(ConsumerGroupsArguments.Scenarios, request.Has);
         Dictionary<TopicPartition, long> offsets = await (name switch
         {
             "to-earliest" => queries.FindOffsetsAsync(partitions, OffsetSpec.Earliest),
@@ -29,7 +29,7 @@ internal sealed class ResetScenario(GroupQueries queries, ConsumerGroupsRequest 
             "by-duration" => FindSinceAsync(partitions, ResetTimes.Subtract(TimeProvider.System.GetUtcNow(), request.Value(name)!)),
             "from-file" => LimitAsync(ReadFile(group)),
             _ => throw new ToolUsageException("Option '[reset-offsets]' requires one of the following scenarios: "
-                + JavaText.FormatList(ConsumerGroupsRequest.Scenarios.Select(static scenario => $"[{scenario}]"))),
+                + JavaText.FormatList(ConsumerGroupsArguments.Scenarios.Select(static scenario => $"[{scenario}]"))),
         });
         TopicPartition[] order = offsets.Keys.InHashOrder(JavaOrder.HashOf);
 

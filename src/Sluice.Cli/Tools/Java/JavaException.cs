@@ -15,7 +15,7 @@ internal sealed class JavaException(string className, string message, Exception?
     /// <summary>Returns what a failed call of Java's admin client throws.</summary>
     public static JavaException OfCall(ErrorCode code, string message, Exception? cause = null)
     {
-        var failure = new JavaException(JavaExceptions.ClassOf(code), message, cause);
+        var failure = new JavaException(JavaErrorNames.ClassOf(code), message, cause);
         return new JavaException("java.util.concurrent.ExecutionException", failure.Headline, failure);
     }
 }

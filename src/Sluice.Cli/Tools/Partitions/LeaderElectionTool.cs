@@ -108,7 +108,7 @@ internal static class LeaderElectionTool
         PrintList("Valid replica already elected for partitions", ErrorCode.ElectionNotNeeded);
         AdminResult<TopicPartition>[] failed = Arrange(all.Where(static one => one.Error is { Code: not ErrorCode.ElectionNotNeeded }));
         foreach ((TopicPartition partition, Error? error) in failed)
-            output.Out.WriteLine($"Error completing leader election ({type}) for partition: {partition}: {JavaExceptions.Format(error!)}");
+            output.Out.WriteLine($"Error completing leader election ({type}) for partition: {partition}: {JavaErrorNames.Format(error!)}");
         return failed.Length == 0 ? ExitCode.Ok : output.Fail($"{failed.Length} replica(s) could not be elected");
 
         void PrintList(string heading, ErrorCode? code)

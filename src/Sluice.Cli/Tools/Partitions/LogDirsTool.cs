@@ -68,7 +68,7 @@ internal static class LogDirsTool
             var replicas = directory.Replicas.InHashOrder(HashOf).Where(one => topics.Count == 0 || topics.Contains(one.Partition.Topic));
             foreach (ReplicaDescription replica in replicas.InHashOrder(HashOf)) WriteReplica(json, replica);
             json.WriteEndArray();
-            json.WriteString("error", directory.Error is { } error ? JavaExceptions.ClassOf(error.Code) : null);
+            json.WriteString("error", directory.Error is { } error ? JavaErrorNames.ClassOf(error.Code) : null);
             json.WriteString("logDir", directory.Path);
             json.WriteEndObject();
         }

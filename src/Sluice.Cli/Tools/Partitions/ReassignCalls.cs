@@ -82,7 +82,7 @@ internal sealed class ReassignCalls(IAdminClient admin)
     {
         var results = await CallAsync("alterPartitionReassignments", admin.AlterPartitionReassignmentsAsync(brokers, allowFactorChange));
         var refused = results.Where(static one => one.Error is not null).OrderBy(static one => one.Item);
-        return [.. refused.Select(static one => $"{one.Item}: {JavaExceptions.MessageOf(one.Error!)}")];
+        return [.. refused.Select(static one => $"{one.Item}: {JavaErrorNames.MessageOf(one.Error!)}")];
     }
 
     /// <summary>Begins to move replicas to other directories of their brokers.</summary>

@@ -20,7 +20,7 @@ internal static class ReassignFailures
             JavaException.OfCall(ErrorCode.RequestTimedOut, $"Timed out waiting for a node assignment. Call: {call}", failure),
         { Code: ErrorCode.MismatchedEndpointType, BrokerMessage: { } said } when said.EndsWith("BROKER", StringComparison.Ordinal) =>
             JavaException.OfCall(ErrorCode.UnsupportedVersion, "The node does not support METADATA", failure),
-        var error => JavaException.OfCall(error.Code, JavaExceptions.MessageOf(error), failure),
+        var error => JavaException.OfCall(error.Code, JavaErrorNames.MessageOf(error), failure),
     };
 
     public static JavaException OfEmptyTopic() =>

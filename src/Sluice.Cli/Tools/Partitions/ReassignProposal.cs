@@ -33,7 +33,7 @@ internal static class ReassignProposal
             string? obstacle = usable.Length == 0
                 ? "All brokers are currently fenced, or have all their log directories cordoned."
                 : placer.Check(factor);
-            if (obstacle is not null) throw new JavaException(JavaExceptions.ClassOf(ErrorCode.InvalidReplicationFactor), obstacle);
+            if (obstacle is not null) throw new JavaException(JavaErrorNames.ClassOf(ErrorCode.InvalidReplicationFactor), obstacle);
             proposed.AddRange(placer.Place(topic.Count(), factor).Select((ids, i) => (new TopicPartition(topic.Key, i), ids.ToArray())));
         }
         return new ReassignmentFile(proposed, new Dictionary<Replica, string>());

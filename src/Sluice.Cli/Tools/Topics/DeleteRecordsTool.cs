@@ -51,6 +51,6 @@ internal static class DeleteRecordsTool
     }
 
     private static string Explain(Error error, string partition, string topic) => error.Code == ErrorCode.InvalidTopicException
-        ? JavaExceptions.Format(error.Code, $"Failed to fetch metadata for partition {partition} due to invalid topic `{topic}`")
-        : JavaExceptions.Format(error);
+        ? JavaErrorNames.Format(error.Code, $"Failed to fetch metadata for partition {partition} due to invalid topic `{topic}`")
+        : JavaErrorNames.Format(error);
 }

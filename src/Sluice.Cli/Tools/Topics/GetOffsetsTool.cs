@@ -104,7 +104,7 @@ internal static class GetOffsetsTool
             if (error is not null)
             {
                 output.Error.WriteLine(
-                    $"Skip getting offsets for topic-partition {topic}-{partition} due to error: {JavaExceptions.Format(error)}");
+                    $"Skip getting offsets for topic-partition {topic}-{partition} due to error: {JavaErrorNames.Format(error)}");
             }
             else if (!found!.Offset.IsSpecial)
             {

@@ -1,0 +1,84 @@
+using System.CommandLine;
+using Sluice.Cli.Balancing;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.Clusters;
+
+/// <summary><c>sluice cluster balance</c>: spreads the replicas of a running cluster evenly over its brokers.</summary>
+internal sealed class BalanceCommand : FriendlyCommand
+{
+    private const string Summary = "Moves replicas so that all brokers have equally many, or none if they are to be removed.";
+
+    private readonly Option<string[]> _remove = new("--remove")
+    {
+        HelpName = "ID", Description = "A broker that is to lose all its replicas. May be repeated, or have several ids with commas.",
+    };
+
+    private readonly Option<string?> _throttle = new("--throttle")
+    {
+        HelpName = "SIZE", Description = "The most bytes per second that each broker sends and receives for the moves, such as 50MB.",
+    };
+
+    private readonly Option<bool> _cancel = new("--cancel")
+    {
+        Description = "Cancels all moves that are under way, and removes throttles.",
+    };
+
+    public BalanceCommand()
+        : base("balance", Summary, SharedFlags.Cluster | SharedFlags.DryRun | SharedFlags.Yes)
+    {
+        Add(_remove);
+        Add(_throttle);
+        Add(_cancel);
+        Examples =
+        [
+            new("See what would move after brokers were added", "sluice cluster balance --dry-run"),
+            new("Empty broker 4 without using up the network", "sluice cluster balance --remove 4 --throttle 50MB"),
+        ];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        long? rate = run.Get(_throttle) is { } text ? InputText.ParseSize(_throttle.Name, text) : null;
+        int[] leaving = InputText.ParseNumbers(_remove.Name, run.Get(_remove));
+        if (rate == 0) throw CommandFailedException.Usage("--throttle 0: nothing would ever move. Write a rate such as 50MB.");
+        if (run.Get(_cancel) && (rate is not null || leaving.Length > 0))
+            throw CommandFailedException.Usage("--cancel cancels all moves, so it can't be used with --remove or --throttle.");
+        ChosenCluster chosen = run.ChooseCluster();
+        await using KafkaClient client = await chosen.ConnectAsync<ClientConfig>(run.Terminal);
+        using var progress = new ProgressBar(run.Terminal, HumanText.FormatSize);
+        var cluster = new BalancedCluster(client.Admin, chosen.Address, await client.Admin.DescribeClusterAsync(), warning =>
+        {
+            progress.Clear();
+            run.Warn(warning);
+        });
+        ClusterState state = await ClusterState.ReadAsync(cluster, leaving);
+        if (run.Get(_cancel)) return await CancelAsync(cluster, state.UnderWay, run);
+        ReplicaMove[] moves = BalancePlanner.Plan(state.Brokers, state.Partitions);
+        BalanceReport.Write(run.Terminal.Out, state, moves, isDetailed: run.IsDryRun);
+        if (run.IsDryRun) return ExitCode.Ok;
+        if (moves.Length > 0) run.Confirm($"This changes the replicas of {HumanText.FormatCount(moves.Length, "partition")}.");
+
+        // Until here, Ctrl-C simply ends the process.
+        await new ClusterBalancer(cluster, progress, run.Terminal.ListenForStop()).RunAsync(state.UnderWay, moves, rate);
+        progress.Clear();
+        if (moves.Length + state.UnderWay.Length > 0) run.Terminal.Out.WriteLine("Done.");
+        return ExitCode.Ok;
+    }
+
+    /// <summary>Cancels all moves that are under way. Their partitions keep the replicas that they had.</summary>
+    private static async Task<int> CancelAsync(BalancedCluster cluster, ReplicaMove[] underWay, CommandRun run)
+    {
+        if (run.IsDryRun)
+        {
+            foreach (ReplicaMove move in underWay) run.Terminal.Out.WriteLine(BalanceReport.FormatLine(move));
+            run.Terminal.Out.WriteLine($"Moves that would be cancelled: {underWay.Length}.");
+            return ExitCode.Ok;
+        }
+        TopicPartition[] refused = await cluster.ReassignAsync(underWay, static _ => null, "is still being moved");
+        await new MoveThrottle(cluster).RemoveAsync();
+        run.Terminal.Out.WriteLine($"Moves cancelled: {underWay.Length - refused.Length}.");
+        return refused.Length > 0 ? ExitCode.Failed : ExitCode.Ok;
+    }
+}

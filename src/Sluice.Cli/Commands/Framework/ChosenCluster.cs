@@ -1,0 +1,86 @@
+using Sluice.Cli.Clients;
+using Sluice.Cli.Commands.Contexts;
+
+namespace Sluice.Cli.Commands.Framework;
+
+/// <summary>The cluster that a command is to use.</summary>
+/// <param name="Properties">The settings of its client. A command may add its own before it connects.</param>
+/// <param name="Origin">Where the address comes from, such as <c>the context "prod"</c>, or null if the command line has it.</param>
+internal sealed record ChosenCluster(ClientProperties Properties, string? Origin)
+{
+    public const string AddressSetting = "bootstrap.servers";
+    public const string AddressVariable = "SLUICE_BOOTSTRAP_SERVER";
+    public const string DefaultAddress = "localhost:9092";
+
+    private const string DefaultOrigin = "the default";
+    private const string TimeoutSetting = "default.api.timeout.ms";
+
+    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(5);
+
+    public string Address => Properties.Values[AddressSetting];
+
+    /// <summary>
+    /// Flags win over variables, which win over the current context. With an address, only a context that <c>--context</c> names is used,
+    /// so that the secrets of one cluster are not sent to another by accident.
+    /// </summary>
+    /// <param name="flags">The settings of the command line.</param>
+    /// <param name="context">The value of <c>--context</c>, or null.</param>
+    /// <param name="getVariable">Returns an environment variable.</param>
+    public static ChosenCluster Choose(ClientProperties flags, string? context, Func<string, string?> getVariable)
+    {
+        bool hasAddress = flags.Values.ContainsKey(AddressSetting);
+        if (context is null && hasAddress) return new(flags, null);
+        if (context is null && getVariable(AddressVariable) is { Length: > 0 } address)
+            return new(flags.Set(AddressSetting, address), AddressVariable);
+        var store = new ContextStore(getVariable);
+        context ??= store.FindChosen();
+        if (context is not null)
+        {
+            foreach ((string name, string value) in store.Read(context)) flags.SetDefault(name, value);
+        }
+        string? origin = hasAddress ? null : context is null ? DefaultOrigin : $"the context \"{context}\"";
+        return new(flags.SetDefault(AddressSetting, DefaultAddress), origin);
+    }
+
+    /// <summary>
+    /// Returns a client that has reached the cluster. A client would try for a minute, but a person wants to hear of a wrong address at
+    /// once. Who sets <c>default.api.timeout.ms</c> gets that much time.
+    /// </summary>
+    /// <typeparam name="TConfig"><see cref="ClientConfig"/>, <see cref="ProducerConfig"/> or <see cref="ConsumerConfig"/>.</typeparam>
+    public async Task<KafkaClient> ConnectAsync<TConfig>(Output output, CancellationToken stop = default)
+        where TConfig : ClientConfig, new()
+    {
+        TimeSpan limit = Properties.Values.ContainsKey(TimeoutSetting) ? Timeout.InfiniteTimeSpan : ConnectLimit;
+
+        // A silent address must leave time for the next one.
+        if (Address.Contains(',')) Properties.SetDefault("socket.connection.setup.timeout.ms", "2000");
+        var warnings = new ClientWarnings(output);
+        KafkaClient client = Properties.CreateClient<TConfig>(output, warnings);
+        try
+        {
+            warnings.IsMuted = true;
+            await client.PingAsync(stop).AsTask().WaitAsync(limit, stop);
+            warnings.IsMuted = false;
+            return client;
+        }
+        catch (Exception e)
+        {
+            await client.DisposeAsync();
+            if (e is BrokerUnreachableException refused) throw Unreachable(string.Join('\n', refused.Attempts.Values));
+            if (e is TimeoutException or KafkaTimeoutException)
+                throw Unreachable("Nothing has answered in time. Is it the port of a broker?");
+            throw;
+        }
+    }
+
+    /// <summary>Returns the address, and where it comes from.</summary>
+    public string Describe() => Origin is null ? Address : $"{Address} ({Origin})";
+
+    private CommandFailedException Unreachable(string why)
+    {
+        string advice = Origin == DefaultOrigin
+            ? "Start a broker with 'sluice up', or name a cluster with -b HOST:PORT."
+            : "Check the address, and that the broker runs. 'sluice doctor' looks closer.";
+        return new($"Cannot reach a cluster at {Describe()}.\n{why}\n{advice}") { Code = ExitCode.Unreachable };
+    }
+}

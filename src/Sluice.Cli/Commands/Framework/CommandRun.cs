@@ -1,0 +1,126 @@
+using System.CommandLine;
+using System.Text;
+using Sluice.Cli.Clients;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Terminals.Tables;
+
+namespace Sluice.Cli.Commands.Framework;
+
+/// <summary>
+/// One run of a <see cref="FriendlyCommand"/>: its arguments, its cluster and its user. Standard output gets only data, and all sentences
+/// go to standard error.
+/// </summary>
+internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Terminal terminal)
+{
+    public Terminal Terminal => terminal;
+
+    public bool IsDryRun => Get(shared.DryRun);
+
+    /// <summary>True if <c>--yes</c> has answered all questions.</summary>
+    public bool IsConfirmed => Get(shared.Yes);
+
+    /// <summary>The format of <c>-o</c>, or the one that suits standard output.</summary>
+    public OutputFormat Format => Get(shared.Output) is { } name ? Enum.Parse<OutputFormat>(name, ignoreCase: true)
+        : terminal.IsOutInteractive ? OutputFormat.Table : OutputFormat.Plain;
+
+    /// <summary>True if the user has chosen the format.</summary>
+    public bool HasFormat => Get(shared.Output) is not null;
+
+    public Colors OutColors => Colors.Choose(Get(shared.Color), terminal.IsOutInteractive, terminal.GetVariable);
+
+    public Colors ErrorColors => Colors.Choose(Get(shared.Color), terminal.IsErrorInteractive, terminal.GetVariable);
+
+    public T? Get<T>(Option<T> option) => parsed.GetValue(option);
+
+    public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
+
+    /// <summary>Returns the cluster that the flags, the variables or the current context name.</summary>
+    public ChosenCluster ChooseCluster() => ChosenCluster.Choose(ReadClientFlags(), Get(shared.Context), terminal.GetVariable);
+
+    /// <summary>Returns the settings of <c>--command-config</c>, <c>-X</c> and <c>-b</c>, of which the later ones win.</summary>
+    public ClientProperties ReadClientFlags() => new ClientProperties()
+        .AddFile(Get(shared.CommandConfig))
+        .AddPairs(InputText.ParsePairs("-X", Get(shared.ClientSettings)).Select(static pair => $"{pair.Key}={pair.Value}"))
+        .Set(ChosenCluster.AddressSetting, Get(shared.BootstrapServer));
+
+    /// <summary>Returns a client for administration that has reached its cluster.</summary>
+    /// <param name="showsWarnings">False if the client's warnings would disturb what the command draws.</param>
+    public Task<KafkaClient> ConnectAsync(bool showsWarnings = true) =>
+        ChooseCluster().ConnectAsync<ClientConfig>(showsWarnings ? terminal : Output.Nowhere);
+
+    /// <summary>Writes the result to standard output.</summary>
+    public void Print(Table table) => terminal.Out.Write(table.Format(Format, OutColors));
+
+    /// <summary>Prints the result for <c>-o name</c>, for which a command need not read the rest of its table.</summary>
+    /// <returns>The exit code of success.</returns>
+    public int PrintNames(IEnumerable<string> names)
+    {
+        Print(names.Aggregate(new Table("name"), static (table, name) => table.Add(name)));
+        return ExitCode.Ok;
+    }
+
+    /// <summary>Writes sentences to standard error: what was done, or what to do next.</summary>
+    public void Say(string text) => Output.TryWrite(terminal.Error, EscapeLines(text, "\n"));
+
+    /// <summary>Says the last sentence of a command.</summary>
+    /// <returns>The exit code of success.</returns>
+    public int Finish(string text)
+    {
+        Say(text);
+        return ExitCode.Ok;
+    }
+
+    /// <summary>Fails with the reason. A dry run only warns, so that a change can be planned before it is possible.</summary>
+    public void RefuseUnlessDryRun(string reason)
+    {
+        if (!IsDryRun) throw new CommandFailedException(reason);
+        Warn(reason);
+    }
+
+    /// <summary>Writes a warning to standard error.</summary>
+    public void Warn(string text) => Output.TryWrite(terminal.Error, $"{ErrorColors.Paint("warning:", Tint.Yellow)} {EscapeLines(text)}");
+
+    /// <summary>Writes a failure to standard error.</summary>
+    /// <returns>Its exit code.</returns>
+    public int Report(CommandFailedException failure)
+    {
+        Output.TryWrite(terminal.Error, $"{ErrorColors.Paint("error:", Tint.Red)} {EscapeLines(failure.Message)}");
+        return failure.Code;
+    }
+
+    /// <summary>Reports the items that have failed.</summary>
+    /// <returns>The exit code: success, <see cref="ExitCode.PartlyDone"/>, or that of the first error if all have failed.</returns>
+    public int Report<TItem>(IEnumerable<AdminResult<TItem>> results)
+    {
+        AdminResult<TItem>[] all = [.. results];
+        CommandFailedException[] failures = [.. all.Select(static one => one.Error).OfType<Error>().Select(Failures.Explain)];
+        foreach (CommandFailedException failure in failures.DistinctBy(static failure => failure.Message)) Report(failure);
+        return failures.Length == 0 ? ExitCode.Ok : failures.Length < all.Length ? ExitCode.PartlyDone : failures[0].Code;
+    }
+
+    /// <summary>Returns only if the user agrees, with <c>--yes</c> or on a terminal. Call it before listening for Ctrl-C.</summary>
+    /// <param name="consequence">A sentence that says what will happen, such as "This deletes 12 records."</param>
+    /// <param name="name">What the user must type, or null if "y" is enough.</param>
+    public void Confirm(string consequence, string? name = null)
+    {
+        if (IsConfirmed) return;
+        if (!terminal.IsInputInteractive || !terminal.IsErrorInteractive)
+            throw CommandFailedException.Usage($"Nothing was changed.\n{consequence}\nAdd --yes to do it without a terminal.");
+        Say(consequence);
+        terminal.Error.Write(name is null ? "Go on? [y/N] " : $"To go on, type {HumanText.Escape(name)}: ");
+        string answer = ReadLine().Trim();
+        bool agrees = name is null ? answer.ToUpperInvariant() is "Y" or "YES" : answer == name;
+        if (!agrees) throw new CommandFailedException("Nothing was changed.");
+    }
+
+    private static string EscapeLines(string text, string separator = "\n  ") =>
+        string.Join(separator, text.Split('\n').Select(HumanText.Escape));
+
+    /// <summary>Reads byte by byte, so that nothing behind the line is taken from the input.</summary>
+    private string ReadLine()
+    {
+        List<byte> line = [];
+        while (terminal.Input.ReadByte() is >= 0 and not '\n' and int next) line.Add((byte)next);
+        return Encoding.UTF8.GetString([.. line]);
+    }
+}

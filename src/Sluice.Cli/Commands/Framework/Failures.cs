@@ -1,0 +1,63 @@
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.Framework;
+
+/// <summary>Turns errors into what a person at a shell needs: what has happened, why, what to do, and an exit code.</summary>
+internal static class Failures
+{
+    /// <summary>The client's advice for programmers, and what stands in its place.</summary>
+    private static readonly (string Theirs, string Ours)[] Rewordings =
+    [
+        (" DescribeClusterAsync lists those that it has.", "\n'sluice cluster brokers' lists those that it has."),
+        (" CreatePartitionsAsync adds some.", "\n'sluice topic alter' adds some."),
+        (" Stop the consumers", "\nStop the consumers"),
+    ];
+
+    /// <summary>Returns the failure, or null if the exception is not one that a user can cause.</summary>
+    public static CommandFailedException? Explain(Exception e) => e switch
+    {
+        CommandFailedException failure => failure,
+        KafkaTimeoutException timeout => Explain(timeout),
+        KafkaException failure => Explain(failure.Error),
+        ConfigException wrong => CommandFailedException.Usage(string.Join('\n', wrong.Problems.Select(Explain))),
+        _ => null,
+    };
+
+    public static CommandFailedException Explain(Error error)
+    {
+        string reason = Rewordings.Aggregate(
+            error.Reason, static (text, words) => text.Replace(words.Theirs, words.Ours, StringComparison.Ordinal));
+        return new(reason + Advise(error.Code)) { Code = ToExitCode(error.Code) };
+    }
+
+    private static string Explain(ConfigProblem problem) => $"{problem.Message} {problem.Suggestion}".TrimEnd();
+
+    /// <summary>The client's own text would begin with the name of a method.</summary>
+    private static CommandFailedException Explain(KafkaTimeoutException timeout) => new(
+        $"The cluster has not done it within {HumanText.FormatDuration(timeout.Limit)}.\n"
+        + $"{(timeout.LastError is { } last ? Explain(last).Message : "No broker has responded.")}\n"
+        + $"Look at 'sluice cluster health', or wait longer with -X {timeout.Setting}=MILLISECONDS.")
+    {
+        Code = timeout.LastError is { } cause && ToExitCode(cause.Code) == ExitCode.NotFound ? ExitCode.NotFound : ExitCode.Unreachable,
+    };
+
+    private static string Advise(ErrorCode code) => code switch
+    {
+        ErrorCode.UnknownTopicOrPartition => "\n'sluice topic list' shows the topics, and 'sluice topic create NAME' makes one.",
+        ErrorCode.GroupIdNotFound => "\n'sluice group list' shows the groups.",
+        ErrorCode.TopicAlreadyExists => "\nChoose another name, or add --if-not-exists.",
+        ErrorCode.InvalidReplicationFactor => "\nEach replica needs a broker of its own. 'sluice cluster brokers' lists them.",
+        ErrorCode.InvalidConfig => "\n'sluice config docs' explains the settings.",
+        _ => "",
+    };
+
+    private static int ToExitCode(ErrorCode code) => code switch
+    {
+        ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.GroupIdNotFound or ErrorCode.ResourceNotFound
+            or ErrorCode.BrokerNotAvailable or ErrorCode.BrokerIdNotRegistered => ExitCode.NotFound,
+        ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed
+            or ErrorCode.TransactionalIdAuthorizationFailed or ErrorCode.SaslAuthenticationFailed => ExitCode.NotAuthorized,
+        ErrorCode.NetworkException or ErrorCode.RequestTimedOut or ErrorCode.LeaderNotAvailable => ExitCode.Unreachable,
+        _ => ExitCode.Failed,
+    };
+}

@@ -1,0 +1,41 @@
+using System.CommandLine;
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.Framework;
+
+/// <summary>
+/// A command of the friendly face. Its constructor adds its own arguments and options, and its examples. Arguments and values that the help
+/// calls TOPIC, GROUP, CONTEXT or SETTING are completed in a shell.
+/// </summary>
+internal abstract class FriendlyCommand : DocumentedCommand
+{
+    protected FriendlyCommand(string name, string description, SharedFlags flags)
+        : base(name, description)
+    {
+        foreach (Option option in Shared.Select(flags)) Add(option);
+        SharedCount = Options.Count;
+    }
+
+    public SharedOptions Shared { get; } = new();
+
+    /// <summary>How many of the first options are shared ones, which the help lists apart.</summary>
+    public int SharedCount { get; }
+
+    /// <summary>Runs the command, and turns its failure into a message and an exit code.</summary>
+    public int Run(ParseResult parsed, Terminal terminal)
+    {
+        var run = new CommandRun(parsed, Shared, terminal);
+        try
+        {
+            return RunAsync(run).GetAwaiter().GetResult();
+        }
+        catch (Exception e) when (Failures.Explain(e) is { } failure)
+        {
+            return run.Report(failure);
+        }
+    }
+
+    /// <summary>Does the work. To fail, it throws a <see cref="CommandFailedException"/>, or lets an error of the client pass.</summary>
+    /// <returns>The exit code of the process.</returns>
+    protected abstract Task<int> RunAsync(CommandRun run);
+}

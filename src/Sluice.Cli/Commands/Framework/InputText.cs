@@ -1,0 +1,82 @@
+using System.Globalization;
+
+namespace Sluice.Cli.Commands.Framework;
+
+/// <summary>Parses and checks flags. Each method takes the name of the flag for its message, and throws a usage error.</summary>
+internal static class InputText
+{
+    private static readonly (string Name, double Factor)[] MillisecondUnits =
+        [("ms", 1), ("s", 1000), ("m", 60_000), ("min", 60_000), ("h", 3_600_000), ("d", 86_400_000), ("w", 604_800_000)];
+
+    private static readonly (string Name, double Factor)[] ByteUnits =
+    [
+        ("", 1), ("B", 1), ("kB", 1e3), ("MB", 1e6), ("GB", 1e9), ("TB", 1e12), ("KiB", 1L << 10), ("MiB", 1L << 20), ("GiB", 1L << 30),
+        ("TiB", 1L << 40), ("K", 1L << 10), ("M", 1L << 20), ("G", 1L << 30), ("T", 1L << 40),
+    ];
+
+    /// <summary>Parses a text such as "500ms", "90s", "1.5h" or "7d".</summary>
+    public static TimeSpan ParseDuration(string flag, string text) =>
+        ParseWithUnit(text, MillisecondUnits) is { } ms && ms < TimeSpan.MaxValue.TotalMilliseconds
+            ? TimeSpan.FromMilliseconds(ms)
+            : throw CommandFailedException.Usage($"{flag} {text}: write a number with ms, s, m, h, d or w, such as 30s or 7d.");
+
+    /// <summary>Parses a number of bytes such as "100", "1KiB" or "50MB".</summary>
+    public static long ParseSize(string flag, string text) => ParseWithUnit(text, ByteUnits) is { } bytes && bytes < long.MaxValue
+        ? (long)Math.Round(bytes)
+        : throw CommandFailedException.Usage($"{flag} {text}: write a number of bytes, such as 100, 1KiB or 50MB.");
+
+    /// <summary>Parses "now", a time before now such as "-1h", a date with or without a time, or milliseconds since 1970.</summary>
+    /// <remarks>A time without an offset is local.</remarks>
+    public static DateTimeOffset ParseTime(string flag, string text, DateTimeOffset now)
+    {
+        if (text == "now") return now;
+        if (text is ['-', .. string ago] && ParseWithUnit(ago, MillisecondUnits) is { } agoMs)
+            return now.AddMilliseconds(-Math.Min(agoMs, now.ToUnixTimeMilliseconds()));
+
+        // Shorter numbers are more likely years or seconds, which would silently mean 1970.
+        if (text.Length is 12 or 13 && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long ms))
+            return DateTimeOffset.FromUnixTimeMilliseconds(ms);
+        string[] forms = ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
+        return DateTimeOffset.TryParseExact(text, forms, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out DateTimeOffset time)
+            ? time < DateTimeOffset.UnixEpoch ? DateTimeOffset.UnixEpoch : time
+            : throw CommandFailedException.Usage($"{flag}: \"{text}\" is no time. Write one such as @2026-01-01T10:00 or @-1h.");
+    }
+
+    /// <summary>Parses the values of a repeated flag, each with numbers and commas, such as "0,1". The result is sorted.</summary>
+    public static int[] ParseNumbers(string flag, IEnumerable<string>? texts) =>
+    [
+        .. (texts ?? []).SelectMany(static text => text.Split(',')).Select(text =>
+            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
+                ? number
+                : throw CommandFailedException.Usage($"{flag} {text}: write a number, or several with commas, such as 0,1."))
+            .Distinct().Order(),
+    ];
+
+    /// <summary>Parses texts of the form NAME=VALUE. If a name is repeated, its last value counts.</summary>
+    public static Dictionary<string, string> ParsePairs(string flag, IEnumerable<string>? texts)
+    {
+        var pairs = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (string text in texts ?? [])
+        {
+            if (text.Split('=', 2) is not [{ Length: > 0 } name, string value])
+                throw CommandFailedException.Usage($"{flag} {text}: write NAME=VALUE.");
+            pairs[name] = value;
+        }
+        return pairs;
+    }
+
+    /// <summary>Throws if more than one of the flags is given.</summary>
+    public static void AllowOne(params (string Flag, bool IsGiven)[] flags)
+    {
+        if (Array.FindAll(flags, static flag => flag.IsGiven) is [var first, var second, ..])
+            throw CommandFailedException.Usage($"Use either {first.Flag} or {second.Flag}, not both.");
+    }
+
+    private static double? ParseWithUnit(string text, (string Name, double Factor)[] units)
+    {
+        int end = text.AsSpan().LastIndexOfAnyInRange('0', '9') + 1;
+        double factor = Array.Find(units, unit => unit.Name.Equals(text[end..].Trim(), StringComparison.OrdinalIgnoreCase)).Factor;
+        bool isNumber = double.TryParse(text.AsSpan(0, end), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double n);
+        return isNumber && factor > 0 ? n * factor : null;
+    }
+}

@@ -1,0 +1,54 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Sluice.Server.Settings;
+
+namespace Sluice.Cli.Commands.Framework;
+
+/// <summary>Says what is wrong with a command line. It names only the first mistake, because the others usually follow from it.</summary>
+internal static class UsageErrors
+{
+    /// <summary>Returns the message, or null if nothing is wrong.</summary>
+    public static string? Find(ParseResult parsed)
+    {
+        Command command = parsed.CommandResult.Command;
+        string? mistake = (FindUnknownFlag(parsed) ?? (parsed.UnmatchedTokens is [string first, ..] ? first : null)) is { } word
+            ? $"'{word}' is unknown here.{Suggest(word, command)}"
+            : parsed.Errors is [ParseError error, ..] ? Explain(error) : null;
+        return mistake is null
+            ? null
+            : $"error: {mistake}\n  Usage: {HelpText.FormatUsage(command)}\n  For examples, run: {HelpText.FormatPath(command)} --help";
+    }
+
+    /// <summary>The parser takes an unknown flag for an argument, so that a typing error would become the name of a topic.</summary>
+    private static string? FindUnknownFlag(ParseResult parsed)
+    {
+        IEnumerable<Token> arguments = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(static one => one.Tokens);
+        return parsed.Tokens.TakeWhile(static token => token.Type != TokenType.DoubleDash)
+            .FirstOrDefault(token => token.Value is ['-', _, ..] && arguments.Contains(token, ReferenceEqualityComparer.Instance))?.Value;
+    }
+
+    private static string Suggest(string word, Command command)
+    {
+        if (command.Options.Any(one => one.Name == word || one.Aliases.Contains(word))) return " Options stand behind the command.";
+        if (word is ['-', _]) return ""; // Every short flag is similar to every other.
+        IEnumerable<string> names = command.Options.Select(static o => o.Name).Concat(command.Subcommands.Select(static c => c.Name));
+        return NearestName.Find(word.Split('=')[0], names) is { } meant ? $" Did you mean {meant}?" : "";
+    }
+
+    /// <summary>The parser's own texts name types of .NET.</summary>
+    private static string Explain(ParseError error) => (error.SymbolResult as ArgumentResult)?.Parent is OptionResult owner
+        ? Explain(owner, error)
+        : error.SymbolResult switch
+        {
+            OptionResult option => Explain(option, error),
+            ArgumentResult { Tokens: [] } missing => $"{missing.Argument.Name} is missing. {missing.Argument.Description}",
+            _ => error.Message.ReplaceLineEndings(" ").Replace("\t", "", StringComparison.Ordinal),
+        };
+
+    private static string Explain(OptionResult result, ParseError error) => result.Tokens switch
+    {
+        [] => $"{result.Option.Name} {(result.Implicit ? "is missing" : "needs a value")}.\n  {result.Option.Description}",
+        [Token only] => $"{result.Option.Name} cannot be '{only.Value}'.\n  {result.Option.Description}",
+        _ => error.Message,
+    };
+}

@@ -1,0 +1,73 @@
+using System.Globalization;
+using Sluice.Cli.Commands.Framework;
+
+namespace Sluice.Cli.Commands.Lookups;
+
+/// <summary>A place in each partition, as a user writes it. It means the same in all commands.</summary>
+internal abstract record Position
+{
+    /// <summary>For the help of a flag.</summary>
+    public const string Forms =
+        "start, end, an offset, +N (after the start), -N (before the end), @2026-01-01T10:00 (local time) or @-1h (an hour ago)";
+
+    private Position()
+    {
+    }
+
+    public static Position Start { get; } = new AfterStart(0);
+
+    public static Position End { get; } = new BeforeEnd(0);
+
+    /// <summary>Parses one of the <see cref="Forms"/>, or Kafka's words for the start and the end. Throws a usage error.</summary>
+    public static Position Parse(string flag, string text, DateTimeOffset now) => text switch
+    {
+        "start" or "earliest" or "beginning" => Start,
+        "end" or "latest" => End,
+        ['@', .. string time] => new AtTime(InputText.ParseTime(flag, time, now)),
+        ['+', .. string number] when ParseNumber(number) is { } count => new AfterStart(count),
+        ['-', .. string number] when ParseNumber(number) is { } count => new BeforeEnd(count),
+        _ when ParseNumber(text) is { } offset => new AtOffset(offset),
+        _ => throw CommandFailedException.Usage($"{flag} {text}: this is no position.\nWrite {Forms}."),
+    };
+
+    /// <summary>
+    /// Asks the cluster for the offsets, which are never outside the partition. Without a record since a time, the offset is the end.
+    /// </summary>
+    /// <returns>The partitions in their order, each with its bounds and the offset.</returns>
+    public async Task<IReadOnlyList<FoundPosition>> FindAsync(
+        IPartitionAdmin admin, IReadOnlyCollection<TopicPartition> partitions, IsolationLevel isolation = IsolationLevel.ReadUncommitted,
+        CancellationToken stop = default)
+    {
+        Dictionary<TopicPartition, long> starts = await ListAsync(OffsetSpec.Earliest);
+        Dictionary<TopicPartition, long> ends = await ListAsync(OffsetSpec.Latest);
+        Dictionary<TopicPartition, long> timed = this is AtTime at ? await ListAsync(OffsetSpec.At(at.Time)) : ends;
+        return [.. partitions.Order().Select(one => Locate(one, starts[one], Math.Max(starts[one], ends[one]), timed[one]))];
+
+        async Task<Dictionary<TopicPartition, long>> ListAsync(OffsetSpec spec) =>
+            (await admin.ListOffsetsAsync(partitions, spec, isolation, stop))
+            .ToDictionary(static one => one.Item, static one => one.EnsureSuccess().Offset.Value);
+    }
+
+    private static long? ParseNumber(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+
+    private FoundPosition Locate(TopicPartition partition, long start, long end, long timed)
+    {
+        long wanted = this switch
+        {
+            AfterStart after => start + Math.Min(after.Count, end - start),
+            BeforeEnd before => end - before.Count,
+            AtOffset at => at.Offset,
+            _ => timed < 0 ? end : timed,
+        };
+        return new FoundPosition(partition, start, end, Math.Clamp(wanted, start, end));
+    }
+
+    public sealed record AfterStart(long Count) : Position;
+
+    public sealed record BeforeEnd(long Count) : Position;
+
+    public sealed record AtOffset(long Offset) : Position;
+
+    public sealed record AtTime(DateTimeOffset Time) : Position;
+}

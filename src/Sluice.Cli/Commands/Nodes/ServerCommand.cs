@@ -1,0 +1,65 @@
+using System.CommandLine;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Hosting;
+using Sluice.Server.Settings;
+using Sluice.Storage.Logs;
+
+namespace Sluice.Cli.Commands.Nodes;
+
+/// <summary><c>sluice server FILE</c>: starts a node with the settings of Kafka's <c>server.properties</c>.</summary>
+internal static class ServerCommand
+{
+    private const string Name = "server";
+
+    public static Command Create(Output output)
+    {
+        var file = new Argument<string>("FILE") { Description = "Kafka's server.properties." };
+        var overrides = new Option<string[]>("--override")
+        {
+            HelpName = "NAME=VALUE", Description = "A setting that wins over KAFKA_… variables and the file. May be repeated.",
+        };
+        Option<string?> logLevel = LogLevelOption.Create();
+        var command = new DocumentedCommand(
+            Name, "Starts a node with a server.properties. Its directories must be formatted (kafka-storage format).")
+        {
+            Arguments = { file },
+            Options = { overrides, logLevel },
+            Examples =
+            [
+                new("Start a node", "sluice server server.properties"),
+                new("Start it with another setting", "sluice server server.properties --override num.partitions=6"),
+            ],
+        };
+        command.SetAction(parsed => Run(parsed.GetValue(file)!, parsed.GetValue(overrides) ?? [], parsed.GetValue(logLevel), output));
+        return command;
+    }
+
+    /// <summary>True for <c>server FILE</c> and nothing else, which can start without the command-line parser, and so sooner.</summary>
+    public static bool IsPlain(string[] args) => args is [Name, [not ('-' or '@' or '[' or '/'), ..]]
+        or [Name, ['/', not '?', _, ..]];
+
+    /// <summary>Runs the node until it has stopped.</summary>
+    /// <returns>The exit code of the process.</returns>
+    public static int Run(string file, string[] overrides, string? logLevel, Output output)
+    {
+        StartProfile.Begin();
+        StopSignals signals = StopSignals.Listen();
+        var run = new BrokerRun(signals, LogLevels.Choose(logLevel, Environment.GetEnvironmentVariable), output);
+        return Run(run, file, overrides, output);
+    }
+
+    /// <summary>Loads the settings of a file and runs the node until it has stopped.</summary>
+    /// <returns>The exit code of the process.</returns>
+    public static int Run(BrokerRun run, string file, IEnumerable<string> overrides, Output output)
+    {
+        BrokerSettings settings = SettingsLoader.LoadFile(file, overrides, output);
+        try
+        {
+            return run.Run(settings);
+        }
+        catch (LogDirectoryException e) when (e.Problem == LogDirectoryProblem.NotFormatted)
+        {
+            throw new CommandFailedException(FormatAdvice.For(e.Directory, file, settings));
+        }
+    }
+}

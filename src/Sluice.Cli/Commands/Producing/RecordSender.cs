@@ -1,0 +1,111 @@
+using System.Diagnostics;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Measuring;
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.Producing;
+
+/// <summary>
+/// Sends lines until they end, one fails, or Ctrl-C is pressed. In each case it waits for the outcome of all records that it has accepted,
+/// and says what became of them.
+/// </summary>
+internal sealed class RecordSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?> producer, RecordMaker maker, CommandRun run)
+{
+    /// <summary>After a pause in the input, records may catch up for this long.</summary>
+    private static readonly TimeSpan MaxBacklog = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>If the last confirmations take longer than this, the user is told why the command has not ended.</summary>
+    private static readonly TimeSpan LongFlush = TimeSpan.FromSeconds(2);
+
+    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private long _lines;
+    private long _lineBytes;
+    private long _accepted;
+    private long _delivered;
+    private long _doubtful;
+    private DeliveryResult _last;
+    private CommandFailedException? _failure;
+
+    /// <summary>The rate for the <see cref="Pacer"/>.</summary>
+    public required double RecordsPerSecond { get; init; }
+
+    /// <returns>The exit code.</returns>
+    public async Task<int> SendAsync(LineSource source)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(run.Terminal.ListenForStop());
+        try
+        {
+            await EnqueueAsync(source, end);
+        }
+        catch (OperationCanceledException) when (end.IsCancellationRequested)
+        {
+            // The summary says how far it has come.
+        }
+        catch (Exception e) when (e is FormatException or KafkaException or IOException or CommandFailedException)
+        {
+            int code = Failures.Explain(e)?.Code ?? ExitCode.Failed;
+            Fail(new($"Line {_lines + 1} was not sent, nor any after it. {e.Message}") { Code = code });
+        }
+        Task flushed = producer.FlushAsync();
+        await flushed.WaitAsync(LongFlush).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!flushed.IsCompleted) run.Say($"Waiting until the cluster has confirmed {Count(_accepted - Volatile.Read(ref _delivered))}.");
+        await flushed;
+        return Summarize();
+    }
+
+    private static string Count(long records) => HumanText.FormatCount(records, "record");
+
+    private async Task EnqueueAsync(LineSource source, CancellationTokenSource end)
+    {
+        CancellationToken stop = end.Token;
+        var pacer = new Pacer(RecordsPerSecond) { MaxBacklog = MaxBacklog };
+        pacer.Take(TimeSpan.Zero); // The first line doesn't wait.
+        DeliveryHandler onDelivery = OnDelivery;
+        using var bar = new ProgressBar(run.Terminal, source.Bytes is null ? HumanText.FormatCount : HumanText.FormatSize);
+        await foreach (ReadOnlyMemory<byte> line in source.Lines.WithCancellation(stop))
+        {
+            stop.ThrowIfCancellationRequested();
+            if (maker.Make(line) is { } record)
+            {
+                await producer.EnqueueAsync(record, onDelivery, end, stop);
+                _accepted++;
+            }
+            _lines++;
+            _lineBytes += line.Length + 1;
+            if (!source.IsTyped) bar.Show(source.Bytes is null ? _lines : _lineBytes, source.Bytes ?? source.Count);
+
+            // The wait comes before the next line is made, so that the time in a template is not old.
+            if (_lines != source.Count && pacer.Take(_clock.Elapsed) is { Ticks: > 0 } wait) await Task.Delay(wait, stop);
+        }
+    }
+
+    private void OnDelivery(in DeliveryReport report, object? end)
+    {
+        if (report.Succeeded)
+        {
+            _delivered++;
+            _last = report.Result;
+            return;
+        }
+        if (report.Status == PersistenceStatus.PossiblyPersisted) _doubtful++;
+        if (_failure is null) Fail(Failures.Explain(report.Error));
+        _ = ((CancellationTokenSource)end!).CancelAsync();
+    }
+
+    private void Fail(CommandFailedException failure) => Interlocked.CompareExchange(ref _failure, failure, null);
+
+    private int Summarize()
+    {
+        int code = _failure is null ? ExitCode.Ok : run.Report(_failure);
+        string details = _delivered == 1 && !_last.Offset.IsSpecial
+            ? $"at offset {_last.Offset.Value} of partition {_last.Partition}"
+            : $"in {HumanText.FormatDuration(_clock.Elapsed)}";
+        run.Say($"{(run.Terminal.Signal == 0 ? "" : "Stopped. ")}Delivered {Count(_delivered)} to \"{maker.Topic}\" {details}.");
+        if (_delivered < _accepted)
+        {
+            string doubt = _doubtful == 0 ? "" : $" The topic may have {HumanText.FormatCount(_doubtful)} of them all the same.";
+            run.Say($"{Count(_accepted - _delivered)} of the first {HumanText.FormatCount(_lines, "line")} failed.{doubt}");
+        }
+        return code != ExitCode.Ok && _delivered > 0 ? ExitCode.PartlyDone : code;
+    }
+}

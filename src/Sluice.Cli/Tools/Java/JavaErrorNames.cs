@@ -1,0 +1,51 @@
+namespace Sluice.Cli.Tools.Java;
+
+/// <summary>Names errors as the exceptions of Java's client. Kafka's tools print these names, and scripts search for them.</summary>
+internal static class JavaErrorNames
+{
+    /// <summary>Returns the full name of the class, a colon and the message.</summary>
+    public static string Format(Error error) => Format(error.Code, MessageOf(error));
+
+    /// <summary>Returns the full name of the class, a colon and the message, or else the default message of the code.</summary>
+    public static string Format(ErrorCode code, string? message = null) => $"{ClassOf(code)}: {message ?? code.Message()}";
+
+    /// <summary>Returns what the broker has said, or else the default message of the code.</summary>
+    public static string MessageOf(Error error) => error.BrokerMessage ?? error.Code.Message();
+
+    /// <summary>Returns the full name of the class.</summary>
+    public static string ClassOf(ErrorCode code) =>
+        $"org.apache.kafka.common.{(code == ErrorCode.InvalidRecord ? "" : "errors.")}{NameOf(code)}";
+
+    private static string NameOf(ErrorCode code) => code switch
+    {
+        ErrorCode.CorruptMessage => "CorruptRecordException",
+        ErrorCode.RequestTimedOut => "TimeoutException",
+        ErrorCode.MessageTooLarge => "RecordTooLargeException",
+        ErrorCode.StaleControllerEpoch => "ControllerMovedException",
+        ErrorCode.OffsetMetadataTooLarge => "OffsetMetadataTooLarge",
+        ErrorCode.NetworkException => "NetworkException",
+        ErrorCode.InvalidTopicException => "InvalidTopicException",
+        ErrorCode.RecordListTooLarge => "RecordBatchTooLargeException",
+        ErrorCode.TopicAuthorizationFailed => "TopicAuthorizationException",
+        ErrorCode.GroupAuthorizationFailed => "GroupAuthorizationException",
+        ErrorCode.ClusterAuthorizationFailed => "ClusterAuthorizationException",
+        ErrorCode.TopicAlreadyExists => "TopicExistsException",
+        ErrorCode.InvalidConfig => "InvalidConfigurationException",
+        ErrorCode.OutOfOrderSequenceNumber => "OutOfOrderSequenceException",
+        ErrorCode.DuplicateSequenceNumber => "DuplicateSequenceException",
+        ErrorCode.InvalidProducerIdMapping => "InvalidPidMappingException",
+        ErrorCode.InvalidTransactionTimeout => "InvalidTxnTimeoutException",
+        ErrorCode.TransactionalIdAuthorizationFailed => "TransactionalIdAuthorizationException",
+        ErrorCode.KafkaStorageError => "KafkaStorageException",
+        ErrorCode.SaslAuthenticationFailed => "SaslAuthenticationException",
+        ErrorCode.DelegationTokenAuthDisabled => "DelegationTokenDisabledException",
+        ErrorCode.DelegationTokenRequestNotAllowed => "UnsupportedByAuthenticationException",
+        ErrorCode.DelegationTokenAuthorizationFailed => "DelegationTokenAuthorizationException",
+        ErrorCode.NonEmptyGroup => "GroupNotEmptyException",
+        ErrorCode.PrincipalDeserializationFailure => "PrincipalDeserializationException",
+        ErrorCode.FetchSessionTopicIdError => "FetchSessionTopicIdException",
+        ErrorCode.InvalidRegularExpression => "InvalidRegularExpression",
+        _ when code == ErrorCode.UnknownServerError || !Enum.IsDefined(code) => "UnknownServerException",
+        _ => $"{code}Exception",
+    };
+}

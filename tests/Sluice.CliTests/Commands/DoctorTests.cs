@@ -1,0 +1,91 @@
+using System.Net;
+using System.Net.Sockets;
+using Sluice.Cli.Commands.Doctor;
+using Sluice.CliTests.Replay;
+using Xunit;
+
+namespace Sluice.CliTests.Commands;
+
+public sealed class DoctorTests
+{
+    private static readonly DateTimeOffset Noon = new(2026, 1, 1, 12, 0, 0, TimeSpan.Zero);
+
+    [Theory]
+    [InlineData("HTTP/1.1 400 Bad Request\r\n\r\n", "Http")]
+    [InlineData("\u0015\u0003\u0003\0\u0002\u0002P", "Tls")]
+    [InlineData("SSH-2.0-OpenSSH\r\n", "OtherProtocol")]
+    [InlineData("\0\0\0\u0005\r\n\r\n!", "OtherProtocol")]
+    [InlineData("\0\0\0\u0010\r\n\r\n\0\0\0\0\0\u0001\0\u0003\0\0\0\u000c", "Broker")]
+    [InlineData("\0\0\0\u0010\r\n\r\n\0\0\0\0\0\u0001\0\u0001\0\0\0\u000c", "Controller")]
+    public async Task A_port_is_known_by_its_answer(string answer, string kind)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        Task<ProbedPort> probe = PortProbe.ProbeAsync("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port, ReplayOptions.Patience);
+        using Socket socket = await listener.AcceptSocketAsync(TestContext.Current.CancellationToken);
+        socket.Send([.. answer.Select(static letter => (byte)letter)]);
+        Assert.Equal(kind, (await probe).Kind.ToString());
+    }
+
+    [Fact]
+    public void The_doctor_ends_although_nothing_answers()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        ProgramResult result = RunningCommand.Run($"doctor -b {listener.LocalEndpoint} --timeout 50ms");
+        Assert.Equal(5, result.ExitCode);
+        Assert.Contains("✘", result.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_listener_that_cannot_be_reached_is_a_problem_and_a_local_one_of_a_remote_broker_is_a_warning()
+    {
+        var broker = new BrokerDescription(1, "localhost", 9092, null, IsFenced: false);
+        var local = new ProbedPort("localhost", 9092, PortKind.Broker) { Resolved = [IPAddress.Loopback] };
+        ProbedPort remote = local with { Host = "kafka1", Resolved = [IPAddress.Parse("192.0.2.1")] };
+        Assert.Equal(Verdict.Ok, PortFindings.JudgeListener(broker, local, local).Verdict);
+        Assert.Equal(Verdict.Warning, PortFindings.JudgeListener(broker, local, remote).Verdict);
+        Finding refused = PortFindings.JudgeListener(broker, local with { Kind = PortKind.Refused }, remote);
+        Assert.Equal(Verdict.Problem, refused.Verdict);
+        Assert.Contains("advertised.listeners", refused.Remedy, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(-60, "is 1 min behind")]
+    [InlineData(8, "agrees")]
+    [InlineData(40, "is 30 s ahead of")]
+    public void The_time_of_the_request_does_not_count_as_skew(int secondsAfterNoon, string expected)
+    {
+        MetadataQuorum quorum = CreateQuorum(Noon.AddSeconds(secondsAfterNoon));
+        Assert.Contains(expected, ClusterFindings.JudgeClock(quorum, Noon, Noon.AddSeconds(10))!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Voters_that_have_not_caught_up_lately_are_named()
+    {
+        Finding finding = ClusterFindings.JudgeQuorum(CreateQuorum(Noon, Noon.AddSeconds(-1), Noon.AddMinutes(-1), null));
+        Assert.Equal("Controller 1 leads 4 voters. These do not keep up: 3, 4.", finding.Message);
+    }
+
+    [Fact]
+    public void A_partition_without_a_leader_is_a_problem_and_one_with_a_missing_replica_is_a_warning()
+    {
+        var topic = new TopicDescription("a", default, false, [new(0, 1, [1], [1]), new(1, null, [2], []), new(2, 1, [1, 2], [1])]);
+        Assert.Equal(
+            [(Verdict.Problem, "Without a leader: a-1."), (Verdict.Warning, "With replicas that are not in sync: a-2.")],
+            ClusterFindings.JudgePartitions([topic]).Select(static one => (one.Verdict, one.Message)));
+    }
+
+    [Theory]
+    [InlineData(50, "Problem")]
+    [InlineData(5_000, "Warning")]
+    [InlineData(50_000, "Ok")]
+    public void A_disk_is_judged_by_its_free_space(long freeMiB, string verdict)
+    {
+        var directory = new LogDirectoryDescription("/data", []) { UsableBytes = freeMiB << 20, TotalBytes = 100L << 30 };
+        Assert.Equal(verdict, ClusterFindings.JudgeDirectory(1, directory).Verdict.ToString());
+    }
+
+    private static MetadataQuorum CreateQuorum(params DateTimeOffset?[] caughtUp) =>
+        new(1, 1, 0, [.. caughtUp.Select(static (time, i) => new QuorumNode(i + 1, default, 0) { LastCaughtUp = time })], []);
+}

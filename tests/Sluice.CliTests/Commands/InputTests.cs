@@ -1,0 +1,66 @@
+using Sluice.Cli;
+using Sluice.Cli.Commands.Configs;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
+using Xunit;
+
+namespace Sluice.CliTests.Commands;
+
+public sealed class InputTests
+{
+    private static readonly DateTimeOffset Now = new(2026, 1, 1, 12, 0, 0, TimeSpan.Zero);
+
+    [Fact]
+    public void Positions_count_from_the_start_or_from_the_end()
+    {
+        Assert.Equal(Position.Start, Parse("start"));
+        Assert.Equal(Position.End, Parse("end"));
+        Assert.Equal(new Position.AtOffset(5), Parse("5"));
+        Assert.Equal(new Position.AfterStart(5), Parse("+5"));
+        Assert.Equal(new Position.BeforeEnd(5), Parse("-5"));
+    }
+
+    [Theory]
+    [InlineData("@now", 0)]
+    [InlineData("@-1.5h", 90)]
+    [InlineData("@-2m", 2)]
+    [InlineData("@2026-01-01T10:00Z", 120)]
+    [InlineData("@2026-01-01T12:30:00.000+01:00", 30)]
+    [InlineData("@1767268740000", 1)]
+    public void Times_are_absolute_or_before_now(string text, int minutesAgo) =>
+        Assert.Equal(new Position.AtTime(Now.AddMinutes(-minutesAgo)), Parse(text));
+
+    [Fact]
+    public void A_time_without_an_offset_is_local() =>
+        Assert.Equal(new Position.AtTime(new DateTime(2026, 1, 1, 10, 0, 0, DateTimeKind.Local)), Parse("@2026-01-01T10:00"));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("-1h")]
+    [InlineData("@2026")]
+    [InlineData("@-5")]
+    [InlineData("@2026-13-01")]
+    [InlineData("99999999999999999999")]
+    public void Other_positions_are_wrong_usage(string text) =>
+        Assert.Equal(ExitCode.Usage, Assert.Throws<CommandFailedException>(() => Parse(text)).Code);
+
+    [Theory]
+    [InlineData("100", 100)]
+    [InlineData("1.5KiB", 1536)]
+    [InlineData("50mb", 50_000_000)]
+    public void Sizes_may_have_units(string text, long bytes) => Assert.Equal(bytes, InputText.ParseSize("--size", text));
+
+    [Theory]
+    [InlineData("retention.ms", "1000", "999", true)]
+    [InlineData("retention.ms", "1000", "1001", false)]
+    [InlineData("retention.ms", "1000", "-1", false)]
+    [InlineData("retention.bytes", "-1", "5", true)]
+    [InlineData("log.retention.ms", "1000", null, true)]
+    [InlineData("cleanup.policy", "delete", "compact", true)]
+    [InlineData("cleanup.policy", "compact,delete", "compact", false)]
+    [InlineData("segment.ms", "1000", "1", false)]
+    public void Only_tighter_retention_may_delete_records(string name, string before, string? after, bool expected) =>
+        Assert.Equal(expected, RetentionRisk.MayDeleteRecords(name, before, after));
+
+    private static Position Parse(string text) => Position.Parse("--to", text, Now);
+}

@@ -1,0 +1,15 @@
+using Sluice.Cli.Tools;
+using Xunit;
+
+namespace Sluice.CliTests.Tools;
+
+public sealed class MissingToolsTests
+{
+    [Theory]
+    [InlineData("kafka-server-stop", "stop Sluice with Ctrl-C, or with: kill PID")]
+    [InlineData("kafka-acls", "this version of Sluice has no ACLs.")]
+    [InlineData("kafka-transactions", "this version of Sluice has no transactions.")]
+    [InlineData("kafka-storge", "there is no such tool. Did you mean kafka-storage?")]
+    [InlineData("kafka-something-else", "Sluice does not have this tool.")]
+    public void A_missing_tool_is_explained(string tool, string text) => Assert.Equal(text, MissingTools.Explain(tool));
+}
