@@ -17,17 +17,14 @@ internal sealed class FailureLine(string subject, string firstCall)
             await action();
             return ExitCode.Ok;
         }
-        catch (Exception e) when (e is KafkaException or CommandFailedException or ToolUsageException)
+        catch (Exception e) when (e is KafkaException or CommandFailedException or ToolUsageException or JavaException)
         {
             output.Out.WriteLine($"Error while executing {subject} command : {MessageOf(e)}");
             return e is KafkaException { Error.BrokerMessage: null } ? output.Fail(e.Message) : ExitCode.Failed;
         }
     }
 
-    private string MessageOf(Exception failure) => failure switch
-    {
-        KafkaTimeoutException => $"Timed out waiting for a node assignment. Call: {firstCall}",
-        KafkaException refused => JavaErrorNames.MessageOf(refused.Error),
-        _ => failure.Message,
-    };
+    private string MessageOf(Exception failure) => failure is KafkaException { Error: var error }
+        ? JavaErrorNames.MessageOf(JavaErrorNames.OfCall(firstCall, error))
+        : failure.Message;
 }

@@ -2,12 +2,15 @@ using System.Net;
 using System.Net.Sockets;
 using Sluice.Cli.Clients;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools;
 
 /// <summary>The flags with which Kafka's tools find a cluster, and the client that they describe.</summary>
 internal static class ToolClient
 {
+    private const string NoKnownHost = "No resolvable bootstrap urls given in bootstrap.servers";
+
     public static ToolFlag BootstrapServer { get; } =
         new("bootstrap-server", "HOST:PORT", "A broker to connect to, or several with commas.");
 
@@ -27,21 +30,39 @@ internal static class ToolClient
     }
 
     /// <summary>Creates a client for administration. It connects when it is first used.</summary>
-    public static KafkaClient Create(ToolArguments arguments, Output output) => Create(ReadProperties(arguments), output);
+    public static KafkaClient Create(ToolArguments arguments, Output output) => Create<ClientConfig>(ReadProperties(arguments), output);
 
-    /// <summary>Creates a client for administration, unless the hosts of all its brokers are unknown.</summary>
-    public static KafkaClient Create(ClientProperties properties, Output output)
+    /// <summary>Creates a client. All tools get theirs from here, because a client would keep trying a host that doesn't exist.</summary>
+    /// <typeparam name="TConfig"><see cref="ClientConfig"/>, <see cref="ProducerConfig"/> or <see cref="ConsumerConfig"/>.</typeparam>
+    /// <exception cref="CommandFailedException">None of the addresses has a host that exists.</exception>
+    /// <exception cref="ConfigException">A setting is wrong.</exception>
+    public static KafkaClient Create<TConfig>(ClientProperties properties, Output output) where TConfig : ClientConfig, new() =>
+        FindAddresses(properties) is { } addresses && !addresses.Split(',', StringSplitOptions.TrimEntries).Any(HasKnownHost)
+            ? throw new CommandFailedException($"{NoKnownHost}\n'{addresses}' has no HOST:PORT whose host is known.")
+            : properties.CreateClient<TConfig>(output);
+
+    /// <summary>Creates the client of a tool that prints Java's exception if that fails. The reason goes to standard error.</summary>
+    /// <exception cref="JavaException">The addresses or a setting are wrong.</exception>
+    public static KafkaClient CreateOrThrowAsJava(ClientProperties properties, Output output)
     {
-        if (properties.Values.GetValueOrDefault("bootstrap.servers") is { } servers) RequireKnownHost(servers);
-        return properties.CreateClient<ClientConfig>(output);
+        try
+        {
+            return Create<ClientConfig>(properties, output);
+        }
+        catch (Exception e) when (e is ConfigException or CommandFailedException)
+        {
+            output.Fail(e.Message);
+            string? addresses = FindAddresses(properties);
+            string message = e is ConfigException wrong ? wrong.Problems[0].Message
+                : addresses!.Contains(':', StringComparison.Ordinal) ? NoKnownHost
+                : $"Invalid url in bootstrap.servers: {addresses}";
+            var cause = new JavaException("org.apache.kafka.common.config.ConfigException", message);
+            throw new JavaException("org.apache.kafka.common.KafkaException", "Failed to create new KafkaAdminClient", cause);
+        }
     }
 
-    /// <summary>Returns the addresses if one of them has a host that exists. Otherwise, a client would keep trying it.</summary>
-    /// <exception cref="CommandFailedException">None has.</exception>
-    public static string RequireKnownHost(string addresses) => addresses.Split(',', StringSplitOptions.TrimEntries).Any(HasKnownHost)
-        ? addresses
-        : throw new CommandFailedException(
-            $"No resolvable bootstrap urls given in bootstrap.servers\n'{addresses}' has no HOST:PORT whose host is known.");
+    private static string? FindAddresses(ClientProperties properties) =>
+        properties.Values.GetValueOrDefault("bootstrap.servers") ?? properties.Values.GetValueOrDefault("bootstrap.controllers");
 
     private static bool HasKnownHost(string address)
     {

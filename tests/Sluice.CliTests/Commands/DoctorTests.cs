@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Commands.Doctor;
 using Sluice.CliTests.Replay;
 using Xunit;
@@ -73,7 +74,7 @@ public sealed class DoctorTests
         var topic = new TopicDescription("a", default, false, [new(0, 1, [1], [1]), new(1, null, [2], []), new(2, 1, [1, 2], [1])]);
         Assert.Equal(
             [(Verdict.Problem, "Without a leader: a-1."), (Verdict.Warning, "With replicas that are not in sync: a-2.")],
-            ClusterFindings.JudgePartitions([topic]).Select(static one => (one.Verdict, one.Message)));
+            ClusterFindings.JudgePartitions(PartitionHealth.Judge([topic], [])).Select(static one => (one.Verdict, one.Message)));
     }
 
     [Theory]

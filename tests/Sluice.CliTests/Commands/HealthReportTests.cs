@@ -9,12 +9,12 @@ public sealed class HealthReportTests
 
     [Fact]
     public void A_cluster_whose_nodes_all_run_is_healthy() =>
-        Assert.True(Judge(isFenced: false, Quorum(silentSeconds: 1), new PartitionDescription(0, 1, [1, 2], [2, 1])).IsHealthy);
+        Assert.True(Judge(isFenced: false, Quorum(lagSeconds: 1), new PartitionDescription(0, 1, [1, 2], [2, 1])).IsHealthy);
 
     [Fact]
     public void Each_kind_of_problem_is_named_once()
     {
-        HealthReport report = Judge(isFenced: true, Quorum(silentSeconds: 60), new(0, 1, [1, 2], [1]), new(1, null, [2], []));
+        HealthReport report = Judge(isFenced: true, Quorum(lagSeconds: 60), new(0, 1, [1, 2], [1]), new(1, null, [2], []));
 
         Assert.Equal(
             ["controller-silent 2.", "broker-down 2.", "no-leader a-1.", "under-replicated a-0."],
@@ -25,12 +25,25 @@ public sealed class HealthReportTests
     public void A_cluster_without_a_controller_is_not_healthy() =>
         Assert.Equal("no-controller", Assert.Single(Judge(isFenced: false, null).Problems).Kind);
 
-    private static MetadataQuorum Quorum(int silentSeconds) => new(
-        1, 1, 9, [new(1, Uuid.Zero, 9) { LastFetch = Now }, new(2, Uuid.Zero, 9) { LastFetch = Now.AddSeconds(-silentSeconds) }], []);
+    [Fact]
+    public void A_replica_that_is_being_added_need_not_be_in_sync()
+    {
+        var topic = new TopicDescription("a", Uuid.Zero, false, [new(0, 1, [1, 2], [1]), new(1, 1, [1, 2, 3], [1, 2])]);
+        PartitionReassignment[] moves = [new(new("a", 0), [1, 2], [2], []), new(new("a", 1), [1, 2, 3], [2], [])];
+
+        Assert.Equal([new TopicPartition("a", 1)], PartitionHealth.Judge([topic], moves).UnderReplicated);
+    }
+
+    /// <summary>The follower keeps fetching, which is not enough.</summary>
+    private static MetadataQuorum Quorum(int lagSeconds)
+    {
+        var leader = new QuorumNode(1, Uuid.Zero, 9) { LastFetch = Now, LastCaughtUp = Now };
+        return new(1, 1, 9, [leader, leader with { Id = 2, LastCaughtUp = Now.AddSeconds(-lagSeconds) }], []);
+    }
 
     private static HealthReport Judge(bool isFenced, MetadataQuorum? quorum, params PartitionDescription[] partitions)
     {
         var cluster = new ClusterDescription("id", 1, [new(1, "one", 1, null, false), new(2, "two", 1, null, isFenced)]);
-        return HealthReport.Judge(cluster, [new("a", Uuid.Zero, false, partitions)], quorum);
+        return HealthReport.Judge(cluster, PartitionHealth.Judge([new("a", Uuid.Zero, false, partitions)], []), quorum);
     }
 }

@@ -39,10 +39,15 @@ public sealed class InputTests
     [InlineData("-1h")]
     [InlineData("@2026")]
     [InlineData("@-5")]
+    [InlineData("@-1M")]
     [InlineData("@2026-13-01")]
     [InlineData("99999999999999999999")]
     public void Other_positions_are_wrong_usage(string text) =>
         Assert.Equal(ExitCode.Usage, Assert.Throws<CommandFailedException>(() => Parse(text)).Code);
+
+    [Fact]
+    public void A_capital_M_is_not_taken_for_minutes() =>
+        Assert.Throws<CommandFailedException>(static () => InputText.ParseDuration("retention.ms", "6M"));
 
     [Theory]
     [InlineData("100", 100)]

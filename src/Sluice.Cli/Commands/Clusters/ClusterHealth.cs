@@ -59,10 +59,8 @@ internal sealed class ClusterHealth : FriendlyCommand
             // The report says that no controller answers.
         }
         ClusterDescription cluster = await admin.DescribeClusterAsync(stop);
-        var topics = await admin.DescribeTopicsAsync(await admin.ListTopicsAsync(includeInternal: true, stop), stop);
-        IEnumerable<TopicDescription> existing = topics.Where(static one => one.Error?.Code != ErrorCode.UnknownTopicOrPartition)
-            .Select(static one => one.EnsureSuccess());
-        return HealthReport.Judge(cluster, existing, quorum);
+        TimeSpan patience = quorum is null ? TimeSpan.Zero : OptionalReads.Limit;
+        return HealthReport.Judge(cluster, await PartitionHealth.ReadAsync(admin, patience, stop), quorum);
     }
 
     /// <summary>Each check has a client of its own, because the cluster may have gone or come since the last one.</summary>

@@ -9,9 +9,6 @@ internal sealed record HealthReport(IReadOnlyList<(string Kind, string Text)> Pr
 {
     private const int MostNamed = 5;
 
-    /// <summary>Followers fetch twice a second, even if nothing changes.</summary>
-    private static readonly TimeSpan LongSilence = TimeSpan.FromSeconds(10);
-
     public bool IsHealthy => Problems.Count == 0;
 
     private int? BrokersUp { get; init; }
@@ -23,27 +20,22 @@ internal sealed record HealthReport(IReadOnlyList<(string Kind, string Text)> Pr
     public static HealthReport OfUnreachable(string reason) => new([("unreachable", reason.ReplaceLineEndings(" "))]);
 
     /// <param name="cluster">The brokers.</param>
-    /// <param name="topics">All topics.</param>
+    /// <param name="partitions">The partitions of all topics.</param>
     /// <param name="quorum">The controllers, or null if none has answered.</param>
-    public static HealthReport Judge(ClusterDescription cluster, IEnumerable<TopicDescription> topics, MetadataQuorum? quorum)
+    public static HealthReport Judge(ClusterDescription cluster, PartitionHealth partitions, MetadataQuorum? quorum)
     {
-        (string Name, PartitionDescription State)[] partitions =
-            [.. topics.SelectMany(static topic => topic.Partitions.Select(one => ($"{topic.Name}-{one.Id}", one)))];
         List<(string, string)> problems = [];
         if (quorum is null) problems.Add(("no-controller", "No controller answers. More than half of them must run."));
-        else Add("controller-silent", "Controllers that do not follow the leader", FindSilent(quorum).Select(static id => $"{id}"));
-        Add("broker-down", "Brokers that are down or starting", from one in cluster.Brokers where one.IsFenced select $"{one.Id}");
-        Add("no-leader", "Partitions that cannot be read or written", Select(static one => one.Leader is null));
-        Add("under-replicated", "Partitions with replicas that are not in sync", Select(IsUnderReplicated));
+        else Add("controller-silent", "Controllers that do not follow the leader", QuorumHealth.FindLagging(quorum));
+        Add("broker-down", "Brokers that are down or starting", from one in cluster.Brokers where one.IsFenced select one.Id);
+        Add("no-leader", "Partitions that cannot be read or written", partitions.Offline);
+        Add("under-replicated", "Partitions with replicas that are not in sync", partitions.UnderReplicated);
         return new HealthReport(problems)
         {
-            BrokersUp = cluster.Brokers.Count(static one => !one.IsFenced), Partitions = partitions.Length, Controller = quorum?.LeaderId,
+            BrokersUp = cluster.Brokers.Count(static one => !one.IsFenced), Partitions = partitions.Count, Controller = quorum?.LeaderId,
         };
 
-        IEnumerable<string> Select(Func<PartitionDescription, bool> isMeant) =>
-            partitions.Where(one => isMeant(one.State)).Select(static one => one.Name);
-
-        void Add(string kind, string what, IEnumerable<string> names)
+        void Add<T>(string kind, string what, IEnumerable<T> names)
         {
             if (names.ToArray() is not [_, ..] all) return;
             string more = all.Length > MostNamed ? $" and {HumanText.FormatCount(all.Length - MostNamed)} more" : "";
@@ -61,15 +53,5 @@ internal sealed record HealthReport(IReadOnlyList<(string Kind, string Text)> Pr
             ("brokersUp", BrokersUp),
             ("partitions", Cell.Count(Partitions)),
             ("problems", problems));
-    }
-
-    private static bool IsUnderReplicated(PartitionDescription one) => one.Leader is not null && one.InSync.Count < one.Replicas.Count;
-
-    /// <summary>All times are from the leader's clock, so the newest one stands for now. This machine's clock may differ.</summary>
-    private static IEnumerable<int> FindSilent(MetadataQuorum quorum)
-    {
-        DateTimeOffset? now = quorum.Voters.Concat(quorum.Observers).Max(static node => node.LastFetch);
-        return quorum.Voters.Where(voter => voter.Id != quorum.LeaderId && (voter.LastFetch is null || now - voter.LastFetch > LongSilence))
-            .Select(static voter => voter.Id).Order();
     }
 }

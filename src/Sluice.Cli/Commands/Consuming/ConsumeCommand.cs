@@ -94,7 +94,8 @@ internal sealed class ConsumeCommand : FriendlyCommand
 
         ChosenCluster cluster = ChooseCluster(run);
         await using KafkaClient client = await cluster.ConnectAsync<ConsumerConfig>(run.Terminal);
-        TopicPartition[] partitions = await client.Admin.FindPartitionsAsync(run.Get(_topics), numbers);
+        TopicDescription[] topics = await Task.WhenAll(run.Get(_topics).Distinct().Select(client.Admin.FindTopicAsync));
+        TopicPartition[] partitions = [.. topics.SelectMany(topic => topic.SelectPartitions(numbers, Follows(run) ? run.Warn : null))];
         bool readsCommitted = cluster.Properties.Values.GetValueOrDefault(Isolation)?.ToUpperInvariant() == "READ_COMMITTED";
         IsolationLevel isolation = readsCommitted ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted;
         ReadingPlan plan = await ReadingPlan.FindAsync(client.Admin, partitions, from, until, run.Get(_group), isolation);

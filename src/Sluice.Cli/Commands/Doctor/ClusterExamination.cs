@@ -1,5 +1,6 @@
 using System.Globalization;
 using Sluice.Cli.Clients;
+using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
 
@@ -71,11 +72,8 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
         }
     }
 
-    private static async Task<Finding[]> CheckPartitionsAsync(IAdminClient admin, CancellationToken deadline)
-    {
-        var topics = await admin.DescribeTopicsAsync(await admin.ListTopicsAsync(includeInternal: true, deadline), deadline);
-        return [.. ClusterFindings.JudgePartitions([.. topics.Select(static topic => topic.Value).OfType<TopicDescription>()])];
-    }
+    private async Task<Finding[]> CheckPartitionsAsync(IAdminClient admin, CancellationToken deadline) =>
+        [.. ClusterFindings.JudgePartitions(await PartitionHealth.ReadAsync(admin, limit / 2, deadline))];
 
     private async Task<Finding[]> CheckDisksAsync(BrokerDescription broker, Task<ProbedPort> probe)
     {

@@ -1,3 +1,4 @@
+using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Commands.Doctor;
@@ -15,20 +16,11 @@ internal static class ClusterFindings
     private const long FullBytes = 100L << 20;
     private const double LeastFreeShare = 0.1;
 
-    /// <summary>Controllers fetch from their leader twice a second.</summary>
-    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(5);
-
     private static readonly TimeSpan LargestSkew = TimeSpan.FromSeconds(2);
 
     public static Finding JudgeQuorum(MetadataQuorum quorum)
     {
-        DateTimeOffset? now = ReadLeaderClock(quorum);
-        int[] behind =
-        [
-            .. from voter in quorum.Voters
-            where voter.Id != quorum.LeaderId && now is not null && !(now - voter.LastCaughtUp <= LongestSilence)
-            select voter.Id,
-        ];
+        int[] behind = QuorumHealth.FindLagging(quorum);
         string message = $"Controller {quorum.LeaderId} leads {HumanText.FormatCount(quorum.Voters.Count, "voter")}.";
         return behind.Length == 0 ? Finding.Ok(QuorumCheck, message) : Finding.Warning(
             QuorumCheck,
@@ -42,7 +34,7 @@ internal static class ClusterFindings
     /// <param name="answered">When the response came. The controller has read its clock at some time in between.</param>
     public static Finding? JudgeClock(MetadataQuorum quorum, DateTimeOffset asked, DateTimeOffset answered)
     {
-        if (ReadLeaderClock(quorum) is not { } theirs) return null;
+        if (QuorumHealth.ReadLeaderClock(quorum) is not { } theirs) return null;
         (TimeSpan skew, string direction) = theirs > answered ? (theirs - answered, "ahead of") : (asked - theirs, "behind");
         string clock = $"The clock of controller {quorum.LeaderId}";
         return skew <= LargestSkew ? Finding.Ok("clock", $"{clock} agrees with this machine's.") : Finding.Warning(
@@ -51,11 +43,9 @@ internal static class ClusterFindings
             "Synchronize both with NTP. Producers stamp records with their own time, and brokers delete records by it.");
     }
 
-    public static IEnumerable<Finding> JudgePartitions(IReadOnlyList<TopicDescription> topics)
+    public static IEnumerable<Finding> JudgePartitions(PartitionHealth partitions)
     {
-        var all = topics.SelectMany(static topic => topic.Partitions, static (topic, one) => (Name: $"{topic.Name}-{one.Id}", State: one));
-        string[] offline = [.. all.Where(static one => one.State.Leader is null).Select(static one => one.Name)];
-        string[] behind = [.. all.Where(static one => IsUnderReplicated(one.State)).Select(static one => one.Name)];
+        (int count, TopicPartition[] offline, TopicPartition[] behind) = partitions;
         if (offline.Length > 0)
         {
             yield return Finding.Problem(
@@ -71,7 +61,7 @@ internal static class ClusterFindings
                 "Start the brokers that are down. Replicas that are new or were stopped catch up by themselves.");
         }
         if (offline.Length + behind.Length > 0) yield break;
-        yield return Finding.Ok(PartitionsCheck, $"{HumanText.FormatCount(all.Count(), "partition")}, none offline or under-replicated.");
+        yield return Finding.Ok(PartitionsCheck, $"{HumanText.FormatCount(count, "partition")}, none offline or under-replicated.");
     }
 
     public static Finding JudgeDirectory(int broker, LogDirectoryDescription directory)
@@ -97,12 +87,6 @@ internal static class ClusterFindings
             $"Consumer groups will wait forever: __consumer_offsets needs {factor} brokers, but the cluster has {brokers}.",
             $"Add brokers, or set {OffsetsFactor}={brokers} in the file of each broker and restart it.");
 
-    /// <summary>The leader has always caught up, so it names its present time for that.</summary>
-    private static DateTimeOffset? ReadLeaderClock(MetadataQuorum quorum) =>
-        quorum.Voters.FirstOrDefault(voter => voter.Id == quorum.LeaderId)?.LastCaughtUp;
-
-    private static bool IsUnderReplicated(PartitionDescription one) => one.Leader is not null && one.InSync.Count < one.Replicas.Count;
-
-    private static string Summarize(string[] names) =>
+    private static string Summarize(TopicPartition[] names) =>
         string.Join(", ", names.Take(MaxNamed)) + (names.Length > MaxNamed ? $" and {names.Length - MaxNamed} more" : "");
 }

@@ -16,7 +16,7 @@ internal static class InputText
 
     /// <summary>Parses a text such as "500ms", "90s", "1.5h" or "7d".</summary>
     public static TimeSpan ParseDuration(string flag, string text) =>
-        ParseWithUnit(text, MillisecondUnits) is { } ms && ms < TimeSpan.MaxValue.TotalMilliseconds
+        ParseMilliseconds(text) is { } ms && ms < TimeSpan.MaxValue.TotalMilliseconds
             ? TimeSpan.FromMilliseconds(ms)
             : throw CommandFailedException.Usage($"{flag} {text}: write a number with ms, s, m, h, d or w, such as 30s or 7d.");
 
@@ -30,7 +30,7 @@ internal static class InputText
     public static DateTimeOffset ParseTime(string flag, string text, DateTimeOffset now)
     {
         if (text == "now") return now;
-        if (text is ['-', .. string ago] && ParseWithUnit(ago, MillisecondUnits) is { } agoMs)
+        if (text is ['-', .. string ago] && ParseMilliseconds(ago) is { } agoMs)
             return now.AddMilliseconds(-Math.Min(agoMs, now.ToUnixTimeMilliseconds()));
 
         // Shorter numbers are more likely years or seconds, which would silently mean 1970.
@@ -71,6 +71,9 @@ internal static class InputText
         if (Array.FindAll(flags, static flag => flag.IsGiven) is [var first, var second, ..])
             throw CommandFailedException.Usage($"Use either {first.Flag} or {second.Flag}, not both.");
     }
+
+    /// <summary>A capital M often means months. Taking it for minutes could delete records that were to be kept.</summary>
+    private static double? ParseMilliseconds(string text) => text.TrimEnd().EndsWith('M') ? null : ParseWithUnit(text, MillisecondUnits);
 
     private static double? ParseWithUnit(string text, (string Name, double Factor)[] units)
     {

@@ -21,13 +21,6 @@ internal static class ClusterLookup
             + $"'sluice topic list' shows the topics, and 'sluice topic create {name}' makes this one.");
     }
 
-    /// <summary>Returns the partitions with these numbers in each topic, or all if there are no numbers.</summary>
-    public static async Task<TopicPartition[]> FindPartitionsAsync(this IAdminClient admin, IEnumerable<string> names, int[] numbers)
-    {
-        TopicDescription[] found = await Task.WhenAll(names.Distinct().Select(admin.FindTopicAsync));
-        return [.. found.SelectMany(topic => Select(topic, numbers).Select(one => new TopicPartition(topic.Name, one.Id)))];
-    }
-
     public static async Task<GroupDescription> FindGroupAsync(this IAdminClient admin, string name)
     {
         if (await admin.TryFindGroupAsync(name) is { } group) return group;
@@ -43,23 +36,27 @@ internal static class ClusterLookup
     }
 
     /// <summary>
-    /// Returns the partitions with these numbers, or all if there are no numbers. If one has no leader, it throws instead of letting the
-    /// client wait for one.
+    /// Returns the partitions with these numbers, or all if there are no numbers. If one has no leader, it says so at once, because the
+    /// client would wait for one in silence.
     /// </summary>
-    public static TopicPartition[] SelectPartitions(this TopicDescription topic, int[] numbers)
+    /// <param name="topic">The topic.</param>
+    /// <param name="numbers">The numbers.</param>
+    /// <param name="warn">Gets the message if the command is going to wait for a leader. Without it, the message is thrown.</param>
+    public static TopicPartition[] SelectPartitions(this TopicDescription topic, int[] numbers, Action<string>? warn = null)
     {
-        PartitionDescription[] chosen = Select(topic, numbers);
-        if (Array.Find(chosen, static one => one.Leader is null) is not { } offline)
-            return [.. chosen.Select(one => new TopicPartition(topic.Name, one.Id))];
-        throw new CommandFailedException(
-            $"Partition {offline.Id} of the topic \"{topic.Name}\" has no leader.\n"
-            + $"Start its brokers ({string.Join(',', offline.Replicas)}), or choose other partitions with -p.")
+        PartitionDescription[] chosen = topic.RequirePartitions(numbers);
+        if (Array.Find(chosen, static one => one.Leader is null) is { } offline)
         {
-            Code = ExitCode.Unreachable,
-        };
+            string message = $"Partition {offline.Id} of the topic \"{topic.Name}\" has no leader.\n"
+                + $"Start its brokers ({string.Join(',', offline.Replicas)}), or choose other partitions with -p.";
+            if (warn is null) throw new CommandFailedException(message) { Code = ExitCode.Unreachable };
+            warn(message);
+        }
+        return [.. chosen.Select(one => new TopicPartition(topic.Name, one.Id))];
     }
 
-    private static PartitionDescription[] Select(TopicDescription topic, int[] numbers)
+    /// <summary>Returns the partitions with these numbers, or all if there are no numbers. It throws if one doesn't exist.</summary>
+    public static PartitionDescription[] RequirePartitions(this TopicDescription topic, int[] numbers)
     {
         int last = topic.Partitions.Count - 1;
         if (numbers.Length > 0 && numbers.Max() > last)

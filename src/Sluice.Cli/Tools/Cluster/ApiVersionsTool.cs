@@ -31,7 +31,7 @@ internal static class ApiVersionsTool
         // A check of health must not wait for a minute.
         ClientProperties properties = ToolClient.ReadProperties(arguments).SetDefault("request.timeout.ms", "5000");
         properties.SetDefault("default.api.timeout.ms", properties.Values["request.timeout.ms"]);
-        await using KafkaClient kafka = properties.CreateClient<ClientConfig>(terminal);
+        await using KafkaClient kafka = ToolClient.Create<ClientConfig>(properties, terminal);
         try
         {
             // This tries each address only once.

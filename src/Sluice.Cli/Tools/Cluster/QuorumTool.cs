@@ -69,7 +69,7 @@ internal static class QuorumTool
         // Some settings of a node have the names of settings of producers and consumers, but other values.
         IEnumerable<string> ofAdmin = SettingCatalog.Instance.All(SettingScope.Admin).Select(static setting => setting.Name);
         foreach (string name in properties.Values.Keys.Except(ofAdmin).ToArray()) properties.Remove(name);
-        await using KafkaClient kafka = properties.CreateClient<ClientConfig>(terminal);
+        await using KafkaClient kafka = ToolClient.Create<ClientConfig>(properties, terminal);
         bool isDryRun = arguments.Has(DryRun.Name);
         if (!isDryRun) await kafka.Admin.AddVoterAsync(id, directoryId, endpoints);
         terminal.Out.WriteLine($"{(isDryRun ? "DRY RUN of adding" : "Added")} controller {id} with directory id {directoryId} "

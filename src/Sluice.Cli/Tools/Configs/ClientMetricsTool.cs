@@ -46,7 +46,7 @@ internal static class ClientMetricsTool
 
         async Task ActAsync()
         {
-            await using KafkaClient client = CreateClient(properties, terminal);
+            await using KafkaClient client = ToolClient.CreateOrThrowAsJava(properties, terminal);
             var subscriptions = new MetricsSubscriptions(client.Admin, terminal.Out);
             string? name = arguments.Value("name");
             await (Array.Find(Actions, arguments.Has) switch
@@ -56,19 +56,6 @@ internal static class ClientMetricsTool
                 "describe" => subscriptions.DescribeAsync(name),
                 _ => subscriptions.ListAsync(),
             });
-        }
-    }
-
-    private static KafkaClient CreateClient(ClientProperties properties, Output output)
-    {
-        try
-        {
-            return ToolClient.Create(properties, output);
-        }
-        catch (Exception e) when (e is ConfigException or CommandFailedException)
-        {
-            output.Fail(e.Message);
-            throw new CommandFailedException("Failed to create new KafkaAdminClient");
         }
     }
 

@@ -31,8 +31,7 @@ internal static class ConsoleConsumerTool
         long? timeoutMs = arguments.Number<long>("timeout-ms");
         IRecordFormatter formatter = CreateFormatter(arguments, terminal);
 
-        ToolClient.RequireKnownHost(settings.Values["bootstrap.servers"]);
-        await using KafkaClient client = settings.CreateClient<ConsumerConfig>(terminal);
+        await using KafkaClient client = ToolClient.Create<ConsumerConfig>(settings, terminal);
         IConsumer<byte[]?, byte[]?> consumer = client.CreateConsumer<byte[]?, byte[]?>();
         var printer = new ConsumerPrinter(consumer, formatter, terminal)
         {

@@ -68,7 +68,7 @@ internal static class ConsoleProducerTool
             .Set("topic", arguments.Value("topic"))
             .AddPairs(arguments.Values(ReaderProperty.UsedName(arguments))));
         ClientProperties settings = ReadSettings(arguments);
-        await using KafkaClient client = settings.CreateClient<ProducerConfig>(terminal);
+        await using KafkaClient client = ToolClient.Create<ProducerConfig>(settings, terminal);
         var sender = new LineSender(client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>(), parser, terminal)
         {
             WaitsForEach = arguments.Has("sync"),
@@ -99,7 +99,7 @@ internal static class ConsoleProducerTool
         ClientProperties settings = new ClientProperties()
             .AddFile(arguments.Value(Config.UsedName(arguments)))
             .AddPairs(arguments.Values(Property.UsedName(arguments)))
-            .Set("bootstrap.servers", ToolClient.RequireKnownHost(arguments.Value(ToolClient.BootstrapServer.Name)!))
+            .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name))
             .Set("compression.type", ReadCodec(arguments))
             .SetDefault("client.id", "console-producer");
         foreach ((string setting, ToolFlag flag) in SettingFlags)

@@ -2,6 +2,7 @@ using System.Globalization;
 using Sluice.Cli.Clients;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Groups;
 
@@ -70,7 +71,7 @@ internal static class ConsumerGroupsTool
             await using KafkaClient client = CreateClient(request, terminal);
             await ActAsync(new GroupQueries(client.Admin, terminal), request, terminal);
         }
-        catch (CommandFailedException e)
+        catch (Exception e) when (e is CommandFailedException or JavaException)
         {
             WriteError(terminal, $"Executing consumer group command failed due to {e.Message}");
         }
@@ -102,15 +103,7 @@ internal static class ConsumerGroupsTool
         ClientProperties properties = request.Read(ToolClient.ReadProperties)
             .Set("default.api.timeout.ms", timeoutMs.ToString(CultureInfo.InvariantCulture))
             .SetDefault("request.timeout.ms", Math.Min(timeoutMs, DefaultTimeoutMs).ToString(CultureInfo.InvariantCulture));
-        try
-        {
-            return properties.CreateClient<ClientConfig>(output);
-        }
-        catch (ConfigException e)
-        {
-            output.Fail(e.Message);
-            throw new CommandFailedException("Failed to create new KafkaAdminClient");
-        }
+        return ToolClient.CreateOrThrowAsJava(properties, output);
     }
 
     private static int ValidateRegex(string expression, Output output)

@@ -33,9 +33,7 @@ internal sealed class GroupQueries(IAdminClient admin, Output output)
         catch (KafkaException e)
         {
             output.Fail(e.Message);
-            string message = $"Timed out waiting for a node assignment. Call: {javaCall}";
-            bool isTimeout = e is KafkaTimeoutException or BrokerUnreachableException;
-            return [.. fail(isTimeout ? e.Error with { Code = ErrorCode.RequestTimedOut, BrokerMessage = message } : e.Error)];
+            return [.. fail(JavaErrorNames.OfCall(javaCall, e.Error))];
         }
     }
 

@@ -41,7 +41,7 @@ internal static class GroupsTool
 
         async Task ListAsync()
         {
-            await using KafkaClient client = properties.CreateClient<ClientConfig>(terminal);
+            await using KafkaClient client = ToolClient.CreateOrThrowAsJava(properties, terminal);
             GroupListing[] groups = await new GroupQueries(client.Admin, terminal).ListAllAsync();
             terminal.Out.Write(GroupTables.FormatProtocols([.. groups.Where(CreateFilter(arguments, kind))]));
         }

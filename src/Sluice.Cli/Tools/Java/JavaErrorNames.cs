@@ -12,6 +12,17 @@ internal static class JavaErrorNames
     /// <summary>Returns what the broker has said, or else the default message of the code.</summary>
     public static string MessageOf(Error error) => error.BrokerMessage ?? error.Code.Message();
 
+    /// <summary>
+    /// Returns the error with which a call of Java's admin client would fail. That client waits for a broker that it can't reach or
+    /// doesn't know until the time of the call is over.
+    /// </summary>
+    /// <param name="call">The name that the call has in Java.</param>
+    /// <param name="error">What Sluice's client has said.</param>
+    public static Error OfCall(string call, Error error) =>
+        error is { BrokerMessage: null, Code: ErrorCode.RequestTimedOut or ErrorCode.NetworkException or ErrorCode.BrokerNotAvailable }
+            ? error with { Code = ErrorCode.RequestTimedOut, BrokerMessage = $"Timed out waiting for a node assignment. Call: {call}" }
+            : error;
+
     /// <summary>Returns the full name of the class.</summary>
     public static string ClassOf(ErrorCode code) =>
         $"org.apache.kafka.common.{(code == ErrorCode.InvalidRecord ? "" : "errors.")}{NameOf(code)}";

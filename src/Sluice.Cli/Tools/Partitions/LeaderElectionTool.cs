@@ -43,7 +43,7 @@ internal static class LeaderElectionTool
         TopicPartition[]? partitions = arguments.Value("path-to-json-file") is { } path ? ReadFile(path)
             : arguments.Value("topic") is { } topic ? [new TopicPartition(topic, arguments.Number<int>("partition")!.Value)]
             : null;
-        await using KafkaClient kafka = ToolClient.Create(ReadProperties(arguments, terminal), terminal);
+        await using KafkaClient kafka = ToolClient.Create<ClientConfig>(ReadProperties(arguments, terminal), terminal);
         try
         {
             return Report(await kafka.Admin.ElectLeadersAsync(partitions, type), type.ToString().ToUpperInvariant(), terminal);

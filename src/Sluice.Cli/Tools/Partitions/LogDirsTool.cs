@@ -25,7 +25,7 @@ internal static class LogDirsTool
     private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
     {
         await using KafkaClient kafka =
-            ToolClient.Create(ToolClient.ReadProperties(arguments).SetDefault("client.id", "log-dirs-tool"), terminal);
+            ToolClient.Create<ClientConfig>(ToolClient.ReadProperties(arguments).SetDefault("client.id", "log-dirs-tool"), terminal);
         HashSet<string> topics = [.. ReadList(arguments, "topic-list")];
         ClusterDescription cluster = await kafka.Admin.DescribeClusterAsync();
         int[] running = cluster.Brokers.Where(static one => !one.IsFenced).Select(static one => one.Id).InHashOrder(static id => id);

@@ -60,20 +60,11 @@ internal sealed class ReassignArguments(ToolArguments arguments)
     public KafkaClient CreateClient(Output output)
     {
         ClientProperties properties = ReadProperties().SetDefault("client.id", "reassign-partitions-tool");
-        string addresses = ReadText(Has(ReassignTool.Server) ? ReassignTool.Server : ReassignTool.Controller);
-        try
-        {
-            ToolClient.RequireKnownHost(addresses);
-            return properties.CreateClient<ClientConfig>(output);
-        }
-        catch (Exception e) when (e is ConfigException or CommandFailedException)
-        {
-            string message = e is ConfigException wrong ? wrong.Problems[0].Message
-                : addresses.Contains(':', StringComparison.Ordinal) ? "No resolvable bootstrap urls given in bootstrap.servers"
-                : $"Invalid url in bootstrap.servers: {addresses}";
-            var cause = new JavaException("org.apache.kafka.common.config.ConfigException", message, e);
-            throw new JavaException("org.apache.kafka.common.KafkaException", "Failed to create new KafkaAdminClient", cause);
-        }
+
+        // A flag without a value is an empty address.
+        if (Has(ReassignTool.Server)) properties.Set("bootstrap.servers", ReadText(ReassignTool.Server));
+        else properties.Set("bootstrap.controllers", ReadText(ReassignTool.Controller));
+        return ToolClient.CreateOrThrowAsJava(properties, output);
     }
 
     private ClientProperties ReadProperties()

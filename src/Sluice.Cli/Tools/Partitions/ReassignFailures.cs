@@ -11,13 +11,11 @@ internal static class ReassignFailures
     public static JavaException OfOperation(string message, Exception? cause = null) =>
         new("org.apache.kafka.tools.AdminOperationException", message, cause);
 
-    /// <summary>Java's client waits for a broker that it can't reach or doesn't know until the time of the call is over.</summary>
+    /// <summary>Returns what a call of Java's admin client would throw.</summary>
     /// <param name="call">The name that the call has in Java.</param>
     /// <param name="failure">What Sluice's client has said.</param>
-    public static JavaException OfCall(string call, KafkaException failure) => failure.Error switch
+    public static JavaException OfCall(string call, KafkaException failure) => JavaErrorNames.OfCall(call, failure.Error) switch
     {
-        { BrokerMessage: null, Code: ErrorCode.RequestTimedOut or ErrorCode.NetworkException or ErrorCode.BrokerNotAvailable } =>
-            JavaException.OfCall(ErrorCode.RequestTimedOut, $"Timed out waiting for a node assignment. Call: {call}", failure),
         { Code: ErrorCode.MismatchedEndpointType, BrokerMessage: { } said } when said.EndsWith("BROKER", StringComparison.Ordinal) =>
             JavaException.OfCall(ErrorCode.UnsupportedVersion, "The node does not support METADATA", failure),
         var error => JavaException.OfCall(error.Code, JavaErrorNames.MessageOf(error), failure),

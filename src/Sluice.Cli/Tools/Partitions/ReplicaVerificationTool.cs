@@ -29,9 +29,8 @@ internal static class ReplicaVerificationTool
     {
         var pattern = new TopicPattern(arguments.Value("topics-include")!);
         OffsetSpec start = ReadStart(arguments.Number<long>("time")!.Value);
-        await using KafkaClient client = new ClientProperties()
-            .Set("bootstrap.servers", ToolClient.RequireKnownHost(arguments.Value("broker-list")!))
-            .CreateClient<ClientConfig>(terminal);
+        ClientProperties properties = new ClientProperties().Set("bootstrap.servers", arguments.Value("broker-list"));
+        await using KafkaClient client = ToolClient.Create<ClientConfig>(properties, terminal);
         var verifier = new ReplicaVerifier(client.Admin, await FindPartitionsAsync(client.Admin, pattern, start), terminal)
         {
             FetchBytes = arguments.Number<int>("fetch-size")!.Value,

@@ -63,7 +63,7 @@ internal static class ConsumerPerfTool
 
     private static async Task MeasureAsync(ToolArguments arguments, ClientProperties properties, long count, Terminal terminal)
     {
-        await using KafkaClient kafka = properties.CreateClient<ConsumerConfig>(terminal);
+        await using KafkaClient kafka = ToolClient.Create<ConsumerConfig>(properties, terminal);
         TimeSpan interval = arguments.Milliseconds("reporting-interval");
         if (interval <= TimeSpan.Zero) throw new CommandFailedException("Reporting interval must be greater than 0.");
         bool isDetailed = arguments.Has("show-detailed-stats");

@@ -62,8 +62,8 @@ internal static class EndToEndLatencyTool
             .Set("enable.auto.commit", "false")
             .Set("fetch.min.bytes", "1");
         if (arguments.Value("producer-acks") == "1") properties.SetDefault("enable.idempotence", "false");
-        await using KafkaClient sending = properties.CreateClient<ProducerConfig>(terminal);
-        await using KafkaClient reading = properties.CreateClient<ConsumerConfig>(terminal);
+        await using KafkaClient sending = ToolClient.Create<ProducerConfig>(properties, terminal);
+        await using KafkaClient reading = ToolClient.Create<ConsumerConfig>(properties, terminal);
         await using IConsumer<byte[]?, byte[]?> consumer = reading.CreateConsumer<byte[]?, byte[]?>();
         var trips = new RoundTrips(sending.CreateProducer<byte[], byte[]>(), consumer);
         IReadOnlyList<string> topics = await reading.Admin.ListTopicsAsync(includeInternal: true);

@@ -57,7 +57,7 @@ internal static class ProducerPerfTool
         string? file = arguments.Value("payload-file");
         byte[][]? payloads = file is null ? null : PayloadFile.Read(file, arguments.Value("payload-delimiter")!, terminal);
         ClientProperties properties = ReadProperties(arguments, terminal);
-        await using KafkaClient kafka = properties.CreateClient<ProducerConfig>(terminal);
+        await using KafkaClient kafka = ToolClient.Create<ProducerConfig>(properties, terminal);
         await using IProducer<Null, ReadOnlyMemory<byte>> producer = kafka.CreateProducer<Null, ReadOnlyMemory<byte>>();
 
         long warmup = arguments.Number<long>("warmup-records")!.Value;

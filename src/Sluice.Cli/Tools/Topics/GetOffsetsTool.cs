@@ -51,7 +51,8 @@ internal static class GetOffsetsTool
         {
             PartitionRule[] rules = ReadRules(arguments);
             OffsetSpec? at = ReadTime(arguments.Value("time")!);
-            await using KafkaClient client = ToolClient.Create(ToolClient.ReadProperties(arguments).Set("client.id", ClientId), terminal);
+            await using KafkaClient client =
+                ToolClient.Create<ClientConfig>(ToolClient.ReadProperties(arguments).Set("client.id", ClientId), terminal);
             TopicPartition[] partitions = await ChooseAsync(client.Admin, rules, arguments.Has("exclude-internal-topics"));
             if (at is null) terminal.Warn($"No offset has the time {arguments.Value("time")}. Use {Choices}.");
             else Print(await client.Admin.ListOffsetsAsync(partitions, at.Value), terminal);

@@ -44,7 +44,7 @@ internal static class VerifiableConsumerTool
             IsVerbose = arguments.Has("verbose"),
             CommitsAutomatically = arguments.Has("enable-autocommit"),
         };
-        await using KafkaClient client = ReadSettings(arguments, terminal).CreateClient<ConsumerConfig>(terminal);
+        await using KafkaClient client = ToolClient.Create<ConsumerConfig>(ReadSettings(arguments, terminal), terminal);
         IConsumer<byte[]?, byte[]?> consumer = client.CreateConsumer(options: reader.CreateOptions());
         CancellationToken stop = terminal.ListenForStop();
         events.Write("startup_complete");

@@ -42,7 +42,7 @@ internal static class VerifiableProducerTool
             KeyCount = arguments.Number<int>("repeating-keys"),
         };
         ClientProperties settings = ReadSettings(arguments, terminal);
-        await using KafkaClient client = settings.CreateClient<ProducerConfig>(terminal);
+        await using KafkaClient client = ToolClient.Create<ProducerConfig>(settings, terminal);
         await using var producer = client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>();
         using var events = new EventLog(terminal.RawOut);
         var sender = new NumberSender(producer, plan, events, terminal) { MaxBlockMs = settings.Values["max.block.ms"] };
