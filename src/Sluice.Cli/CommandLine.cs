@@ -25,10 +25,11 @@ internal static class CommandLine
     {
         // This must come before the first socket, even one that only finds a free port. It is not meant for clients.
         if (args is ["up" or "server" or "kafka-server-start" or "kafka-server-start.sh", ..]) SocketsTransport.CompleteInline();
+        bool isTool = args.Length > 0 && KafkaTools.IsTool(args[0]);
         int code = ExitCode.Ok;
         try
         {
-            code = args.Length > 0 && KafkaTools.IsTool(args[0]) ? KafkaTools.Run(args[0], args[1..], terminal)
+            code = isTool ? KafkaTools.Run(args[0], args[1..], terminal)
                 : ServerCommand.IsPlain(args) ? ServerCommand.Run(args[1], [], null, terminal)
                 : RunOwn(args, terminal);
         }
@@ -37,6 +38,9 @@ internal static class CommandLine
             bool isWanted = e is OutputClosedException || (e is OperationCanceledException && terminal.Signal != 0);
             if (!isWanted) code = terminal.Fail(ErrorMessage.Of(e));
         }
+
+        // Kafka's tools end with an exit code, as a JVM does.
+        if (terminal.Signal == Terminal.Interrupt && !isTool) terminal.PassOnCtrlC();
         return terminal.Signal == 0 ? code : ExitCode.Signalled + terminal.Signal;
     }
 

@@ -26,9 +26,14 @@ internal sealed class StopSignals(TimeProvider time, Action<int> leaveAtOnce)
     public int Signal { get; private set; }
 
     /// <summary>Handles the signals of this process from now on until it ends.</summary>
-    public static StopSignals Listen()
+    /// <param name="beforeLeaving">Runs when Ctrl-C is pressed again, just before the process ends.</param>
+    public static StopSignals Listen(Action? beforeLeaving = null)
     {
-        var signals = new StopSignals(TimeProvider.System, Environment.Exit);
+        var signals = new StopSignals(TimeProvider.System, code =>
+        {
+            beforeLeaving?.Invoke();
+            Environment.Exit(code);
+        });
         signals.Register(PosixSignal.SIGTERM, signals.OnSignal);
         signals.Register(PosixSignal.SIGINT, signals.OnSignal);
         signals.Register(PosixSignal.SIGHUP, signals.OnSignal);

@@ -9,6 +9,9 @@ namespace Sluice.Cli.Terminals;
 /// </summary>
 internal sealed class Terminal(TextWriter output, TextWriter error) : Output(output, error)
 {
+    /// <summary>The number of SIGINT, which Ctrl-C sends.</summary>
+    public const int Interrupt = 2;
+
     private static readonly (int Columns, int Rows) UsualSize = (120, 40);
 
     private StopSignals? _signals;
@@ -41,21 +44,34 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     /// <summary>Begins to handle signals. It is called at most once.</summary>
     public Func<StopSignals> ListenForSignals { get; init; } = static () => new StopSignals(TimeProvider.System, static _ => { });
 
+    /// <summary>
+    /// May end the process by the signal of Ctrl-C. A shell shows 130 for that too, but only then does it stop the script or loop that has
+    /// started the command.
+    /// </summary>
+    public Action PassOnCtrlC { get; init; } = static () => { };
+
     /// <summary>The number of the signal that has asked the command to stop, or 0.</summary>
     public int Signal => _signals?.Signal ?? 0;
 
     /// <summary>Returns the terminal of this process.</summary>
-    public static Terminal OfProcess() => new(Console.Out, Console.Error)
+    public static Terminal OfProcess()
     {
-        Input = OpenInput(),
-        RawOut = OperatingSystem.IsWindows() ? Console.OpenStandardOutput() : new UnixOutputStream(),
-        IsInputInteractive = !Console.IsInputRedirected,
-        IsOutInteractive = !Console.IsOutputRedirected,
-        IsErrorInteractive = !Console.IsErrorRedirected,
-        GetSize = MeasureWindow,
-        GetVariable = Environment.GetEnvironmentVariable,
-        ListenForSignals = StopSignals.Listen,
-    };
+        bool isUnix = !OperatingSystem.IsWindows();
+        if (isUnix) UnixTerminal.FillClosedStreams();
+        TextWriter output = isUnix ? UnixTerminal.OpenWriter(UnixTerminal.OutDescriptor) : Console.Out;
+        return new(output, isUnix ? UnixTerminal.OpenWriter(UnixTerminal.ErrorDescriptor) : Console.Error)
+        {
+            Input = OpenInput(),
+            RawOut = isUnix ? new UnixOutputStream(UnixTerminal.OutDescriptor) : Console.OpenStandardOutput(),
+            IsInputInteractive = !Console.IsInputRedirected,
+            IsOutInteractive = !Console.IsOutputRedirected,
+            IsErrorInteractive = !Console.IsErrorRedirected,
+            GetSize = MeasureWindow,
+            GetVariable = Environment.GetEnvironmentVariable,
+            ListenForSignals = static () => StopSignals.Listen(beforeLeaving: EndByKey),
+            PassOnCtrlC = EndByKey,
+        };
+    }
 
     /// <summary>
     /// Returns a token that Ctrl-C and SIGTERM cancel. Until the first call they simply end the process, which is right for commands that
@@ -73,8 +89,18 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
         return _stop;
     }
 
-    private static (int Columns, int Rows) MeasureWindow() =>
-        !Console.IsErrorRedirected && (Console.WindowWidth, Console.WindowHeight) is ( > 0, > 0) size ? size : UsualSize;
+    private static (int Columns, int Rows) MeasureWindow()
+    {
+        if (Console.IsErrorRedirected) return UsualSize;
+        (int, int) size = OperatingSystem.IsLinux() ? UnixTerminal.MeasureWindow() : (Console.WindowWidth, Console.WindowHeight);
+        return size is ( > 0, > 0) ? size : UsualSize;
+    }
+
+    /// <summary>Without a terminal, the signal has come from a program, which gets the exit code.</summary>
+    private static void EndByKey()
+    {
+        if (!OperatingSystem.IsWindows() && !(Console.IsInputRedirected && Console.IsErrorRedirected)) UnixTerminal.EndByInterrupt();
+    }
 
     /// <summary>On Unix, <see cref="Console"/> edits typed lines itself, and shows a second time what was typed ahead.</summary>
     private static Stream OpenInput() => Console.IsInputRedirected || OperatingSystem.IsWindows()
