@@ -28,23 +28,25 @@ internal static class CompletionCommand
         """;
 
     private const string Zsh = """
-        # To enable: eval "$(sluice completion zsh)"   (for every shell: add that line to ~/.zshrc, below compinit)
+        # To enable: eval "$(sluice completion zsh)"   (for every shell: add that line to ~/.zshrc)
         _sluice() {
             local -a found=(${(f)"$(sluice __complete "${(j: :)words[1,CURRENT]}" </dev/null 2>/dev/null)"})
             (( $#found )) || { _files; return }
             compadd -S '' -- ${(M)found:#*=}
             compadd -- ${found:#*=}
         }
+        (( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i }
         compdef _sluice NAMES
         """;
 
     private const string Fish = """
-        # To enable: sluice completion fish > ~/.config/fish/conf.d/sluice.fish
+        # To enable: sluice completion fish | source   (for every shell: add that line to ~/.config/fish/config.fish)
         function _sluice
-            sluice __complete (commandline -cp | string collect) </dev/null 2>/dev/null
+            sluice __complete (commandline -cp | string collect) </dev/null 2>/dev/null | string match -er .
+            or __fish_complete_path (commandline -ct)
         end
         for name in NAMES
-            complete -c $name -a '(_sluice)'
+            complete -c $name -f -a '(_sluice)'
         end
         """;
 

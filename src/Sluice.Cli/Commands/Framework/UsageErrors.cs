@@ -30,10 +30,24 @@ internal static class UsageErrors
     private static string Suggest(string word, Command command)
     {
         if (command.Options.Any(one => one.Name == word || one.Aliases.Contains(word))) return " Options stand behind the command.";
+        if (FindHabit(word, command) is { } hint) return $" {hint}";
         if (word is ['-', _]) return ""; // Every short flag is similar to every other.
         IEnumerable<string> names = command.Options.Select(static o => o.Name).Concat(command.Subcommands.Select(static c => c.Name));
-        return NearestName.Find(word.Split('=')[0], names) is { } meant ? $" Did you mean {meant}?" : "";
+        return NearestName.Find(word.Split('=')[0], names) is { } meant ? $" Did you mean {meant}?" : ListCommands(command);
     }
+
+    /// <summary>Answers the words that people bring from Kafka's tools and from other programs.</summary>
+    private static string? FindHabit(string word, Command command) => (word.Split('=')[0], command.Name) switch
+    {
+        ("--from-beginning", "consume" or "tail") => "Leave it out: reading begins at the start, unless --from or a group says otherwise.",
+        ("-o" or "--output", "consume" or "tail") => "Use --json or --format.",
+        ("--topic" or "-t", _) when command.Arguments.Any(static one => one.Name == "TOPIC") => "Write the topic without a flag.",
+        ("--group" or "-g", _) when command.Arguments.Any(static one => one.Name == "GROUP") => "Write the group without a flag.",
+        _ => null,
+    };
+
+    private static string ListCommands(Command command) =>
+        command.Subcommands.Count == 0 ? "" : $"\n  The commands are: {string.Join(", ", command.Subcommands.Select(static c => c.Name))}.";
 
     /// <summary>The parser's own texts name types of .NET.</summary>
     private static string Explain(ParseError error) => (error.SymbolResult as ArgumentResult)?.Parent is OptionResult owner

@@ -48,7 +48,8 @@ internal sealed class RecordSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemo
         }
         Task flushed = producer.FlushAsync();
         await flushed.WaitAsync(LongFlush).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!flushed.IsCompleted) run.Say($"Waiting until the cluster has confirmed {Count(_accepted - Volatile.Read(ref _delivered))}.");
+        string open = Count(_accepted - Volatile.Read(ref _delivered));
+        if (!flushed.IsCompleted) run.Say($"Waiting until the cluster has confirmed {open}. A second Ctrl-C gives up.");
         await flushed;
         return Summarize();
     }
