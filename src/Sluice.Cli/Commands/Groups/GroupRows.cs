@@ -13,9 +13,15 @@ internal static class GroupRows
         Tint = state switch { GroupState.Stable => Tint.Green, GroupState.Empty or GroupState.Dead => Tint.None, _ => Tint.Yellow },
     };
 
-    /// <summary>The lag of all partitions. It is unknown if the end of one cannot be read.</summary>
-    public static Cell SumLag(GroupLag? lag) =>
-        lag is null || lag.Partitions.Any(static one => one.End.IsSpecial) ? default : Cell.Count(lag.TotalRecords);
+    /// <summary>
+    /// The lag of all partitions. It is unknown if the end of one cannot be read, or if members read without any committed offset, as
+    /// those of a share group do.
+    /// </summary>
+    public static Cell SumLag(GroupLag? lag)
+    {
+        if (lag is null || lag.Partitions.Any(static one => one.End.IsSpecial)) return default;
+        return lag.Partitions.Count > 0 && lag.Partitions.All(static one => one.Records is null) ? default : Cell.Count(lag.TotalRecords);
+    }
 
     public static Table ListMembers(GroupDescription group)
     {
