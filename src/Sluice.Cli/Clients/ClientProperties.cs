@@ -6,6 +6,7 @@ namespace Sluice.Cli.Clients;
 internal sealed class ClientProperties
 {
     private const string UnknownSetting = "SLU6001";
+    private const string JavaRoundRobin = "org.apache.kafka.clients.producer.RoundRobinPartitioner";
 
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
 
@@ -62,7 +63,8 @@ internal sealed class ClientProperties
         {
             try
             {
-                config.Set(name, value);
+                if (name == "partitioner.class" && value.Trim() == JavaRoundRobin) config.Set("partitioner", "round_robin");
+                else config.Set(name, value);
             }
             catch (ConfigException e)
             {

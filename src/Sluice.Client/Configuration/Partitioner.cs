@@ -8,4 +8,7 @@ public enum Partitioner
 
     /// <summary>As Confluent.Kafka and other clients with librdkafka do. Empty keys count as none.</summary>
     ConsistentRandom,
+
+    /// <summary>The partitions take turns, whatever the key is. So records with the same key don't keep their order.</summary>
+    RoundRobin,
 }

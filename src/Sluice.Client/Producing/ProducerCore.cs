@@ -211,6 +211,8 @@ internal sealed class ProducerCore : IOpenClient
             _records.Signal.Set();
             throw ProduceErrors.UnknownPartition(topic.Topic.Name, partition, count);
         }
-        return partition >= 0 || keyIsNull ? partition : KeyPartition.Find(_settings.Partitioner, key, count);
+        if (partition >= 0) return partition;
+        if (_settings.Partitioner == Partitioner.RoundRobin) return topic.TakeTurn();
+        return keyIsNull ? -1 : KeyPartition.Find(_settings.Partitioner, key, count);
     }
 }

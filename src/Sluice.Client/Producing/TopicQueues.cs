@@ -11,6 +11,7 @@ internal sealed class TopicQueues
     private readonly Lock _updating = new();
     private volatile PartitionQueue[] _partitions = [];
     private volatile int _sticky;
+    private uint _turns;
 
     public TopicQueues(TopicView topic, ProducerSettings settings, BufferMemory memory)
     {
@@ -80,6 +81,19 @@ internal sealed class TopicQueues
         if (_partitions[other].Backlog < _partitions[next].Backlog) next = other;
         _partitions[next].OnSticky();
         _sticky = next;
+    }
+
+    /// <summary>Returns the next partition that has a leader, or −1 if none has.</summary>
+    public int TakeTurn()
+    {
+        IReadOnlyList<PartitionView> partitions = Topic.Partitions;
+        int count = Math.Min(_partitions.Length, partitions.Count);
+        for (int i = 0; i < count; i++)
+        {
+            int candidate = (int)(Interlocked.Increment(ref _turns) % (uint)count);
+            if (partitions[candidate].LeaderId >= 0) return candidate;
+        }
+        return -1;
     }
 
     private int FindRandom(int except)
