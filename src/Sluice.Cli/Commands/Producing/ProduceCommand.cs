@@ -82,7 +82,7 @@ internal sealed class ProduceCommand : FriendlyCommand
         await using FileStream? file = run.Get(_file) is { } path and not "-" ? InputFile.Open(path) : null;
         LineSource source = ChooseSource(run, file);
         await using KafkaClient client = await _sending.ConnectAsync(run, run.ChooseCluster());
-        (await client.Admin.FindTopicAsync(maker.Topic)).RequirePartitions(maker.Partition is { } partition ? [partition] : []);
+        (await client.Admin.FindTopicAsync(maker.Topic)).SelectPartitions(maker.Partition is { } partition ? [partition] : [], run.Warn);
         string endKey = OperatingSystem.IsWindows() ? "Ctrl-Z" : "Ctrl-D";
         if (source.IsTyped) run.Say($"Type {DescribeLine(run)} and press Enter to send it. End with {endKey}.");
         var producer = client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>();
