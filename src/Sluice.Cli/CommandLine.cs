@@ -57,7 +57,7 @@ internal static class CommandLine
         }
         try
         {
-            if (UsageErrors.Find(parsed) is { } mistake) throw CommandFailedException.Usage(mistake);
+            if (UsageErrors.Find(parsed, words) is { } mistake) throw CommandFailedException.Usage(mistake);
             return command is FriendlyCommand friendly
                 ? friendly.Run(parsed, terminal)
                 : ((SynchronousCommandLineAction)command.Action!).Invoke(parsed);

@@ -18,4 +18,20 @@ public sealed class CommandLineTypoTests
         string line = Assert.Single(text.ToString().Split('\n'), static line => line.Contains("Did you mean", StringComparison.Ordinal));
         Assert.Contains(suggestion, line, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("topic trim a --before end --yes --color --dry-run", "--color needs a value")]
+    [InlineData("topic alter a -p 2 --unset --dry-run", "--unset needs a value")]
+    [InlineData("consume a -g --from=end", "-g needs a value")]
+    [InlineData("produce a -k --tombstone x", "-k needs a value")]
+    [InlineData("produce a b\uFFFD", "not UTF-8")]
+    [InlineData("produce a --key=--json -- -k --json", "Cannot reach")]
+    public void Nothing_is_done_with_arguments_that_would_be_misunderstood(string arguments, string error)
+    {
+        var nowhere = new Dictionary<string, string> { ["SLUICE_BOOTSTRAP_SERVER"] = "127.0.0.1:1" };
+
+        ProgramResult result = new RunningCommand(arguments.Split(' '), variables: nowhere).Wait();
+
+        Assert.Contains(error, result.Error, StringComparison.Ordinal);
+    }
 }

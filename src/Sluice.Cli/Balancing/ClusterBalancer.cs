@@ -27,7 +27,7 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar progr
         try
         {
             if (rate is { } bytesPerSecond && copying.Length > 0) await throttle.SetAsync(bytesPerSecond, copying);
-            await CarryOutAsync(underWay, moves);
+            await CarryOutAsync(underWay, moves, isThrottled: rate is not null);
         }
         finally
         {
@@ -36,7 +36,7 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar progr
         }
     }
 
-    private async Task CarryOutAsync(ReplicaMove[] underWay, ReplicaMove[] moves)
+    private async Task CarryOutAsync(ReplicaMove[] underWay, ReplicaMove[] moves, bool isThrottled)
     {
         foreach (ReplicaMove move in underWay) _started[move.Partition] = move;
         var waiting = new Queue<ReplicaMove>(moves);
@@ -47,11 +47,11 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar progr
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            throw new CommandFailedException($"Stopped. {Advise(waiting.Count)}");
+            throw new CommandFailedException($"Stopped. {Advise(waiting.Count, isThrottled)}");
         }
         catch (KafkaException e) when (Failures.Explain(e) is { } failure)
         {
-            throw new CommandFailedException($"{failure.Message}\n{Advise(waiting.Count)}") { Code = failure.Code };
+            throw new CommandFailedException($"{failure.Message}\n{Advise(waiting.Count, isThrottled)}") { Code = failure.Code };
         }
         if (_wasRefused) throw new CommandFailedException("Some partitions were not moved. Run the same command again to try the rest.");
     }
@@ -101,7 +101,9 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar progr
         return _started.Values.Except(running).Sum(static move => move.Bytes) + growing.Sum();
     }
 
-    private string Advise(int waiting) => $"The moves that have started continue. Partitions that have not started: {waiting}.\n"
+    private string Advise(int waiting, bool wasThrottled) =>
+        $"The moves that have started continue{(wasThrottled ? ", without the throttle" : "")}. "
+        + $"Partitions that have not started: {waiting}.\n"
         + "to continue  run the same command again\n"
         + $"to cancel    sluice cluster balance --cancel --bootstrap-server {cluster.Address}";
 }

@@ -25,7 +25,7 @@ public sealed partial class HelpTests
             foreach (Match match in Invocation().Matches(example.Line))
             {
                 string[] words = [.. Escapes.Split(match.Value.Trim()).Skip(1)];
-                Assert.True(UsageErrors.Find(SluiceCommand.Parse(words, Silent)) is null, example.Line);
+                Assert.True(UsageErrors.Find(SluiceCommand.Parse(words, Silent), words) is null, example.Line);
             }
         }
     }

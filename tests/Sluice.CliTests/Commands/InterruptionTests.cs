@@ -52,6 +52,75 @@ public sealed class InterruptionTests(InterruptionTests.Broker broker) : IClassF
     }
 
     [Fact]
+    public void A_group_that_begins_at_the_end_gets_what_arrives_between_two_runs()
+    {
+        Run("topic create later -p 2");
+        Run("produce later -p 0 old");
+        Assert.Equal("", Run("consume later -g newcomers --from end"));
+
+        Run("produce later -p 1 new");
+
+        Assert.Equal("new\n", Run("consume later -g newcomers --from end"));
+    }
+
+    [Fact]
+    public async Task A_group_whose_offset_is_beyond_the_end_is_not_said_to_be_done()
+    {
+        Run("topic create shortened");
+        Run("produce shortened a b");
+        await using var client = new KafkaClient(broker.Cluster.Broker);
+        await client.Admin.AlterGroupOffsetsAsync("ahead", [new("shortened", 0, 5)], TestContext.Current.CancellationToken);
+
+        ProgramResult result = Start("consume shortened -g ahead").Wait();
+
+        Assert.Equal(ExitCode.Failed, result.ExitCode);
+        Assert.Contains("sluice group reset", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Consume_fails_if_its_topic_is_deleted_before_the_end()
+    {
+        Run("topic create doomed");
+        Run("produce doomed -n 200 --template {text:50000}");
+        var pipe = new ObservedPipe(() => Run("topic delete doomed --yes"));
+        var terminal = new Terminal(TextWriter.Null, TextWriter.Null) { RawOut = pipe };
+        string[] arguments = Escapes.Split($"consume doomed -f %o -X fetch.max.bytes=1 -b {broker.Cluster.Broker}");
+
+        Task<int> consuming = Task.Run(() => CommandLine.Run(arguments, terminal));
+
+        Assert.Equal(ExitCode.NotFound, await consuming.WaitAsync(ReplayOptions.Patience, TestContext.Current.CancellationToken));
+    }
+
+    [Fact]
+    public void Produce_does_not_bring_back_a_topic_that_is_deleted_meanwhile()
+    {
+        Run("topic create gone");
+        var input = new ObservedInput("x\n"u8.ToArray(), () =>
+        {
+            Run("topic delete gone --yes");
+            Until.Holds(() => !Run("topic list").Contains("gone", StringComparison.Ordinal));
+        });
+        var terminal = new Terminal(TextWriter.Null, TextWriter.Null) { Input = input };
+
+        int code = CommandLine.Run(["produce", "gone", "-X", "max.block.ms=500", "-b", broker.Cluster.Broker], terminal);
+
+        Assert.NotEqual(ExitCode.Ok, code);
+        Assert.DoesNotContain("gone", Run("topic list"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Trim_deletes_nothing_for_an_offset_that_no_partition_has()
+    {
+        Run("topic create kept -p 2");
+        Run("produce kept -p 0 a b");
+
+        Assert.Equal(ExitCode.Failed, Start("topic trim kept --before 1767261600000 --yes").Wait().ExitCode);
+
+        Assert.Equal("a\nb\n", Run("consume kept"));
+        Run("topic trim kept --before 2 --yes");
+    }
+
+    [Fact]
     public void Bench_deletes_its_topic_after_Ctrl_C()
     {
         RunningCommand bench = Start("bench --duration 1h --rate 100");
@@ -94,6 +163,26 @@ public sealed class InterruptionTests(InterruptionTests.Broker broker) : IClassF
         internal RealCluster Cluster { get; } = new(1, "offsets.topic.num.partitions=1");
 
         public void Dispose() => Cluster.Dispose();
+    }
+
+    /// <summary>An input that lets something happen before it gives its first bytes.</summary>
+    private sealed class ObservedInput(byte[] bytes, Action onFirstRead) : MemoryStream(bytes)
+    {
+        public override int Read(Span<byte> buffer)
+        {
+            if (Position == 0) onFirstRead();
+            return base.Read(buffer);
+        }
+    }
+
+    /// <summary>A pipe that lets something happen before it takes its first bytes.</summary>
+    private sealed class ObservedPipe(Action onFirstWrite) : MemoryStream
+    {
+        public override void Write(ReadOnlySpan<byte> buffer)
+        {
+            if (Length == 0) onFirstWrite();
+            Write(buffer.ToArray(), 0, buffer.Length);
+        }
     }
 
     /// <summary>A pipe whose reader ends after some bytes.</summary>

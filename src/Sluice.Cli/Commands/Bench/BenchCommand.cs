@@ -125,7 +125,6 @@ internal sealed class BenchCommand : FriendlyCommand
             : new((int)size, count ?? long.MaxValue, duration ?? Timeout.InfiniteTimeSpan, _sending.ReadRate(run));
     }
 
-    /// <summary>The producers' client ends before the topic is deleted. It could create the topic again by asking for it.</summary>
     private async Task MeasureAsync(CommandRun run, ChosenCluster cluster, KafkaClient reading, string topic, BenchLoad load)
     {
         await using KafkaClient sending = await _sending.ConnectAsync(run, cluster);

@@ -94,7 +94,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
 
         ChosenCluster cluster = ChooseCluster(run);
         await using KafkaClient client = await cluster.ConnectAsync<ConsumerConfig>(run.Terminal);
-        TopicDescription[] topics = await Task.WhenAll(run.Get(_topics).Distinct().Select(client.Admin.FindTopicAsync));
+        TopicDescription[] topics = await client.Admin.FindTopicsAsync(run.Get(_topics));
         TopicPartition[] partitions = [.. topics.SelectMany(topic => topic.SelectPartitions(numbers, Follows(run) ? run.Warn : null))];
         bool readsCommitted = cluster.Properties.Values.GetValueOrDefault(Isolation)?.ToUpperInvariant() == "READ_COMMITTED";
         IsolationLevel isolation = readsCommitted ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted;
@@ -102,7 +102,8 @@ internal sealed class ConsumeCommand : FriendlyCommand
         if (plan.HasGroupOffsets && run.Get(_from) is not null)
             run.Warn("--from has no effect where the group has offsets. 'sluice group reset' moves them.");
         if (Follows(run) && run.Terminal.IsErrorInteractive) run.Say("Following the end. Ctrl-C stops.");
-        if (plan.Length != 0 && !printer.IsFull) await ReadAsync(client, plan, printer, run);
+        bool mustCommitStarts = run.Get(_group) is not null && from != Position.Start && plan.GroupOffsetCount < plan.Starts.Count;
+        if ((plan.Length != 0 || mustCommitStarts) && !printer.IsFull) await ReadAsync(client, topics, plan, printer, run);
         if (run.Terminal.IsErrorInteractive) Summarize(printer, plan, run);
         return ExitCode.Ok;
     }
@@ -138,12 +139,12 @@ internal sealed class ConsumeCommand : FriendlyCommand
         return cluster;
     }
 
-    private async Task ReadAsync(KafkaClient client, ReadingPlan plan, RecordPrinter printer, CommandRun run)
+    private async Task ReadAsync(KafkaClient client, TopicDescription[] topics, ReadingPlan plan, RecordPrinter printer, CommandRun run)
     {
         using GroupProgress? group = run.Get(_group) is null ? null : new GroupProgress(plan, run);
         await using IConsumer<byte[]?, byte[]?> consumer = client.CreateConsumer(null, group?.CreateOptions());
         if (group is not null) consumer.Subscribe(run.Get(_topics));
         else consumer.Assign([.. plan.FindUnread()]);
-        await new Reading(consumer, plan, printer, group, run).RunAsync();
+        await new Reading(consumer, plan, printer, group, run).RunAsync(new TopicWatch(client.Admin, topics));
     }
 }

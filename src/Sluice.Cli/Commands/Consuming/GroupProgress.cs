@@ -53,13 +53,20 @@ internal sealed class GroupProgress(ReadingPlan plan, CommandRun run) : IDisposa
 
     public void Dispose() => _turn.Dispose();
 
-    /// <summary>The offsets are read again, because another member may have committed since the plan was made.</summary>
+    /// <summary>
+    /// The offsets are read again, because another member may have committed since the plan was made. A start is committed even if no
+    /// record follows. Otherwise the next run with <c>--from end</c> would skip what has arrived in between.
+    /// </summary>
     private async ValueTask PlaceAsync(Consumer consumer, IReadOnlyList<TopicPartition> partitions, CancellationToken stop)
     {
         if (partitions.Count == 0) return;
         var committed = await consumer.GetCommittedAsync(partitions, stop);
         foreach (TopicPartition partition in partitions.Except(committed.Keys))
-            consumer.Seek(new TopicPartitionOffset(partition.Topic, partition.Partition, plan.Starts.GetValueOrDefault(partition)));
+        {
+            var start = new TopicPartitionOffset(partition.Topic, partition.Partition, plan.Starts.GetValueOrDefault(partition));
+            lock (_lock) _uncommitted[partition] = start;
+            consumer.Seek(start);
+        }
     }
 
     private async ValueTask HandOverAsync(Consumer consumer, IReadOnlyList<TopicPartition> partitions, CancellationToken stop)

@@ -24,10 +24,11 @@ internal sealed class Reading(
     private readonly List<long> _ends = []; // Where each record of the current batch ends in the output, or Skipped.
 
     /// <summary>Reads, and commits at the end, also after a failure.</summary>
-    public async Task RunAsync()
+    public async Task RunAsync(TopicWatch topics)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(run.Terminal.ListenForStop());
         Task watching = WatchAsync(end);
+        Task guarding = plan.Ends is null ? Task.CompletedTask : topics.RunAsync(end);
         string? failure;
         try
         {
@@ -40,9 +41,10 @@ internal sealed class Reading(
         finally
         {
             await end.CancelAsync();
-            await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(watching, guarding).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             failure = group is null ? null : await group.CommitAsync(consumer);
         }
+        if (guarding.IsFaulted) await guarding;
         if (failure is not null) throw new CommandFailedException(failure) { Code = ExitCode.PartlyDone };
     }
 

@@ -5,10 +5,12 @@ namespace Sluice.Cli.Commands.Consuming;
 /// <summary>Where <c>sluice consume</c> begins and ends in each partition.</summary>
 /// <param name="Starts">The first offsets to read: those of the group, or else those of <c>--from</c>.</param>
 /// <param name="Ends">The first offsets not to read, or null if there is no end.</param>
-/// <param name="HasGroupOffsets">True if the group has an offset for one of the partitions.</param>
+/// <param name="GroupOffsetCount">The number of partitions for which the group has an offset.</param>
 internal sealed record ReadingPlan(
-    IReadOnlyDictionary<TopicPartition, long> Starts, IReadOnlyDictionary<TopicPartition, long>? Ends, bool HasGroupOffsets)
+    IReadOnlyDictionary<TopicPartition, long> Starts, IReadOnlyDictionary<TopicPartition, long>? Ends, int GroupOffsetCount)
 {
+    public bool HasGroupOffsets => GroupOffsetCount > 0;
+
     /// <summary>The number of offsets to pass, or null if there is no end. Not every offset has a record.</summary>
     public long? Length => Ends?.Sum(end => Math.Max(0, end.Value - Starts[end.Key]));
 
@@ -23,7 +25,8 @@ internal sealed record ReadingPlan(
             : (await until.FindAsync(admin, partitions, isolation)).ToDictionary(static one => one.Partition, static one => one.Offset);
         IReadOnlyList<TopicPartitionOffset> committed = group is null ? [] : await admin.ListGroupOffsetsAsync(group, partitions);
         foreach (TopicPartitionOffset one in committed) starts[one.TopicPartition] = one.Offset.Value;
-        return new ReadingPlan(starts, ends, committed.Count > 0);
+        if (ends is not null) await RefuseBeyondEndAsync(admin, [.. committed.Where(one => one.Offset.Value > ends[one.TopicPartition])]);
+        return new ReadingPlan(starts, ends, committed.Count);
     }
 
     /// <summary>Returns the starts of the partitions that have something to read.</summary>
@@ -34,4 +37,19 @@ internal sealed record ReadingPlan(
 
     /// <summary>True if this offset and all after it are not to be read. That holds for all of a partition that was added later.</summary>
     public bool IsBeyondEnd(TopicPartition partition, long offset) => Ends is not null && offset >= Ends.GetValueOrDefault(partition);
+
+    /// <summary>
+    /// A group that is ahead of its partition would seem to be done, and would never get the records up to its offset. The ends are read
+    /// again, because another member may just have committed newer records.
+    /// </summary>
+    private static async Task RefuseBeyondEndAsync(IAdminClient admin, TopicPartitionOffset[] committed)
+    {
+        if (committed is []) return;
+        var offsets = committed.ToDictionary(static one => one.TopicPartition, static one => one.Offset.Value);
+        foreach (FoundPosition one in (await Position.End.FindAsync(admin, offsets.Keys)).Where(one => offsets[one.Partition] > one.End))
+        {
+            throw new CommandFailedException($"The group is at offset {offsets[one.Partition]} of {one.Partition}, which ends at {one.End}."
+                + "\nThe partition may have lost records. Say where to go on with 'sluice group reset'.");
+        }
+    }
 }

@@ -8,16 +8,31 @@ namespace Sluice.Cli.Commands.Framework;
 internal static class UsageErrors
 {
     /// <summary>Returns the message, or null if nothing is wrong.</summary>
-    public static string? Find(ParseResult parsed)
+    public static string? Find(ParseResult parsed, string[] words)
     {
         Command command = parsed.CommandResult.Command;
-        string? mistake = (FindUnknownFlag(parsed) ?? (parsed.UnmatchedTokens is [string first, ..] ? first : null)) is { } word
+        string? mistake = FindMissingValue(command, words);
+        mistake ??= (FindUnknownFlag(parsed) ?? (parsed.UnmatchedTokens is [string first, ..] ? first : null)) is { } word
             ? $"'{word}' is unknown here.{Suggest(word, command)}"
             : parsed.Errors is [ParseError error, ..] ? Explain(error) : null;
         return mistake is null
             ? null
             : $"error: {mistake}\n  Usage: {HelpText.FormatUsage(command)}\n  For examples, run: {HelpText.FormatPath(command)} --help";
     }
+
+    /// <summary>The parser takes the next flag for a missing value, so that <c>--color --dry-run</c> would be no dry run.</summary>
+    private static string? FindMissingValue(Command command, string[] words)
+    {
+        foreach ((string flag, string next) in words.TakeWhile(static word => word != "--").Zip(words.Skip(1)))
+        {
+            if (FindOption(command, flag) is { Arity.MinimumNumberOfValues: > 0 } option && FindOption(command, next.Split('=')[0]) != null)
+                return $"{flag} needs a value. If that is really '{next}', write {option.Name}={next}.\n  {option.Description}";
+        }
+        return null;
+    }
+
+    private static Option? FindOption(Command command, string word) =>
+        command.Options.FirstOrDefault(one => one.Name == word || one.Aliases.Contains(word));
 
     /// <summary>The parser takes an unknown flag for an argument, so that a typing error would become the name of a topic.</summary>
     private static string? FindUnknownFlag(ParseResult parsed)
@@ -29,7 +44,7 @@ internal static class UsageErrors
 
     private static string Suggest(string word, Command command)
     {
-        if (command.Options.Any(one => one.Name == word || one.Aliases.Contains(word))) return " Options stand behind the command.";
+        if (FindOption(command, word) is not null) return " Options stand behind the command.";
         if (FindHabit(word, command) is { } hint) return $" {hint}";
         if (word is ['-', _]) return ""; // Every short flag is similar to every other.
         IEnumerable<string> names = command.Options.Select(static o => o.Name).Concat(command.Subcommands.Select(static c => c.Name));

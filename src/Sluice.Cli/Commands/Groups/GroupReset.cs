@@ -78,7 +78,7 @@ internal sealed class GroupReset : FriendlyCommand
         Dictionary<TopicPartition, long> committed = (await admin.ListGroupOffsetsAsync(group))
             .ToDictionary(static one => one.TopicPartition, static one => one.Offset.Value);
         IEnumerable<string> names = run.Get(_topics) is [_, ..] named ? named : committed.Keys.Select(static one => one.Topic);
-        TopicDescription[] topics = await Task.WhenAll(names.Distinct().Select(admin.FindTopicAsync));
+        TopicDescription[] topics = await admin.FindTopicsAsync(names);
         IReadOnlyList<FoundPosition> found = await to.FindAsync(admin, [.. topics.SelectMany(topic => topic.SelectPartitions(numbers))]);
         OffsetMove[] plan = [.. found.Select(Plan).OfType<OffsetMove>()];
         return plan.Length > 0

@@ -21,6 +21,9 @@ internal static class ClusterLookup
             + $"'sluice topic list' shows the topics, and 'sluice topic create {name}' makes this one.");
     }
 
+    public static Task<TopicDescription[]> FindTopicsAsync(this IAdminClient admin, IEnumerable<string> names) =>
+        Task.WhenAll(names.Distinct().Select(admin.FindTopicAsync));
+
     public static async Task<GroupDescription> FindGroupAsync(this IAdminClient admin, string name)
     {
         if (await admin.TryFindGroupAsync(name) is { } group) return group;

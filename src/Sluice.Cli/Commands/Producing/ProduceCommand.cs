@@ -77,6 +77,7 @@ internal sealed class ProduceCommand : FriendlyCommand
 
     protected override async Task<int> RunAsync(CommandRun run)
     {
+        RefuseDamagedText([.. run.Get(_values), .. run.Get(_headers) ?? [], run.Get(_key), run.Get(_template)]);
         RecordMaker maker = ReadForm(run);
         double rate = _sending.ReadRate(run);
         await using FileStream? file = run.Get(_file) is { } path and not "-" ? InputFile.Open(path) : null;
@@ -87,6 +88,13 @@ internal sealed class ProduceCommand : FriendlyCommand
         if (source.IsTyped) run.Say($"Type {DescribeLine(run)} and press Enter to send it. End with {endKey}.");
         var producer = client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>();
         return await new RecordSender(producer, maker, run) { RecordsPerSecond = rate }.SendAsync(source);
+    }
+
+    /// <summary>.NET has replaced the bytes of arguments that are not UTF-8, so the record would have other bytes.</summary>
+    private static void RefuseDamagedText(string?[] texts)
+    {
+        if (Array.Find(texts, static text => text?.Contains('\uFFFD') == true) is { } damaged)
+            throw CommandFailedException.Usage($"\"{damaged}\" is not UTF-8.\nSend such bytes through standard input, or with --json.");
     }
 
     private static Header ParseHeader(string text) => text.Split(':', 2) is [{ Length: > 0 } name, string value]

@@ -18,10 +18,10 @@ internal sealed class SendingOptions
     public double ReadRate(CommandRun run) =>
         run.Get(Rate) is null or > 0 ? run.Get(Rate) ?? Pacer.Unlimited : throw CommandFailedException.Usage("--rate must be more than 0.");
 
-    /// <summary>Returns a client for producers that has reached its cluster.</summary>
+    /// <summary>Returns a client for producers that has reached its cluster. They don't bring back a topic that is deleted.</summary>
     public Task<KafkaClient> ConnectAsync(CommandRun run, ChosenCluster cluster)
     {
-        cluster.Properties.Set("compression.type", run.Get(Compression));
-        return cluster.ConnectAsync<ProducerConfig>(run.Terminal);
+        cluster.Properties.Set("compression.type", run.Get(Compression)).Set("allow.auto.create.topics", "false");
+        return cluster.ConnectAsync<ClientConfig>(run.Terminal);
     }
 }

@@ -29,7 +29,7 @@ internal sealed class TopicDelete : FriendlyCommand
         await using KafkaClient client = await run.ConnectAsync();
         IEnumerable<string> names = run.Get(_topics).Distinct();
         if (run.Get(_ifExists)) names = names.Intersect(await client.Admin.ListTopicsAsync(includeInternal: true));
-        TopicDescription[] topics = await Task.WhenAll(names.Select(client.Admin.FindTopicAsync));
+        TopicDescription[] topics = await client.Admin.FindTopicsAsync(names);
         if (Array.Find(topics, static topic => topic.IsInternal) is { } own)
             throw new CommandFailedException($"The cluster itself needs the topic \"{own.Name}\".\nOnly kafka-topics deletes it.");
         if (topics.Length == 0) return run.Finish("There is no such topic, so nothing was deleted.");

@@ -41,6 +41,13 @@ internal sealed class TopicTrim : FriendlyCommand
         await using KafkaClient client = await run.ConnectAsync();
         TopicDescription topic = await client.Admin.FindTopicAsync(run.Get(_topic));
         IReadOnlyList<FoundPosition> plan = await before.FindAsync(client.Admin, topic.SelectPartitions(numbers));
+
+        // Such a number is more likely a time without its @, or meant for another topic, than a wish to delete everything.
+        if (before is Position.AtOffset at && plan.All(one => one.End < at.Offset))
+        {
+            throw new CommandFailedException($"Nothing was deleted, because offset {at.Offset} is beyond the end of each partition.\n"
+                + "A time begins with @, and --before end deletes all records.");
+        }
         var table = new Table("partition", "start", "newStart", "deletes", "keeps");
         foreach (FoundPosition one in plan)
             table.Add(one.Partition.Partition, one.Start, one.Offset, Cell.Count(one.Offset - one.Start), Cell.Count(one.End - one.Offset));
