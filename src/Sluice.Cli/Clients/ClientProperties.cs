@@ -58,6 +58,15 @@ internal sealed class ClientProperties
     /// <exception cref="ConfigException">A value is wrong.</exception>
     public KafkaClient CreateClient<TConfig>(Output output, ClientWarnings? warnings = null) where TConfig : ClientConfig, new()
     {
+        (TConfig config, List<string> ignored) = CreateConfig<TConfig>();
+        ignored.ForEach(output.Warn);
+        return new KafkaClient(config, new KafkaClientOptions { LoggerFactory = warnings ?? new ClientWarnings(output) });
+    }
+
+    /// <summary>Returns the settings for one kind of client, and a warning for each that is unknown.</summary>
+    public (TConfig Config, List<string> Warnings) CreateConfig<TConfig>() where TConfig : ClientConfig, new()
+    {
+        List<string> warnings = [];
         var config = new TConfig();
         foreach ((string name, string value) in _values)
         {
@@ -69,9 +78,9 @@ internal sealed class ClientProperties
             catch (ConfigException e)
             {
                 ConfigProblem problem = e.Problems[0];
-                if (problem.Id == UnknownSetting) output.Warn($"{problem.Message} It is ignored. {problem.Suggestion}".TrimEnd());
+                if (problem.Id == UnknownSetting) warnings.Add($"{problem.Message} It is ignored. {problem.Suggestion}".TrimEnd());
             }
         }
-        return new KafkaClient(config, new KafkaClientOptions { LoggerFactory = warnings ?? new ClientWarnings(output) });
+        return (config, warnings);
     }
 }

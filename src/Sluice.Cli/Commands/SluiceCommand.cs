@@ -40,7 +40,7 @@ internal static class SluiceCommand
         ("version", VersionCommand.Create),
     ];
 
-    private static readonly ParserConfiguration Parser = new() { ResponseFileTokenReplacer = null }; // "@-1h" is no file.
+    private static readonly ParserConfiguration Parser = new() { ResponseFileTokenReplacer = null }; // "@-1h" is not a file.
 
     /// <summary>Parses the arguments with as little of the tree as they need.</summary>
     public static ParseResult Parse(string[] args, Terminal terminal) => Create(terminal, args.FirstOrDefault()).Parse(args, Parser);

@@ -1,7 +1,7 @@
 namespace Sluice.Cli.Measuring;
 
 /// <summary>Says how long a loop must wait to keep a rate. A wait that took too long is made up for by the following records.</summary>
-/// <param name="recordsPerSecond">The rate. A negative one is no limit, and zero lets only the first record pass.</param>
+/// <param name="recordsPerSecond">The rate. A negative one means no limit, and zero lets only the first record pass.</param>
 internal sealed class Pacer(double recordsPerSecond)
 {
     public const double Unlimited = -1;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Sluice.Server.Settings;
 
 namespace Sluice.Cli.Terminals;
 
@@ -35,6 +36,13 @@ internal static class HumanText
     /// <summary>Returns the local time with its offset.</summary>
     public static string FormatTime(DateTimeOffset time) =>
         time.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss zzz", CultureInfo.InvariantCulture);
+
+    /// <summary>Returns a question that begins with a space, or nothing if no name is similar.</summary>
+    /// <param name="typed">The unknown name.</param>
+    /// <param name="names">The known ones.</param>
+    /// <param name="quote">What to put around the name.</param>
+    public static string Suggest(string typed, IEnumerable<string> names, string quote = "") =>
+        NearestName.Find(typed, names) is { } meant ? $" Did you mean {quote}{meant}{quote}?" : "";
 
     /// <summary>Returns HOST:PORT, with brackets around an address of IPv6.</summary>
     public static string FormatAddress(string host, int port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";

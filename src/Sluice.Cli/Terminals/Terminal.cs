@@ -5,7 +5,7 @@ namespace Sluice.Cli.Terminals;
 
 /// <summary>
 /// All that a command sees of its process: the standard streams, the environment and signals. Tests replace them, so commands never use
-/// <see cref="Console"/> or <see cref="Environment"/>.
+/// <see cref="Console"/>. Only those that start nodes read <see cref="Environment"/> themselves; they are tested as processes.
 /// </summary>
 internal sealed class Terminal(TextWriter output, TextWriter error) : Output(output, error)
 {

@@ -20,9 +20,12 @@ internal static class ToolClient
     public static ToolFlag CommandConfig { get; } = new("command-config", "FILE", "A properties file with settings of the client.");
 
     /// <summary>Returns the settings of <c>--command-config</c>, in which the addresses of the flags replace all others.</summary>
-    public static ClientProperties ReadProperties(ToolArguments arguments)
+    public static ClientProperties ReadProperties(ToolArguments arguments) => ReadProperties(arguments, CommandConfig.Name);
+
+    /// <summary>Returns the settings of the file that a flag names, in which the addresses of the flags replace all others.</summary>
+    public static ClientProperties ReadProperties(ToolArguments arguments, string fileFlag)
     {
-        ClientProperties properties = new ClientProperties().AddFile(arguments.Value(CommandConfig.Name));
+        ClientProperties properties = new ClientProperties().AddFile(arguments.Value(fileFlag));
         string? servers = arguments.Value(BootstrapServer.Name);
         string? controllers = arguments.Value(BootstrapController.Name);
         if ((servers ?? controllers) is not null) properties.Remove("bootstrap.servers").Remove("bootstrap.controllers");
@@ -37,7 +40,7 @@ internal static class ToolClient
     /// <exception cref="CommandFailedException">None of the addresses has a host that exists.</exception>
     /// <exception cref="ConfigException">A setting is wrong.</exception>
     public static KafkaClient Create<TConfig>(ClientProperties properties, Output output) where TConfig : ClientConfig, new() =>
-        FindAddresses(properties) is { } addresses && !addresses.Split(',', StringSplitOptions.TrimEntries).Any(HasKnownHost)
+        FindAddresses(properties) is { } addresses && !AddressList.Split(addresses).Any(static one => IsKnown(one.Host))
             ? throw new CommandFailedException($"{NoKnownHost}\n'{addresses}' has no HOST:PORT whose host is known.")
             : properties.CreateClient<TConfig>(output);
 
@@ -64,9 +67,8 @@ internal static class ToolClient
     private static string? FindAddresses(ClientProperties properties) =>
         properties.Values.GetValueOrDefault("bootstrap.servers") ?? properties.Values.GetValueOrDefault("bootstrap.controllers");
 
-    private static bool HasKnownHost(string address)
+    private static bool IsKnown(string host)
     {
-        string host = address[..Math.Max(0, address.LastIndexOf(':'))].Split("://")[^1].Trim('[', ']');
         try
         {
             return host == "localhost" || IPAddress.TryParse(host, out _) || (host.Length > 0 && Dns.GetHostAddresses(host).Length > 0);

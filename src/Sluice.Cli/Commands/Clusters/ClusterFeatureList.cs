@@ -1,14 +1,13 @@
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals.Tables;
 using Sluice.Metadata.Features;
+using Sluice.Metadata.Images;
 
 namespace Sluice.Cli.Commands.Clusters;
 
 /// <summary><c>sluice cluster features</c>.</summary>
 internal sealed class ClusterFeatureList : FriendlyCommand
 {
-    public const string MetadataVersion = "metadata.version";
-
     public ClusterFeatureList()
         : base("features", "Shows the level of each feature, and those that are possible.", SharedFlags.Cluster | SharedFlags.Output)
     {
@@ -28,5 +27,5 @@ internal sealed class ClusterFeatureList : FriendlyCommand
     }
 
     private static Cell Describe(string feature, short level) =>
-        (Cell)level with { Text = feature == MetadataVersion ? $"{MetadataVersions.Name(level)} = {level}" : null };
+        (Cell)level with { Text = feature == FeaturesImage.MetadataVersionName ? $"{MetadataVersions.Name(level)} = {level}" : null };
 }

@@ -2,6 +2,7 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Terminals.Tables;
 using Sluice.Metadata.Features;
+using Sluice.Metadata.Images;
 
 namespace Sluice.Cli.Commands.Clusters;
 
@@ -27,7 +28,7 @@ internal sealed class ClusterInfo : FriendlyCommand
         Task<IReadOnlyList<GroupListing>?> groups = run.TryReadAsync("groups", admin.ListGroupsAsync);
         ClusterDescription cluster = await admin.DescribeClusterAsync();
         var topics = await admin.DescribeTopicsAsync(await admin.ListTopicsAsync());
-        FeatureLevels? version = (await admin.DescribeFeaturesAsync()).Features.GetValueOrDefault(ClusterFeatureList.MetadataVersion);
+        FeatureLevels? version = (await admin.DescribeFeaturesAsync()).Features.GetValueOrDefault(FeaturesImage.MetadataVersionName);
         run.Print(Table.OfDetails(
             ("id", cluster.Id),
             ("address", (Cell)chosen.Address with { Text = chosen.Describe() }),

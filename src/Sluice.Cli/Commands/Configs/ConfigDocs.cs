@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Terminals;
 using Sluice.Cli.Terminals.Tables;
 using Sluice.Metadata.Configs;
 
@@ -44,7 +45,7 @@ internal sealed class ConfigDocs : FriendlyCommand
         SettingDefinition[] found = Array.FindAll(all, one => one.Name.Contains(name, StringComparison.OrdinalIgnoreCase));
         if (found.Length == 0)
         {
-            string hint = RemovedSettings.Explain(name) is { } removed ? $"\n{removed}" : SettingInput.Suggest(name, all.Select(ToName));
+            string hint = RemovedSettings.Explain(name) is { } removed ? $"\n{removed}" : HumanText.Suggest(name, all.Select(ToName));
             throw CommandFailedException.NotFound($"There is no setting {name}.{hint}");
         }
         run.Print(Array.Find(found, one => one.Name == name) is { } exact ? Describe(exact) : List(found));

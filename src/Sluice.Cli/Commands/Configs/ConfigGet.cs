@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Commands.Configs;
 
@@ -36,7 +37,7 @@ internal sealed class ConfigGet : FriendlyCommand
         IReadOnlyDictionary<string, ConfigValue> settings = await SettingChanges.ReadAsync(client.Admin, target);
         string owner = SettingChanges.Describe(target);
         if (Array.Find(names, name => !settings.ContainsKey(name)) is { } unknown)
-            throw CommandFailedException.NotFound($"{unknown} is no setting of {owner}.{SettingInput.Suggest(unknown, settings.Keys)}");
+            throw CommandFailedException.NotFound($"{unknown} is not a setting of {owner}.{HumanText.Suggest(unknown, settings.Keys)}");
         var shown = settings
             .Where(one => names.Length > 0 ? names.Contains(one.Key) : run.Get(_all) || one.Value.Origin != ConfigOrigin.Default).ToList();
         if (shown.Count == 0) run.Say($"Nothing is set for {owner}.{(settings.Count > 0 ? " --all shows the defaults." : "")}");

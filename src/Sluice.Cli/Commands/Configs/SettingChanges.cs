@@ -1,3 +1,4 @@
+using Sluice.Cli.Clients;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Commands.Topics;
@@ -45,12 +46,8 @@ internal static class SettingChanges
     }
 
     /// <summary>True if the value was set for exactly this target, and is not inherited.</summary>
-    private static bool IsOwn(ConfigTarget target, ConfigValue? setting) => setting?.Origin == target.Type switch
-    {
-        ConfigTargetType.Topic => ConfigOrigin.Topic,
-        ConfigTargetType.Group => ConfigOrigin.Group,
-        _ => target == ConfigTarget.AllBrokers ? ConfigOrigin.AllBrokers : ConfigOrigin.Broker,
-    };
+    private static bool IsOwn(ConfigTarget target, ConfigValue? setting) =>
+        setting is not null && setting.Origin == OwnOrigin.Of(target.Type, target == ConfigTarget.AllBrokers);
 
     /// <summary>Returns the value that counts after the target's own is unset, or null if it is unknown or has another unit.</summary>
     private static string? FindFallback(ConfigTarget target, string name, ConfigValue setting) =>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Terminals;
 using Sluice.Metadata.Configs;
 using Sluice.Server.Settings;
 
@@ -19,7 +20,10 @@ internal static class SettingInput
 
         // Only the cluster can refuse a name, because it may be newer or have plugins. But brokers accept any name without a word.
         foreach (ConfigChange change in changes.Where(change => Find(target, change.Name) is null))
-            run.Warn($"Kafka {VersionCommand.Kafka} has no such setting: {change.Name}.{Suggest(change.Name, ListNames(ToScope(target)))}");
+        {
+            string hint = HumanText.Suggest(change.Name, ListNames(ToScope(target)));
+            run.Warn($"Kafka {VersionCommand.Kafka} has no such setting: {change.Name}.{hint}");
+        }
         return changes;
     }
 
@@ -30,10 +34,6 @@ internal static class SettingInput
 
     public static IEnumerable<string> ListNames(SettingScope scope) =>
         SettingCatalog.Instance.All(scope).Where(static one => !one.IsInternal).Select(static one => one.Name);
-
-    /// <summary>Returns a question that begins with a space, or nothing if no name is similar.</summary>
-    public static string Suggest(string name, IEnumerable<string> names) =>
-        NearestName.Find(name, names) is { } meant ? $" Did you mean {meant}?" : "";
 
     private static SettingScope ToScope(ConfigTarget target) => target.Type switch
     {

@@ -70,7 +70,7 @@ internal sealed class FieldWriter(OutputBuffer output, bool isTerminal)
         if (isNull) return;
         for (bytes = Repair(bytes); !bytes.IsEmpty;)
         {
-            // An escaped character takes at most 12 bytes, so each round gets on.
+            // An escaped character takes at most 12 bytes, so each round writes at least one.
             JsonRecordWriter.Escaping.EncodeUtf8(bytes, output.GetSpan(12), out int read, out int written);
             output.Advance(written);
             bytes = bytes[read..];

@@ -15,13 +15,12 @@ namespace Sluice.Cli.Commands.Consuming;
 internal sealed class Reading(
     IConsumer<byte[]?, byte[]?> consumer, ReadingPlan plan, RecordPrinter printer, GroupProgress? group, CommandRun run)
 {
-    private const long Skipped = -1;
     private const int TicksPerCommit = 20;
     private const int TicksUntilNote = 100;
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
 
-    private readonly List<long> _ends = []; // Where each record of the current batch ends in the output, or Skipped.
+    private readonly RecordEnds _ends = new(printer.Output);
 
     /// <summary>Reads, and commits at the end, also after a failure.</summary>
     public async Task RunAsync(TopicWatch topics)
@@ -57,7 +56,7 @@ internal sealed class Reading(
             _ends.Clear();
             try
             {
-                for (int i = 0; i < batch.Count && !printer.IsFull; i++) _ends.Add(Take(batch[i]));
+                for (int i = 0; i < batch.Count && !printer.IsFull; i++) Take(batch[i]);
                 printer.Output.Flush();
             }
             finally
@@ -69,23 +68,18 @@ internal sealed class Reading(
         }
     }
 
-    /// <returns>Where the record ends in the output, or <see cref="Skipped"/> if it is beyond the end of the plan.</returns>
-    private long Take(in ConsumeResult<byte[]?, byte[]?> record)
+    private void Take(in ConsumeResult<byte[]?, byte[]?> record)
     {
-        if (plan.IsBeyondEnd(record.TopicPartition, record.Offset))
-        {
-            consumer.Pause(record.TopicPartition);
-            return Skipped;
-        }
-        printer.Print(record);
-        return printer.Output.WrittenBytes;
+        if (plan.IsBeyondEnd(record.TopicPartition, record.Offset)) consumer.Pause(record.TopicPartition);
+        else printer.Print(record);
+        _ends.Add();
     }
 
     private void AddFlushed(ConsumeBatch<byte[]?, byte[]?> batch, GroupProgress progress)
     {
-        for (int i = 0; i < _ends.Count && _ends[i] <= printer.Output.FlushedBytes; i++)
+        for (int i = 0, count = _ends.CountFlushed(); i < count; i++)
         {
-            if (_ends[i] != Skipped) progress.Add(batch[i]);
+            if (!plan.IsBeyondEnd(batch[i].TopicPartition, batch[i].Offset)) progress.Add(batch[i]);
         }
     }
 

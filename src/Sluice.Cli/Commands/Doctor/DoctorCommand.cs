@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Sluice.Base.Linux;
+using Sluice.Cli.Clients;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Terminals.Tables;
@@ -60,8 +61,10 @@ internal sealed class DoctorCommand : FriendlyCommand
         foreach (Finding finding in settings) yield return finding;
         if (settings[^1].Verdict == Verdict.Problem) yield break;
         if (OperatingSystem.IsLinux()) yield return CheckOpenFiles(ProcessCalls.DescriptorLimit().Value);
-        ProbedPort[] ports = await Task.WhenAll(
-            chosen.Address.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(ProbeAsync));
+
+        // The client has checked the form of the addresses.
+        ProbedPort[] ports = await Task.WhenAll(AddressList.Split(chosen.Address)
+            .Select(one => PortProbe.ProbeAsync(one.Host, int.Parse(one.Port, CultureInfo.InvariantCulture), limit)));
         ProbedPort? working = Array.Find(ports, static port => port.Kind == PortKind.Broker);
 
         // A client needs only one address that works.
@@ -70,14 +73,6 @@ internal sealed class DoctorCommand : FriendlyCommand
         if (working is null) yield break;
         yield return PortFindings.JudgeVersions(working);
         await foreach (Finding finding in new ClusterExamination(chosen.Properties, working, limit).RunAsync()) yield return finding;
-
-        // The client has checked the form of the address.
-        Task<ProbedPort> ProbeAsync(string address)
-        {
-            int colon = address.LastIndexOf(':');
-            string host = address[..colon].Split("://")[^1].Trim('[', ']');
-            return PortProbe.ProbeAsync(host, int.Parse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture), limit);
-        }
     }
 
     /// <summary>Only the names of the settings are shown, because their values may be secrets.</summary>
@@ -89,9 +84,8 @@ internal sealed class DoctorCommand : FriendlyCommand
         Finding inUse = Finding.Ok(SettingsCheck, $"The address is {chosen.Address}, from {chosen.Origin ?? "the command line"}.{others}");
         try
         {
-            using var said = new StringWriter();
-            await chosen.Properties.CreateClient<ClientConfig>(new Output(TextWriter.Null, said)).DisposeAsync();
-            string[] warnings = said.ToString().Split("warning: ", StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+            await chosen.Properties.CreateClient<ClientConfig>(Output.Nowhere).DisposeAsync();
+            IEnumerable<string> warnings = chosen.Properties.CreateConfig<ClientConfig>().Warnings;
             return [inUse, .. warnings.Select(static warning => Finding.Warning(SettingsCheck, warning, Remedy))];
         }
         catch (ConfigException e)

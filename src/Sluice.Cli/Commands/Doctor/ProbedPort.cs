@@ -1,4 +1,5 @@
 using System.Net;
+using Sluice.Cli.Terminals;
 using Sluice.Protocol;
 
 namespace Sluice.Cli.Commands.Doctor;
@@ -9,7 +10,7 @@ namespace Sluice.Cli.Commands.Doctor;
 /// <param name="Kind">What was found.</param>
 internal sealed record ProbedPort(string Host, int Port, PortKind Kind)
 {
-    public string Address => Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
+    public string Address => HumanText.FormatAddress(Host, Port);
 
     /// <summary>The IP addresses of the host.</summary>
     public IReadOnlyList<IPAddress> Resolved { get; init; } = [];

@@ -44,7 +44,7 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
 
     /// <summary>
     /// Returns a client that has reached the cluster. A client would try for a minute, but a person wants to hear of a wrong address at
-    /// once. Who sets <c>default.api.timeout.ms</c> gets that much time.
+    /// once. If <c>default.api.timeout.ms</c> is set, that is the limit instead.
     /// </summary>
     /// <typeparam name="TConfig"><see cref="ClientConfig"/>, <see cref="ProducerConfig"/> or <see cref="ConsumerConfig"/>.</typeparam>
     public async Task<KafkaClient> ConnectAsync<TConfig>(Output output, CancellationToken stop = default)

@@ -7,8 +7,8 @@ using Sluice.Cli.Terminals.Tables;
 namespace Sluice.Cli.Commands.Framework;
 
 /// <summary>
-/// One run of a <see cref="FriendlyCommand"/>: its arguments, its cluster and its user. Standard output gets only data, and all sentences
-/// go to standard error.
+/// One run of a <see cref="FriendlyCommand"/>: its arguments, its cluster and its user. Standard output gets the result, which is data or a
+/// report. Questions, warnings and all that is said through this type go to standard error.
 /// </summary>
 internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Terminal terminal)
 {

@@ -39,7 +39,7 @@ internal static class InputText
         string[] forms = ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
         return DateTimeOffset.TryParseExact(text, forms, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out DateTimeOffset time)
             ? time < DateTimeOffset.UnixEpoch ? DateTimeOffset.UnixEpoch : time
-            : throw CommandFailedException.Usage($"{flag}: \"{text}\" is no time. Write one such as @2026-01-01T10:00 or @-1h.");
+            : throw CommandFailedException.Usage($"{flag}: \"{text}\" is not a time. Write one such as @2026-01-01T10:00 or @-1h.");
     }
 
     /// <summary>Parses the values of a repeated flag, each with numbers and commas, such as "0,1". The result is sorted.</summary>

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using Sluice.Server.Settings;
+using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Commands.Framework;
 
@@ -48,7 +48,7 @@ internal static class UsageErrors
         if (FindHabit(word, command) is { } hint) return $" {hint}";
         if (word is ['-', _]) return ""; // Every short flag is similar to every other.
         IEnumerable<string> names = command.Options.Select(static o => o.Name).Concat(command.Subcommands.Select(static c => c.Name));
-        return NearestName.Find(word.Split('=')[0], names) is { } meant ? $" Did you mean {meant}?" : ListCommands(command);
+        return HumanText.Suggest(word.Split('=')[0], names) is [_, ..] question ? question : ListCommands(command);
     }
 
     /// <summary>Answers the words that people bring from Kafka's tools and from other programs.</summary>

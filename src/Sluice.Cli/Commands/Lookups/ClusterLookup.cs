@@ -1,5 +1,5 @@
 using Sluice.Cli.Clients;
-using Sluice.Server.Settings;
+using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Commands.Lookups;
 
@@ -16,8 +16,9 @@ internal static class ClusterLookup
     {
         AdminResult<string, TopicDescription> found = await FreshTopic.DescribeAsync(admin, name, Patience);
         if (found.Error?.Code != ErrorCode.UnknownTopicOrPartition) return found.EnsureSuccess();
+        string hint = HumanText.Suggest(name, await admin.ListTopicsAsync(includeInternal: true), quote: "\"");
         throw CommandFailedException.NotFound(
-            $"There is no topic \"{name}\".{Suggest(name, await admin.ListTopicsAsync(includeInternal: true))}\n"
+            $"There is no topic \"{name}\".{hint}\n"
             + $"'sluice topic list' shows the topics, and 'sluice topic create {name}' makes this one.");
     }
 
@@ -27,7 +28,7 @@ internal static class ClusterLookup
     public static async Task<GroupDescription> FindGroupAsync(this IAdminClient admin, string name)
     {
         if (await admin.TryFindGroupAsync(name) is { } group) return group;
-        string hint = Suggest(name, (await admin.ListGroupsAsync()).Select(static one => one.Id));
+        string hint = HumanText.Suggest(name, (await admin.ListGroupsAsync()).Select(static one => one.Id), quote: "\"");
         throw CommandFailedException.NotFound($"There is no group \"{name}\".{hint}\n'sluice group list' shows the groups.");
     }
 
@@ -66,7 +67,4 @@ internal static class ClusterLookup
             throw CommandFailedException.NotFound($"The topic \"{topic.Name}\" has no partition {numbers.Max()}.\nIts last one is {last}.");
         return [.. topic.Partitions.Where(one => numbers.Length == 0 || numbers.Contains(one.Id))];
     }
-
-    private static string Suggest(string name, IEnumerable<string> names) =>
-        NearestName.Find(name, names) is { } meant ? $" Did you mean \"{meant}\"?" : "";
 }

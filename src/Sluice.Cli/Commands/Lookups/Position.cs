@@ -27,7 +27,7 @@ internal abstract record Position
         ['+', .. string number] when ParseNumber(number) is { } count => new AfterStart(count),
         ['-', .. string number] when ParseNumber(number) is { } count => new BeforeEnd(count),
         _ when ParseNumber(text) is { } offset => new AtOffset(offset),
-        _ => throw CommandFailedException.Usage($"{flag} {text}: this is no position.\nWrite {Forms}."),
+        _ => throw CommandFailedException.Usage($"{flag} {text}: this is not a position.\nWrite {Forms}."),
     };
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Commands.Records;
 
@@ -11,6 +12,5 @@ internal static class RecordTime
     /// <summary>Returns false if the record has no time, or one after the year 9999.</summary>
     public static bool TryFormat(long unixMs, Span<byte> text) =>
         unixMs >= 0 && unixMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
-        && DateTimeOffset.FromUnixTimeMilliseconds(unixMs)
-            .TryFormat(text, out _, "yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+        && DateTimeOffset.FromUnixTimeMilliseconds(unixMs).TryFormat(text, out _, JsonText.TimeFormat, CultureInfo.InvariantCulture);
 }

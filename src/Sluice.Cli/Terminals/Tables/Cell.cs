@@ -36,7 +36,7 @@ internal readonly record struct Cell
 
     /// <summary>Programs get UTC in the form of RFC 3339.</summary>
     public static Cell Time(DateTimeOffset? time) => time is { } known
-        ? new(known.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture), HumanText.FormatTime(known))
+        ? new(known.UtcDateTime.ToString(JsonText.TimeFormat, CultureInfo.InvariantCulture), HumanText.FormatTime(known))
         : default;
 
     public static Cell List(IEnumerable<int> numbers) => new(numbers.Select(static number => (Cell)number).ToArray());

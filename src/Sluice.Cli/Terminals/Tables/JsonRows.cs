@@ -1,6 +1,3 @@
-using System.Buffers;
-using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 
 namespace Sluice.Cli.Terminals.Tables;
@@ -10,22 +7,11 @@ internal static class JsonRows
 {
     /// <summary>Returns an object.</summary>
     public static string Format(IReadOnlyList<string> columns, Cell[] row, bool isIndented) =>
-        Format(json => WriteRow(json, columns, row), isIndented);
+        JsonText.Format(json => WriteRow(json, columns, row), isIndented);
 
     /// <summary>Returns an array of objects.</summary>
     public static string Format(IReadOnlyList<string> columns, IEnumerable<Cell[]> rows, bool isIndented) =>
-        Format(json => WriteRows(json, columns, rows), isIndented);
-
-    private static string Format(Action<Utf8JsonWriter> write, bool isIndented)
-    {
-        var buffer = new ArrayBufferWriter<byte>();
-
-        // This encoder still escapes control characters. It is only unsafe within HTML.
-        JavaScriptEncoder encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
-        var options = new JsonWriterOptions { Indented = isIndented, NewLine = "\n", Encoder = encoder };
-        using (var json = new Utf8JsonWriter(buffer, options)) write(json);
-        return Encoding.UTF8.GetString(buffer.WrittenSpan);
-    }
+        JsonText.Format(json => WriteRows(json, columns, rows), isIndented);
 
     private static void WriteRows(Utf8JsonWriter json, IReadOnlyList<string> columns, IEnumerable<Cell[]> rows)
     {

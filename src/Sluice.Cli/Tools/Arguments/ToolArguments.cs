@@ -46,7 +46,8 @@ internal sealed class ToolArguments(ToolDefinition tool)
     public IEnumerable<string> Items(string name) =>
         Values(name).SelectMany(static list => list.Split(',', StringSplitOptions.RemoveEmptyEntries).DefaultIfEmpty(list));
 
-    /// <summary>Returns the value of a flag, its default, or null. Of several values, one notation takes the last, and one none.</summary>
+    /// <summary>Returns the value of a flag, its default, or null.</summary>
+    /// <remarks>A repeated flag is an error in the notation of JOpt Simple. In the other notation, its last value counts.</remarks>
     public string? Value(string name) => Values(name) switch
     {
         [] => Command.Flags.Concat(Tool.Flags).FirstOrDefault(flag => flag.Name == name)?.Default,

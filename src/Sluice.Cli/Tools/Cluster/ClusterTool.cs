@@ -11,10 +11,7 @@ internal static class ClusterTool
     private const int HostWidthWithoutNodes = 100;
     private const int RackWidthWithoutRacks = 10;
 
-    private const string OldConfigNotice =
-        "Option --config has been deprecated and will be removed in a future version. Use --command-config instead.";
-
-    private static readonly ToolFlag OldConfig = new("config", "FILE", "The old name of --command-config.");
+    private static readonly RenamedFlag Config = new(ToolClient.CommandConfig with { Letter = 'c' }, "config", RenameWording.Cluster);
 
     private static readonly ToolFlag Id = new("id", "ID", "The broker.") { Letter = 'i', IsRequired = true };
 
@@ -43,7 +40,7 @@ internal static class ClusterTool
             Flags =
             [
                 ToolClient.BootstrapServer with { Letter = 'b' }, ToolClient.BootstrapController with { Letter = 'C' },
-                ToolClient.CommandConfig with { Letter = 'c' }, OldConfig, .. flags,
+                .. Config.Both, .. flags,
             ],
             Groups = [new(IsRequired: true, ToolClient.BootstrapServer.Name, ToolClient.BootstrapController.Name)],
             Run = run,
@@ -111,15 +108,6 @@ internal static class ClusterTool
         }
     }
 
-    private static KafkaClient CreateClient(ToolArguments arguments, Output output)
-    {
-        if (arguments.Value(OldConfig.Name) is { } file)
-        {
-            if (arguments.Has(ToolClient.CommandConfig.Name))
-                throw new ToolUsageException("--config and --command-config cannot be specified together.");
-            output.Out.WriteLine(OldConfigNotice);
-            arguments.Add(ToolClient.CommandConfig.Name, file);
-        }
-        return ToolClient.Create(arguments, output);
-    }
+    private static KafkaClient CreateClient(ToolArguments arguments, Output output) =>
+        ToolClient.Create<ClientConfig>(ToolClient.ReadProperties(arguments, Config.Choose(arguments, output)), output);
 }

@@ -25,7 +25,7 @@ internal sealed class FeatureUpdate(string verb, FeatureChange change, bool isDr
         if (string.IsNullOrWhiteSpace(feature)) throw new CommandFailedException("Provided feature can not be empty.");
         if (level < 0) throw new CommandFailedException("Cannot specify a negative version level.");
         if (level == 0 && change == FeatureChange.Upgrade)
-            throw new CommandFailedException($"Level 0 of {feature} is no upgrade. To switch a feature off, use disable.");
+            throw new CommandFailedException($"Level 0 of {feature} is not an upgrade. To switch a feature off, use disable.");
         if (!_levels.TryAdd(feature, level)) throw new CommandFailedException($"Feature {feature} was specified more than once.");
     }
 

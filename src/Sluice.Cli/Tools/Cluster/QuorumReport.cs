@@ -1,3 +1,4 @@
+using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Cluster;
@@ -12,7 +13,7 @@ internal sealed class QuorumReport(MetadataQuorum quorum)
         ?? throw new CommandFailedException($"The leader {quorum.LeaderId} is just leaving the quorum. Try again in a moment.");
 
     public static string FormatEndpoint(NodeEndpoint endpoint) =>
-        $"{endpoint.Listener}://{(endpoint.Host.Contains(':') ? $"[{endpoint.Host}]" : endpoint.Host)}:{endpoint.Port}";
+        $"{endpoint.Listener}://{HumanText.FormatAddress(endpoint.Host, endpoint.Port)}";
 
     public IEnumerable<string> FormatStatus(string clusterId)
     {

@@ -1,4 +1,5 @@
 using System.Text;
+using Sluice.Cli.Clients;
 using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Configs;
@@ -12,7 +13,7 @@ internal sealed class SettingsReport(EntityType type, bool showsAll)
 
     public StringBuilder AppendSettings(StringBuilder text, string entity, IReadOnlyDictionary<string, ConfigValue> settings)
     {
-        ConfigOrigin? wanted = showsAll ? null : OwnOriginOf(entity);
+        ConfigOrigin? wanted = showsAll ? null : OwnOrigin.Of(type.Target, isAllBrokers: entity.Length == 0);
         var shown = settings.Where(one => wanted is null || one.Value.Origin == wanted).OrderBy(one => one.Key, StringComparer.Ordinal);
         foreach ((string name, ConfigValue setting) in shown)
         {
@@ -36,15 +37,5 @@ internal sealed class SettingsReport(EntityType type, bool showsAll)
         ConfigOrigin.File => "STATIC_BROKER_CONFIG",
         ConfigOrigin.Default => "DEFAULT_CONFIG",
         _ => "UNKNOWN",
-    };
-
-    /// <summary>Returns the origin of what was set for the entity itself, or null for loggers, which are always shown.</summary>
-    private ConfigOrigin? OwnOriginOf(string entity) => type.Target switch
-    {
-        ConfigTargetType.Topic => ConfigOrigin.Topic,
-        ConfigTargetType.Broker => entity.Length == 0 ? ConfigOrigin.AllBrokers : ConfigOrigin.Broker,
-        ConfigTargetType.ClientMetrics => ConfigOrigin.ClientMetrics,
-        ConfigTargetType.Group => ConfigOrigin.Group,
-        _ => null,
     };
 }

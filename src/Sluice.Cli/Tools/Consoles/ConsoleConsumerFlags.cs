@@ -5,16 +5,19 @@ namespace Sluice.Cli.Tools.Consoles;
 /// <summary>The flags of kafka-console-consumer, and which of them go together.</summary>
 internal static class ConsoleConsumerFlags
 {
-    public static RenamedFlag Config { get; } = new(ToolClient.CommandConfig, "consumer.config");
+    public static RenamedFlag Config { get; } = new(ToolClient.CommandConfig, "consumer.config", RenameWording.ConsoleConsumer);
 
-    public static RenamedFlag Property { get; } =
-        new(new("command-property", "NAME=VALUE", "A setting of the consumer. May be repeated."), "consumer-property");
+    public static RenamedFlag Property { get; } = new(
+        new("command-property", "NAME=VALUE", "A setting of the consumer. May be repeated."),
+        "consumer-property",
+        RenameWording.ConsoleConsumer);
 
     public static RenamedFlag FormatterProperty { get; } = new(
         new("formatter-property", "NAME=VALUE", "What is printed: print.timestamp, print.partition, print.offset, print.delivery, "
             + "print.epoch, print.headers, print.key (all false), print.value (true), key.separator, line.separator, headers.separator, "
             + "null.literal, key.deserializer, value.deserializer and headers.deserializer. May be repeated."),
-        "property");
+        "property",
+        RenameWording.ConsoleConsumer);
 
     public static ToolFlag[] All =>
     [
@@ -55,7 +58,7 @@ internal static class ConsoleConsumerFlags
         arguments.Require(ToolClient.BootstrapServer.Name);
         Property.RefuseBoth(arguments);
         Config.RefuseBoth(arguments);
-        Property.PrintNotice(arguments, output, "Option");
-        Config.PrintNotice(arguments, output, "Option");
+        Property.PrintNotice(arguments, output);
+        Config.PrintNotice(arguments, output);
     }
 }

@@ -33,7 +33,7 @@ internal static class ConsoleConsumerTool
 
         await using KafkaClient client = ToolClient.Create<ConsumerConfig>(settings, terminal);
         IConsumer<byte[]?, byte[]?> consumer = client.CreateConsumer<byte[]?, byte[]?>();
-        var printer = new ConsumerPrinter(consumer, formatter, terminal)
+        var printer = new ConsumerPrinter(consumer, formatter, new OutputBuffer(terminal.RawOut), terminal)
         {
             MaxRecords = arguments.Number<int>("max-messages") is { } count and not -1 ? count : long.MaxValue,
             Patience = timeoutMs is >= 0 and < uint.MaxValue ? TimeSpan.FromMilliseconds(timeoutMs.Value) : Timeout.InfiniteTimeSpan,
@@ -95,13 +95,12 @@ internal static class ConsoleConsumerTool
         string name = arguments.Value("formatter")!;
         Func<ClientProperties, IRecordFormatter> create = Formatters.Find(name, output)
             ?? throw new ToolUsageException($"{name}\nThis is none of Kafka's built-in formatters, and Sluice can't load Java classes.");
-        ConsoleConsumerFlags.FormatterProperty.RefuseBoth(arguments);
-        ConsoleConsumerFlags.FormatterProperty.PrintNotice(arguments, output, "Option");
+        string pairsFlag = ConsoleConsumerFlags.FormatterProperty.Choose(arguments, output);
         return create(new ClientProperties()
             .AddFile(arguments.Value("formatter-config"))
             .Set("key.deserializer", arguments.Value("key-deserializer") is { Length: > 0 } forKeys ? forKeys : null)
             .Set("value.deserializer", arguments.Value("value-deserializer") is { Length: > 0 } forValues ? forValues : null)
-            .AddPairs(arguments.Values(ConsoleConsumerFlags.FormatterProperty.UsedName(arguments))));
+            .AddPairs(arguments.Values(pairsFlag)));
     }
 
     /// <summary>Returns false for a topic or partition that can't exist. Kafka's tool ends with 0 for those.</summary>

@@ -11,15 +11,18 @@ internal static class ConsoleProducerTool
     private const string BuiltInReader = "org.apache.kafka.tools.LineMessageReader";
     private const string OldBatchSize = "max-partition-memory-bytes";
 
-    private static readonly RenamedFlag Config = new(ToolClient.CommandConfig, "producer.config");
+    private static readonly RenamedFlag Config = new(ToolClient.CommandConfig, "producer.config", RenameWording.ConsoleProducer);
 
-    private static readonly RenamedFlag Property =
-        new(new("command-property", "NAME=VALUE", "A setting of the producer. May be repeated."), "producer-property");
+    private static readonly RenamedFlag Property = new(
+        new("command-property", "NAME=VALUE", "A setting of the producer. May be repeated."),
+        "producer-property",
+        RenameWording.ConsoleProducer);
 
     private static readonly RenamedFlag ReaderProperty = new(
         new("reader-property", "NAME=VALUE", "How lines are read: parse.key, parse.headers, ignore.error (all false), key.separator (tab), "
             + "headers.delimiter (tab), headers.separator (,), headers.key.separator (:) and null.marker. May be repeated."),
-        "property");
+        "property",
+        RenameWording.ConsoleProducer);
 
     /// <summary>A flag that is given wins over properties, and these win over its default.</summary>
     private static readonly (string Setting, ToolFlag Flag)[] SettingFlags =
@@ -80,7 +83,7 @@ internal static class ConsoleProducerTool
     private static void Check(ToolArguments arguments, Output output)
     {
         foreach (RenamedFlag flag in new[] { Config, Property, ReaderProperty }) flag.RefuseBoth(arguments);
-        foreach (RenamedFlag flag in new[] { Property, Config, ReaderProperty }) flag.PrintNotice(arguments, output, "Warning:");
+        foreach (RenamedFlag flag in new[] { Property, Config, ReaderProperty }) flag.PrintNotice(arguments, output);
         if (arguments.Has(OldBatchSize))
         {
             output.Out.WriteLine(

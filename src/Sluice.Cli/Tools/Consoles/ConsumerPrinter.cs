@@ -7,10 +7,10 @@ namespace Sluice.Cli.Tools.Consoles;
 /// Prints what a consumer reads. The consumer commits a batch only after the next one is asked for, and each batch is flushed before that.
 /// So no offset is committed whose record has not been written out.
 /// </summary>
-internal sealed class ConsumerPrinter(IConsumer<byte[]?, byte[]?> consumer, IRecordFormatter formatter, Terminal terminal)
+internal sealed class ConsumerPrinter(
+    IConsumer<byte[]?, byte[]?> consumer, IRecordFormatter formatter, OutputBuffer output, Terminal terminal)
 {
-    private readonly OutputBuffer _output = new(terminal.RawOut);
-    private readonly List<long> _ends = []; // Where each record of the current batch ends in the output.
+    private readonly RecordEnds _ends = new(output);
 
     /// <summary>The number of records after which to end.</summary>
     public required long MaxRecords { get; init; }
@@ -90,12 +90,12 @@ internal sealed class ConsumerPrinter(IConsumer<byte[]?, byte[]?> consumer, IRec
             {
                 Count++;
                 Print(batch[i]);
-                _ends.Add(_output.WrittenBytes);
+                _ends.Add();
             }
         }
         finally
         {
-            _output.Flush();
+            output.Flush();
         }
     }
 
@@ -103,11 +103,11 @@ internal sealed class ConsumerPrinter(IConsumer<byte[]?, byte[]?> consumer, IRec
     {
         try
         {
-            formatter.Write(record, _output);
+            formatter.Write(record, output);
         }
         catch (FormatException e)
         {
-            string problem = $"{e.Message}\nThe record is at offset {record.Offset} of {record.Topic}-{record.Partition}.";
+            string problem = $"{e.Message}\nThe record is at offset {record.Offset} of {record.TopicPartition}.";
             if (!SkipsErrors) throw new FormatException($"{problem} To pass over such records, add --skip-message-on-error.", e);
             terminal.Fail($"Error processing message, skipping this message:\n{problem}");
         }
@@ -116,6 +116,6 @@ internal sealed class ConsumerPrinter(IConsumer<byte[]?, byte[]?> consumer, IRec
     /// <summary>Lets the consumer commit that part of its last batch that has gone out.</summary>
     private void StoreFlushed(ConsumeBatch<byte[]?, byte[]?> batch)
     {
-        for (int i = 0; i < _ends.Count && _ends[i] <= _output.FlushedBytes; i++) consumer.StoreOffset(batch[i]);
+        for (int i = 0, count = _ends.CountFlushed(); i < count; i++) consumer.StoreOffset(batch[i]);
     }
 }

@@ -4,7 +4,7 @@ namespace Sluice.Cli.Tools.Groups;
 
 /// <summary>
 /// The arguments of <c>kafka-consumer-groups</c>, checked for which flags go together. Kafka's tool reads their values only while it works,
-/// so a value that is repeated or is no number is not wrong usage, but a <see cref="CommandFailedException"/>.
+/// so a value that is repeated or is not a number is not wrong usage, but a <see cref="CommandFailedException"/>.
 /// </summary>
 internal sealed class ConsumerGroupsArguments
 {

@@ -110,7 +110,7 @@ internal sealed partial class Re2Syntax
         _hasOperand = false;
     }
 
-    /// <summary>A ] at the beginning of a set does not end it, and a - at its end is no range.</summary>
+    /// <summary>A ] at the beginning of a set does not end it, and a - at its end is not a range.</summary>
     private void ReadSet()
     {
         Take("^");

@@ -1,6 +1,3 @@
-using System.Buffers;
-using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 
 namespace Sluice.Cli.Tools.Java;
@@ -18,15 +15,6 @@ internal static class JavaJson
         if (text.Length == 0) throw new JavaException(JsonSyntax.ParseException, Empty);
         if (string.IsNullOrWhiteSpace(text)) return default;
         return JsonElement.Parse(text.AsSpan(0, JsonSyntax.Measure(text)), new JsonDocumentOptions { MaxDepth = JsonSyntax.MaxDepth });
-    }
-
-    /// <summary>Returns what the action writes, in one line and with few escapes.</summary>
-    public static string Format(Action<Utf8JsonWriter> write)
-    {
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
-            write(json);
-        return Encoding.UTF8.GetString(buffer.WrittenSpan);
     }
 
     /// <summary>Returns a field of an object, or null.</summary>

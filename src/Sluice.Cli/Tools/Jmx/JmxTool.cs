@@ -38,7 +38,7 @@ internal static class JmxTool
         var query = new BeanQuery(
             [.. arguments.Values(Name.Name).Select(static text => new ObjectName(text))],
             arguments.Value(Attributes.Name)?.Split(',', StringSplitOptions.RemoveEmptyEntries));
-        string? dateFormat = ReadDateFormat(arguments);
+        string? dateFormat = JavaDateFormat.ReadPattern(arguments, DateFormat.Name);
         int intervalMs = arguments.Number<int>(Interval.Name)!.Value;
         TimeSpan? interval = intervalMs < 0 || arguments.Has(OneTime.Name) ? null : TimeSpan.FromMilliseconds(intervalMs);
         string url = arguments.Value(Url.Name)!;
@@ -58,19 +58,5 @@ internal static class JmxTool
         var report = new JmxReport([.. selected.Select(static value => value.Column)], arguments.Value(Format.Name)!, dateFormat);
         await session.PrintAsync(report, reading, interval);
         return ExitCode.Ok;
-    }
-
-    private static string? ReadDateFormat(ToolArguments arguments)
-    {
-        string? pattern = arguments.Value(DateFormat.Name);
-        try
-        {
-            if (pattern is not null) JavaDateFormat.Format(pattern, DateTimeOffset.UnixEpoch);
-            return pattern;
-        }
-        catch (FormatException e)
-        {
-            throw new ToolUsageException(e.Message);
-        }
     }
 }

@@ -10,7 +10,7 @@ namespace Sluice.Cli.Tools.Partitions;
 /// <summary><c>kafka-leader-election</c>: lets the controller choose the leaders of partitions again.</summary>
 internal static class LeaderElectionTool
 {
-    private const string OldConfig = "admin.config";
+    private static readonly RenamedFlag Config = new(ToolClient.CommandConfig, "admin.config");
 
     private static readonly string[] Required = ["bootstrap-server", "election-type"];
     private static readonly string[] Scopes = ["topic", "all-topic-partitions", "path-to-json-file"];
@@ -25,8 +25,7 @@ internal static class LeaderElectionTool
             new("partition", "NUMBER", "The number of that partition."),
             new("all-topic-partitions", "All partitions that need an election."),
             new("path-to-json-file", "FILE", """The partitions in a file: {"partitions":[{"topic":"orders","partition":0}]}"""),
-            ToolClient.CommandConfig,
-            new(OldConfig, "FILE", "The old name of --command-config."),
+            .. Config.Both,
         ],
         Examples =
         [
@@ -61,7 +60,7 @@ internal static class LeaderElectionTool
     {
         if (Required.Where(flag => !arguments.Has(flag)).ToArray() is [_, ..] missing)
             throw new ToolUsageException($"Missing required option(s): {string.Join(", ", missing)}");
-        arguments.Exclude(OldConfig, ToolClient.CommandConfig.Name);
+        arguments.Exclude(Config.OldName, Config.Flag.Name);
         if (Scopes.Count(arguments.Has) != 1)
             throw new ToolUsageException($"One and only one of the following options is required: {string.Join(", ", Scopes)}");
         if (arguments.Has("topic") == arguments.Has("partition")) return;
@@ -76,19 +75,11 @@ internal static class LeaderElectionTool
         _ => throw new ToolUsageException($"Cannot parse argument '{text}' of option election-type\nWrite preferred or unclean."),
     };
 
-    private static ClientProperties ReadProperties(ToolArguments arguments, Output output)
-    {
-        if (arguments.Has(OldConfig))
-        {
-            output.Out.WriteLine(
-                "Option --admin.config has been deprecated and will be removed in a future version. Use --command-config instead.");
-        }
-        return new ClientProperties()
-            .AddFile(arguments.Value(OldConfig) ?? arguments.Value(ToolClient.CommandConfig.Name))
-            .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name))
-            .SetDefault("default.api.timeout.ms", "30000")
-            .SetDefault("request.timeout.ms", "15000");
-    }
+    private static ClientProperties ReadProperties(ToolArguments arguments, Output output) => new ClientProperties()
+        .AddFile(arguments.Value(Config.Choose(arguments, output)))
+        .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name))
+        .SetDefault("default.api.timeout.ms", "30000")
+        .SetDefault("request.timeout.ms", "15000");
 
     /// <summary>Returns the partitions in the order in which Kafka's tool asks for them, because that shows in its output.</summary>
     private static TopicPartition[] ReadFile(string path)

@@ -41,7 +41,7 @@ internal static class LogDirsTool
             .Select(static broker => (Id: broker.Item, Directories: broker.EnsureSuccess()))
             .InHashOrder(static broker => broker.Id, brokers.Length);
         terminal.Out.WriteLine($"Received log directory information from brokers {string.Join(',', brokers)}");
-        terminal.Out.WriteLine(JavaJson.Format(json =>
+        terminal.Out.WriteLine(JsonText.Format(json =>
         {
             json.WriteStartObject();
             json.WriteStartArray("brokers");

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Partitions;
@@ -75,7 +76,7 @@ internal sealed record ReassignmentFile(
     }
 
     /// <summary>Returns the text of the file, with the partitions sorted.</summary>
-    public string Format() => JavaJson.Format(json =>
+    public string Format() => JsonText.Format(json =>
     {
         json.WriteStartObject();
         json.WriteNumber("version", Version);

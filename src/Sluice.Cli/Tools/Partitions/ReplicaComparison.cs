@@ -19,7 +19,7 @@ internal sealed class ReplicaComparison(TopicPartition partition, IReadOnlyList<
     /// <summary>True if batches end at different offsets. Then no later ones can be compared.</summary>
     public bool HasDiverged { get; private set; }
 
-    private string Name => $"{partition.Topic}-{partition.Partition}";
+    private string Name => partition.ToString();
 
     /// <summary>Compares the batches that all replicas have, and returns a line for each difference.</summary>
     /// <param name="logs">What each replica has from <see cref="Position"/> on, in the order of <see cref="Replicas"/>.</param>

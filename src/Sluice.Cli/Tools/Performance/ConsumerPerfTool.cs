@@ -12,10 +12,12 @@ internal static class ConsumerPerfTool
 {
     private const int GroupNumbers = 100_000;
 
-    private static readonly RenamedFlag SettingsFile = new(ToolClient.CommandConfig, "consumer.config");
+    private static readonly RenamedFlag SettingsFile = new(ToolClient.CommandConfig, "consumer.config", RenameWording.ConsumerPerformance);
 
-    private static readonly RenamedFlag Count =
-        new(new("num-records", "COUNT", "Ends with the poll that reaches so many records. It is required."), "messages");
+    private static readonly RenamedFlag Count = new(
+        new("num-records", "COUNT", "Ends with the poll that reaches so many records. It is required."),
+        "messages",
+        RenameWording.ConsumerPerformance);
 
     public static ToolDefinition Describe() => new("kafka-consumer-perf-test", "Measures how fast records can be read.")
     {
@@ -47,18 +49,11 @@ internal static class ConsumerPerfTool
         arguments.RequireOne("topic", "include");
         arguments.RequireOne("messages", "num-records");
         arguments.Exclude("consumer.config", "command-config");
-        string countFlag = ChooseSpelling(Count);
-        string fileFlag = ChooseSpelling(SettingsFile);
+        string countFlag = Count.Choose(arguments, terminal);
+        string fileFlag = SettingsFile.Choose(arguments, terminal);
         if (!arguments.Has("hide-header")) terminal.Out.WriteLine(ConsumerPerfReport.FormatHeader(arguments.Has("show-detailed-stats")));
         await MeasureAsync(arguments, ReadProperties(arguments, fileFlag), arguments.Number<long>(countFlag)!.Value, terminal);
         return ExitCode.Ok;
-
-        string ChooseSpelling(RenamedFlag flag)
-        {
-            if (arguments.Has(flag.OldName))
-                terminal.Out.WriteLine($"Warning: --{flag.OldName} is deprecated. Use --{flag.Flag.Name} instead.");
-            return flag.UsedName(arguments);
-        }
     }
 
     private static async Task MeasureAsync(ToolArguments arguments, ClientProperties properties, long count, Terminal terminal)
@@ -67,7 +62,7 @@ internal static class ConsumerPerfTool
         TimeSpan interval = arguments.Milliseconds("reporting-interval");
         if (interval <= TimeSpan.Zero) throw new CommandFailedException("Reporting interval must be greater than 0.");
         bool isDetailed = arguments.Has("show-detailed-stats");
-        var report = new ConsumerPerfReport(DateTimeOffset.Now, ReadDateFormat(arguments), terminal.Out);
+        var report = new ConsumerPerfReport(DateTimeOffset.Now, JavaDateFormat.ReadPattern(arguments, "date-format")!, terminal.Out);
         var loop = new ConsumeLoop
         {
             Count = count,
@@ -114,21 +109,6 @@ internal static class ConsumerPerfTool
             .SetDefault("client.id", "perf-consumer-client")
             .SetDefault("group.protocol", "classic")
             .SetDefault("max.poll.records", "500");
-    }
-
-    /// <summary>Tries the pattern, so that a wrong one is noticed before the measurement and not after it.</summary>
-    private static string ReadDateFormat(ToolArguments arguments)
-    {
-        string pattern = arguments.Value("date-format")!;
-        try
-        {
-            _ = JavaDateFormat.Format(pattern, DateTimeOffset.UnixEpoch);
-            return pattern;
-        }
-        catch (FormatException e)
-        {
-            throw new CommandFailedException(e.Message);
-        }
     }
 
     private static void Subscribe(IConsumer<int, int> consumer, ToolArguments arguments)

@@ -100,8 +100,8 @@ internal static class ProducerPerfTool
 
     private static ClientProperties ReadProperties(ToolArguments arguments, Output output)
     {
-        string pairsFlag = ChooseSpelling(Settings);
-        var properties = new ClientProperties().AddFile(arguments.Value(ChooseSpelling(SettingsFile)));
+        string pairsFlag = Settings.Choose(arguments, output);
+        var properties = new ClientProperties().AddFile(arguments.Value(SettingsFile.Choose(arguments, output)));
         if (arguments.Values(pairsFlag).FirstOrDefault(static pair => pair.TrimEnd('=').Split('=').Length != 2) is { } wrong)
             throw new CommandFailedException($"Invalid property: {wrong}\nWrite NAME=VALUE. Put values with = into --command-config.");
         properties.AddPairs(arguments.Values(pairsFlag))
@@ -117,14 +117,6 @@ internal static class ProducerPerfTool
         return properties.Values.ContainsKey("bootstrap.servers")
             ? properties
             : throw new CommandFailedException("No broker is named. Add --bootstrap-server HOST:PORT.");
-
-        string ChooseSpelling(RenamedFlag flag)
-        {
-            (string used, string name) = (flag.UsedName(arguments), flag.Flag.Name);
-            if (used != name)
-                output.Out.WriteLine($"Option --{used} has been deprecated and will be removed in a future version. Use --{name} instead.");
-            return used;
-        }
     }
 
     private static Func<long, ReadOnlyMemory<byte>> ChooseValues(int? size, byte[][]? payloads)

@@ -28,7 +28,7 @@ internal static class DeleteRecordsTool
         terminal.Out.WriteLine("Records delete operation completed:");
         foreach (AdminResult<TopicPartition, PartitionOffset> result in results)
         {
-            string partition = $"{result.Item.Topic}-{result.Item.Partition}";
+            string partition = result.Item.ToString();
             terminal.Out.WriteLine(result.IsSuccess
                 ? $"partition: {partition}\tlow_watermark: {result.Value.Offset.Value}"
                 : $"partition: {partition}\terror: {Explain(result.Error!, partition, result.Item.Topic)}");

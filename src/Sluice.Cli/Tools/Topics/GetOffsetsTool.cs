@@ -90,7 +90,7 @@ internal static class GetOffsetsTool
         [
             .. (await admin.DescribeAllTopicsAsync()).Where(topic => !(excludeInternal && topic.IsInternal))
                 .SelectMany(topic => rules.SelectMany(rule => rule.Choose(topic)))
-                .OrderBy(static partition => $"{partition.Topic}-{partition.Partition}", StringComparer.Ordinal),
+                .OrderBy(static partition => partition.ToString(), StringComparer.Ordinal),
         ];
         return partitions.Length > 0
             ? partitions
@@ -100,16 +100,16 @@ internal static class GetOffsetsTool
     private static void Print(IEnumerable<AdminResult<TopicPartition, PartitionOffset>> results, Output output)
     {
         var text = new StringBuilder();
-        foreach (((string topic, int partition), PartitionOffset? found, Error? error) in results)
+        foreach ((TopicPartition partition, PartitionOffset? found, Error? error) in results)
         {
             if (error is not null)
             {
                 output.Error.WriteLine(
-                    $"Skip getting offsets for topic-partition {topic}-{partition} due to error: {JavaErrorNames.Format(error)}");
+                    $"Skip getting offsets for topic-partition {partition} due to error: {JavaErrorNames.Format(error)}");
             }
             else if (!found!.Offset.IsSpecial)
             {
-                text.AppendLine(CultureInfo.InvariantCulture, $"{topic}:{partition}:{found.Offset.Value}");
+                text.AppendLine(CultureInfo.InvariantCulture, $"{partition.Topic}:{partition.Partition}:{found.Offset.Value}");
             }
         }
         output.Out.Write(text);

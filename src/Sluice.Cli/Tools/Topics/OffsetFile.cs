@@ -21,7 +21,7 @@ internal static class OffsetFile
                let partition = item.ReadPartition()
                select new TopicPartitionOffset(partition.Topic, partition.Partition, item.GetField("offset").ReadLong()),
         ];
-        var counts = offsets.CountBy(static one => $"{one.Topic}-{one.Partition}");
+        var counts = offsets.CountBy(static one => one.TopicPartition);
         string repeated = string.Join(',', counts.Where(static one => one.Value > 1).Select(static one => one.Key));
         return repeated.Length == 0
             ? offsets

@@ -32,8 +32,7 @@ internal sealed record TopicShape(
         foreach (string part in JavaStrings.Split(text, ','))
         {
             int[] brokers = [.. JavaStrings.Split(part, ':').Select(static broker => JavaStrings.ParseInt(broker.Trim()))];
-            int[] repeated = brokers.CountBy(static id => id).Where(static id => id.Value > 1).Select(static id => id.Key)
-                .InHashOrder(static id => id);
+            int[] repeated = brokers.FindRepeated(static id => id);
             if (repeated.Length > 0)
             {
                 throw new CommandFailedException(

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Sluice.Cli.Measuring;
 using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Verifiable;
@@ -31,12 +32,13 @@ internal sealed class NumberSender(
     {
         events.Write("startup_complete");
         DeliveryHandler onDelivery = OnDelivery;
+        var pacer = new Pacer(plan.PerSecond);
         try
         {
             for (; _sent < plan.Count && !stop.IsCancellationRequested && !events.IsClosed; _sent++)
             {
-                TimeSpan pause = plan.FindDueTime(_sent) - _watch.Elapsed;
-                if (pause.Ticks > 0) await Task.Delay(plan.PerSecond == 0 ? Timeout.InfiniteTimeSpan : pause, stop);
+                TimeSpan pause = pacer.Take(_watch.Elapsed);
+                if (pause.Ticks > 0) await Task.Delay(pause, stop);
                 await SendAsync(_sent, onDelivery, stop);
             }
         }

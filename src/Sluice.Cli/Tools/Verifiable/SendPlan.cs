@@ -19,11 +19,6 @@ internal sealed record SendPlan(string Topic, long Count, int PerSecond)
     /// <summary>The number of different keys, or null for records without keys. Unless it is positive, keys never repeat.</summary>
     public int? KeyCount { get; init; }
 
-    /// <summary>Returns how long after the start a record is sent.</summary>
-    public TimeSpan FindDueTime(long number) => PerSecond < 0 || number == 0 ? TimeSpan.Zero
-        : PerSecond == 0 ? TimeSpan.MaxValue
-        : TimeSpan.FromSeconds((double)number / PerSecond);
-
     public ReadOnlyMemory<byte>? FormatKey(long number, Memory<byte> room)
     {
         if (KeyCount is not { } count) return null;

@@ -9,7 +9,7 @@ namespace Sluice.Cli.Tools.Verifiable;
 /// <summary><c>kafka-verifiable-consumer</c>: its flags, and the consumer that they describe.</summary>
 internal static class VerifiableConsumerTool
 {
-    private const string OldConfigName = "consumer.config";
+    private static readonly RenamedFlag Config = new(ToolClient.CommandConfig, "consumer.config", RenameWording.Verifiable);
 
     private static readonly string[] OnlyClassic = ["session.timeout.ms", "heartbeat.interval.ms", "partition.assignment.strategy"];
 
@@ -20,7 +20,7 @@ internal static class VerifiableConsumerTool
         PrintsHelpWithoutArguments = true,
         Flags =
         [
-            .. VerifiableFlags.Describe(OldConfigName),
+            .. VerifiableFlags.Describe(Config),
             new("group-id", "ID", "The group.") { IsRequired = true },
             new("group-protocol", "NAME", "The protocol of the group: classic or consumer.") { Default = "classic" },
             new("group-instance-id", "ID", "Makes the consumer a static member with this name."),
@@ -65,7 +65,7 @@ internal static class VerifiableConsumerTool
         string protocol = arguments.Value("group-protocol")!;
         bool isClassic = protocol.Equals("classic", StringComparison.OrdinalIgnoreCase);
         ClientProperties settings = new ClientProperties()
-            .AddFile(VerifiableFlags.FindConfigFile(arguments, OldConfigName, output))
+            .AddFile(arguments.Value(Config.Choose(arguments, output)))
             .Set("bootstrap.servers", arguments.Value(ToolClient.BootstrapServer.Name))
             .Set("group.id", arguments.Value("group-id"))
             .SetDefault("client.id", $"consumer-{arguments.Value("group-id")}-{arguments.Value("group-instance-id") ?? "1"}")

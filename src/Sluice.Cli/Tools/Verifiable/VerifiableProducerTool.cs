@@ -8,7 +8,7 @@ namespace Sluice.Cli.Tools.Verifiable;
 /// <summary><c>kafka-verifiable-producer</c>: its flags, and the producer that they describe.</summary>
 internal static class VerifiableProducerTool
 {
-    private const string OldConfigName = "producer.config";
+    private static readonly RenamedFlag Config = new(ToolClient.CommandConfig, "producer.config", RenameWording.Verifiable);
 
     public static ToolDefinition Describe() => new(
         "kafka-verifiable-producer", "Sends the numbers 0, 1, 2 and so on, and prints as JSON which of them the cluster has accepted.")
@@ -17,7 +17,7 @@ internal static class VerifiableProducerTool
         PrintsHelpWithoutArguments = true,
         Flags =
         [
-            .. VerifiableFlags.Describe(OldConfigName),
+            .. VerifiableFlags.Describe(Config),
             new("throughput", "COUNT", "About how many records to send per second. A negative number means no limit.") { Default = "-1" },
             new("acks", "ACKS", "Who must have a record: nobody (0), the leader (1), or all replicas in sync (-1).") { Default = "-1" },
             new("message-create-time", "MS", "The time of the first record, in milliseconds since 1970."),
@@ -60,7 +60,7 @@ internal static class VerifiableProducerTool
             .Set("acks", acks.ToString(CultureInfo.InvariantCulture))
             .Set("retries", "0")
             .Set("max.block.ms", "60000")
-            .AddFile(VerifiableFlags.FindConfigFile(arguments, OldConfigName, output));
+            .AddFile(arguments.Value(Config.Choose(arguments, output)));
 
         // The client would warn of something that the user has not chosen.
         return settings.Values["retries"] == "0" ? settings.SetDefault("enable.idempotence", "false") : settings;
