@@ -54,12 +54,13 @@ internal sealed class RealCluster : IDisposable
     public string Abbreviate(string text) =>
         _variables.Aggregate(text, static (text, one) => Regex.Replace(text, $@"(?<!\d){Regex.Escape(one.Value)}(?!\d)", _ => one.Name));
 
-    public void Kill(int id)
+    /// <summary>Stops a node in order, so that it is fenced without a timeout.</summary>
+    public void ShutDown(int id)
     {
-        Assert.True(_running.Remove(id, out Process? process));
-        process.Kill(entireProcessTree: true);
-        process.WaitForExit();
-        process.Dispose();
+        Assert.Equal(0, SluiceProgram.RunAs("sh", null, "-c", $"kill -TERM {_running[id].Id}").ExitCode);
+        Assert.True(_running[id].WaitForExit(ReplayOptions.Patience));
+        _running[id].Dispose();
+        _running.Remove(id);
     }
 
     public void Start(int id)
@@ -72,6 +73,14 @@ internal sealed class RealCluster : IDisposable
     {
         foreach (int id in _running.Keys.ToArray()) Kill(id);
         _directory.Dispose();
+    }
+
+    private void Kill(int id)
+    {
+        Assert.True(_running.Remove(id, out Process? process));
+        process.Kill(entireProcessTree: true);
+        process.WaitForExit();
+        process.Dispose();
     }
 
     private int PortOf(int id) => _firstPort + id - 1;

@@ -47,7 +47,7 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
             case ["mask", string pattern]: _masks.Add(new Regex(pattern, RegexOptions.Multiline)); break;
             case ["unmask"]: _masks.Clear(); break;
             case ["sorted"]: _isNextSorted = true; break;
-            case ["kill", string id]: cluster.Kill(int.Parse(id, CultureInfo.InvariantCulture)); break;
+            case ["shutdown", string id]: cluster.ShutDown(int.Parse(id, CultureInfo.InvariantCulture)); break;
             case ["start", string id]: cluster.Start(int.Parse(id, CultureInfo.InvariantCulture)); break;
             case ["stop"]: StopBackground(); break;
             case ["nodes" or "set", _]: break;
