@@ -99,7 +99,9 @@ public sealed class PrometheusText(IBufferWriter<byte> output)
 
     private void Write(ReadOnlySpan<byte> bytes)
     {
-        output.Write(bytes);
+        // After its connection has ended, Kestrel returns only as much room as it is asked for.
+        bytes.CopyTo(output.GetSpan(bytes.Length));
+        output.Advance(bytes.Length);
         Length += bytes.Length;
     }
 }
