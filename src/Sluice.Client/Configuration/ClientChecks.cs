@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Sluice.Configuration;
 
 /// <summary>Checks how the settings that all clients have go together (SLU602x).</summary>
@@ -13,6 +15,8 @@ internal static class ClientChecks
             const string Message = "bootstrap.controllers and bootstrap.servers are both set.";
             problems.AddError("SLU6025", "bootstrap.controllers", Message, "Remove one of them.");
         }
+        if (Encoding.UTF8.GetByteCount(values.Text("client.id") ?? "") > short.MaxValue)
+            problems.AddError("SLU6002", "client.id", $"client.id is longer than the {short.MaxValue} bytes that a request has for it.");
     }
 
     /// <summary>Producers and consumers use the metadata of their client, so they can only reach its brokers.</summary>
