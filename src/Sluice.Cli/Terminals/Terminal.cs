@@ -50,6 +50,9 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     /// </summary>
     public Action PassOnCtrlC { get; init; } = static () => { };
 
+    /// <summary>If a command still runs so long after a signal, the user is told how to end it. Null means never.</summary>
+    public TimeSpan? SlowStop { get; init; }
+
     /// <summary>The number of the signal that has asked the command to stop, or 0.</summary>
     public int Signal => _signals?.Signal ?? 0;
 
@@ -61,8 +64,8 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
         TextWriter output = isUnix ? UnixTerminal.OpenWriter(UnixTerminal.OutDescriptor) : Console.Out;
         return new(output, isUnix ? UnixTerminal.OpenWriter(UnixTerminal.ErrorDescriptor) : Console.Error)
         {
-            Input = OpenInput(),
-            RawOut = isUnix ? new UnixOutputStream(UnixTerminal.OutDescriptor) : Console.OpenStandardOutput(),
+            Input = isUnix && UnixTerminal.Find(UnixTerminal.InputDescriptor) < 0 ? Stream.Null : OpenInput(),
+            RawOut = isUnix ? new UnixOutputStream(UnixTerminal.Find(UnixTerminal.OutDescriptor)) : Console.OpenStandardOutput(),
             IsInputInteractive = !Console.IsInputRedirected,
             IsOutInteractive = !Console.IsOutputRedirected,
             IsErrorInteractive = !Console.IsErrorRedirected,
@@ -70,6 +73,7 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
             GetVariable = Environment.GetEnvironmentVariable,
             ListenForSignals = static () => StopSignals.Listen(beforeLeaving: EndByKey),
             PassOnCtrlC = EndByKey,
+            SlowStop = Console.IsErrorRedirected ? null : TimeSpan.FromSeconds(3),
         };
     }
 
@@ -85,8 +89,18 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
         _signals = ListenForSignals();
 
         // The command must not go on in the thread that handles signals, or a second Ctrl-C would not be seen.
-        _signals.OnStop(() => _ = source.CancelAsync());
+        _signals.OnStop(() =>
+        {
+            _ = source.CancelAsync();
+            if (SlowStop is { } patience) _ = ExplainStopAsync(patience);
+        });
         return _stop;
+    }
+
+    private async Task ExplainStopAsync(TimeSpan patience)
+    {
+        await Task.Delay(patience);
+        TryWrite(Error, "Still finishing, so that nothing is lost. To leave at once, press Ctrl-C again.");
     }
 
     private static (int Columns, int Rows) MeasureWindow()

@@ -9,12 +9,14 @@ namespace Sluice.Cli.Terminals;
 /// </summary>
 internal static partial class UnixTerminal
 {
+    public const int InputDescriptor = 0;
     public const int OutDescriptor = 1;
     public const int ErrorDescriptor = 2;
 
     private const int ReadOnly = 0;
     private const int WriteOnly = 1;
     private const int GetFlags = 1;
+    private const int CloseOnExec = 1;
     private const int GetWindowSizeOnLinux = 0x5413;
     private const nint DefaultAction = 0;
 
@@ -30,9 +32,19 @@ internal static partial class UnixTerminal
         }
     }
 
+    /// <summary>
+    /// Returns the descriptor, or -1 if its stream was closed and the runtime has taken the number for a pipe of its own. Only native code
+    /// starts early enough to prevent that. The runtime marks its descriptors in a way that no inherited one can be marked.
+    /// </summary>
+    public static int Find(int descriptor) => (Ask(descriptor, GetFlags) & CloseOnExec) == 0 ? descriptor : -1;
+
     /// <summary>Returns a writer that any thread may use, that keeps nothing back, and that ignores a pipe without a reader.</summary>
-    public static TextWriter OpenWriter(int descriptor) => TextWriter.Synchronized(
-        new StreamWriter(new UnixOutputStream(descriptor) { IgnoresClosedPipe = true }, new UTF8Encoding(false)) { AutoFlush = true });
+    public static TextWriter OpenWriter(int descriptor)
+    {
+        if (descriptor == ErrorDescriptor && Find(descriptor) < 0) return TextWriter.Null;
+        var stream = new UnixOutputStream(Find(descriptor)) { IgnoresClosedPipe = true };
+        return TextWriter.Synchronized(new StreamWriter(stream, new UTF8Encoding(false)) { AutoFlush = true });
+    }
 
     /// <summary>Returns zeros if the size is unknown. Only for Linux: macOS passes the arguments of <c>ioctl</c> differently.</summary>
     public static (int Columns, int Rows) MeasureWindow()
