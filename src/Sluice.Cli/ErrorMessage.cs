@@ -28,6 +28,8 @@ internal static class ErrorMessage
         ListenException { IsPortTaken: true } => $"{e.Message} Choose another port in listeners.",
         MetadataFaultException or DiskException or ListenException => e.Message,
         JavaException or KafkaException or ConfigException or IOException or UnauthorizedAccessException => e.Message,
+        TypeInitializationException { InnerException: IOException or OutOfMemoryException } => Of(e.InnerException),
+        OutOfMemoryException => "There is not enough memory. Use smaller records or files, or allow the process more memory.",
         _ => $"This is a mistake in Sluice itself. Please report it together with the following lines.\n{e}",
     };
 }

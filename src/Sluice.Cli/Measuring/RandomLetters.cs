@@ -26,7 +26,7 @@ internal sealed class RandomLetters
 
     private void Refill(int count)
     {
-        if (count > _block.Length) _block = new byte[(((long)count / BlockBytes) + 1) * BlockBytes];
+        if (count > _block.Length) _block = new byte[int.CreateSaturating((((long)count / BlockBytes) + 1) * BlockBytes)];
         _used = 0;
         Random.Shared.NextBytes(_block);
 

@@ -15,7 +15,12 @@ internal sealed class RecordFilter(string pattern)
     {
         try
         {
-            return new Regex(pattern, RegexOptions.CultureInvariant);
+            // With backtracking, one record can take years.
+            return new Regex(pattern, RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
+        }
+        catch (NotSupportedException)
+        {
+            return new Regex(pattern, RegexOptions.CultureInvariant); // It looks around, refers back, or is very large.
         }
         catch (RegexParseException e)
         {

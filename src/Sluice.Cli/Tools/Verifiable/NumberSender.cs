@@ -60,7 +60,7 @@ internal sealed class NumberSender(
         };
 
         // Kafka's tool adds the whole time since the start for each record, so these times run faster and faster.
-        _timeMs += _watch.ElapsedMilliseconds;
+        if (_timeMs < MaxTimeMs) _timeMs += _watch.ElapsedMilliseconds;
         StrongBox<long> box = _spareBoxes.TryDequeue(out StrongBox<long>? spare) ? spare : new StrongBox<long>();
         box.Value = number;
         try
