@@ -27,8 +27,14 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
                    select new AdminResult<TopicPartition, PartitionOffset>(
                        partition,
                        new PartitionOffset(one.Offset < 0 ? Offset.Unset : one.Offset, ProtocolTimes.Read(one.Timestamp), one.LeaderEpoch),
-                       AdminErrors.OfBroker($"find an offset of {partition}", one.ErrorCode));
+                       FindError($"find an offset of {partition}", one.ErrorCode, one.Offset));
         }
+
+        // Every partition has a start and an end, and callers count on that.
+        Error? FindError(string action, short code, long offset) =>
+            code == 0 && offset < 0 && (at == OffsetSpec.Earliest || at == OffsetSpec.Latest)
+                ? AdminErrors.OfBroker(action, (short)ErrorCode.UnknownServerError, "The broker has responded without an offset.")
+                : AdminErrors.OfBroker(action, code);
     }
 
     public Task<IReadOnlyList<AdminResult<TopicPartition, PartitionOffset>>> DeleteRecordsAsync(

@@ -26,6 +26,21 @@ public class OtherBrokersTests
     }
 
     [Fact]
+    public async Task A_partition_without_a_start_is_an_error_but_one_without_a_record_at_a_time_is_not()
+    {
+        var cluster = new MetadataResponse
+        {
+            Brokers = Cluster.Brokers, Topics = [new() { Name = "a", Partitions = [new() { LeaderId = 1 }] }],
+        };
+        var nothing = new ListOffsetsResponse { Topics = [new() { Name = "a", Partitions = [new() { Offset = -1 }] }] };
+        await ScriptedAdmin.RunAsync(new((_, key) => key == ApiKey.Metadata ? cluster : nothing), static async admin =>
+        {
+            Assert.False((await admin.ListOffsetsAsync([new("a", 0)], OffsetSpec.Earliest))[0].IsSuccess);
+            Assert.True((await admin.ListOffsetsAsync([new("a", 0)], OffsetSpec.MaxTimestamp))[0].IsSuccess);
+        });
+    }
+
+    [Fact]
     public async Task Old_brokers_do_not_choose_the_number_of_partitions()
     {
         var created = new CreateTopicsResponse { Topics = [new() { Name = "a" }] };
