@@ -90,7 +90,7 @@ internal sealed class TopicQueues
         int count = Math.Min(_partitions.Length, partitions.Count);
         for (int i = 0; i < count; i++)
         {
-            int candidate = (int)(Interlocked.Increment(ref _turns) % (uint)count);
+            int candidate = (int)((Interlocked.Increment(ref _turns) - 1) % (uint)count);
             if (partitions[candidate].LeaderId >= 0) return candidate;
         }
         return -1;

@@ -43,6 +43,7 @@ internal sealed class GroupProgress(ReadingPlan plan, CommandRun run) : IDisposa
         }
         catch (KafkaException e)
         {
+            if (e is CommitFailedException refused) ForgetDeleted(refused.Partitions);
             return $"The offsets were not committed, so the group will get some records again.\n{e.Message}";
         }
         finally
@@ -52,6 +53,18 @@ internal sealed class GroupProgress(ReadingPlan plan, CommandRun run) : IDisposa
     }
 
     public void Dispose() => _turn.Dispose();
+
+    /// <summary>Another attempt could reach a new topic with the same name.</summary>
+    private void ForgetDeleted(IReadOnlyDictionary<TopicPartition, ErrorCode> errors)
+    {
+        lock (_lock)
+        {
+            foreach ((TopicPartition partition, ErrorCode error) in errors)
+            {
+                if (error is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId) _uncommitted.Remove(partition);
+            }
+        }
+    }
 
     /// <summary>
     /// The offsets are read again, because another member may have committed since the plan was made. A start is committed even if no

@@ -41,10 +41,13 @@ internal sealed class Reading(
         {
             await end.CancelAsync();
             await Task.WhenAll(watching, guarding).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            failure = group is null ? null : await group.CommitAsync(consumer);
+
+            // Commits name their topic, so those for a deleted one would let the group skip records of a new one with its name.
+            bool isTopicGone = guarding.Exception?.InnerException is CommandFailedException { Code: ExitCode.NotFound };
+            failure = group is null || isTopicGone ? null : await group.CommitAsync(consumer);
         }
-        if (guarding.IsFaulted) await guarding;
         if (failure is not null) throw new CommandFailedException(failure) { Code = ExitCode.PartlyDone };
+        if (guarding.IsFaulted) await guarding;
     }
 
     private async Task ReadAsync(CancellationToken stop)

@@ -49,7 +49,7 @@ internal sealed class RecordSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemo
         Task flushed = producer.FlushAsync();
         await flushed.WaitAsync(LongFlush).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         string open = Count(_accepted - Volatile.Read(ref _delivered));
-        if (!flushed.IsCompleted) run.Say($"Waiting until the cluster has confirmed {open}. A second Ctrl-C gives up.");
+        if (!flushed.IsCompleted) run.Say($"Waiting until the cluster has confirmed {open}.");
         await flushed;
         return Summarize();
     }
