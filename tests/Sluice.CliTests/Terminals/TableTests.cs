@@ -37,7 +37,7 @@ public sealed class TableTests
 
     [Fact]
     public void No_format_lets_control_characters_through() => Assert.All(Enum.GetValues<OutputFormat>(), static format =>
-        Assert.False(new Table("name").Add("a\e[2J\u009B\r\t\u007F").Format(format).Any(static c => char.IsControl(c) && c != '\n')));
+        Assert.DoesNotContain(new Table("name").Add("a\e[2J\u009B\r\t\u007F").Format(format), static c => char.IsControl(c) && c != '\n'));
 
     [Theory]
     [InlineData(null, true, "", true)]

@@ -75,7 +75,8 @@ internal sealed class NumberSender(
                 { Error.Code: ErrorCode.InvalidTopicException } => e.Error with { Reason = $"Invalid topics: [{plan.Topic}]" },
                 BrokerUnreachableException or KafkaTimeoutException or { Error.Code: ErrorCode.UnknownTopicOrPartition } => e.Error with
                 {
-                    Code = ErrorCode.RequestTimedOut, Reason = $"Topic {plan.Topic} not present in metadata after {MaxBlockMs} ms.",
+                    Code = ErrorCode.RequestTimedOut,
+                    Reason = $"Topic {plan.Topic} not present in metadata after {MaxBlockMs} ms.",
                 },
                 _ => e.Error,
             });
