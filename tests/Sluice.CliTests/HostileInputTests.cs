@@ -5,27 +5,28 @@ using Sluice.Cli;
 using Sluice.Cli.Hosting;
 using Sluice.Cli.Measuring;
 using Sluice.Cli.Terminals;
-using Sluice.CliTests.Replay;
+using Sluice.CliTests.Commands;
 using Sluice.Server.Telemetry;
 using Xunit;
 
 namespace Sluice.CliTests;
 
 /// <summary>Input and surroundings that have once made a command crash, hang or fill the memory.</summary>
-public sealed class HostileInputTests(HostileInputTests.Node node) : IClassFixture<HostileInputTests.Node>
+public sealed class HostileInputTests(TerminalTests.OneNode node) : IClassFixture<TerminalTests.OneNode>
 {
+    private const string UntilKnown = "until \"$0\" topic offsets $1 >/dev/null 2>&1; do :; done";
+
     [Theory]
     [InlineData("topic create $1 >&-", "", 0)]
     [InlineData("topic describe $1 2>&-", "", 3)]
     [InlineData("topic create $1; \"$0\" topic list >&-", "Cannot write the output", 1)]
-    [InlineData("topic create $1 <&- >&- 2>&-; \"$0\" produce $1 <&-", "Delivered 0 records", 0)]
-    [InlineData("topic create $1; \"$0\" produce $1 a; \"$0\" consume $1 >&-", "Cannot write the output", 1)]
+    [InlineData($"topic create $1 <&- >&- 2>&-; {UntilKnown}; \"$0\" produce $1 <&-", "Delivered 0 records", 0)]
+    [InlineData($"topic create $1; {UntilKnown}; \"$0\" produce $1 a; \"$0\" consume $1 >&-", "Cannot write the output", 1)]
     public void A_closed_standard_stream_is_not_confused_with_another_file(string script, string error, int exitCode)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "It needs a shell.");
 
-        ProgramResult result = SluiceProgram.RunAs(
-            "sh", ("SLUICE_BOOTSTRAP_SERVER", node.Broker), "-c", $"\"$0\" {script}", SluiceProgram.Path, $"{Guid.NewGuid()}");
+        ProgramResult result = SluiceProgram.RunAs("sh", node.Context, "-c", $"\"$0\" {script}", SluiceProgram.Path, $"{Guid.NewGuid()}");
 
         Assert.Equal((exitCode, ""), (result.ExitCode, result.Out));
         Assert.Contains(error, result.Error, StringComparison.Ordinal);
@@ -34,17 +35,17 @@ public sealed class HostileInputTests(HostileInputTests.Node node) : IClassFixtu
     [Fact]
     public void A_filter_needs_no_exponential_time_and_may_still_look_around()
     {
-        RunningCommand.Run($"topic create filtered -b {node.Broker}");
-        RunningCommand.Run($"produce filtered {new string('a', 100)}! ba -b {node.Broker}");
+        node.Cluster.Run($"topic create filtered {node.Cluster.Flags}");
+        RunningCommand.Run($"produce filtered {new string('a', 100)}! ba {node.Cluster.Flags}");
 
-        Assert.Equal("ba\n", RunningCommand.Run($"consume filtered --filter (a|aa)+$ -b {node.Broker}").Out);
-        Assert.Equal("ba\n", RunningCommand.Run($"consume filtered --filter (?<=b)a -b {node.Broker}").Out);
+        Assert.Equal("ba\n", RunningCommand.Run($"consume filtered --filter (a|aa)+$ {node.Cluster.Flags}").Out);
+        Assert.Equal("ba\n", RunningCommand.Run($"consume filtered --filter (?<=b)a {node.Cluster.Flags}").Out);
     }
 
     [Fact]
     public void The_times_of_the_verifiable_producer_do_not_overflow()
     {
-        ProgramResult result = RunningCommand.Run($"kafka-verifiable-producer --bootstrap-server {node.Broker} --topic late "
+        ProgramResult result = RunningCommand.Run($"kafka-verifiable-producer --bootstrap-server {node.Cluster.Broker} --topic late "
             + $"--max-messages 3 --throughput 100 --message-create-time {long.MaxValue}");
 
         Assert.True(result.ExitCode == 0, result.ToString());
@@ -53,7 +54,7 @@ public sealed class HostileInputTests(HostileInputTests.Node node) : IClassFixtu
     [Fact]
     public void A_client_id_that_fits_into_no_request_is_a_wrong_setting()
     {
-        ProgramResult result = RunningCommand.Run($"topic list -b {node.Broker} -X client.id={new string('ä', 20_000)}");
+        ProgramResult result = RunningCommand.Run($"topic list {node.Cluster.Flags} -X client.id={new string('ä', 20_000)}");
 
         Assert.Equal(ExitCode.Usage, result.ExitCode);
         Assert.Contains("client.id is longer than", result.Error, StringComparison.Ordinal);
@@ -106,16 +107,6 @@ public sealed class HostileInputTests(HostileInputTests.Node node) : IClassFixtu
         text.Add("a", "b", 1);
 
         Assert.Equal(Encoding.UTF8.GetByteCount("# HELP a b\n# TYPE a gauge\na 1\n"), text.Length);
-    }
-
-    /// <summary>One broker for all these tests.</summary>
-    public sealed class Node : IDisposable
-    {
-        private readonly RealCluster _cluster = new();
-
-        public string Broker => _cluster.Broker;
-
-        public void Dispose() => _cluster.Dispose();
     }
 
     /// <summary>After a connection has ended, Kestrel can return no room at all unless a size is asked for.</summary>

@@ -31,7 +31,7 @@ public sealed class InterruptionTests(InterruptionTests.Broker broker) : IClassF
         Run("produce piped -n 5");
         var terminal = new Terminal(TextWriter.Null, TextWriter.Null) { RawOut = new ClosingPipe("1\n2\n3".Length) };
 
-        Assert.Equal(0, CommandLine.Run(["consume", "piped", "-g", "head", "-b", broker.Cluster.Broker], terminal));
+        Assert.Equal(0, CommandLine.Run(Escapes.Split($"consume piped -g head {broker.Cluster.Flags}"), terminal));
 
         Assert.Equal("3\n4\n5\n", Run("consume piped -g head"));
     }
@@ -84,7 +84,7 @@ public sealed class InterruptionTests(InterruptionTests.Broker broker) : IClassF
         Run("produce doomed -n 200 --template {text:50000}");
         var pipe = new ObservedPipe(() => Run("topic delete doomed --yes"));
         var terminal = new Terminal(TextWriter.Null, TextWriter.Null) { RawOut = pipe };
-        string[] arguments = Escapes.Split($"consume doomed -f %o -X fetch.max.bytes=1 -b {broker.Cluster.Broker}");
+        string[] arguments = Escapes.Split($"consume doomed -f %o -X fetch.max.bytes=1 {broker.Cluster.Flags}");
 
         Task<int> consuming = Task.Run(() => CommandLine.Run(arguments, terminal));
 
@@ -95,14 +95,10 @@ public sealed class InterruptionTests(InterruptionTests.Broker broker) : IClassF
     public void Produce_does_not_bring_back_a_topic_that_is_deleted_meanwhile()
     {
         Run("topic create gone");
-        var input = new ObservedInput("x\n"u8.ToArray(), () =>
-        {
-            Run("topic delete gone --yes");
-            Until.Holds(() => !Run("topic list").Contains("gone", StringComparison.Ordinal));
-        });
+        var input = new ObservedInput("x\n"u8.ToArray(), () => Run("topic delete gone --yes"));
         var terminal = new Terminal(TextWriter.Null, TextWriter.Null) { Input = input };
 
-        int code = CommandLine.Run(["produce", "gone", "-X", "max.block.ms=500", "-b", broker.Cluster.Broker], terminal);
+        int code = CommandLine.Run(Escapes.Split($"produce gone -X max.block.ms=500 {broker.Cluster.Flags}"), terminal);
 
         Assert.NotEqual(ExitCode.Ok, code);
         Assert.DoesNotContain("gone", Run("topic list"), StringComparison.Ordinal);
@@ -142,12 +138,13 @@ public sealed class InterruptionTests(InterruptionTests.Broker broker) : IClassF
     }
 
     private RunningCommand Start(string line, bool isInteractive = false) =>
-        new(Escapes.Split($"{line} -b {broker.Cluster.Broker}"), isInteractive: isInteractive);
+        new(Escapes.Split($"{line} {broker.Cluster.Flags}"), isInteractive: isInteractive);
 
     private string Run(string line, bool isInteractive = false)
     {
         ProgramResult result = Start(line, isInteractive).Wait();
         Assert.True(result.ExitCode == 0, result.Error);
+        broker.Cluster.WaitForMetadata();
         return result.Out;
     }
 

@@ -74,10 +74,14 @@ public sealed class TerminalTests(TerminalTests.OneNode node) : IClassFixture<Te
     /// <summary>The cluster of all these tests.</summary>
     public sealed class OneNode : IDisposable
     {
-        private readonly RealCluster _cluster = new();
+        public OneNode() => Context = Cluster.CreateContext();
 
-        public Dictionary<string, string> Variables => new() { ["SLUICE_BOOTSTRAP_SERVER"] = _cluster.Broker };
+        public (string Name, string Value) Context { get; }
 
-        public void Dispose() => _cluster.Dispose();
+        public Dictionary<string, string> Variables => new() { [Context.Name] = Context.Value };
+
+        internal RealCluster Cluster { get; } = new();
+
+        public void Dispose() => Cluster.Dispose();
     }
 }

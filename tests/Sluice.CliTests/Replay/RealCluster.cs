@@ -9,11 +9,19 @@ internal sealed class RealCluster : IDisposable
 {
     private const string ClusterId = "c2x1aWNlLXRyYW5zY3JpcA";
 
+    /// <summary>With the defaults, a stall of a few seconds would fence a broker, change a leader or cut a stop short.</summary>
+    private static readonly string[] PatientSettings =
+    [
+        "broker.session.timeout.ms=300000", "replica.lag.time.max.ms=600000", "sluice.stop.timeout.ms=600000",
+        "initial.broker.registration.timeout.ms=600000", "controller.quorum.fetch.timeout.ms=20000",
+    ];
+
     private readonly TemporaryDirectory _directory = new();
     private readonly int _firstPort = ServerProperties.FreePort();
     private readonly Dictionary<int, Process> _running = [];
     private readonly List<(string Name, string Value)> _variables = [];
     private readonly int[] _ids;
+    private readonly KafkaClient _client;
 
     /// <param name="nodes">How many nodes there are.</param>
     /// <param name="settings">More settings for all nodes, in which <c>$ID</c> is the id.</param>
@@ -29,6 +37,7 @@ internal sealed class RealCluster : IDisposable
             _variables.Add(($"$PORT{suffix}", $"{PortOf(id)}"));
         }
         _variables.Add(("$DIR", Folder));
+        _client = new KafkaClient(new ClientConfig { BootstrapServers = Broker, DefaultApiTimeoutMs = 600_000 });
         try
         {
             foreach (int id in _ids) Format(id, settings);
@@ -45,6 +54,37 @@ internal sealed class RealCluster : IDisposable
     public string Broker => AddressOf(1);
 
     public string Folder => _directory.Path;
+
+    /// <summary>The flags of a friendly command for this cluster. Without the settings, it would give up after five seconds.</summary>
+    public string Flags => $"-b {Broker} -X default.api.timeout.ms=600000 -X socket.connection.setup.timeout.ms=600000";
+
+    /// <summary>Creates a current context with <see cref="Flags"/>, and returns the variable that leads to it.</summary>
+    public (string Name, string Value) CreateContext()
+    {
+        var variables = new Dictionary<string, string> { ["XDG_CONFIG_HOME"] = Folder };
+        ProgramResult created = new RunningCommand(Escapes.Split($"context create test {Flags} --use"), variables: variables).Wait();
+        Assert.True(created.ExitCode == 0, created.ToString());
+        return ("XDG_CONFIG_HOME", Folder);
+    }
+
+    /// <summary>Runs a command, and waits until all brokers have heard of what it has changed.</summary>
+    public ProgramResult Run(string commandLine, string input = "")
+    {
+        ProgramResult result = RunningCommand.Run(commandLine, input);
+        WaitForMetadata();
+        return result;
+    }
+
+    /// <summary>Waits until each running broker has heard of all that the controller has accepted so far.</summary>
+    public void WaitForMetadata()
+    {
+        if (_running.Count == 0) return;
+        long end = _client.Admin.DescribeMetadataQuorumAsync().GetAwaiter().GetResult().HighWatermark;
+
+        // The epoch of a broker's features is the offset of the last record of metadata that it has applied.
+        foreach (int id in _running.Keys)
+            Assert.True(Until.Holds(() => _client.Admin.DescribeFeaturesAsync(id).GetAwaiter().GetResult().Epoch >= end - 1));
+    }
 
     /// <summary>Replaces the names of variables, such as <c>$BROKER</c>, with their values.</summary>
     public string Expand(string text) =>
@@ -71,6 +111,7 @@ internal sealed class RealCluster : IDisposable
 
     public void Dispose()
     {
+        _client.DisposeAsync().AsTask().GetAwaiter().GetResult();
         foreach (int id in _running.Keys.ToArray()) Kill(id);
         _directory.Dispose();
     }
@@ -99,6 +140,7 @@ internal sealed class RealCluster : IDisposable
                 $"listeners=PLAINTEXT://{AddressOf(id)},CONTROLLER://{ControllerOf(id)}", $"log.dirs={Folder}/{id}/data",
                 $"controller.quorum.bootstrap.servers={string.Join(',', _ids.Select(ControllerOf))}",
                 $"offsets.topic.replication.factor={_ids.Length}", "offsets.topic.num.partitions=2", "group.initial.rebalance.delay.ms=0",
+                .. PatientSettings,
                 .. settings.Select(setting => Expand(setting.Replace("$ID", $"{id}", StringComparison.Ordinal))),
             ]);
         string voters = string.Join(',', _ids.Select(voter => $"{voter}@{ControllerOf(voter)}:directory-of-node-{voter}00A"));

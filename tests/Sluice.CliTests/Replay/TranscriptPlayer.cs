@@ -29,6 +29,7 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
             case '$' or '=': Compare(step); break;
             default: Assert.True(step.Kind == '#', $"Line {step.Number} begins with an unknown sign."); break;
         }
+        if (step.Kind is '%' or '$') cluster.WaitForMetadata();
     }
 
     public void StopBackground()

@@ -7,7 +7,7 @@ namespace Sluice.CliTests.Terminals;
 /// <summary>The program as a process, with the streams that a shell gives it. The program <c>script</c> provides a terminal.</summary>
 public sealed class RealTerminalTests(TerminalTests.OneNode node) : IClassFixture<TerminalTests.OneNode>
 {
-    private string Setup => $"export TERM=xterm NO_COLOR=1 SLUICE_BOOTSTRAP_SERVER={node.Variables["SLUICE_BOOTSTRAP_SERVER"]}";
+    private string Setup => $"export TERM=xterm NO_COLOR=1 {node.Context.Name}='{node.Context.Value}'";
 
     private static string Sluice => $"'{ReplayOptions.Program}'";
 
@@ -25,9 +25,11 @@ public sealed class RealTerminalTests(TerminalTests.OneNode node) : IClassFixtur
     [Fact]
     public void Ctrl_C_ends_the_script_that_runs_the_command()
     {
+        node.Cluster.Run($"topic create scripted {node.Cluster.Flags}");
+
         // The signal goes to the whole group of processes, as that of the key does. The first record shows that the command listens.
         string shown = RunOnTerminal($"""
-            {Sluice} topic create scripted; {Sluice} produce scripted first
+            {Sluice} produce scripted first
             {Sluice} tail scripted > >(read -r; kill -INT 0)
             echo The script goes on.
             """);

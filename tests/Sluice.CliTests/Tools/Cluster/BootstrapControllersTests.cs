@@ -15,6 +15,7 @@ public sealed class BootstrapControllersTests
         await using var kafka = new KafkaClient(new ClientConfig { BootstrapControllers = cluster.Expand("$CONTROLLER") });
         IAdminClient admin = kafka.Admin;
         await admin.CreateTopicAsync("a", 1, 1, cancellationToken: Token);
+        cluster.WaitForMetadata();
 
         await AssertChangesAsync(admin, ConfigTarget.Topic("a"), "retention.ms", "1234567");
         await AssertChangesAsync(admin, ConfigTarget.Broker(1), "log.retention.ms", "7654321");

@@ -14,7 +14,7 @@ public sealed class JmxToolTests
     public void The_beans_of_a_real_node_are_printed()
     {
         using var cluster = new RealCluster(1, "sluice.http.listeners=http://$METRICS");
-        Assert.Equal(0, RunningCommand.Run($"kafka-topics --bootstrap-server {cluster.Broker} --create --topic a --partitions 2").ExitCode);
+        Assert.Equal(0, cluster.Run($"kafka-topics --bootstrap-server {cluster.Broker} --create --topic a --partitions 2").ExitCode);
 
         string url = cluster.Expand("service:jmx:rmi:///jndi/rmi://$METRICS/jmxrmi");
         const string Size = "kafka.log:type=Log,name=Size,topic=a,partition=";

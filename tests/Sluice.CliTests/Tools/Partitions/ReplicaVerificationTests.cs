@@ -42,7 +42,7 @@ public sealed partial class ReplicaVerificationTests
     {
         using var cluster = new RealCluster(nodes: 2);
         string topic = $"--bootstrap-server {cluster.Broker} --topic t";
-        Assert.Equal(0, RunningCommand.Run($"kafka-topics {topic} --create --replica-assignment 1:2").ExitCode);
+        Assert.Equal(0, cluster.Run($"kafka-topics {topic} --create --replica-assignment 1:2").ExitCode);
         Assert.Equal(0, RunningCommand.Run($"kafka-console-producer {topic} --sync --request-timeout-ms 30000", "a\nb\nc\n").ExitCode);
         using var output = new WatchedOutput { StopsAt = "at offset 3" };
 

@@ -15,14 +15,14 @@ public sealed class TopicsToolTests
         CancellationToken token = patience.Token;
         string[] names = [.. Enumerable.Range(0, 501).Select(static number => $"t{number}")];
         var created = await client.Admin.CreateTopicsAsync(names.Select(static name => new NewTopic(name, 1)), cancellationToken: token);
-        while ((await client.Admin.DescribeAllTopicsAsync(token)).Count < names.Length) await Task.Yield();
+        cluster.WaitForMetadata();
         string describe = $"kafka-topics --bootstrap-server {cluster.Broker} --describe";
         Uuid id = created[7].EnsureSuccess().Id;
 
         Assert.Equal(
             $"Topic: t7\tTopicId: {id}\tPartitionCount: 1\tReplicationFactor: 1\tConfigs: min.insync.replicas=1\n"
                 + "\tTopic: t7\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\tElr: N/A\tLastKnownElr: N/A\n",
-            RunningCommand.Run($"{describe} --topic t1 --topic-id {id}").Out);
+            RunningCommand.Run($"{describe} --topic t1 --topic-id={id}").Out);
         Assert.Equal(2 * names.Length, RunningCommand.Run(describe).Out.TrimEnd().Split('\n').Distinct().Count());
     }
 }
