@@ -15,6 +15,9 @@ public sealed partial class SettingsWithoutEffectTests
         "UpSettings.cs", "SettingsReadAtStart.cs", "TieredLogs.cs",
     ];
 
+    /// <summary>Folders whose code runs in clients. Some of their settings have the names of a broker's.</summary>
+    private static readonly string[] ClientCode = ["src/Sluice.Client/", "src/Sluice.Cli/Tools/", "src/Sluice.Cli/Commands/"];
+
     [Fact]
     public void Every_broker_setting_is_either_used_or_listed_as_without_effect()
     {
@@ -57,7 +60,7 @@ public sealed partial class SettingsWithoutEffectTests
     {
         var names = new HashSet<string>(StringComparer.Ordinal);
         IEnumerable<string> files = Repository.CSharp("src")
-            .Where(static file => !file.StartsWith("src/Sluice.Client/", StringComparison.Ordinal));
+            .Where(static file => !ClientCode.Any(folder => file.StartsWith(folder, StringComparison.Ordinal)));
         foreach (string file in files.Where(file => !NotReaders.Contains(Path.GetFileName(file))))
             foreach (Match match in QuotedName().Matches(File.ReadAllText(Repository.PathOf(file)))) names.Add(match.Groups[1].Value);
         return names;
