@@ -98,7 +98,7 @@ internal sealed class Fetcher : IAsyncDisposable
         foreach (KafkaException failure in plan.Failures) _assignment.Fail(failure);
         if (plan.NeedsMetadata)
         {
-            _metadata.RefreshInBackground(_assignment.Ids.Select(static one => one.Topic));
+            _ = FindLeadersAsync();
             plan.WaitUntil(_runtime.Uptime + LeaderlessPause);
         }
         if (plan.Committed.Count > 0) _ = FindCommittedAsync(Begin(plan.Committed));
@@ -113,6 +113,14 @@ internal sealed class Fetcher : IAsyncDisposable
             else fetcher.Fetch(view.Brokers[broker], fetches, plan.FindRoom(broker), _disposal.Token);
         }
         return plan.Next;
+    }
+
+    /// <summary>Makes the next plan as soon as the metadata has arrived. The metadata itself pauses between its requests.</summary>
+    private async Task FindLeadersAsync()
+    {
+        Task refresh = _metadata.RefreshAsync(_assignment.Ids.Select(static one => one.Topic));
+        await refresh.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (refresh.IsCompletedSuccessfully) _assignment.Changed.Set();
     }
 
     /// <summary>Adds the partitions that a topic has got since the consumer began to read it. All their records are new.</summary>

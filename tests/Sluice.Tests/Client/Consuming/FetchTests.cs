@@ -103,6 +103,16 @@ public sealed class FetchTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_first_fetch_follows_the_metadata_without_a_pause()
+    {
+        await _kafka.DisposeAsync();
+        var options = new KafkaClientOptions { Dial = DialAsync, TimeProvider = new ClockWithoutAlarms() };
+        _kafka = new KafkaClient(new ClientConfig { BootstrapServers = "broker:1" }, options);
+        Start(AutoOffsetReset.None, new FetchResponsePartition());
+        await ReadAsync("a");
+    }
+
+    [Fact]
     public async Task An_enumerator_that_is_disposed_again_does_not_end_another_loop()
     {
         Start(AutoOffsetReset.None, new FetchResponsePartition());
@@ -213,4 +223,10 @@ public sealed class FetchTests : IAsyncLifetime
     }
 
     private async Task<ConsumeResult<Ignore, string>?> ReadOneAsync() => await _consumer.ConsumeOneAsync(TimeSpan.FromMinutes(1), Token);
+
+    private sealed class ClockWithoutAlarms : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(static _ => { }, state, dueTime, period);
+    }
 }
