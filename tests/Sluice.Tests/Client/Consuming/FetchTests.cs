@@ -109,7 +109,7 @@ public sealed class FetchTests : IAsyncLifetime
         var options = new KafkaClientOptions { Dial = DialAsync, TimeProvider = new ClockWithoutAlarms() };
         _kafka = new KafkaClient(new ClientConfig { BootstrapServers = "broker:1" }, options);
         Start(AutoOffsetReset.None, new FetchResponsePartition());
-        await ReadAsync("a");
+        await ReadAsync("a").WaitAsync(TimeSpan.FromMinutes(10), Token);
     }
 
     [Fact]
