@@ -45,6 +45,7 @@ internal sealed class ClientConnection
         _socket = socket;
         Remote = socket.Remote;
         ClientAddress = (Remote as IPEndPoint)?.Address ?? IPAddress.None;
+        Caller = new Caller(KafkaPrincipal.Anonymous, ClientAddress);
         _input = new FrameBuffer(loop.Buffers, loop.Limits.MaxFrameBytes(listener.Kind));
         _output = new OutputQueue(loop.Buffers);
         _deadline = new ConnectionDeadline(this, loop.Limits);
@@ -54,7 +55,7 @@ internal sealed class ClientConnection
     internal ClientConnection(ProcessorLoop loop, ClientConnection moved) : this(loop, moved._socket, moved.Listener)
     {
         AssignedLoop = moved.AssignedLoop;
-        Principal = moved.Principal;
+        Caller = moved.Caller;
         Software = moved.Software;
     }
 
@@ -74,8 +75,8 @@ internal sealed class ClientConnection
     /// <summary>The address of <see cref="Remote"/>, without the port.</summary>
     public IPAddress ClientAddress { get; }
 
-    /// <summary>The user of the connection. It is anonymous, because no listener authenticates yet.</summary>
-    public KafkaPrincipal Principal { get; } = KafkaPrincipal.Anonymous;
+    /// <summary>Who uses the connection. The user is anonymous unless a certificate or a login has said more.</summary>
+    public Caller Caller { get; set; }
 
     /// <summary>What the client says it is. Only subscriptions to metrics of clients need this.</summary>
     public (string Name, string Version) Software { get; set; } = ("unknown", "unknown");

@@ -52,7 +52,7 @@ internal sealed class RequestContext : ILaneWork
     public ListenerBinding Listener => Connection.Listener;
 
     /// <summary>The user who sent the request.</summary>
-    public KafkaPrincipal Principal => Connection.Principal;
+    public KafkaPrincipal Principal => Connection.Caller.Principal;
 
     /// <summary>The monotonic time when the request was started.</summary>
     public Instant ReceivedAt { get; private set; }

@@ -1,6 +1,5 @@
 using Sluice.Metadata.Quotas;
 using Sluice.Protocol;
-using Sluice.Server.Network;
 
 namespace Sluice.Server.Quotas;
 

@@ -1,8 +1,15 @@
-namespace Sluice.Server.Network;
+namespace Sluice;
 
 /// <summary>What a request does to a resource, with Kafka's codes.</summary>
-internal enum AclOperation : sbyte
+public enum AclOperation : sbyte
 {
+    Unknown = 0,
+
+    /// <summary>In a filter, it matches every operation.</summary>
+    Any = 1,
+
+    /// <summary>In an ACL, it stands for every operation.</summary>
+    All = 2,
     Read = 3,
     Write = 4,
     Create = 5,

@@ -1,0 +1,15 @@
+namespace Sluice.Security.Sasl;
+
+/// <summary>The server's side of one login. One thread at a time may use it.</summary>
+public interface ISaslServer : IDisposable
+{
+    /// <summary>Who has logged in, or null while the login is not complete.</summary>
+    SaslIdentity? Identity { get; }
+
+    /// <summary>
+    /// Checks a message of the client, and returns the response. A call may compute for milliseconds, so it must not run on a loop. It
+    /// never waits for the network.
+    /// </summary>
+    /// <exception cref="SaslException">The login has failed. No other exception is thrown, whatever the message contains.</exception>
+    byte[] Evaluate(ReadOnlySpan<byte> message);
+}

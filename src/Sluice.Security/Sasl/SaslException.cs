@@ -1,0 +1,11 @@
+namespace Sluice.Security.Sasl;
+
+/// <summary>A login has failed. A server sends the message to the client, so it must not tell whether a user exists.</summary>
+public sealed class SaslException(string message) : Exception(message)
+{
+    /// <summary>The exact reason, for the server's log only. It contains no secret.</summary>
+    public string? Detail { get; init; }
+
+    /// <summary>True if a later attempt may succeed, for example because the provider of tokens could not be reached.</summary>
+    public bool IsTemporary { get; init; }
+}
