@@ -1,0 +1,119 @@
+using System.Formats.Asn1;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Sluice.Security.Tls;
+
+/// <summary>
+/// Decides whether the certificate of a peer is good. The operating system builds the chain and checks the signatures. It trusts only
+/// roots, but Java trusts every certificate of a trust store, so the chain is judged here up to the first of them.
+/// </summary>
+internal sealed class TrustStore
+{
+    public const string Location = "ssl.truststore.location";
+
+    private const int MaxChainLength = 10;
+    private const int MaxNamedAuthoritiesBytes = 24 << 10; // Java refuses messages of a handshake above 32 KiB.
+    private const X509ChainStatusFlags Untrusted = X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
+
+    // Without any, the roots of the operating system are trusted.
+    private readonly X509Certificate2[] _anchors;
+    private readonly X509Certificate2[] _anchorsBelowRoots;
+    private readonly RevocationList? _revoked;
+    private readonly Func<long> _nowMs;
+
+    public TrustStore(SecurityConfig config)
+    {
+        // For librdkafka, "probe" means the roots of the operating system.
+        string[] settings = [Location, "ssl.truststore.certificates", "ssl.ca.pem", "ssl.ca.location"];
+        StoreSource? source = StoreSource.Find(config, config.Find(settings[^1]) == "probe" ? settings[..^1] : settings);
+        string? password = config.Find("ssl.truststore.password") is { Length: > 0 } text ? text : null;
+        _anchors = source?.Parse(content => StoreFormats.ReadTrusted(content, password)) ?? [];
+        if (source is not null && _anchors.Length == 0) throw source.Problem("It contains no certificate.");
+        _anchorsBelowRoots = source?.Parse(_ => Array.FindAll(_anchors, anchor => anchor.Subject != anchor.Issuer)) ?? [];
+        _revoked = StoreSource.Find(config, RevocationList.Location, "ssl.crl.location")?.Parse(content => new RevocationList(content));
+        _nowMs = config.NowMs;
+    }
+
+    public bool UsesSystemRoots => _anchors.Length == 0;
+
+    /// <summary>Returns what a server tells clients, so that they can choose a certificate. Windows can't send such a list.</summary>
+    public SslCertificateTrust? NameAuthorities() => UsesSystemRoots || OperatingSystem.IsWindows()
+        || _anchors.Sum(anchor => anchor.SubjectName.RawData.Length) > MaxNamedAuthoritiesBytes
+            ? null : SslCertificateTrust.CreateForX509Collection([.. _anchors], sendTrustInHandshake: true);
+
+    /// <summary>Returns how to build one chain. Nothing is downloaded, because the peer would choose the address.</summary>
+    public X509ChainPolicy CreatePolicy(TlsRole peer)
+    {
+        var policy = new X509ChainPolicy
+        {
+            DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck,
+            TrustMode = UsesSystemRoots ? X509ChainTrustMode.System : X509ChainTrustMode.CustomRootTrust,
+            VerificationTime = DateTimeOffset.FromUnixTimeMilliseconds(_nowMs()).UtcDateTime,
+        };
+        policy.ApplicationPolicy.Add(new Oid(peer.UsageOid, null));
+        policy.CustomTrustStore.AddRange(_anchors);
+        policy.ExtraStore.AddRange(_anchorsBelowRoots);
+        return policy;
+    }
+
+    /// <summary>Returns why a peer with this certificate would be refused, or null.</summary>
+    public string? Check(SslStreamCertificateContext certificate, TlsRole peer)
+    {
+        using var chain = new X509Chain { ChainPolicy = CreatePolicy(peer) };
+        chain.ChainPolicy.ExtraStore.AddRange(certificate.IntermediateCertificates.ToArray());
+        chain.Build(certificate.TargetCertificate);
+        return Check(chain, peer);
+    }
+
+    /// <summary>Returns why a chain that was built with <see cref="CreatePolicy"/> is refused, or null.</summary>
+    public string? Check(X509Chain? chain, TlsRole peer)
+    {
+        if (chain is not { ChainElements.Count: > 0 }) return $"The {peer.Name} has sent no certificate.";
+        if (Math.Max(chain.ChainElements.Count, chain.ChainPolicy.ExtraStore.Count - _anchorsBelowRoots.Length) > MaxChainLength)
+            return $"The chain of the {peer.Name} has more than {MaxChainLength} certificates.";
+        try
+        {
+            return CertificateRules.CheckOwn(chain.ChainElements[0].Certificate, peer, _nowMs()) ?? CheckPath(chain);
+        }
+        catch (Exception e) when (e is CryptographicException or AsnContentException)
+        {
+            return $"A certificate of the {peer.Name} is malformed.";
+        }
+    }
+
+    private static X509ChainStatusFlags Combine(X509ChainStatus[] statuses) =>
+        statuses.Aggregate(X509ChainStatusFlags.NoError, (all, each) => all | each.Status);
+
+    private string? CheckPath(X509Chain chain)
+    {
+        X509ChainElement[] path = [.. chain.ChainElements];
+        int anchor = UsesSystemRoots ? path.Length - 1 : Array.FindIndex(path, element => IsAnchor(element.Certificate));
+        if (anchor < 0 || (UsesSystemRoots && (Combine(chain.ChainStatus) & Untrusted) != 0))
+        {
+            string issuer = PeerText.Quote(DistinguishedName.Format(path[^1].Certificate.IssuerName.RawData));
+            return $"{CertificateRules.Describe(path[0].Certificate)} is not trusted. It leads to the authority {issuer}, which "
+                + (UsesSystemRoots ? $"the operating system doesn't know. Set {Location}." : "is not in the trust store.");
+        }
+
+        return path.Take(anchor + 1).Select((element, index) => CheckElement(element, isIssuer: index > 0, isAnchor: index == anchor))
+            .FirstOrDefault(problem => problem is not null);
+    }
+
+    private string? CheckElement(X509ChainElement element, bool isIssuer, bool isAnchor)
+    {
+        X509Certificate2 certificate = element.Certificate;
+        if (_revoked?.Contains(certificate) == true) return $"{CertificateRules.Describe(certificate)} has been revoked.";
+        if (isIssuer && CertificateRules.CheckAuthority(certificate) is { } noAuthority) return noAuthority;
+        if (!isAnchor && (CertificateRules.CheckDates(certificate, _nowMs()) ?? CertificateRules.CheckStrength(certificate)) is { } problem)
+            return problem;
+
+        X509ChainStatusFlags flags = Combine(element.ChainElementStatus) & ~(Untrusted | X509ChainStatusFlags.NotTimeValid);
+        return flags == 0 ? null : $"{CertificateRules.Describe(certificate)} is not valid ({flags}).";
+    }
+
+    // X509Certificate.Equals compares only the issuer and the serial number, which anybody can copy.
+    private bool IsAnchor(X509Certificate2 certificate) =>
+        Array.Exists(_anchors, anchor => anchor.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
+}
