@@ -19,6 +19,9 @@ internal sealed class AdminClient : IAdminClient
     private readonly OffsetResetPlanner _resets;
     private readonly ClusterAdmin _cluster;
     private readonly QuorumAdmin _quorum;
+    private readonly AclAdmin _acls;
+    private readonly UserAdmin _users;
+    private readonly TokenAdmin _tokens;
 
     public AdminClient(ClientRuntime runtime, ClusterMetadata metadata, BrokerConnections connections)
     {
@@ -37,6 +40,9 @@ internal sealed class AdminClient : IAdminClient
         _resets = new OffsetResetPlanner(this);
         _cluster = new ClusterAdmin(calls, requests);
         _quorum = new QuorumAdmin(calls, requests);
+        _acls = new AclAdmin(calls, requests);
+        _users = new UserAdmin(calls, requests);
+        _tokens = new TokenAdmin(calls, requests);
     }
 
     public Task CreateTopicAsync(
@@ -211,4 +217,44 @@ internal sealed class AdminClient : IAdminClient
 
     public Task RemoveVoterAsync(int controller, Uuid directoryId, CancellationToken cancellationToken) =>
         _quorum.RemoveVoterAsync(controller, directoryId, cancellationToken);
+
+    public Task<IReadOnlyList<Acl>> ListAclsAsync(AclFilter? filter, CancellationToken cancellationToken) =>
+        _acls.ListAclsAsync(filter ?? new AclFilter(), cancellationToken);
+
+    public Task CreateAclAsync(Acl acl, CancellationToken cancellationToken) => _acls.CreateAclAsync(acl, cancellationToken);
+
+    public Task<IReadOnlyList<AdminResult<Acl>>> CreateAclsAsync(IEnumerable<Acl> acls, CancellationToken cancellationToken) =>
+        _acls.CreateAclsAsync(acls, cancellationToken);
+
+    public Task<IReadOnlyList<AdminResult<AclFilter, IReadOnlyList<Acl>>>> DeleteAclsAsync(
+        IEnumerable<AclFilter> filters, CancellationToken cancellationToken) => _acls.DeleteAclsAsync(filters, cancellationToken);
+
+    public Task<IReadOnlyList<AclOperation>> ListAuthorizedClusterOperationsAsync(CancellationToken cancellationToken) =>
+        _acls.ListAuthorizedClusterOperationsAsync(cancellationToken);
+
+    public Task<IReadOnlyList<ScramCredential>> ListScramCredentialsAsync(string? user, CancellationToken cancellationToken) =>
+        _users.ListScramCredentialsAsync(user, cancellationToken);
+
+    public Task SetScramCredentialAsync(
+        string user, SaslMechanism mechanism, string password, int iterations, CancellationToken cancellationToken) =>
+        _users.SetScramCredentialAsync(user, mechanism, password, iterations, cancellationToken);
+
+    public Task DeleteScramCredentialAsync(string user, SaslMechanism mechanism, CancellationToken cancellationToken) =>
+        _users.DeleteScramCredentialAsync(user, mechanism, cancellationToken);
+
+    public Task<DelegationToken> CreateDelegationTokenAsync(
+        KafkaPrincipal? owner, IEnumerable<KafkaPrincipal>? renewers, TimeSpan? maxLifetime, CancellationToken cancellationToken) =>
+        _tokens.CreateDelegationTokenAsync(owner, [.. renewers ?? []], maxLifetime, cancellationToken);
+
+    public Task<DateTimeOffset> RenewDelegationTokenAsync(
+        ReadOnlyMemory<byte> hmac, TimeSpan? period, CancellationToken cancellationToken) =>
+        _tokens.RenewDelegationTokenAsync(hmac, period, cancellationToken);
+
+    public Task<DateTimeOffset> ExpireDelegationTokenAsync(
+        ReadOnlyMemory<byte> hmac, TimeSpan? after, CancellationToken cancellationToken) =>
+        _tokens.ExpireDelegationTokenAsync(hmac, after, cancellationToken);
+
+    public Task<IReadOnlyList<DelegationToken>> ListDelegationTokensAsync(
+        IEnumerable<KafkaPrincipal>? users, CancellationToken cancellationToken) =>
+        _tokens.ListDelegationTokensAsync(users, cancellationToken);
 }

@@ -132,6 +132,8 @@ internal static class AdminErrors
     {
         ErrorCode.NonEmptyGroup or ErrorCode.UnknownMemberId => " Stop the consumers of the group first.",
         ErrorCode.GroupSubscribedToTopic => " Stop the consumers that read the topic first.",
+        ErrorCode.SecurityDisabled => " ACLs need authorizer.class.name on all nodes.",
+        ErrorCode.DelegationTokenAuthDisabled => " Tokens need the same delegation.token.secret.key on all nodes.",
         _ => "",
     };
 }

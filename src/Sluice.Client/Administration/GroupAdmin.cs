@@ -5,6 +5,8 @@ namespace Sluice.Administration;
 /// <summary>Groups and their members.</summary>
 internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
 {
+    private const short OperationsVersion = 3; // of DescribeGroups
+
     public Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellationToken) => calls.RunAsync(
         async Task<IReadOnlyList<GroupListing>> (token) =>
             [.. (await ListAsync([], token).ConfigureAwait(false)).OrderBy(static group => group.Id, StringComparer.Ordinal)],
@@ -118,9 +120,9 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
     {
         try
         {
+            var request = new ConsumerGroupDescribeRequest { GroupIds = [.. groups], IncludeAuthorizedOperations = true };
             var response = await requests.SendAsync<ConsumerGroupDescribeResponse>(
-                coordinator, ApiKey.ConsumerGroupDescribe, new ConsumerGroupDescribeRequest { GroupIds = [.. groups] }, cancellationToken)
-                .ConfigureAwait(false);
+                coordinator, ApiKey.ConsumerGroupDescribe, request, cancellationToken).ConfigureAwait(false);
             return response.Groups
                 .Where(static group => (ErrorCode)group.ErrorCode is not (ErrorCode.GroupIdNotFound or ErrorCode.UnsupportedVersion))
                 .Select(group => Result(group.GroupId, group.ErrorCode, group.ErrorMessage, () => GroupReader.Read(group, coordinator.Id)))
@@ -138,9 +140,9 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
     {
         try
         {
+            var request = new ShareGroupDescribeRequest { GroupIds = [.. groups], IncludeAuthorizedOperations = true };
             var response = await requests.SendAsync<ShareGroupDescribeResponse>(
-                coordinator, ApiKey.ShareGroupDescribe, new ShareGroupDescribeRequest { GroupIds = [.. groups] }, cancellationToken)
-                .ConfigureAwait(false);
+                coordinator, ApiKey.ShareGroupDescribe, request, cancellationToken).ConfigureAwait(false);
             return response.Groups
                 .Where(static group => (ErrorCode)group.ErrorCode is not (ErrorCode.GroupIdNotFound or ErrorCode.UnsupportedVersion))
                 .Select(group => Result(group.GroupId, group.ErrorCode, group.ErrorMessage, () => GroupReader.Read(group, coordinator.Id)));
@@ -155,8 +157,10 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
         BrokerNode coordinator, IReadOnlyList<string> groups, CancellationToken cancellationToken)
     {
         var response = await requests.SendAsync<DescribeGroupsResponse>(
-            coordinator, ApiKey.DescribeGroups, new DescribeGroupsRequest { Groups = [.. groups] }, cancellationToken)
-            .ConfigureAwait(false);
+            coordinator,
+            ApiKey.DescribeGroups,
+            version => new DescribeGroupsRequest { Groups = [.. groups], IncludeAuthorizedOperations = version >= OperationsVersion },
+            cancellationToken).ConfigureAwait(false);
         return response.Groups.Select(group =>
         {
             // Brokers before Kafka 4.0 say that a group is dead if they don't know it.

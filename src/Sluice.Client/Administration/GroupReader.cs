@@ -23,13 +23,18 @@ internal static class GroupReader
         coordinator,
         [.. group.Members.Select(member => Read(member, group.ProtocolType))])
     {
-        Assignor = group.ProtocolData, ProtocolType = group.ProtocolType,
+        Assignor = group.ProtocolData,
+        ProtocolType = group.ProtocolType,
+        AuthorizedOperations = AclAdmin.ReadOperations(group.AuthorizedOperations),
     };
 
     public static GroupDescription Read(ConsumerGroupDescribeResponseGroup group, int coordinator) => new(
         group.GroupId, GroupKind.Consumer, ReadName<GroupState>(group.GroupState), coordinator, [.. group.Members.Select(Read)])
     {
-        Assignor = group.AssignorName, Epoch = group.GroupEpoch, AssignmentEpoch = group.AssignmentEpoch,
+        Assignor = group.AssignorName,
+        Epoch = group.GroupEpoch,
+        AssignmentEpoch = group.AssignmentEpoch,
+        AuthorizedOperations = AclAdmin.ReadOperations(group.AuthorizedOperations),
     };
 
     public static GroupDescription Read(ShareGroupDescribeResponseGroup group, int coordinator)
@@ -37,7 +42,10 @@ internal static class GroupReader
         return new GroupDescription(
             group.GroupId, GroupKind.Share, ReadName<GroupState>(group.GroupState), coordinator, [.. group.Members.Select(ReadMember)])
         {
-            Assignor = group.AssignorName, Epoch = group.GroupEpoch, AssignmentEpoch = group.AssignmentEpoch,
+            Assignor = group.AssignorName,
+            Epoch = group.GroupEpoch,
+            AssignmentEpoch = group.AssignmentEpoch,
+            AuthorizedOperations = AclAdmin.ReadOperations(group.AuthorizedOperations),
         };
 
         static GroupMember ReadMember(ShareGroupDescribeResponseMember member)

@@ -51,21 +51,22 @@ internal sealed class TopicDescriber(AdminRequests requests)
         {
             DescribeTopicPartitionsResponseTopic first = topic.First();
             IEnumerable<PartitionDescription> partitions = topic.SelectMany(static page => page.Partitions).Select(Read);
-            return Result(topic.Key!, first.TopicId, first.IsInternal, partitions, first.ErrorCode);
+            return Result(topic.Key!, first.TopicId, first.IsInternal, partitions, first.ErrorCode, first.TopicAuthorizedOperations);
         });
     }
 
     /// <summary>A topic without a leader somewhere may have an error, and still all of its partitions.</summary>
     private static AdminResult<string, TopicDescription> Result(
-        string name, Uuid id, bool isInternal, IEnumerable<PartitionDescription> partitions, short code)
+        string name, Uuid id, bool isInternal, IEnumerable<PartitionDescription> partitions, short code, int operations)
     {
         PartitionDescription[] sorted = [.. partitions.DistinctBy(static one => one.Id).OrderBy(static one => one.Id)];
         Error? error = sorted.Length > 0 ? null : AdminErrors.OfBroker($"describe the topic \"{name}\"", code);
-        return new AdminResult<string, TopicDescription>(name, new TopicDescription(name, id, isInternal, sorted), error);
+        var topic = new TopicDescription(name, id, isInternal, sorted) { AuthorizedOperations = AclAdmin.ReadOperations(operations) };
+        return new AdminResult<string, TopicDescription>(name, topic, error);
     }
 
     private static AdminResult<string, TopicDescription> Read(MetadataResponseTopic topic) =>
-        Result(topic.Name!, topic.TopicId, topic.IsInternal, topic.Partitions.Select(Read), topic.ErrorCode);
+        Result(topic.Name!, topic.TopicId, topic.IsInternal, topic.Partitions.Select(Read), topic.ErrorCode, topic.TopicAuthorizedOperations);
 
     private static PartitionDescription Read(MetadataResponsePartition partition) =>
         new(partition.PartitionIndex, Broker(partition.LeaderId), partition.ReplicaNodes, partition.IsrNodes)
