@@ -65,7 +65,7 @@ public sealed class StorageToolTests : IDisposable
         "Unsupported feature: bogus. Supported features are: eligible.leader.replicas.version, ")]
     [InlineData(new[] { "-c", "FILE", "-t", "x", "-s", "-f", "kraft.version=0" },
         "Cannot set kraft.version to 0 if controller.quorum.voters is empty")]
-    [InlineData(new[] { "-c", "FILE", "-t", "x", "-s", "-S", "SCRAM-SHA-256=[name=a,password=b]" }, "--add-scram is not supported yet")]
+    [InlineData(new[] { "-c", "FILE", "-t", "x", "-s", "-S", "SCRAM-SHA-256=[name=a]" }, "--add-scram needs a password")]
     [InlineData(new[] { "-c", "FILE", "-t", "x", "-I", "1@h" }, "must have the form id@host:port:directoryId")]
     [InlineData(new[] { "-c", "/no/such/file", "-t", "x" }, "Cannot read /no/such/file: no such file.")]
     [InlineData(new[] { "-c", "FILE" }, "kafka-storage: error: argument --cluster-id/-t is required")]

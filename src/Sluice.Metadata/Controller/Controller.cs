@@ -25,6 +25,7 @@ public sealed class Controller
         Brokers = new BrokerDecisions(this);
         Topics = new TopicDecisions(this);
         Configs = new ConfigDecisions(this);
+        Tokens = new TokenDecisions(this);
     }
 
     /// <summary>The state after all records that were appended, whether they are committed or not.</summary>
@@ -33,6 +34,7 @@ public sealed class Controller
     public BrokerDecisions Brokers { get; }
     public TopicDecisions Topics { get; }
     public ConfigDecisions Configs { get; }
+    public TokenDecisions Tokens { get; }
 
     /// <summary>The state and the settings that decisions look at.</summary>
     public ControllerView View { get; private set; }
@@ -59,6 +61,7 @@ public sealed class Controller
         {
             if (record.Message is RegisterBrokerRecord registered) _sessions.Reset(registered.BrokerId, now);
             else if (record.Message is UnregisterBrokerRecord gone) _sessions.Forget(gone.BrokerId);
+            else Tokens.OnAppended(record.Message);
         }
     }
 

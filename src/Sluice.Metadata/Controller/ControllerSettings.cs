@@ -1,4 +1,11 @@
 namespace Sluice.Metadata.Controller;
 
 /// <summary>The identity of a controller, and the settings in its properties file.</summary>
-public sealed record ControllerSettings(int NodeId, string ClusterId, IReadOnlyDictionary<string, string> StaticSettings);
+public sealed record ControllerSettings(int NodeId, string ClusterId, IReadOnlyDictionary<string, string> StaticSettings)
+{
+    /// <summary>Returns the HMAC of a delegation token by its id. It is null if the node has no key for that.</summary>
+    public Func<string, byte[]>? ComputeTokenHmac { get; init; }
+
+    /// <summary>The memory for all tokens. Every user may create tokens, so they must not take the room of topics and ACLs.</summary>
+    public long MaxTokenBytes { get; init; }
+}

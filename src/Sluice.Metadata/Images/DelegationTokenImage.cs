@@ -6,6 +6,11 @@ namespace Sluice.Metadata.Images;
 public sealed record DelegationTokenImage(
     string Owner, string Requester, ImmutableArray<string> Renewers, long IssueTimestampMs, long MaxTimestampMs, long ExpirationTimestampMs)
 {
+    public bool HasExpired(long nowMs) => nowMs > Math.Min(ExpirationTimestampMs, MaxTimestampMs);
+
+    /// <summary>As in Kafka, the requester may renew a token only if it is also among the renewers.</summary>
+    public bool IsRenewableBy(string principal) => Owner == principal || Renewers.Contains(principal);
+
     /// <summary>Compares the renewers one by one.</summary>
     public bool Equals(DelegationTokenImage? other) =>
         other is not null && Owner == other.Owner && Requester == other.Requester

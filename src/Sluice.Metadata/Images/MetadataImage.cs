@@ -22,8 +22,8 @@ public sealed record MetadataImage
     public ProducerIdsImage ProducerIds { get; init; } = ProducerIdsImage.Empty;
     public SecurityImage Security { get; init; } = SecurityImage.Empty;
 
-    /// <summary>An estimate of the memory that a node needs for all topics, settings and quotas.</summary>
-    public long HeldBytes => MetadataMemory.Of(Topics) + SettingBytes;
+    /// <summary>An estimate of the memory that a node needs for all that clients have added.</summary>
+    public long HeldBytes => MetadataMemory.Of(Topics) + SettingBytes + Security.ScramBytes + Security.TokenBytes;
 
     /// <summary>The part of <see cref="HeldBytes"/> for settings and quotas.</summary>
     internal long SettingBytes { get; init; }

@@ -9,9 +9,17 @@ internal static class MetadataMemory
     private const int BytesOfTopic = 2_000;
     private const int BytesOfPartition = 5_000; // mostly for its log, even if that is empty
     private const int BytesOfSetting = 400;
+    private const int BytesOfCredential = 700;
+    private const int BytesOfName = 64;
     private const int BytesOfCharacter = 2 * sizeof(char); // the controller and the committed image have texts of their own
 
     public static long Of(TopicsImage topics) => ((long)topics.Count * BytesOfTopic) + ((long)topics.PartitionCount * BytesOfPartition);
+
+    public static long Of(ScramKey key, ScramImage? credential) =>
+        credential is null ? 0 : BytesOfCredential + OfName(key.User) + (2L * credential.Salt.Length);
+
+    public static long Of(DelegationTokenImage? token) =>
+        token is null ? 0 : BytesOfCredential + OfName(token.Owner) + OfName(token.Requester) + token.Renewers.Sum(OfName);
 
     public static long OfSetting(string resource, string name, string value) =>
         BytesOfSetting + ((long)BytesOfCharacter * (resource.Length + name.Length + value.Length));
@@ -22,4 +30,6 @@ internal static class MetadataMemory
         foreach ((string type, string? value) in entity.Parts) bytes += (long)BytesOfCharacter * (type.Length + (value?.Length ?? 0));
         return bytes;
     }
+
+    private static long OfName(string name) => BytesOfName + ((long)BytesOfCharacter * name.Length);
 }

@@ -11,4 +11,24 @@ public sealed record SecurityImage
     public ImmutableSortedDictionary<ScramKey, ScramImage> Scram { get; init; } = ImmutableSortedDictionary<ScramKey, ScramImage>.Empty;
     public ImmutableSortedDictionary<string, DelegationTokenImage> DelegationTokens { get; init; } =
         SortedMaps.Strings<DelegationTokenImage>();
+
+    /// <summary>An estimate of the memory for all SCRAM credentials.</summary>
+    internal long ScramBytes { get; private init; }
+
+    /// <summary>An estimate of the memory for all tokens.</summary>
+    internal long TokenBytes { get; private init; }
+
+    /// <summary>Sets a credential. Null removes it.</summary>
+    internal SecurityImage WithScram(ScramKey key, ScramImage? credential) => this with
+    {
+        Scram = credential is null ? Scram.Remove(key) : Scram.SetItem(key, credential),
+        ScramBytes = ScramBytes + MetadataMemory.Of(key, credential) - MetadataMemory.Of(key, Scram.GetValueOrDefault(key)),
+    };
+
+    /// <summary>Sets a token. Null removes it.</summary>
+    internal SecurityImage WithToken(string id, DelegationTokenImage? token) => this with
+    {
+        DelegationTokens = token is null ? DelegationTokens.Remove(id) : DelegationTokens.SetItem(id, token),
+        TokenBytes = TokenBytes + MetadataMemory.Of(token) - MetadataMemory.Of(DelegationTokens.GetValueOrDefault(id)),
+    };
 }

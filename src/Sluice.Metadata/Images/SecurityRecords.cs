@@ -19,13 +19,13 @@ internal static class SecurityRecords
                     ? image with { Acls = image.Acls.Remove(acl.Id) }
                     : throw new MetadataFaultException($"no ACL has the id {acl.Id}");
             case UserScramCredentialRecord scram:
-                return image with { Scram = image.Scram.SetItem(new ScramKey(scram.Mechanism, scram.Name), Read(scram)) };
+                return image.WithScram(new ScramKey(scram.Mechanism, scram.Name), Read(scram));
             case RemoveUserScramCredentialRecord scram:
-                return image with { Scram = image.Scram.Remove(new ScramKey(scram.Mechanism, scram.Name)) };
+                return image.WithScram(new ScramKey(scram.Mechanism, scram.Name), null);
             case DelegationTokenRecord token:
-                return image with { DelegationTokens = image.DelegationTokens.SetItem(token.TokenId, Read(token)) };
+                return image.WithToken(token.TokenId, Read(token));
             case RemoveDelegationTokenRecord token:
-                return image with { DelegationTokens = image.DelegationTokens.Remove(token.TokenId) };
+                return image.WithToken(token.TokenId, null);
             default:
                 return null;
         }

@@ -19,6 +19,9 @@ namespace Sluice.Server.Controllers;
 internal sealed class ActiveController(
     Controller controller, int epoch, RaftDriver quorum, MetadataBatchWriter writer, ILogger log)
 {
+    /// <summary>Enough for about 70,000 delegation tokens. With more, a new controller would need too long to index them.</summary>
+    private const long MaxTokenBytes = 64 << 20;
+
     private readonly Queue<Waiting> _waiting = new();
 
     /// <summary>The rules by which requests are decided.</summary>
@@ -38,7 +41,12 @@ internal sealed class ActiveController(
     {
         var settings = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (RawSetting setting in services.Settings.Properties.All) settings[setting.Name] = setting.Value;
-        return new Controller(new ControllerSettings(services.Settings.NodeId, services.ClusterId, settings), image);
+        var own = new ControllerSettings(services.Settings.NodeId, services.ClusterId, settings)
+        {
+            ComputeTokenHmac = services.Settings.TokenKey is { } key ? key.ComputeHmac : null,
+            MaxTokenBytes = Math.Min(services.MaxImageBytes / 4, MaxTokenBytes),
+        };
+        return new Controller(own, image);
     }
 
     /// <summary>

@@ -10,7 +10,8 @@ using Sluice.Server.Settings;
 namespace Sluice.Server.Controllers;
 
 /// <summary>
-/// What the active controller does without a request: it fences brokers that have ended or send no heartbeats, and elects leaders.
+/// What the active controller does without a request: it fences brokers that have ended or send no heartbeats, elects leaders,
+/// and removes expired delegation tokens.
 /// </summary>
 internal sealed class ControllerTasks
 {
@@ -31,12 +32,14 @@ internal sealed class ControllerTasks
         _log = services.Log;
         _probes = new BrokerProbes(services, driver.Lane, FenceEnded);
         _idleMs = settings.Quorum.MaxIdleIntervalMs;
+        long tokenCheckMs = settings.Long("delegation.token.expiry.check.interval.ms");
         _timers =
         [
             new ActionTimer(WriteNoOpWhenIdle, _idleMs),
             new ActionTimer(FenceSilentBrokers, SessionCheckMs),
             new ActionTimer(ElectPreferredLeaders, settings.Long("leader.imbalance.check.interval.seconds") * 1000),
             new ActionTimer(ElectUncleanLeaders, settings.Long("unclean.leader.election.interval.ms")),
+            new ActionTimer(RemoveExpiredTokens, settings.TokenKey is null ? 0 : tokenCheckMs),
         ];
     }
 
@@ -88,6 +91,11 @@ internal sealed class ControllerTasks
         while (_driver.Active is { } active && _driver.TryAppend(active.Controller.Brokers.FenceStale(lane.Now)))
         {
         }
+    }
+
+    private void RemoveExpiredTokens(Lane lane)
+    {
+        if (_driver.Active is { } active) _driver.TryAppend(active.Controller.Tokens.RemoveExpired(lane.NowMs));
     }
 
     private void ElectPreferredLeaders(Lane lane)

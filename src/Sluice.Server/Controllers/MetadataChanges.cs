@@ -3,6 +3,7 @@ using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
+using Sluice.Security.Sasl;
 using static Sluice.Server.Hosting.LogMessageText;
 
 namespace Sluice.Server.Controllers;
@@ -43,6 +44,12 @@ internal static class MetadataChanges
             $"Topic {Quote(topic.Name)} has {after.Find(topic.Id)?.Partitions.Length} partitions now, instead of {added.PartitionId}.",
         RemoveTopicRecord removed when before.Find(removed.TopicId) is { } topic =>
             $"Topic {Quote(topic.Name)} with the id {topic.Id} was deleted.",
+        UserScramCredentialRecord user => $"The {ScramAlgorithm.Find(user.Mechanism)} password of {Quote(user.Name)} was set.",
+        RemoveUserScramCredentialRecord user => $"The {ScramAlgorithm.Find(user.Mechanism)} password of {Quote(user.Name)} was removed.",
+        DelegationTokenRecord token =>
+            $"The delegation token {Quote(token.TokenId)} of {Quote(token.Owner)}, requested by {Quote(token.Requester)}, "
+            + $"ends {(token.ExpirationTimestamp - token.IssueTimestamp) / 1000} s after it was issued.",
+        RemoveDelegationTokenRecord token => $"The delegation token {Quote(token.TokenId)} was removed.",
         ConfigRecord setting => Describe(setting),
         ClientQuotaRecord quota => Describe(quota),
         FeatureLevelRecord feature => $"The feature {Quote(feature.Name)} was set to level {feature.FeatureLevel}.",

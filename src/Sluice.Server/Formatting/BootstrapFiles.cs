@@ -9,7 +9,7 @@ namespace Sluice.Server.Formatting;
 /// The two files that formatting writes besides <c>meta.properties</c>. Both are snapshots of epoch 0 (<see cref="SnapshotFormat"/>):
 /// <list type="bullet">
 /// <item><c>bootstrap.checkpoint</c>, in every directory, has the time 0 and the first records of the cluster. These are
-/// FeatureLevelRecords, that of metadata.version first.</item>
+/// FeatureLevelRecords, that of metadata.version first, and then the credentials of the first users.</item>
 /// <item><c>__cluster_metadata-0/00000000000000000000-0000000000.checkpoint</c>, only on voters of a dynamic quorum (KIP-853), has a
 /// KRaftVersion and a Voters control record and no metadata records.</item>
 /// </list>
@@ -17,9 +17,9 @@ namespace Sluice.Server.Formatting;
 public static class BootstrapFiles
 {
     /// <summary>The content of <c>bootstrap.checkpoint</c>.</summary>
-    public static byte[] Bootstrap(IReadOnlyList<FeatureLevelRecord> features, long nowMs)
+    public static byte[] Bootstrap(IReadOnlyList<FeatureLevelRecord> features, IEnumerable<UserScramCredentialRecord> users, long nowMs)
     {
-        MetadataRecord[] records = [.. features.Select(MetadataRecord.V0)];
+        MetadataRecord[] records = [.. features.Select(MetadataRecord.V0), .. users.Select(MetadataRecord.V0)];
         return Bytes(new SnapshotContent(0, null, records), nowMs);
     }
 
@@ -31,12 +31,14 @@ public static class BootstrapFiles
         return Bytes(new SnapshotContent(nowMs, new QuorumSnapshot(1, voterRecord), []), nowMs);
     }
 
-    /// <summary>The records as Kafka's tools print them.</summary>
-    public static string Describe(IReadOnlyList<FeatureLevelRecord> features)
+    /// <summary>The records as Kafka's tools print them, but without the salts and keys of users.</summary>
+    public static string Describe(IReadOnlyList<FeatureLevelRecord> features, IEnumerable<UserScramCredentialRecord> users)
     {
         IEnumerable<string> records = features.Select(f => string.Create(
             CultureInfo.InvariantCulture,
             $"ApiMessageAndVersion(FeatureLevelRecord(name='{f.Name}', featureLevel={f.FeatureLevel}) at version 0)"));
+        records = records.Concat(users.Select(static user => "ApiMessageAndVersion(UserScramCredentialRecord("
+            + $"name='{user.Name}', mechanism={user.Mechanism}, iterations={user.Iterations}) at version 0)"));
         return $"BootstrapMetadata(records=[{string.Join(", ", records)}], metadataVersionLevel={features[0].FeatureLevel}, "
             + "source=format command)";
     }

@@ -12,6 +12,9 @@ public sealed record FormatRequest
     /// <summary><c>--feature</c>, each <c>name=level</c>.</summary>
     public IReadOnlyList<string> Features { get; init; } = [];
 
+    /// <summary><c>--add-scram</c>, each like <c>SCRAM-SHA-256=[name=alice,password=secret]</c>.</summary>
+    public IReadOnlyList<string> ScramUsers { get; init; } = [];
+
     /// <summary><c>--standalone</c>: this controller is the only voter of a new quorum.</summary>
     public bool Standalone { get; init; }
 

@@ -1,6 +1,7 @@
 using Sluice.Base;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Features;
+using Sluice.Protocol.Messages;
 using Sluice.Server.Quorum;
 using Sluice.Server.Settings;
 using Sluice.Storage.Checkpoints;
@@ -24,13 +25,15 @@ public sealed class StorageFormatter(
         IReadOnlyList<InitialController>? voters = Voters(request);
         BootstrapFeatures features = BootstrapFeatures.Read(request.Release, request.Features, settings.UnstableFeatures);
         CheckKRaftVersion(request, features);
+        List<UserScramCredentialRecord> users = BootstrapUsers.Read(request.ScramUsers, features.MetadataVersion, random);
         List<string> todo = NotFormatted(request);
         if (todo.Count == 0)
         {
             output.WriteLine("All of the log directories are already formatted.");
             return;
         }
-        output.WriteLine($"Bootstrap metadata: {BootstrapFiles.Describe(features.Records)}");
+        output.WriteLine($"Bootstrap metadata: {BootstrapFiles.Describe(features.Records, users)}");
+        byte[] bootstrap = BootstrapFiles.Bootstrap(features.Records, users, nowMs);
         string release = MetadataVersions.Name(features.MetadataVersion);
         foreach (string directory in todo.OrderBy(d => d == settings.Disk.MetadataLogDir))
         {
@@ -39,15 +42,14 @@ public sealed class StorageFormatter(
             string kind = !isMetadata ? "data directory"
                 : self is null ? "metadata directory" : "dynamic metadata voter directory";
             output.WriteLine($"Formatting {kind} {directory} with metadata.version {release}.");
-            FormatOne(directory, request.ClusterId, features, self is null ? null : voters, self?.DirectoryId);
+            FormatOne(directory, request.ClusterId, bootstrap, self is null ? null : voters, self?.DirectoryId);
         }
     }
 
-    private void FormatOne(
-        string directory, string clusterId, BootstrapFeatures features, IReadOnlyList<InitialController>? voters, Uuid? id)
+    private void FormatOne(string directory, string clusterId, byte[] bootstrap, IReadOnlyList<InitialController>? voters, Uuid? id)
     {
         CreateDurably(directory);
-        AtomicFile.Write(disk, $"{directory}/{BootstrapFile.Name}", BootstrapFiles.Bootstrap(features.Records, nowMs));
+        AtomicFile.Write(disk, $"{directory}/{BootstrapFile.Name}", bootstrap);
         if (voters is not null)
         {
             string log = $"{directory}/{TopicNames.ClusterMetadata}-0";

@@ -23,6 +23,7 @@ internal static class AdminApis
         new CreateAclsHandler(),
         new DeleteAclsHandler(),
         new DescribeUserScramCredentialsHandler(),
+        new AlterUserScramCredentialsHandler(metadata),
         new DescribeQuorumHandler(metadata),
         new AddRaftVoterHandler(metadata),
         new RemoveRaftVoterHandler(metadata),

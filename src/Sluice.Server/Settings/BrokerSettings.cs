@@ -1,4 +1,5 @@
 using Sluice.Metadata.Configs;
+using Sluice.Security.Sasl;
 using Sluice.Server.Network;
 
 namespace Sluice.Server.Settings;
@@ -30,6 +31,7 @@ public sealed class BrokerSettings
         Topics = TopicDefaults.Read(_reader);
         Quorum = QuorumSettings.Read(_reader, NodeId, Roles);
         Cluster = ClusterSettings.Read(_reader);
+        TokenKey = _reader.String("delegation.token.secret.key") is { Length: > 0 } secret ? new DelegationTokenKey(secret) : null;
         Replication = ReplicationSettings.Read(_reader);
         UnstableApis = _reader.Boolean("unstable.api.versions.enable");
         UnstableFeatures = _reader.Boolean("unstable.feature.versions.enable");
@@ -68,6 +70,9 @@ public sealed class BrokerSettings
     public QuorumSettings Quorum { get; }
 
     public ClusterSettings Cluster { get; }
+
+    /// <summary>The key of delegation tokens, or null if the node doesn't use any.</summary>
+    internal DelegationTokenKey? TokenKey { get; }
 
     public ReplicationSettings Replication { get; }
 

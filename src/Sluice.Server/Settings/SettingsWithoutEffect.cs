@@ -10,7 +10,7 @@ internal static class SettingsWithoutEffect
 {
     private static readonly string[] Prefixes =
     [
-        "controller.performance.", "delegation.token.", "group.share.", "group.streams.", "internal.metadata.",
+        "controller.performance.", "group.share.", "group.streams.", "internal.metadata.",
         "kafka.metrics.", "log.local.retention.", "metrics.",
         "remote.", "replica.socket.receive.", "sasl.", "socket.connection.setup.", "ssl.",
         "transaction.abort.", "transaction.remove.",

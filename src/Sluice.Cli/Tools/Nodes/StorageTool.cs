@@ -34,7 +34,7 @@ internal static class StorageTool
         new("no-initial-controllers", "This node joins a dynamic quorum.") { Letter = 'N' },
         new("initial-controllers", "LIST", "The dynamic quorum begins with these: id@host:port:directoryId,…") { Letter = 'I' },
         new("ignore-formatted", "Skips directories that are already formatted.") { Letter = 'g' },
-        new("add-scram", "USER", "Not supported yet.") { Letter = 'S' },
+        new("add-scram", "USER", "One of the first users: 'SCRAM-SHA-256=[name=alice,password=secret]'. May be repeated.") { Letter = 'S' },
     ];
 
     public static ToolDefinition Describe() => new("kafka-storage", "Formats and inspects the log directories of a node.")
@@ -77,10 +77,6 @@ internal static class StorageTool
 
     private static int Format(ToolArguments arguments, Output output)
     {
-        if (arguments.Has("add-scram"))
-        {
-            return output.Fail("--add-scram is not supported yet: Sluice has no SCRAM users. Format without it.");
-        }
         BrokerSettings settings = Settings(arguments, output);
         DevelopmentStorage.CreateFormatter(settings).Format(
             new FormatRequest
@@ -88,6 +84,7 @@ internal static class StorageTool
                 ClusterId = arguments.Value("cluster-id")!,
                 Release = arguments.Value("release-version"),
                 Features = arguments.Values("feature"),
+                ScramUsers = arguments.Values("add-scram"),
                 Standalone = arguments.Has("standalone"),
                 NoInitialControllers = arguments.Has("no-initial-controllers"),
                 InitialControllers = arguments.Value("initial-controllers"),
