@@ -18,6 +18,9 @@ internal static partial class ClientLog
     [LoggerMessage(4, LogLevel.Warning, "{Reason} This was attempt {Attempt}.")]
     public static partial void ConnectingFailed(this ILogger log, string reason, int attempt);
 
+    [LoggerMessage(5, LogLevel.Warning, "The client keeps its old certificates, because the new files can't be used: {Reason}")]
+    public static partial void CertificatesNotRenewed(this ILogger log, string reason);
+
     [LoggerMessage(11, LogLevel.Error, "Sending records failed and is tried again. Please report this mistake of the client.")]
     public static partial void SendingFailed(this ILogger log, Exception exception);
 

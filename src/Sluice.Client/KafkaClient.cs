@@ -5,6 +5,7 @@ using Sluice.Administration;
 using Sluice.Configuration;
 using Sluice.Connections;
 using Sluice.Consuming;
+using Sluice.Logins;
 using Sluice.Metadata;
 using Sluice.Producing;
 
@@ -49,6 +50,7 @@ public sealed class KafkaClient : IAsyncDisposable
             options.Dial is { } dial ? new Dialer(dial) : TcpDialer.DialAsync)
         { Telemetry = options.Telemetry };
         _log = _runtime.CreateLogger("Sluice.Client");
+        _runtime = _runtime with { Security = ClientSecurity.Load(config.Values, options.TimeProvider, _log) };
         _warnings = config.Check();
         foreach (ConfigProblem warning in _warnings) _log.SettingIsDoubtful(warning);
         _connections = new BrokerConnections(_runtime);
@@ -71,6 +73,7 @@ public sealed class KafkaClient : IAsyncDisposable
     /// once. Programs can check with it at their start that the cluster is there. It does not work with <c>bootstrap.controllers</c>.
     /// </summary>
     /// <exception cref="BrokerUnreachableException">No broker has responded.</exception>
+    /// <exception cref="KafkaAuthenticationException">A login or a certificate was refused.</exception>
     /// <exception cref="KafkaTimeoutException">It took longer than <c>default.api.timeout.ms</c>.</exception>
     public async ValueTask<TimeSpan> PingAsync(CancellationToken cancellationToken = default)
     {
@@ -89,6 +92,21 @@ public sealed class KafkaClient : IAsyncDisposable
         {
             throw new ObjectDisposedException("The client was disposed during the call.", canceled);
         }
+    }
+
+    /// <summary>
+    /// Connects to one node, logs in, and closes the connection. Health checks can learn from it when certificates expire, and whether a
+    /// new connection would still be accepted.
+    /// </summary>
+    /// <exception cref="KafkaAuthenticationException">A login or a certificate was refused, or the node expects a login.</exception>
+    /// <exception cref="KafkaException">The node can't be reached.</exception>
+    public Task<ConnectionDescription> CheckConnectionAsync(string host, int port, CancellationToken cancellationToken = default)
+    {
+        var address = new BrokerAddress(host, port);
+        ClientRuntime runtime = _runtime with { Settings = _runtime.Settings with { BootstrapServers = [address] } };
+        return address.IsPossible
+            ? new ConnectionOpener(runtime).CheckAsync(address, cancellationToken)
+            : throw new ArgumentException("The host or the port is not valid.");
     }
 
     /// <summary>Sends a value without a key, and waits until the cluster has it.</summary>
@@ -154,6 +172,7 @@ public sealed class KafkaClient : IAsyncDisposable
     private ProducerCore OpenProducer(ProducerConfig? config, PartitionerDelegate? partitioner)
     {
         var combined = Config.Combine<ProducerConfig>(config, _producerDefaults);
+        SecurityChecks.ThrowIfDifferent(combined.Values, _producerDefaults.Values);
         ProducerSettings settings = combined.ToProducerSettings();
         ClientChecks.ThrowIfOtherBrokers(settings, _runtime.Settings);
         LogWarnings(combined);
@@ -166,6 +185,7 @@ public sealed class KafkaClient : IAsyncDisposable
     private ConsumerSettings ReadSettings(ConsumerConfig? config)
     {
         var combined = Config.Combine<ConsumerConfig>(config, _consumerDefaults);
+        SecurityChecks.ThrowIfDifferent(combined.Values, _consumerDefaults.Values);
         ConsumerSettings settings = combined.ToConsumerSettings();
         ClientChecks.ThrowIfOtherBrokers(settings, _runtime.Settings);
         LogWarnings(combined);

@@ -36,7 +36,7 @@ internal static class AdminErrors
     /// <summary>Throws if the response has an error.</summary>
     public static void ThrowIfAny(this Error? error)
     {
-        if (error is not null) throw new KafkaException(error);
+        if (error is not null) throw error.ToException();
     }
 
     /// <summary>Returns true if the topic doesn't exist, or if the broker hasn't heard of it yet.</summary>

@@ -10,7 +10,7 @@ public record AdminResult<TItem>(TItem Item, Error? Error = null)
     /// <exception cref="KafkaException">The item failed.</exception>
     public void EnsureSuccess()
     {
-        if (Error is not null) throw new KafkaException(Error);
+        if (Error is not null) throw Error.ToException();
     }
 }
 
@@ -28,5 +28,5 @@ public sealed record AdminResult<TItem, TValue>(TItem Item, TValue? Value, Error
 
     /// <summary>Returns the value.</summary>
     /// <exception cref="KafkaException">The item failed.</exception>
-    public new TValue EnsureSuccess() => IsSuccess ? Value : throw new KafkaException(Error!);
+    public new TValue EnsureSuccess() => IsSuccess ? Value : throw Error!.ToException();
 }

@@ -23,7 +23,7 @@ internal sealed class Routes<TItem> where TItem : notnull
     /// <exception cref="KafkaException">There is none.</exception>
     public BrokerNode Single()
     {
-        if (_failures.Values.FirstOrDefault() is { } error) throw new KafkaException(error);
+        if (_failures.Values.FirstOrDefault() is { } error) throw error.ToException();
         return _byBroker.Count > 0 ? _byBroker.Keys.First() : throw AdminErrors.IncompleteResponse(nameof(ApiKey.FindCoordinator));
     }
 

@@ -68,32 +68,88 @@ public class ClientConfig : Config
     public long? RetryBackoffMaxMs { get => Read<long>(); set => Write(value); }
 
     /// <summary>Whether connections use TLS and SASL.</summary>
-    /// <remarks><c>security.protocol</c>, not supported yet</remarks>
+    /// <remarks><c>security.protocol</c>, by default PLAINTEXT</remarks>
     public SecurityProtocol? SecurityProtocol { get => ReadChoice<SecurityProtocol>(); set => Write(value); }
 
     /// <summary>The name of the user.</summary>
-    /// <remarks><c>sasl.username</c>, not supported yet</remarks>
+    /// <remarks><c>sasl.username</c></remarks>
     public string? SaslUsername { get => ReadText(); set => Write(value); }
 
     /// <summary>The password of the user.</summary>
-    /// <remarks><c>sasl.password</c>, not supported yet</remarks>
+    /// <remarks><c>sasl.password</c></remarks>
     public string? SaslPassword { get => ReadText(); set => Write(value); }
 
     /// <summary>The PEM file with the certificates that the client trusts.</summary>
-    /// <remarks><c>ssl.ca.location</c>, not supported yet</remarks>
+    /// <remarks><c>ssl.ca.location</c></remarks>
     public string? SslCaLocation { get => ReadText(); set => Write(value); }
 
     /// <summary>The PEM file with the certificate of the client.</summary>
-    /// <remarks><c>ssl.certificate.location</c>, not supported yet</remarks>
+    /// <remarks><c>ssl.certificate.location</c></remarks>
     public string? SslCertificateLocation { get => ReadText(); set => Write(value); }
 
     /// <summary>The PEM file with the private key of the client.</summary>
-    /// <remarks><c>ssl.key.location</c>, not supported yet</remarks>
+    /// <remarks><c>ssl.key.location</c></remarks>
     public string? SslKeyLocation { get => ReadText(); set => Write(value); }
 
     /// <summary>How the client proves who it is.</summary>
-    /// <remarks><c>sasl.mechanism</c>, not supported yet</remarks>
+    /// <remarks><c>sasl.mechanism</c>, by default GSSAPI</remarks>
     public SaslMechanism? SaslMechanism { get => ReadChoice<SaslMechanism>(); set => Write(value); }
+
+    /// <summary>The password of the private key.</summary>
+    /// <remarks><c>ssl.key.password</c></remarks>
+    public string? SslKeyPassword { get => ReadText(); set => Write(value); }
+
+    /// <summary>The certificates that the client trusts, as PEM text.</summary>
+    /// <remarks><c>ssl.truststore.certificates</c></remarks>
+    public string? SslCaPem { get => ReadText(); set => Write(value); }
+
+    /// <summary>The certificates of the client as PEM text.</summary>
+    /// <remarks><c>ssl.keystore.certificate.chain</c></remarks>
+    public string? SslCertificatePem { get => ReadText(); set => Write(value); }
+
+    /// <summary>The private key of the client as PEM text.</summary>
+    /// <remarks><c>ssl.keystore.key</c></remarks>
+    public string? SslKeyPem { get => ReadText(); set => Write(value); }
+
+    /// <summary>The file with the certificate and the private key of the client.</summary>
+    /// <remarks><c>ssl.keystore.location</c></remarks>
+    public string? SslKeystoreLocation { get => ReadText(); set => Write(value); }
+
+    /// <summary>The password of the key store.</summary>
+    /// <remarks><c>ssl.keystore.password</c></remarks>
+    public string? SslKeystorePassword { get => ReadText(); set => Write(value); }
+
+    /// <summary>The file with the certificates that the client trusts.</summary>
+    /// <remarks><c>ssl.truststore.location</c></remarks>
+    public string? SslTruststoreLocation { get => ReadText(); set => Write(value); }
+
+    /// <summary>The password of the trust store.</summary>
+    /// <remarks><c>ssl.truststore.password</c></remarks>
+    public string? SslTruststorePassword { get => ReadText(); set => Write(value); }
+
+    /// <summary>The login module of Java with the credentials.</summary>
+    /// <remarks><c>sasl.jaas.config</c></remarks>
+    public string? SaslJaasConfig { get => ReadText(); set => Write(value); }
+
+    /// <summary>The Kerberos name of the brokers.</summary>
+    /// <remarks><c>sasl.kerberos.service.name</c></remarks>
+    public string? SaslKerberosServiceName { get => ReadText(); set => Write(value); }
+
+    /// <summary>The address of the provider of tokens.</summary>
+    /// <remarks><c>sasl.oauthbearer.token.endpoint.url</c></remarks>
+    public string? SaslOauthbearerTokenEndpointUrl { get => ReadText(); set => Write(value); }
+
+    /// <summary>The client identifier for the provider of tokens.</summary>
+    /// <remarks><c>sasl.oauthbearer.client.credentials.client.id</c></remarks>
+    public string? SaslOauthbearerClientId { get => ReadText(); set => Write(value); }
+
+    /// <summary>The client secret for the provider of tokens.</summary>
+    /// <remarks><c>sasl.oauthbearer.client.credentials.client.secret</c></remarks>
+    public string? SaslOauthbearerClientSecret { get => ReadText(); set => Write(value); }
+
+    /// <summary>The scope that the client asks for.</summary>
+    /// <remarks><c>sasl.oauthbearer.scope</c></remarks>
+    public string? SaslOauthbearerScope { get => ReadText(); set => Write(value); }
 
     /// <summary>Returns the settings that apply, with all defaults.</summary>
     /// <exception cref="ConfigException">The configuration has errors.</exception>

@@ -15,6 +15,7 @@ internal static class ConfigChecker
             else CheckEntry(values, entry.Definition, entry, problems);
         }
         ClientChecks.Run(values, problems);
+        SecurityChecks.Run(values, problems);
         if (values.Scope == SettingScope.Producer) ProducerChecks.Run(values, problems);
         if (values.Scope == SettingScope.Consumer) ConsumerChecks.Run(values, problems);
         return problems.ToSortedList();
@@ -51,6 +52,10 @@ internal static class ConfigChecker
         {
             problems.AddError("SLU6002", name, entry.Problem);
         }
+        else if (setting.Needs == SecurityChecks.Protocol && !SecurityChecks.Applies(name, values))
+        {
+            if (IsChanged(setting, entry)) problems.AddWarning("SLU6004", name, $"{name} has no effect with {values.Show(setting.Needs)}.");
+        }
         else if (setting.Status != SettingStatus.Used && IsChanged(setting, entry))
         {
             CheckUnused(values, setting, entry, problems);
@@ -60,7 +65,7 @@ internal static class ConfigChecker
     private static void CheckUnused(SettingValues values, SettingDefinition setting, SettingEntry entry, ProblemList problems)
     {
         string name = setting.Name;
-        if (setting.Needs is { } needed)
+        if (setting.Needs is { } needed and not SecurityChecks.Protocol)
         {
             // If the other setting is there, its own problem says everything.
             if (values.Find(needed) is not { Definition: { } other } found || !IsChanged(other, found))

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net.Sockets;
+using Sluice.Logins;
 using Sluice.Protocol.Wire;
 
 namespace Sluice.Connections;
@@ -34,18 +35,27 @@ internal sealed class BrokerConnection : IAsyncDisposable
 
     public BrokerAddress Address { get; }
 
-    /// <summary>The versions that the broker has. Set as soon as it has told them.</summary>
+    /// <summary>The versions that the broker has. Set when it has told them, and the client has logged in.</summary>
     public BrokerVersions Versions { get; set; } = BrokerVersions.Unknown;
 
     /// <summary>How long the broker may take to read a request to which it doesn't respond.</summary>
     public TimeSpan WriteTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>The login, or null without SASL.</summary>
+    public SaslSession? Session { get; set; }
+
+    /// <summary>What it may mean if the connection is lost before it has served, or null.</summary>
+    public string? Hint { get; set; }
+
+    /// <summary>Is canceled when the connection ends.</summary>
+    public CancellationToken Closing => _closing.Token;
 
     public bool IsOpen => _responses.End is null;
 
     /// <summary>True if no request is under way.</summary>
     public bool IsIdle => _responses.IsIdle;
 
-    /// <summary>True if the broker has responded to more than the question for its versions.</summary>
+    /// <summary>True if the broker has responded to more than the question for its versions and the login.</summary>
     public bool HasServed => _hasServed;
 
     /// <summary>Sends a request and waits for its response.</summary>
@@ -74,6 +84,22 @@ internal sealed class BrokerConnection : IAsyncDisposable
     public async ValueTask<Task<ResponseFrame>> SendAsync(RequestFrame request, TimeSpan timeout, CancellationToken cancellationToken)
     {
         await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            if (Session is { } session) await session.RenewIfDueAsync(cancellationToken).ConfigureAwait(false);
+            Task<ResponseFrame> response = await SendInTurnAsync(request, timeout).ConfigureAwait(false);
+            Session?.OnSent(request.Key, response, timeout);
+            return response;
+        }
+        finally
+        {
+            _sending.Release();
+        }
+    }
+
+    /// <summary>Sends a request for a caller that knows that nobody else sends now, such as a login.</summary>
+    public async ValueTask<Task<ResponseFrame>> SendInTurnAsync(RequestFrame request, TimeSpan timeout)
+    {
         PendingResponse? pending = null;
         try
         {
@@ -87,6 +113,17 @@ internal sealed class BrokerConnection : IAsyncDisposable
             pending?.Task.Abandon(); // a broker can respond before it has got the whole request
             throw;
         }
+    }
+
+    /// <summary>Logs in again if that is due. Sending does so too, but then a failure doesn't tell that nothing was sent.</summary>
+    public async ValueTask RenewSessionAsync(CancellationToken cancellationToken)
+    {
+        if (Session is not { } session) return;
+        await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await session.RenewIfDueAsync(cancellationToken).ConfigureAwait(false);
+        }
         finally
         {
             _sending.Release();
@@ -99,6 +136,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
         await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
+            if (Session is { } session) await session.RenewIfDueAsync(cancellationToken).ConfigureAwait(false);
             if (!_responses.TryBeginWrite(WriteTimeout)) throw Lost();
             await WriteAsync(request, correlationId: 0).ConfigureAwait(false);
         }
@@ -177,7 +215,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            End(ClientErrors.ConnectionLost(Address, failure));
+            End(ClientErrors.ConnectionLost(Address, failure, _hasServed ? null : Hint));
         }
     }
 
@@ -197,7 +235,8 @@ internal sealed class BrokerConnection : IAsyncDisposable
         if (_responses.Take()?.TrySetResult(response) != true) response.Dispose();
     }
 
-    private void End(KafkaException reason)
+    /// <summary>Closes the connection, and lets all its requests fail.</summary>
+    public void End(KafkaException reason)
     {
         if (_responses.TryEnd(reason) is not { } lost) return;
         try

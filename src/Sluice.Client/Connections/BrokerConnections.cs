@@ -53,7 +53,7 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
         {
             if (slot.Connection is { IsOpen: true } open) return open;
             // Otherwise, the last of many calls would wait for the failures of all others.
-            if (slot.Failure is { } failure && failure != known) throw new KafkaException(failure.Error, failure);
+            if (slot.Failure is { } failure && failure != known) throw failure.Error.ToException(failure);
             either.Token.ThrowIfCancellationRequested();
             if (!slot.IsForgotten) return await ReplaceAsync(slot, either.Token).ConfigureAwait(false);
         }

@@ -27,6 +27,9 @@ internal sealed class BrokerVersions
     public short Choose(ApiKey key, short highest, BrokerAddress address) =>
         Find(key, highest) ?? throw ClientErrors.UnsupportedApi(address, key);
 
+    public IReadOnlyList<ApiVersionRange> Describe() =>
+        [.. _ranges.Select(static one => new ApiVersionRange(one.Key, one.Value.Lowest, one.Value.Highest))];
+
     private short? Find(ApiKey key, short highest)
     {
         if (!_ranges.TryGetValue((short)key, out (short Lowest, short Highest) range)) return null;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Configuration;
+using Sluice.Logins;
 using Sluice.Telemetry;
 
 namespace Sluice.Connections;
@@ -16,6 +17,8 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
 
     /// <summary>The meter and the activity source to which the client reports.</summary>
     public ClientTelemetry Telemetry { get; init; } = ClientTelemetry.Shared;
+
+    public ClientSecurity Security { get; init; } = ClientSecurity.None;
 
     /// <summary>The time since the client was created, by a clock that never jumps.</summary>
     public TimeSpan Uptime => Time.GetElapsedTime(_start);

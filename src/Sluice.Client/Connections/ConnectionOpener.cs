@@ -1,48 +1,113 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using Sluice.Logins;
 using Sluice.Protocol.Messages;
 
 namespace Sluice.Connections;
 
-/// <summary>Opens a connection and learns what the broker can do.</summary>
+/// <summary>Opens a connection, learns what the broker can do, and logs in.</summary>
 internal sealed class ConnectionOpener(ClientRuntime runtime)
 {
     private const short NewestVersion = short.MaxValue;
 
+    /// <summary>
+    /// Some brokers refuse a certificate only by closing the connection after the handshake. One that stops does the same, but not so often
+    /// in a row.
+    /// </summary>
+    private const int SilentRefusals = 3;
+
     private static readonly string SoftwareVersion = typeof(ConnectionOpener).Assembly.GetName().Version?.ToString(3) ?? "0";
 
-    /// <exception cref="KafkaException">The broker can't be reached, or doesn't speak Kafka's protocol.</exception>
-    public async Task<BrokerConnection> OpenAsync(BrokerAddress address, CancellationToken cancellationToken)
+    private ClientSecurity Security => runtime.Security;
+
+    /// <exception cref="KafkaException">The broker can't be reached, doesn't speak Kafka's protocol, or refuses the client.</exception>
+    public async Task<BrokerConnection> OpenAsync(BrokerAddress address, CancellationToken cancellationToken) =>
+        (await LogInAsync(address, cancellationToken).ConfigureAwait(false)).Connection;
+
+    /// <summary>Opens a connection, describes it, and closes it.</summary>
+    public async Task<ConnectionDescription> CheckAsync(BrokerAddress address, CancellationToken cancellationToken)
+    {
+        (BrokerConnection connection, TlsHandshake? tls) = await LogInAsync(address, cancellationToken).ConfigureAwait(false);
+        await using ConfiguredAsyncDisposable closing = connection.ConfigureAwait(false);
+        if (Security.Credential is null && connection.Versions.Has(ApiKey.SaslHandshake))
+        {
+            // Only a listener that expects a login looks at the mechanism, and then it lists those that it has.
+            var response = await connection.RequestAsync<SaslHandshakeResponse>(
+                ApiKey.SaslHandshake,
+                new SaslHandshakeRequest { Mechanism = "NONE" },
+                runtime.Settings.ClientId,
+                runtime.Settings.RequestTimeout,
+                cancellationToken).ConfigureAwait(false);
+            if (response.Mechanisms.Count > 0) throw LoginErrors.LoginExpected(address, tls is not null, response.Mechanisms);
+        }
+        return new ConnectionDescription(connection.Versions.Describe())
+        {
+            TlsVersion = tls?.Version,
+            BrokerCertificate = tls?.BrokerCertificate,
+            ClientCertificate = tls?.OwnCertificate,
+            SaslMechanism = Security.Credential?.Mechanism,
+        };
+    }
+
+    private async Task<(BrokerConnection Connection, TlsHandshake? Tls)> LogInAsync(
+        BrokerAddress address, CancellationToken cancellationToken)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            TlsHandshake? tls = Security.Certificates is { } own ? new(own, address, Security.Credential is not null) : null;
+            Stream stream = await ConnectAsync(address, tls, cancellationToken).ConfigureAwait(false);
+            var connection = new BrokerConnection(stream, address, runtime.Time)
+            {
+                WriteTimeout = runtime.Settings.RequestTimeout,
+                Hint = tls is null ? LoginErrors.MayExpectTls : null,
+            };
+            BrokerVersions? versions = null;
+            try
+            {
+                versions = await AskForVersionsAsync(connection, cancellationToken).ConfigureAwait(false);
+                connection.Hint = Security.Credential is null ? LoginErrors.MayExpectLogin(tls is not null) : null;
+                if (Security.Credential is { } credential)
+                {
+                    connection.Session = new SaslSession(connection, versions, runtime, credential);
+                    await connection.Session.LogInAsync(cancellationToken).ConfigureAwait(false);
+                }
+                connection.Versions = versions;
+                return (connection, tls);
+            }
+            catch (Exception failure)
+            {
+                await connection.DisposeAsync().ConfigureAwait(false);
+                if (versions is not null || failure is not KafkaException lost || tls?.MayBeRefusal(lost) != true) throw;
+                if (attempt == SilentRefusals || TlsHandshake.IsAlert(lost)) throw tls.ToRefusal(lost);
+            }
+            await Task.Delay(runtime.Settings.ReconnectBackoff, runtime.Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<Stream> ConnectAsync(BrokerAddress address, TlsHandshake? tls, CancellationToken cancellationToken)
     {
         if (!address.IsPossible) throw ClientErrors.CannotConnect(address, new IOException("A broker told this, and it is no address."));
         using var limit = new CancellationTokenSource(runtime.Settings.ConnectTimeout, runtime.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        Stream stream;
+        Stream? stream = null;
         try
         {
             stream = await runtime.Dial(address.Host, address.Port, either.Token).ConfigureAwait(false);
+            return tls is null ? stream : await tls.RunAsync(stream, either.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException late) when (!cancellationToken.IsCancellationRequested)
         {
-            throw ClientErrors.ConnectTimedOut(address, runtime.Settings.ConnectTimeout);
+            throw stream is null
+                ? ClientErrors.ConnectTimedOut(address, runtime.Settings.ConnectTimeout)
+                : LoginErrors.NoHandshake(address, Security.Credential is not null, late);
         }
 #pragma warning disable CA1031 // The host comes from a broker, and the resolver has many exceptions for names that it doesn't like.
-        catch (Exception failure) when (failure is not OperationCanceledException)
+        catch (Exception failure) when (stream is null && failure is not OperationCanceledException)
 #pragma warning restore CA1031
         {
             throw runtime.Settings.BootstrapServers.Contains(address)
                 ? ClientErrors.CannotConnect(address, failure)
                 : ClientErrors.CannotConnectToAdvertised(address, failure);
-        }
-        var connection = new BrokerConnection(stream, address, runtime.Time) { WriteTimeout = runtime.Settings.RequestTimeout };
-        try
-        {
-            connection.Versions = await AskForVersionsAsync(connection, cancellationToken).ConfigureAwait(false);
-            return connection;
-        }
-        catch
-        {
-            await connection.DisposeAsync().ConfigureAwait(false);
-            throw;
         }
     }
 

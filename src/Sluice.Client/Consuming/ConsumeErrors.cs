@@ -57,7 +57,11 @@ internal static class ConsumeErrors
     };
 
     public static ConsumeException Refused(TopicPartition partition, ErrorCode code) => new(new Error(
-        code, "SLU3007", $"The broker refused to read {partition}: {code.KafkaName()}. {code.Message()}", code.IsRetriable()));
+        code,
+        "SLU3007",
+        $"The broker refused to read {partition}: {code.KafkaName()}. {code.Message()}"
+            + (code == ErrorCode.TopicAuthorizationFailed ? " Grant Read for the topic." : ""),
+        code.IsRetriable()));
 
     public static DeserializationException Undecodable(
         TopicPartitionOffset position, MessageComponentType component, Type type, RawRecord record, Exception cause) => new(

@@ -24,8 +24,12 @@ internal static class ClientErrors
         $"{address} did not accept a connection within {limit.TotalSeconds:0.#} s (socket.connection.setup.timeout.ms).",
         IsRetriable: true));
 
-    public static KafkaException ConnectionLost(BrokerAddress address, Exception cause) => new(
-        new Error(ErrorCode.NetworkException, "SLU1003", $"The connection to {address} was lost: {Describe(cause)}", IsRetriable: true),
+    public static KafkaException ConnectionLost(BrokerAddress address, Exception cause, string? hint = null) => new(
+        new Error(
+            ErrorCode.NetworkException,
+            "SLU1003",
+            $"The connection to {address} was lost: {Describe(cause)} {hint}".TrimEnd(),
+            IsRetriable: true),
         cause);
 
     public static KafkaException ConnectionClosed(BrokerAddress address) => new(
@@ -78,8 +82,12 @@ internal static class ClientErrors
         new Error(code, "SLU2005", $"The topic \"{topic}\" can't be used: {code.KafkaName()}. {code.Message()}{Advise(code)}"));
 
     /// <summary>An error code in a response that has no message of its own.</summary>
-    public static KafkaException Refused(BrokerAddress address, ApiKey key, ErrorCode code) => new(
-        new Error(code, "SLU1010", $"{address} refused {key}: {code.KafkaName()}. {code.Message()}", code.IsRetriable()));
+    public static KafkaException Refused(BrokerAddress address, ApiKey key, ErrorCode code) => new(new Error(
+        code,
+        "SLU1010",
+        $"{address} refused {key}: {code.KafkaName()}. {code.Message()}"
+            + (key == ApiKey.InitProducerId && code == ErrorCode.ClusterAuthorizationFailed ? " Grant Write for the topic." : ""),
+        code.IsRetriable()));
 
     private static string Describe(Exception cause) => $"{((cause as KafkaException)?.Error.Reason ?? cause.Message).TrimEnd('.')}.";
 

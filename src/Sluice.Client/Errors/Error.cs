@@ -8,6 +8,18 @@ namespace Sluice;
 /// <param name="IsFatal">True if the producer or consumer can't be used any more.</param>
 public sealed record Error(ErrorCode Code, string Id, string Reason, bool IsRetriable = false, bool IsFatal = false)
 {
-    /// <summary>The broker's own words, if it has refused a call of <see cref="IAdminClient"/> and has said why.</summary>
+    /// <summary>The broker's own words, if it has refused a login or a call of <see cref="IAdminClient"/> and has said why.</summary>
     public string? BrokerMessage { get; init; }
+
+    /// <summary>True if a login or a certificate was refused.</summary>
+    public bool IsAuthenticationFailure =>
+        Code is ErrorCode.SaslAuthenticationFailed or ErrorCode.UnsupportedSaslMechanism or ErrorCode.IllegalSaslState;
+
+    /// <summary>True if the user lacks a permission.</summary>
+    public bool IsAuthorizationFailure => Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed
+        or ErrorCode.ClusterAuthorizationFailed or ErrorCode.TransactionalIdAuthorizationFailed
+        or ErrorCode.DelegationTokenAuthorizationFailed;
+
+    internal KafkaException ToException(Exception? cause = null) =>
+        IsAuthenticationFailure ? new KafkaAuthenticationException(this, cause) : new KafkaException(this, cause);
 }

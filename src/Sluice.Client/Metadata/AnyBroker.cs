@@ -1,4 +1,5 @@
 using Sluice.Connections;
+using Sluice.Logins;
 
 namespace Sluice.Metadata;
 
@@ -15,7 +16,7 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
         ClusterView view, Func<BrokerConnection, CancellationToken, Task<TResponse>> request, CancellationToken cancellationToken)
     {
         var failures = new Dictionary<string, string>();
-        KafkaException? unsupported = null;
+        KafkaException? refusal = null;
         foreach (BrokerAddress address in Choose(view).Concat(runtime.Settings.BootstrapServers).Distinct())
         {
             try
@@ -28,10 +29,14 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
             }
             catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)
             {
-                unsupported = failure; // while a cluster is upgraded, its brokers have different versions
+                refusal = failure; // while a cluster is upgraded, its brokers have different versions
+            }
+            catch (KafkaException failure) when (LoginErrors.ConcernsOneBroker(failure.Error))
+            {
+                refusal = failure;
             }
         }
-        throw unsupported ?? ClientErrors.Unreachable(failures, runtime.Settings.UsesControllers);
+        throw refusal ?? ClientErrors.Unreachable(failures, runtime.Settings.UsesControllers);
     }
 
     /// <summary>Brokers close idle connections at any moment, so the loss of an old one says nothing about its broker.</summary>

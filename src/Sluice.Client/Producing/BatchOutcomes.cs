@@ -67,7 +67,11 @@ internal sealed class BatchOutcomes(
             return;
         }
         batch.MayBePersisted |= wasSent;
+        // Otherwise, each batch that waits would need a refused login of its own, with a pause before it.
+        List<ProducerBatch> waiting = [];
+        if (failure.Error.IsAuthenticationFailure) batch.Partition.TakeExpired(TimeSpan.MaxValue, waiting);
         RepeatOrGiveUp(batch, failure.Error);
+        foreach (ProducerBatch later in waiting) GiveUp(later, failure.Error);
     }
 
     /// <summary>A connection was lost while acks is 0. That is the only way in which a broker can say that it no longer leads.</summary>

@@ -120,6 +120,7 @@ internal sealed class BrokerSender(
         BrokerAddress address, List<ProducerBatch> batches, CancellationToken cancellationToken)
     {
         BrokerConnection connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
+        await connection.RenewSessionAsync(cancellationToken).ConfigureAwait(false);
         if (settings.Acks != 0) return connection;
         TimeSpan now = runtime.Uptime;
         if (_lastConnection is not null && _lastConnection != connection)

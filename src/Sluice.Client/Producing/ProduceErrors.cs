@@ -13,6 +13,7 @@ internal static class ProduceErrors
             : response.RecordErrors is [{ BatchIndexErrorMessage: { } first }, ..]
                 ? $"The whole batch is refused because of a record in it: {first}"
                 : response.ErrorMessage ?? code.Message();
+        if (code == ErrorCode.TopicAuthorizationFailed) reason += " Grant Write for the topic.";
         string partition = $"{batch.Partition.Topic}-{batch.Partition.Index}";
         return new(code, "SLU2012", $"The broker refused records for {partition}: {code.KafkaName()}. {reason}", code.IsRetriable());
     }

@@ -79,6 +79,7 @@ internal sealed class ClassicHeartbeats : IAsyncDisposable
     private async Task BeatAsync(CancellationToken cancellationToken)
     {
         Backoff backoff = _group.Settings.Retry;
+        var refusals = new RefusedHeartbeats(_group);
         int failures = 0;
         while (true)
         {
@@ -93,10 +94,13 @@ internal sealed class ClassicHeartbeats : IAsyncDisposable
             try
             {
                 error = await _requests.BeatAsync(_member, cancellationToken).ConfigureAwait(false);
+                if (error == ErrorCode.GroupAuthorizationFailed) throw _group.CreateError(error);
+                refusals.OnAccepted();
                 failures = 0;
             }
-            catch (KafkaException failure) when (failure.IsRetriable)
+            catch (KafkaException failure)
             {
+                if (!failure.IsRetriable && !refusals.TryEndure(failure)) throw;
                 failures++;
                 continue;
             }

@@ -18,6 +18,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
     private readonly bool _mayBeRefused;
     private readonly ConsumerGroupMember _member;
     private readonly Reconciliation _reconciliation;
+    private readonly RefusedHeartbeats _refusals;
     private List<ConsumerGroupHeartbeatResponseTopicPartitions> _assignment = [];
     private GroupSubscription? _known;
     private IReadOnlyList<string> _topics = []; // of the known subscription
@@ -36,6 +37,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
         _mayBeRefused = mayBeRefused;
         _member = new ConsumerGroupMember(group.GroupId, Guid.NewGuid().ToString("N"), group.Settings.GroupInstanceId);
         _reconciliation = new Reconciliation(Partitions, News.Set);
+        _refusals = new RefusedHeartbeats(group);
         Start();
     }
 
@@ -68,7 +70,16 @@ internal sealed class ConsumerMembership : BackgroundMembership
                 await WaitForApplicationAsync(cancellationToken).ConfigureAwait(false);
             }
             MemberFacts facts = await GatherFactsAsync(Subscription, cancellationToken).ConfigureAwait(false);
-            TimeSpan pause = await BeatAsync(facts, cancellationToken).ConfigureAwait(false);
+            TimeSpan pause = _heartbeatInterval;
+            try
+            {
+                pause = await BeatAsync(facts, cancellationToken).ConfigureAwait(false);
+                _refusals.OnAccepted();
+            }
+            catch (KafkaException failure) when (_member.IsInGroup)
+            {
+                if (!_refusals.TryEndure(failure)) throw;
+            }
             await News.WaitAsync(pause, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -50,6 +50,7 @@ public sealed class ConfigTests
             key.serializer=org.apache.kafka.common.serialization.StringSerializer
             retries=99999999999
             security.protocol=SSL
+            ssl.ca.location=/ca.pem
             ssl.truststore.location=/trust.jks
             """);
         var error = Assert.Throws<ConfigException>(config.Validate);
@@ -62,7 +63,7 @@ public sealed class ConfigTests
               ✗ enable.idempotence must be true or false, but is "maybe". (SLU6002)
               ✗ There is no setting linger.m. Did you mean linger.ms? (SLU6001)
               ✗ retries must be at most 2147483647, but is "99999999999". (SLU6002)
-              ✗ security.protocol=SSL isn't supported yet. Remove it, or set it to PLAINTEXT. (SLU6003)
+              ✗ ssl.ca.location and ssl.truststore.location are both set. Remove one of them. (SLU6031)
               ! key.serializer has no effect. {SettingTable.Instance.Find("key.serializer")!.Description} (SLU6004)
             """,
             error.Message);
@@ -72,7 +73,11 @@ public sealed class ConfigTests
     [InlineData("security.protocol=PLAINTEXT", null)]
     [InlineData("interceptor.classes=", null)]
     [InlineData("interceptor.classes=com.example.Audit", ConfigSeverity.Error)]
-    [InlineData("security.protocol=sasl_ssl\nsasl.mechanism=PLAIN\nsasl.jaas.config=x", ConfigSeverity.Error)]
+    [InlineData("security.protocol=sasl_ssl\nsasl.login.class=com.example.Login", ConfigSeverity.Error)]
+    [InlineData("security.protocol=sasl_ssl\nsasl.password=x", ConfigSeverity.Error)]
+    [InlineData("security.protocol=ssl\nenable.ssl.certificate.verification=false", ConfigSeverity.Error)]
+    [InlineData("security.protocol=ssl\nsasl.mechanism=PLAIN", ConfigSeverity.Warning)]
+    [InlineData("security.protocol=sasl_plaintext\nssl.ca.location=ca.pem", ConfigSeverity.Warning)]
     [InlineData("sasl.mechanism=PLAIN", ConfigSeverity.Warning)]
     [InlineData("connections.max.idle.ms=1000", ConfigSeverity.Warning)]
     [InlineData("client.dns.lookup=resolve_canonical_bootstrap_servers_only", ConfigSeverity.Error)]

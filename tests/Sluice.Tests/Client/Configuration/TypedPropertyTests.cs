@@ -34,10 +34,10 @@ public sealed class TypedPropertyTests
     }
 
     [Fact]
-    public void Every_used_setting_has_a_property()
+    public void Every_used_setting_has_a_property_except_the_rare_ones_of_TLS_and_SASL()
     {
         var withProperty = Kinds.SelectMany(kind => PropertiesOf(kind.Data)).Select(p => SettingTable.Instance.Find(p.Name)).ToHashSet();
-        Assert.DoesNotContain(SettingTable.Instance.All.Except(withProperty), setting => setting!.Status == SettingStatus.Used);
+        Assert.DoesNotContain(SettingTable.Instance.All.Except(withProperty), one => one is { Status: SettingStatus.Used, Needs: null });
     }
 
     [Theory]

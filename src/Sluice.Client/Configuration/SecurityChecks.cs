@@ -1,0 +1,52 @@
+namespace Sluice.Configuration;
+
+/// <summary>Checks how the settings of TLS and SASL go together (SLU603x). Files and credentials are read when a client is created.</summary>
+internal static class SecurityChecks
+{
+    public const string Protocol = "security.protocol";
+
+    /// <summary>The settings in each row say the same in different ways.</summary>
+    private static readonly string[][] Alternatives =
+    [
+        ["ssl.ca.location", "ssl.truststore.location", "ssl.truststore.certificates"],
+        ["ssl.certificate.location", "ssl.keystore.location", "ssl.keystore.certificate.chain"],
+        ["ssl.key.location", "ssl.keystore.key"],
+    ];
+
+    public static bool UsesTls(SettingValues values) => values.Text(Protocol) is "SSL" or "SASL_SSL";
+
+    public static bool UsesSasl(SettingValues values) => values.Text(Protocol) is "SASL_PLAINTEXT" or "SASL_SSL";
+
+    /// <summary>Returns true if the protocol has what a setting of TLS or SASL is about.</summary>
+    public static bool Applies(string name, SettingValues values) =>
+        name.Contains("ssl.", StringComparison.Ordinal) ? UsesTls(values) : UsesSasl(values);
+
+    public static void Run(SettingValues values, ProblemList problems)
+    {
+        foreach (string[] names in Alternatives.Where(names => Applies(names[0], values)))
+        {
+            if (Array.FindAll(names, Has) is [string first, string second, ..])
+                problems.AddError("SLU6031", first, $"{first} and {second} are both set.", "Remove one of them.");
+        }
+        if (UsesSasl(values) && Has("sasl.password") && !values.IsSet("sasl.mechanism"))
+        {
+            const string Message = "sasl.password is set, but sasl.mechanism is not. Its default, GSSAPI, is for Kerberos.";
+            problems.AddError("SLU6032", "sasl.mechanism", Message, "Set it to PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512.");
+        }
+
+        bool Has(string name) => values.Find(name) is { Text.Length: > 0 };
+    }
+
+    /// <summary>Producers and consumers share connections and metadata with their client, so they can't be another user.</summary>
+    public static void ThrowIfDifferent(SettingValues values, SettingValues ofClient)
+    {
+        foreach ((string name, SettingEntry entry) in values.Entries)
+        {
+            if (name != Protocol && entry.Definition?.Needs != Protocol) continue;
+            if (entry.Text == (ofClient.Find(name) ?? entry.Definition!.Default)?.Text) continue;
+            const string Suggestion = "Remove the setting, or create another KafkaClient with it.";
+            string message = $"{name} differs from that of the client.";
+            throw new ConfigException([new("SLU6033", name, ConfigChecker.Visible(entry), ConfigSeverity.Error, message, Suggestion)]);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using Microsoft.Extensions.Logging;
+using Sluice.Base;
+using Sluice.Configuration;
+using Sluice.Security;
+using Sluice.Security.Sasl;
+
+namespace Sluice.Logins;
+
+/// <summary>What all connections of a client encrypt and log in with, also those of its producers and consumers.</summary>
+/// <param name="Certificates">The certificates, or null without TLS.</param>
+/// <param name="Credential">The credential, or null without SASL.</param>
+internal sealed record ClientSecurity(ClientCertificates? Certificates, ISaslCredential? Credential)
+{
+    public static ClientSecurity None { get; } = new(null, null);
+
+    /// <summary>Reads the files that the settings name. It connects to nothing.</summary>
+    /// <exception cref="ConfigException">A setting or a file can't be used.</exception>
+    public static ClientSecurity Load(SettingValues values, TimeProvider time, ILogger log)
+    {
+        (bool usesTls, bool usesSasl) = (SecurityChecks.UsesTls(values), SecurityChecks.UsesSasl(values));
+        if (!usesTls && !usesSasl) return None;
+        Dictionary<string, string> texts = values.Entries.ToDictionary(static one => one.Key, static one => one.Value.Text);
+        var config = new SecurityConfig(
+            name => texts.GetValueOrDefault(name), ReadFile, () => time.GetUtcNow().ToUnixTimeMilliseconds(), new SystemRandom());
+        try
+        {
+            return new ClientSecurity(
+                usesTls ? new ClientCertificates(config, log) : null,
+                usesSasl ? SaslCredentials.Create(values.Text("sasl.mechanism")!, config) : null);
+        }
+        catch (SecurityConfigException wrong)
+        {
+            throw new ConfigException([new ConfigProblem("SLU6030", wrong.Setting, null, ConfigSeverity.Error, wrong.Message, null)]);
+        }
+    }
+
+    private static byte[] ReadFile(string path)
+    {
+        try
+        {
+            // librdkafka also takes a directory of authorities, such as /etc/ssl/certs.
+            return Directory.Exists(path)
+                ? [.. Directory.GetFiles(path).Where(IsPem).Order(StringComparer.Ordinal).SelectMany(ReadLines)]
+                : File.ReadAllBytes(path);
+        }
+        catch (Exception failure) when (failure is UnauthorizedAccessException or ArgumentException)
+        {
+            throw new IOException(failure.Message, failure);
+        }
+
+        static bool IsPem(string file) => Path.GetExtension(file) is ".pem" or ".crt";
+
+        static byte[] ReadLines(string file) => [.. File.ReadAllBytes(file), (byte)'\n'];
+    }
+}
