@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Security.OAuth;
 
 namespace Sluice.Security;
 
@@ -7,4 +8,8 @@ namespace Sluice.Security;
 /// <param name="ReadFile">Returns the content of a file, or throws <see cref="IOException"/>. It may block.</param>
 /// <param name="NowMs">Returns the time of day, in milliseconds since 1970.</param>
 /// <param name="Random">The source of nonces and salts.</param>
-public sealed record SecurityConfig(Func<string, string?> Find, Func<string, byte[]> ReadFile, Func<long> NowMs, IRandomSource Random);
+public sealed record SecurityConfig(Func<string, string?> Find, Func<string, byte[]> ReadFile, Func<long> NowMs, IRandomSource Random)
+{
+    /// <summary>The way to OAuth providers.</summary>
+    public IProviderNetwork Providers { get; init; } = new HttpProviderNetwork();
+}

@@ -1,3 +1,6 @@
+using Sluice.Security.Kerberos;
+using Sluice.Security.OAuth;
+
 namespace Sluice.Security.Sasl;
 
 /// <summary>Makes what a client or a node logs in with from its settings.</summary>
@@ -8,6 +11,8 @@ public static class SaslCredentials
     public static ISaslCredential Create(string mechanism, SecurityConfig config) => mechanism switch
     {
         "PLAIN" or "SCRAM-SHA-256" or "SCRAM-SHA-512" => CreateWithPassword(mechanism, config),
+        BearerMessage.Mechanism => new OAuthCredential(config),
+        KerberosSettings.Mechanism => new KerberosCredential(config),
         _ => throw new SecurityConfigException("sasl.mechanism",
             $"The SASL mechanism {PeerText.Quote(mechanism)} is unknown. Use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or GSSAPI."),
     };

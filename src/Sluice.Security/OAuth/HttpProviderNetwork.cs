@@ -1,0 +1,48 @@
+namespace Sluice.Security.OAuth;
+
+/// <summary>Reaches providers with .NET's HTTP client. Requests are rare, so each has its own connection.</summary>
+public sealed class HttpProviderNetwork : IProviderNetwork
+{
+    private const int MaxResponseBytes = 1024 * 1024;
+
+    /// <inheritdoc/>
+    public (int Status, byte[] Body) Send(ProviderRequest request)
+    {
+        // A redirect could send the secrets of a POST to another server. .NET never follows one from https to http.
+        using var handler = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = request.Form is null,
+            MaxAutomaticRedirections = 5,
+            ConnectTimeout = TimeSpan.FromMilliseconds(request.ConnectTimeoutMs),
+            UseProxy = !request.Url.IsLoopback,
+        };
+        string? refusal = null;
+        if (request.Tls is { } tls) handler.SslOptions = tls.CreateOptions(request.Url.IdnHost, reason => refusal = reason);
+        using var client = new HttpClient(handler);
+        (client.Timeout, client.MaxResponseContentBufferSize) = (TimeSpan.FromMilliseconds(request.TimeoutMs), MaxResponseBytes);
+        using var message = new HttpRequestMessage(request.Form is null ? HttpMethod.Get : HttpMethod.Post, request.Url);
+        message.Headers.Add("Accept", "application/json");
+        message.Headers.Add("User-Agent", "Sluice");
+        if (request.Authorization is not null) message.Headers.Add("Authorization", request.Authorization);
+        if (request.Form is not null) message.Content = new FormUrlEncodedContent(request.Form);
+        try
+        {
+            using HttpResponseMessage response = client.Send(message);
+            using var body = new MemoryStream();
+            response.Content.CopyTo(body, null, CancellationToken.None);
+            return ((int)response.StatusCode, body.ToArray());
+        }
+        catch (OperationCanceledException)
+        {
+            throw new IOException("It has not answered in time.");
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // The target of a redirect can cause exceptions of many types.
+            throw new IOException(refusal ?? $"The reason is {PeerText.Quote(e.GetBaseException().Message)}.");
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Pause(int durationMs) => Thread.Sleep(durationMs);
+}
