@@ -14,6 +14,7 @@ public static class ListenerPrefix
         if (dot <= Start.Length || dot == name.Length - 1) return false;
         baseName = name[(dot + 1)..];
         int sasl = baseName.IndexOf(".sasl.", StringComparison.Ordinal);
+        if (sasl < 0) sasl = baseName.IndexOf(".connections.max.reauth.ms", StringComparison.Ordinal);
         if (sasl > 0 && SettingCatalog.Instance.Find(SettingScope.Broker, baseName) is null) baseName = baseName[(sasl + 1)..];
         return true;
     }

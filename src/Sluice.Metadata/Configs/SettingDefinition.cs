@@ -70,7 +70,7 @@ public sealed record SettingDefinition
         refusal = Type switch
         {
             SettingType.List => CheckItems(SettingText.Items(text)),
-            SettingType.Class when Scope == SettingScope.Broker && value.Text != Default =>
+            SettingType.Class when Scope == SettingScope.Broker && value.Text != Default && !BuiltInClasses.Contains(Name, value.Text) =>
                 Invalid(value.Text, $"Class {value.Text} could not be found, because Sluice does not load Java classes"),
             SettingType.Int or SettingType.Short or SettingType.Long => Because(value, Rule.CheckNumber(value.Number)),
             SettingType.Double when SettingText.TryDouble(value.Text, out double number) => Because(value, Rule.CheckNumber(number)),

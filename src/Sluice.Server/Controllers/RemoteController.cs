@@ -49,6 +49,7 @@ internal sealed class RemoteController
         {
             ClientId = string.Create(System.Globalization.CultureInfo.InvariantCulture, $"broker-{services.Settings.NodeId}"),
             RequestTimeoutMs = RequestTimeoutMs,
+            Security = services.Security,
             MaxResponseBytes = int.MaxValue - sizeof(int), // clients can ask for long responses, and one that is refused is asked for again
         };
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Base.Transports;
 using Sluice.Metadata.Images;
+using Sluice.Server.Authentication;
 using Sluice.Server.Partitions;
 using Sluice.Server.Quotas;
 using Sluice.Server.Requests;
@@ -14,6 +15,9 @@ internal sealed record FollowerServices
     public required BrokerSettings Settings { get; init; }
 
     public required ITransport Transport { get; init; }
+
+    /// <summary>How this node gets into other brokers, or null for PLAINTEXT.</summary>
+    public PeerSecurity? Security { get; init; }
 
     /// <summary>What request handlers know about the node.</summary>
     public required PublishedView View { get; init; }

@@ -47,6 +47,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
             ClientId = string.Create(
                 System.Globalization.CultureInfo.InvariantCulture, $"broker-{services.Settings.NodeId}-fetcher-{leaderId}"),
             RequestTimeoutMs = _settings.RequestTimeoutMs,
+            Security = services.Security,
             MaxResponseBytes = int.MaxValue - sizeof(int), // a single batch can be larger than all limits
         };
         _connection = new PeerConnection(services.Transport, lane, host, port, settings, buffers);

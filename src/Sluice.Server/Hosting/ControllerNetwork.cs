@@ -2,6 +2,7 @@ using System.Net;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Configs;
+using Sluice.Server.Authentication;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum;
 using Sluice.Server.Quotas;
@@ -49,12 +50,13 @@ internal sealed class ControllerNetwork
     public ProcessorLoop Loop { get; }
 
     /// <summary>Opens the ports, but accepts no connections before <see cref="Start"/>.</summary>
-    public void Listen(BrokerSettings settings)
+    public void Listen(BrokerSettings settings, NodeSecurity security)
     {
         foreach (ListenerEndpoint endpoint in settings.Listeners.Listeners)
         {
             if (!settings.Listeners.IsController(endpoint.Name)) continue;
-            var binding = new ListenerBinding(endpoint.Name, ListenerKind.Controller, endpoint.Host, endpoint.Port);
+            var binding = new ListenerBinding(
+                endpoint.Name, ListenerKind.Controller, endpoint.Host, endpoint.Port, security.Of(endpoint.Name));
             _endpoints[endpoint.Name] = _acceptor.Open(_seams.Transport, binding, settings.Network.ListenBacklog);
         }
     }

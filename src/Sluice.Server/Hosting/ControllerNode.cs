@@ -4,6 +4,7 @@ using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
+using Sluice.Server.Authentication;
 using Sluice.Server.Network;
 using Sluice.Server.Partitions;
 using Sluice.Server.Quorum;
@@ -26,6 +27,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
     private readonly LogDirectories _directories;
     private readonly PublishedView _view;
     private readonly ControllerNetwork _network;
+    private readonly NodeSecurity _security;
     private Action? _onRunning;
     private Action<Exception>? _onFailed;
     private int _hasFailed;
@@ -36,13 +38,14 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         _seams = seams;
         _settings = settings;
         _directories = directories;
+        _security = new NodeSecurity(settings, seams, directories.ClusterId);
         _view = new PublishedView(BrokerView.AtStart(settings, seams.Loggers, directories.ClusterId));
-        Metadata = NodeMetadata.Open(settings, seams, directories, clientResponses: null, OnFault);
+        Metadata = NodeMetadata.Open(settings, seams, directories, _security, clientResponses: null, OnFault);
         Metadata.AddPublisher(this);
         _network = new ControllerNetwork(
             settings, seams, _view, Metadata, new QuotaMeters(settings.Quotas, seams.Scheduler.Time),
             seams.Descriptors.Connections, OnFault);
-        _network.Listen(settings);
+        _network.Listen(settings, _security);
         Telemetry = new NodeTelemetry(_view, Metadata, [_network.Loop], seams.Scheduler.Time, ReadState);
     }
 
@@ -91,6 +94,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         Metadata.Stop(() => _network.Stop(() =>
         {
             _seams.Scheduler.Stop(Metadata.Lane);
+            _security.Stop();
             _directories.Dispose();
             _seams.Log.NodeStopped(_settings.NodeId);
             onStopped();

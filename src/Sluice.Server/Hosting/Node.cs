@@ -125,13 +125,13 @@ public sealed class Node : INode
             bool isForBrokers = haveBrokersTheirOwn && endpoint.Name == _settings.Listeners.InterBrokerName;
             ListenerKind kind = isForBrokers ? ListenerKind.InterBroker : ListenerKind.Client;
             _endpoints[endpoint.Name] = _parts.Network.Acceptor.Open(_seams.Transport,
-                new ListenerBinding(endpoint.Name, kind, endpoint.Host, endpoint.Port),
+                new ListenerBinding(endpoint.Name, kind, endpoint.Host, endpoint.Port, _parts.Security.Of(endpoint.Name)),
                 _settings.Network.ListenBacklog);
         }
 
         // These come last: if another node has all the ports, the error names the one that people know.
         if (_parts.Controllers is not { } controllers) return;
-        controllers.Listen(_settings);
+        controllers.Listen(_settings, _parts.Security);
         foreach ((string name, IPEndPoint address) in controllers.Endpoints) _endpoints[name] = address;
     }
 

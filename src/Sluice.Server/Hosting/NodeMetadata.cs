@@ -2,6 +2,7 @@ using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Replication.Raft;
+using Sluice.Server.Authentication;
 using Sluice.Server.Quorum;
 using Sluice.Server.Settings;
 
@@ -11,13 +12,15 @@ namespace Sluice.Server.Hosting;
 internal static class NodeMetadata
 {
     public static MetadataDriver Open(
-        BrokerSettings settings, NodeSeams seams, LogDirectories directories, Lane? clientResponses, Action<Lane, Exception> fault)
+        BrokerSettings settings, NodeSeams seams, LogDirectories directories, NodeSecurity security, Lane? clientResponses,
+        Action<Lane, Exception> fault)
     {
         MetadataDriver? driver = null;
         driver = MetadataDriver.Open(new MetadataServices
         {
             Scheduler = seams.Scheduler,
             Transport = seams.Transport,
+            Security = security.ToControllers,
             Settings = settings,
             Directory = directories.Metadata,
             ClusterId = directories.ClusterId,
@@ -31,6 +34,7 @@ internal static class NodeMetadata
         }, Clock.NowMs(seams.Scheduler.Time));
         MetadataIdentityCheck.ThrowIfOther(
             driver.Node.Membership.Voters, new ReplicaKey(settings.NodeId, directories.Metadata.Id), directories.Metadata.Path);
+        security.Start(driver, fault);
         return driver;
     }
 }

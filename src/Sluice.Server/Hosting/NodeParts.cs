@@ -4,6 +4,7 @@ using Sluice.Base.Lanes;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Replication.Raft;
+using Sluice.Server.Authentication;
 using Sluice.Server.Background;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Followers;
@@ -24,6 +25,7 @@ internal sealed class NodeParts
 
     public NodeParts(BrokerSettings settings, NodeSeams seams, LogDirectories directories, NodeEvents events)
     {
+        Security = new NodeSecurity(settings, seams, directories.ClusterId);
         View = new PublishedView(BrokerView.AtStart(settings, seams.Loggers, directories.ClusterId));
         foreach (LogDirectory directory in directories.Data)
         {
@@ -57,7 +59,7 @@ internal sealed class NodeParts
         Partitions = NodeReplicas.CreateServices(settings, seams, this);
         Fetchers = NodeReplicas.CreateFetchers(settings, seams, this);
         Replicas = NodeReplicas.Create(settings, seams, directories, events, this);
-        Metadata = NodeMetadata.Open(settings, seams, directories, Replicas.Lane, events.OnLaneFailed);
+        Metadata = NodeMetadata.Open(settings, seams, directories, Security, Replicas.Lane, events.OnLaneFailed);
         Lifecycle = new BrokerLifecycle(
             Metadata, settings, directories.ClusterId, directories.All, seams.Random, () => View.Current.TopicSettings.Layers, seams.Log);
         DirectoryReports = new DirectoryReports(Metadata, Lifecycle, settings.NodeId);
@@ -74,6 +76,8 @@ internal sealed class NodeParts
 
     /// <summary>What request handlers know about the node.</summary>
     public PublishedView View { get; }
+
+    public NodeSecurity Security { get; }
 
     public PartitionServices Partitions { get; }
 

@@ -26,6 +26,7 @@ internal static class NodeReplicas
     {
         Settings = settings,
         Transport = seams.Transport,
+        Security = parts.Security.ToBrokers,
         View = parts.View,
         IsRegistered = image => parts.Lifecycle.IsRegisteredIn(image),
         Throttle = parts.Partitions.FollowerThrottle,

@@ -173,6 +173,7 @@ internal sealed class NodeStop(
     private void Finish()
     {
         seams.Scheduler.Stop(parts.Metadata.Lane);
+        parts.Security.Stop();
         directories.Dispose();
         setState(NodeState.NotRunning);
         _onStopped?.Invoke();

@@ -4,6 +4,7 @@ using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Protocol;
+using Sluice.Server.Authentication;
 using Sluice.Server.Quotas;
 using Sluice.Server.Telemetry;
 
@@ -19,7 +20,11 @@ internal sealed class ClientConnection
 {
     private const int KeptContexts = 16;
 
+    /// <summary>What a receive with TLS counts as at least, because many tiny records take as long as a few large ones.</summary>
+    private const int MinTlsReceiveBytes = 32 * 1024;
+
     private readonly IConnection _socket;
+    private readonly ClientLogin? _login; // Null on a PLAINTEXT listener.
     private readonly FrameBuffer _input;
     private readonly OutputQueue _output;
     private readonly ConnectionDeadline _deadline;
@@ -38,11 +43,12 @@ internal sealed class ClientConnection
     private CloseReason? _closeWhenSent; // Start no further request, and close once all responses are sent.
     private bool _dropsInProgress;       // Don't wait for the responses to requests that are still in progress.
 
-    internal ClientConnection(ProcessorLoop loop, IConnection socket, ListenerBinding listener)
+    internal ClientConnection(ProcessorLoop loop, IConnection socket, ListenerBinding listener, ClientLogin? login = null)
     {
         Loop = AssignedLoop = loop;
         Listener = listener;
-        _socket = socket;
+        _login = login ?? (listener.Security is { } security ? new ClientLogin(this, security, socket) : null);
+        _socket = _login?.Tls ?? socket;
         Remote = socket.Remote;
         ClientAddress = (Remote as IPEndPoint)?.Address ?? IPAddress.None;
         Caller = new Caller(KafkaPrincipal.Anonymous, ClientAddress);
@@ -52,8 +58,9 @@ internal sealed class ClientConnection
     }
 
     /// <summary>Continues a connection that another loop has given up. All that is known about the client must be copied here.</summary>
-    internal ClientConnection(ProcessorLoop loop, ClientConnection moved) : this(loop, moved._socket, moved.Listener)
+    internal ClientConnection(ProcessorLoop loop, ClientConnection moved) : this(loop, moved._socket, moved.Listener, moved._login)
     {
+        _login?.OnMoved(this);
         AssignedLoop = moved.AssignedLoop;
         Caller = moved.Caller;
         Software = moved.Software;
@@ -89,6 +96,9 @@ internal sealed class ClientConnection
     /// <summary>True if no response can be sent any more. Can be read on any lane.</summary>
     public bool IsClosed => _closed;
 
+    /// <summary>True until the client has logged in, and while it does so again.</summary>
+    internal bool IsLoggingIn => _login is { IsComplete: false };
+
     /// <summary>Reads the client id of each request.</summary>
     internal ClientIdReader ClientIds { get; } = new();
 
@@ -105,7 +115,8 @@ internal sealed class ClientConnection
     internal bool IsFlushing { get; set; }
 
     /// <summary>True while the only thing to do is to receive the rest of a frame.</summary>
-    internal bool AwaitsRestOfFrame => _input.HasBytes && !_readable && IsQuiet && !IsMuted && _output.IsEmpty;
+    internal bool AwaitsRestOfFrame =>
+        !IsLoginBusy && (_input.HasBytes || _login is { Tls.HasInput: true }) && !_readable && IsQuiet && !IsMuted && _output.IsEmpty;
 
     /// <summary>True if there are responses that the client doesn't receive.</summary>
     internal bool IsSendStalled => _sendBlocked;
@@ -117,7 +128,7 @@ internal sealed class ClientConnection
     internal int? MissingBytesCounter => _input.LargeMissingBytes;
 
     /// <summary>The memory for responses that were not sent yet, and for small requests that have not started yet.</summary>
-    internal long BufferBytes => _output.HeldBytes + (_input.HoldsSlab ? BufferPool.SlabBytes : 0);
+    internal long BufferBytes => _output.HeldBytes + (_input.HoldsSlab ? BufferPool.SlabBytes : 0) + (_login?.Tls?.HeldBytes ?? 0);
 
     /// <inheritdoc cref="ConnectionDeadline.LastActivity"/>
     internal Instant LastActivity => _deadline.LastActivity;
@@ -127,12 +138,15 @@ internal sealed class ClientConnection
 
     private bool CanSend => !_sendBlocked && _coldSend is null;
 
+    private bool IsLoginBusy => _login is { IsBusy: true };
+
     private bool IsThrottled => _throttle is { IsArmed: true };
 
     internal void Open()
     {
         _socket.Register(Loop.Lane.Poller, this);
         _deadline.OnOpened();
+        if (IsLoggingIn) _login!.Begin();
     }
 
     internal void OnSocketReady(Readiness readiness)
@@ -146,6 +160,12 @@ internal sealed class ClientConnection
 
         // Nothing is received while a request waits, so the end of the stream would be noticed too late.
         if ((readiness & Readiness.Ended) != 0) _deadline.OnPeerClosed();
+        if (_login is { IsHandshaking: true })
+        {
+            _login.ContinueHandshake();
+            return;
+        }
+
         if ((readiness & Readiness.Writable) != 0 && _sendBlocked)
         {
             _sendBlocked = false;
@@ -178,7 +198,7 @@ internal sealed class ClientConnection
             IoResult result = _socket.Receive(_input.FreeSpace(NetworkLimits.TurnBytes));
             if (result.Status == IoStatus.Done)
             {
-                received += result.Bytes;
+                received += _login?.Tls is null ? result.Bytes : Math.Max(result.Bytes, MinTlsReceiveBytes);
                 _input.OnReceived(result.Bytes);
                 _deadline.OnReceived(result.Bytes);
                 continue;
@@ -192,6 +212,7 @@ internal sealed class ClientConnection
 
         if (_closed) return;
         _input.ReleaseIfEmpty();
+        _login?.CountMemory();
         _deadline.Update();
     }
 
@@ -220,6 +241,7 @@ internal sealed class ClientConnection
             }
         }
 
+        _login?.CountMemory();
         if (_output.IsEmpty && _responses.HasAny) _responses.OnSent(Loop.ReadClock());
         if (_output.IsEmpty && CloseIfAllSent()) return false;
         if (_affinity.Preferred is { } other && other != Loop && TryMoveTo(other)) return false;
@@ -268,6 +290,23 @@ internal sealed class ClientConnection
     /// <inheritdoc cref="LoopAffinity.OnPassedTo"/>
     internal void OnPassedTo(ProcessorLoop loop) => _affinity.OnPassedTo(loop);
 
+    /// <summary>Requests may have arrived together with the end of the TLS handshake.</summary>
+    internal void OnHandshakeDone()
+    {
+        _readable = true;
+        Loop.ContinueLater(this);
+    }
+
+    /// <summary>Sends a response of the login, and then goes on to receive. No request is in progress during a login.</summary>
+    internal void SendForLogin(ReadOnlySpan<byte> frame)
+    {
+        _output.Append(frame);
+        Loop.FlushInThisStep(this);
+    }
+
+    /// <inheritdoc cref="FrameBuffer.Limit"/>
+    internal void LimitFrames(bool areBare, int maxBytes) => _input.Limit(areBare, maxBytes);
+
     internal void Unmute()
     {
         IsMuted = false;
@@ -280,6 +319,7 @@ internal sealed class ClientConnection
         _closed = true;
         Loop.Lane.Disarm(_deadline);
         if (_throttle is not null) Loop.Lane.Disarm(_throttle);
+        _login?.Dispose();
         _socket.Dispose();
         _input.Clear();
         _output.Clear();
@@ -305,7 +345,7 @@ internal sealed class ClientConnection
     private bool TryMoveTo(ProcessorLoop other)
     {
         bool isIdle = _inProgress.Count == 0 && !_input.HasBytes && _output.IsEmpty && MayStartRequests();
-        if (!isIdle || Loop.IsStopping || !_socket.TryUnregister()) return false;
+        if (!isIdle || IsLoggingIn || Loop.IsStopping || !_socket.TryUnregister()) return false;
         _closed = true;
         Loop.Lane.Disarm(_deadline);
         _input.Clear();
@@ -314,7 +354,7 @@ internal sealed class ClientConnection
         return true;
     }
 
-    private void CloseWhenSent(CloseReason reason, bool dropsInProgress)
+    internal void CloseWhenSent(CloseReason reason, bool dropsInProgress)
     {
         _closeWhenSent ??= reason;
         _dropsInProgress |= dropsInProgress;
@@ -337,13 +377,14 @@ internal sealed class ClientConnection
     /// <summary>Starts the requests that were received completely. Returns false if the next one must wait.</summary>
     private bool StartRequests(ref int requests)
     {
-        while (_closeWhenSent is null && !_closed)
+        while (_closeWhenSent is null && !_closed && !IsLoginBusy)
         {
             FrameState state = _input.Peek(out short apiKey, out int size);
             if (state == FrameState.Partial) return true;
             if (state == FrameState.Invalid)
             {
-                CloseWhenSent(FrameHints.ReasonOf(size), dropsInProgress: false);
+                if (IsLoggingIn) _login!.RefuseSize(size);
+                else CloseWhenSent(FrameHints.ReasonOf(size), dropsInProgress: false);
                 return false;
             }
 
@@ -381,12 +422,18 @@ internal sealed class ClientConnection
 
     private void StartRequest(short apiKey, int size)
     {
-        if (!_contexts.TryPop(out RequestContext? context)) context = new RequestContext(this);
         var frame = _input.Take(size, out var holder);
+        _deadline.OnFrameTaken();
+        if (_login is not null && !_login.Admits(frame.Span))
+        {
+            holder.Release();
+            return;
+        }
+
+        if (!_contexts.TryPop(out RequestContext? context)) context = new RequestContext(this);
         context.Start(frame, holder, apiKey, Loop.Lane);
         _inProgress.Enqueue(context);
         _inProgressBytes += size;
-        _deadline.OnFrameTaken();
         _affinity.OnRequestStarted();
         try
         {
@@ -406,7 +453,7 @@ internal sealed class ClientConnection
     }
 
     private bool MayStartRequests() =>
-        _closeWhenSent is null && !IsMuted && !IsThrottled && CanSend
+        _closeWhenSent is null && !IsMuted && !IsThrottled && !IsLoginBusy && CanSend
         && (_output.IsEmpty || (_output.PendingBytes < NetworkLimits.TurnBytes && !Loop.Buffers.IsBudgetExhausted));
 
     private bool MayStart(short apiKey, int size)

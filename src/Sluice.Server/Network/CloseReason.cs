@@ -53,6 +53,12 @@ internal enum CloseReason
     /// <summary>The address opens more connections per second than its quota allows.</summary>
     TooManyPerSecond,
 
+    /// <summary>The TLS handshake or the login has failed, was too slow, or had to make room for others.</summary>
+    LoginFailed,
+
+    /// <summary>A request came after the end of the SASL session.</summary>
+    SessionExpired,
+
     /// <summary>The node stops.</summary>
     Stopping,
 }

@@ -22,6 +22,8 @@ internal sealed class FrameBuffer(BufferPool pool, int maxFrameBytes)
     private int _end;
     private NativeBuffer? _large;
     private int _largeFilled;
+    private int _minBytes = MinFrameBytes;
+    private int _maxLoginBytes = int.MaxValue;
 
     /// <summary>True if a part of a frame was received.</summary>
     internal bool HasBytes => _large is not null || _end > _start;
@@ -37,6 +39,9 @@ internal sealed class FrameBuffer(BufferPool pool, int maxFrameBytes)
 
     /// <summary>The bytes received of a large frame, or 0 if there is none.</summary>
     internal int LargeFilledBytes => _large is null ? 0 : _largeFilled;
+
+    /// <summary>Sets the sizes that a login allows for the next frames. Bare SASL tokens have no header, and may be empty.</summary>
+    internal void Limit(bool areBare, int maxBytes) => (_minBytes, _maxLoginBytes) = (areBare ? 0 : MinFrameBytes, maxBytes);
 
     /// <summary>
     /// Looks at the first frame without taking it. <paramref name="size"/> is 0 if it isn't known yet, and <paramref name="apiKey"/> is −1
@@ -58,10 +63,10 @@ internal sealed class FrameBuffer(BufferPool pool, int maxFrameBytes)
         if (available < SizeBytes) return FrameState.Partial;
         Span<byte> bytes = _slab!.Span[_start.._end];
         size = BinaryPrimitives.ReadInt32BigEndian(bytes);
-        if (size < MinFrameBytes || size > maxFrameBytes) return FrameState.Invalid;
+        if (size < _minBytes || size > maxFrameBytes || size > _maxLoginBytes) return FrameState.Invalid;
         if (size > BufferPool.SlabBytes - SizeBytes) return FrameState.Large;
         if (available < SizeBytes + size) return FrameState.Partial;
-        apiKey = BinaryPrimitives.ReadInt16BigEndian(bytes[SizeBytes..]);
+        if (size >= sizeof(short)) apiKey = BinaryPrimitives.ReadInt16BigEndian(bytes[SizeBytes..]);
         return FrameState.Complete;
     }
 

@@ -1,3 +1,5 @@
+using Sluice.Server.Authentication;
+
 namespace Sluice.Server.Network;
 
 /// <summary>A listener and the address that it binds to.</summary>
@@ -5,4 +7,5 @@ namespace Sluice.Server.Network;
 /// <param name="Kind">The peers that it serves.</param>
 /// <param name="Host">The address to bind to, or an empty string for all addresses.</param>
 /// <param name="Port">The port, or 0 for any free one.</param>
-internal sealed record ListenerBinding(string Name, ListenerKind Kind, string Host, int Port);
+/// <param name="Security">How it lets clients in, or null for PLAINTEXT.</param>
+internal sealed record ListenerBinding(string Name, ListenerKind Kind, string Host, int Port, ListenerSecurity? Security = null);

@@ -6,6 +6,7 @@ using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
+using Sluice.Server.Authentication;
 
 namespace Sluice.Server.Network;
 
@@ -23,12 +24,13 @@ internal sealed class PeerConnection(
     /// <summary>The longest pause after a failure.</summary>
     private const int MaxReconnectMs = 1000;
 
-    private readonly Queue<PeerRequest> _waiting = new(); // until the versions are known
+    private readonly Queue<PeerRequest> _waiting = new(); // until the versions are known and this node has logged in
     private readonly Queue<(PeerRequest Request, short Version, int CorrelationId)> _sent = new();
     private readonly Dictionary<ApiKey, short> _versions = []; // the highest that both nodes know
     private readonly WireWriter _output = new();
     private PeerRequest? _unreadable; // the request whose response is malformed
     private IConnection? _socket;
+    private PeerLogin? _login;
     private PeerTimer? _timer;
     private readonly FrameBuffer _input = new(buffers, settings.MaxResponseBytes);
     private int _outputSent;
@@ -43,8 +45,8 @@ internal sealed class PeerConnection(
     /// <summary>True if nobody listened there at the last attempt, because the process has ended or has not started yet.</summary>
     public bool IsRefused { get; private set; }
 
-    /// <summary>True if the node has responded since the connection was opened.</summary>
-    public bool IsOpen => _versions.Count > 0;
+    /// <summary>True if the node has responded and let this one in since the connection was opened.</summary>
+    public bool IsOpen => _versions.Count > 0 && _failures == 0;
 
     /// <summary>Sends a request, or keeps it until the connection is ready.</summary>
     public void Send(PeerRequest request)
@@ -57,6 +59,12 @@ internal sealed class PeerConnection(
     /// <summary>The socket can receive or send.</summary>
     public void OnReady(Readiness readiness)
     {
+        if (_login is { IsHandshaking: true })
+        {
+            _login.ContinueHandshake();
+            return;
+        }
+
         if (readiness.HasFlag(Readiness.Writable)) Flush();
         if (_socket is { } socket && (readiness & (Readiness.Readable | Readiness.Broken)) != 0) Receive(socket);
     }
@@ -77,8 +85,19 @@ internal sealed class PeerConnection(
         foreach (PeerRequest request in failed) request.OnFailed();
     }
 
+    /// <summary>Bytes may have arrived together with the end of the TLS handshake.</summary>
+    internal void OnHandshakeDone() => OnReady(Readiness.Readable | Readiness.Writable);
+
+    /// <summary>Sends a request of the login ahead of those that wait for it, and within their time.</summary>
+    internal void SendForLogin(PeerRequest request)
+    {
+        request.Deadline = Oldest()?.Deadline ?? lane.Now.PlusMs(settings.RequestTimeoutMs);
+        Write(request);
+        Flush();
+    }
+
     /// <summary>Connects if it is time, sends what can be sent, and sets the timer for what comes next.</summary>
-    private void Continue()
+    internal void Continue()
     {
         if (_socket is null && _waiting.Count > 0 && _connectAt <= lane.Now) Connect();
         else if (_versions.Count > 0) SendWaiting();
@@ -94,6 +113,8 @@ internal sealed class PeerConnection(
     private void Connect()
     {
         _socket = transport.Connect(host, port);
+        _login = settings.Security is { } security ? new PeerLogin(this, security, lane) : null;
+        _socket = _login?.Protect(_socket, buffers) ?? _socket;
         _socket.Register(lane.Poller, this);
 
         // Every node of Kafka knows version 0, and it has all that is needed.
@@ -103,17 +124,20 @@ internal sealed class PeerConnection(
 
     private void SendWaiting()
     {
-        while (_waiting.TryDequeue(out PeerRequest? request))
-        {
-            if (!_versions.TryGetValue(request.Key, out short version) || version < request.LowestVersion)
-            {
-                request.OnUnsupported();
-                continue;
-            }
-            Write(request.Key, version, writer => request.Write(writer, version));
-            _sent.Enqueue((request, version, _correlationId));
-        }
+        while (_login is not { IsDue: true } && _waiting.TryDequeue(out PeerRequest? request)) Write(request);
+        if (_waiting.Count > 0 && _sent.Count == 0 && _versions.Count > 0) _login?.LogIn();
         Flush();
+    }
+
+    private void Write(PeerRequest request)
+    {
+        if (!_versions.TryGetValue(request.Key, out short version) || version < request.LowestVersion)
+        {
+            request.OnUnsupported();
+            return;
+        }
+        Write(request.Key, version, writer => request.Write(writer, version));
+        _sent.Enqueue((request, version, _correlationId));
     }
 
     private void Write(ApiKey key, short version, Action<WireWriter> body)
@@ -130,6 +154,7 @@ internal sealed class PeerConnection(
 
     private void Flush()
     {
+        if (_login is { IsHandshaking: true }) return;
         while (_socket is { } socket && _outputSent < _output.Length)
         {
             IoResult result = socket.Send(_output.Written[_outputSent..], more: false);
@@ -147,7 +172,7 @@ internal sealed class PeerConnection(
 
     private void Receive(IConnection socket)
     {
-        while (ReferenceEquals(_socket, socket))
+        while (ReferenceEquals(_socket, socket) && _login is not { IsHandshaking: true })
         {
             IoResult result = socket.Receive(_input.FreeSpace(settings.MaxResponseBytes));
             if (result.Status == IoStatus.WouldBlock)
@@ -193,7 +218,7 @@ internal sealed class PeerConnection(
     {
         var reader = new WireReader(frame.Span, int.MaxValue);
         int correlationId = reader.ReadInt32();
-        _failures = 0;
+        if (_login is not { IsDue: true }) _failures = 0;
         if (_versions.Count == 0)
         {
             var supported = new ApiVersionsResponse();
@@ -234,6 +259,8 @@ internal sealed class PeerConnection(
 
     private void Disconnect()
     {
+        _login?.Dispose();
+        _login = null;
         _socket?.Dispose();
         _socket = null;
         _versions.Clear();
@@ -243,8 +270,10 @@ internal sealed class PeerConnection(
         _input.Clear();
     }
 
-    private void Fail()
+    /// <summary>Closes the connection and lets all requests fail. The next one connects again.</summary>
+    internal void Fail()
     {
+        _login?.ReportFailure(_socket!.IsRefused);
         PeerRequest[] failed = [.. _sent.Select(static sent => sent.Request), .. _waiting];
         if (_unreadable is { } unreadable) failed = [unreadable, .. failed]; // otherwise its sender would wait for ever
         _unreadable = null;

@@ -1,3 +1,5 @@
+using Sluice.Server.Authentication;
+
 namespace Sluice.Server.Network;
 
 /// <summary>The settings of a <see cref="PeerConnection"/>.</summary>
@@ -11,4 +13,7 @@ internal sealed record PeerSettings
 
     /// <summary>A larger response closes the connection.</summary>
     public int MaxResponseBytes { get; init; } = 64 << 20;
+
+    /// <summary>How this node gets in, or null for PLAINTEXT.</summary>
+    public PeerSecurity? Security { get; init; }
 }

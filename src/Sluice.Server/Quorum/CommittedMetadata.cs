@@ -2,6 +2,7 @@ using Sluice.Base.Lanes;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Metadata.Snapshots;
+using Sluice.Protocol.Messages;
 using Sluice.Replication.Raft;
 
 namespace Sluice.Server.Quorum;
@@ -83,6 +84,33 @@ internal sealed class CommittedMetadata(MetadataLog log)
             ? new QuorumSnapshot(membership.KRaftVersion, VoterRecords.ToRecord(membership.Voters))
             : null;
         return new StoredSnapshot(id, new SnapshotContent(image.Provenance.TimeMs, quorum, [.. ImageWriter.Write(image)]));
+    }
+
+    /// <summary>
+    /// Returns the SCRAM users as they will be if the log is committed up to an offset. The bootstrap records count only if no controller
+    /// has written them yet, because their users may have been deleted since.
+    /// </summary>
+    public SecurityImage ReadUsersAhead(long endOffset, Func<IReadOnlyList<MetadataRecord>> readBootstrap)
+    {
+        var ahead = new MetadataDelta(_loader.Image);
+        for (long offset = ReplayedOffset; offset < endOffset; offset = _batches[^1].EndOffset)
+        {
+            _batches.Clear();
+            if (log.Read(offset, endOffset, _batches) == offset) throw log.Damaged();
+            Apply(_batches.SelectMany(static batch => batch.Records));
+        }
+
+        if (_loader.Image.Features.MetadataVersion < 0 && !ahead.FeaturesChanged) Apply(readBootstrap());
+        return ahead.Build(_loader.Image.Provenance).Security;
+
+        void Apply(IEnumerable<MetadataRecord> records)
+        {
+            foreach (MetadataRecord record in records)
+            {
+                if (record.Message is FeatureLevelRecord or UserScramCredentialRecord or RemoveUserScramCredentialRecord)
+                    ahead.Replay(record.Message);
+            }
+        }
     }
 
     /// <summary>Resets <see cref="BytesSinceSnapshot"/>.</summary>

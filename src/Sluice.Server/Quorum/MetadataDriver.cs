@@ -109,6 +109,9 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     /// <summary>Adds a receiver of new images. Must be called before <see cref="Start"/>.</summary>
     public void AddPublisher(IMetadataPublisher publisher) => _committed.Add(publisher);
 
+    /// <summary>Returns the SCRAM users that are on the disk, committed or not. Must be called before <see cref="Start"/>.</summary>
+    public SecurityImage ReadStoredUsers() => _committed.ReadUsersAhead(Node.Log.EndOffset, () => BootstrapFile.Read(_services.Directory));
+
     /// <summary>Starts the raft node. Can be called once, from any lane.</summary>
     public void Start() => Lane.Post(lane =>
     {

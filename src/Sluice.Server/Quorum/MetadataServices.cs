@@ -4,6 +4,7 @@ using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Metadata.Images;
+using Sluice.Server.Authentication;
 using Sluice.Server.Settings;
 using Sluice.Storage.Logs;
 
@@ -16,6 +17,9 @@ internal sealed record MetadataServices
 
     /// <summary>The network through which the other members of the quorum are reached. Only tests of a single node leave it out.</summary>
     public ITransport? Transport { get; init; }
+
+    /// <summary>How this node gets into controllers, or null for PLAINTEXT.</summary>
+    public PeerSecurity? Security { get; init; }
 
     public required BrokerSettings Settings { get; init; }
 

@@ -21,6 +21,7 @@ internal sealed class RaftPeers(MetadataServices services, ITransport transport,
     {
         ClientId = string.Create(System.Globalization.CultureInfo.InvariantCulture, $"raft-client-{services.Settings.NodeId}"),
         RequestTimeoutMs = services.Settings.Quorum.RequestTimeoutMs,
+        Security = services.Security,
     };
 
     /// <summary>A leader says where it listens.</summary>

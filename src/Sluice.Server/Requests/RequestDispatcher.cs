@@ -43,7 +43,8 @@ internal sealed partial class RequestDispatcher(
             context.ClientId = context.Connection.ClientIds.Read(ref reader);
             if (entry.Serves(version) && HeaderVersions.Request(entry.Key, version) >= 2) reader.SkipTags();
             BrokerView current = view.Current;
-            if (current.Quotas.LimitsClients && HasQuotas(context)) HandleWithQuota(context, current, entry, ref reader);
+            if (current.Quotas.LimitsClients && HasQuotas(context) && !context.Connection.IsLoggingIn)
+                HandleWithQuota(context, current, entry, ref reader);
             else entry.Handler.Handle(context, current, Loop, ref reader);
         }
         catch (WireFormatException)

@@ -27,11 +27,10 @@ internal sealed class ListenerReader(SettingReader settings, ProcessRoles roles,
         ReadMap();
         List<ListenerEndpoint> opened = Parse(Listeners, settings.List(Listeners));
         CheckDistinct(opened);
-        CheckSecurity(opened);
         if (_areAllUsable) CheckRoles(opened);
         List<ListenerEndpoint> told = ReadAdvertised(opened);
         string interBroker = ReadInterBroker(told);
-        return new ListenerSettings(opened, told, _controllers, interBroker);
+        return new ListenerSettings(opened, told, _controllers, interBroker) { ControllerProtocol = ReadControllerProtocol() };
     }
 
     private void ReadMap()
@@ -54,6 +53,10 @@ internal sealed class ListenerReader(SettingReader settings, ProcessRoles roles,
             _map[name] = protocol;
         }
         if (settings.IsSet(Map) || _controllers.Count == 0) return;
+
+        // As in Kafka, the controllers' listener is not left open by default if another one is protected.
+        IEnumerable<string> names = settings.List(Listeners).Select(static entry => entry.Split(':')[0]).Concat(_controllers);
+        if (names.Any(static name => ParseProtocol(name) is not (null or SecurityProtocol.Plaintext))) return;
         foreach (string name in _controllers) _map.TryAdd(name, SecurityProtocol.Plaintext);
     }
 
@@ -137,13 +140,13 @@ internal sealed class ListenerReader(SettingReader settings, ProcessRoles roles,
         }
     }
 
-    private void CheckSecurity(List<ListenerEndpoint> opened)
+    private SecurityProtocol ReadControllerProtocol()
     {
-        foreach (ListenerEndpoint listener in opened.Where(l => l.Protocol != SecurityProtocol.Plaintext))
-        {
-            Refuse(Listeners, $"Listener {listener} needs encryption or authentication ({Map} gives its protocol), which this "
-                + "version of Sluice does not have. It would serve everybody in plain text. Use a listener with the protocol PLAINTEXT.");
-        }
+        if (_controllers is not [string name, ..]) return SecurityProtocol.Plaintext;
+        SecurityProtocol? protocol = FindProtocol(name);
+        if (protocol is null && _areAllUsable && roles == ProcessRoles.Broker)
+            settings.Report(Controllers, $"Controller listener with name {name} defined in {Controllers} not found in {Map}.");
+        return protocol ?? SecurityProtocol.Plaintext;
     }
 
     private List<ListenerEndpoint> ReadAdvertised(List<ListenerEndpoint> opened)

@@ -12,6 +12,9 @@ public sealed record ListenerSettings(
     IReadOnlyList<string> ControllerNames,
     string InterBrokerName)
 {
+    /// <summary>The protocol of the listener through which this node reaches controllers.</summary>
+    public SecurityProtocol ControllerProtocol { get; init; }
+
     /// <summary>The listeners that clients and brokers use.</summary>
     public IEnumerable<ListenerEndpoint> BrokerListeners => Listeners.Where(l => !IsController(l.Name));
 

@@ -32,6 +32,21 @@ public static class OwnSettings
     /// <summary>How many milliseconds a connection may go without sending enough of a request that it began.</summary>
     public const string FrameIdleMs = "sluice.socket.frame.idle.ms";
 
+    /// <summary>How many milliseconds a new connection has for its TLS handshake and its login together.</summary>
+    public const string LoginTimeoutMs = "sluice.login.timeout.ms";
+
+    /// <summary>How many connections of one address may not have logged in yet. A further one closes the oldest.</summary>
+    public const string LoginsPerAddress = "sluice.login.max.pending.per.ip";
+
+    /// <summary>A JAAS file with a KafkaServer section. Kafka gets its name from <c>-Djava.security.auth.login.config</c>.</summary>
+    public const string JaasFile = "sluice.sasl.jaas.file";
+
+    /// <summary>If true, a node doesn't start with the mechanism PLAIN on a listener without TLS.</summary>
+    public const string PlainNeedsTls = "sluice.sasl.plain.require.tls";
+
+    /// <summary>Every how many milliseconds a node looks whether its key stores and trust stores have changed. 0 turns that off.</summary>
+    public const string TlsReloadIntervalMs = "sluice.ssl.reload.interval.ms";
+
     /// <summary>
     /// Which lane writes produced records. With <see cref="AppendOnStall"/> the processor loop writes them, and the lane of the directory
     /// takes over while the disk stalls. With <see cref="AppendAlways"/> it is always that lane, which adds some 20 µs. With

@@ -3,6 +3,7 @@ namespace Sluice.Server.Telemetry;
 /// <summary>The connections that a processor loop has had from one listener. Only the loop changes the numbers.</summary>
 internal sealed class ListenerCounters(string name)
 {
+    private readonly long[] _logins = new long[(int)LoginOutcome.Expired + 1];
     private long _opened;
     private long _closed;
     private long _moved;
@@ -29,4 +30,8 @@ internal sealed class ListenerCounters(string name)
     }
 
     public long Open => Opened + Moved - Closed;
+
+    public long CountOf(LoginOutcome outcome) => Volatile.Read(ref _logins[(int)outcome]);
+
+    public void OnLogin(LoginOutcome outcome) => _logins[(int)outcome]++;
 }

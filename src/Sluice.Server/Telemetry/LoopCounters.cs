@@ -44,6 +44,8 @@ internal sealed class LoopCounters
 
     public void OnClosed(string listener) => Of(listener).Closed++;
 
+    public void OnLogin(string listener, LoginOutcome outcome) => Of(listener).OnLogin(outcome);
+
     public void OnMoved(string listener, bool arrives) => Of(listener).Moved += arrives ? 1 : -1;
 
     private ListenerCounters Of(string listener)

@@ -22,6 +22,13 @@ internal static class NetworkMetrics
         OfListeners(MetricDefinition.Gauge, "connection-count", "Open connections.", static counters => counters.Open),
         OfListeners(MetricDefinition.Counter, "connection-creation-total", "Accepted connections.", static counters => counters.Opened),
         OfListeners(MetricDefinition.Counter, "connection-close-total", "Closed connections.", static counters => counters.Closed),
+        Logins("successful-authentication-total", "Connections that have logged in by TLS or SASL.", LoginOutcome.Accepted),
+        Logins("successful-authentication-no-reauth-total", "Logins that the client can't renew.", LoginOutcome.AcceptedWithoutRenewal),
+        Logins("failed-authentication-total", "Refused TLS handshakes and logins.", LoginOutcome.Refused),
+        Logins("successful-reauthentication-total", "Renewed logins.", LoginOutcome.Renewed),
+        Logins("failed-reauthentication-total", "Logins whose renewal was refused.", LoginOutcome.RenewalRefused),
+        OfListeners(MetricDefinition.Gauge, "expired-connections-killed-count", "Connections that were used after their session.",
+            static counters => counters.CountOf(LoginOutcome.Expired)),
         Requests("PurgatorySize"),
         Requests("NumDelayedOperations"),
         MetricDefinition.Gauge(Sessions + "NumIncrementalFetchSessions", "Fetch sessions.",
@@ -50,6 +57,9 @@ internal static class NetworkMetrics
             from loop in reading.Node.Loops
             from listener in loop.Counters.Listeners
             select new Sample(read(listener), listener.Name, loop.Index));
+
+    private static MetricDefinition Logins(string name, string help, LoginOutcome outcome) =>
+        OfListeners(MetricDefinition.Counter, name, help, counters => counters.CountOf(outcome));
 
     private static MetricDefinition Requests(string name) => MetricDefinition.Gauge(
         Waiting + name, "Requests that wait for acknowledgements or for records.", ["delayedOperation"], static reading =>

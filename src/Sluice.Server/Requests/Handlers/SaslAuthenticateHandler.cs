@@ -4,7 +4,7 @@ using Sluice.Server.Network;
 
 namespace Sluice.Server.Requests.Handlers;
 
-/// <summary>36 SaslAuthenticate (KIP-152): refused, because no listener uses SASL.</summary>
+/// <summary>36 SaslAuthenticate (KIP-152): refused, because it only gets here if no login is expected.</summary>
 internal sealed class SaslAuthenticateHandler : RequestHandler<SaslAuthenticateRequest>
 {
     public override ApiKey Key => ApiKey.SaslAuthenticate;

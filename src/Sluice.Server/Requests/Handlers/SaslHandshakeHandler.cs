@@ -4,7 +4,7 @@ using Sluice.Server.Network;
 
 namespace Sluice.Server.Requests.Handlers;
 
-/// <summary>17 SaslHandshake (KIP-43): refused, because no listener uses SASL.</summary>
+/// <summary>17 SaslHandshake (KIP-43): refused, because it only gets here if no login is expected.</summary>
 internal sealed class SaslHandshakeHandler : RequestHandler<SaslHandshakeRequest>
 {
     public override ApiKey Key => ApiKey.SaslHandshake;

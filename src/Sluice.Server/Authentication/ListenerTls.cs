@@ -1,0 +1,79 @@
+using Sluice.Metadata.Configs;
+using Sluice.Security;
+using Sluice.Security.Tls;
+
+namespace Sluice.Server.Authentication;
+
+/// <summary>
+/// The certificates of one listener, for the connections that it accepts and for those that this node opens to the same listener of
+/// others. Any lane may read them. One lane replaces them; connections that are open keep what they began with.
+/// </summary>
+internal sealed class ListenerTls
+{
+    private readonly ListenerConfig _config;
+    private readonly bool _accepts;
+    private readonly bool _connects;
+    private volatile Loaded _current;
+    private string? _lastProblem;
+
+    /// <exception cref="SecurityConfigException">The settings can't be used.</exception>
+    public ListenerTls(ListenerConfig config, bool accepts, bool connects)
+    {
+        (_config, _accepts, _connects) = (config, accepts, connects);
+        _current = Load(config);
+    }
+
+    public TlsServerSettings Server => _current.Server!;
+
+    public TlsClientSettings Client => _current.Client!;
+
+    /// <summary>Returns why the listener could not go on with these settings, or null. It reads files.</summary>
+    public string? Check(TypedSettings settings) => LoadIfChanged(settings, out _);
+
+    /// <summary>
+    /// Takes over what has changed in the settings or the files, if it can be used. If not, the next call tries again, because a new
+    /// certificate may not be valid yet.
+    /// </summary>
+    public void Follow(TypedSettings settings)
+    {
+        string? problem = LoadIfChanged(settings, out Loaded? next);
+        if (problem is not null && problem != _lastProblem) _config.Seams.Loggers.Network.TlsKept(_config.Name, problem);
+        _lastProblem = problem;
+        if (next is null) return;
+        _current = next;
+        _config.Seams.Loggers.Network.TlsReplaced(_config.Name);
+    }
+
+    private string? LoadIfChanged(TypedSettings settings, out Loaded? next)
+    {
+        next = null;
+        ListenerConfig config = _config with { Settings = settings };
+        try
+        {
+            if (!_current.Sources.DifferFrom(config)) return null;
+            Loaded loaded = Load(config);
+            loaded.Server?.CheckReplaces(Server);
+            if (_accepts && _connects)
+            {
+                // Other nodes probably have the stores that this one had so far.
+                loaded.Server!.CheckTrusts(Server);
+                Server.CheckTrusts(loaded.Server);
+            }
+            next = loaded;
+            return null;
+        }
+        catch (Exception failure)
+        {
+            return failure is SecurityConfigException problem ? config.Describe(problem) : failure.Message;
+        }
+    }
+
+    private Loaded Load(ListenerConfig config)
+    {
+        var sources = new TlsSources(config);
+        SecurityConfig watched = config.ToSecurityConfig() with { Find = sources.Find, ReadFile = sources.ReadFile };
+        return new Loaded(_accepts ? TlsServerSettings.Load(watched) : null, _connects ? TlsClientSettings.Load(watched) : null, sources);
+    }
+
+    private sealed record Loaded(TlsServerSettings? Server, TlsClientSettings? Client, TlsSources Sources);
+}

@@ -1,0 +1,31 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+
+namespace Sluice.Server.Authentication;
+
+/// <summary>What is logged about logins and certificates: events 210 to 219.</summary>
+internal static partial class LoginLogMessages
+{
+    [LoggerMessage(210, LogLevel.Information, "Failed authentication with {Remote} on listener {Listener}. {Reason}{Remark}")]
+    public static partial void LoginRefused(this ILogger log, EndPoint remote, string listener, string reason, string remark);
+
+    [LoggerMessage(211, LogLevel.Warning, "This node can't log in to {Host}:{Port} (listener {Listener}). {Reason}{Remark}")]
+    public static partial void PeerLoginFailed(this ILogger log, string host, int port, string listener, string reason, string remark);
+
+    [LoggerMessage(212, LogLevel.Information, "Listener {Listener} uses its changed TLS settings and stores for new connections.")]
+    public static partial void TlsReplaced(this ILogger log, string listener);
+
+    [LoggerMessage(213, LogLevel.Warning, "Listener {Listener} keeps its former TLS settings and stores. {Reason}")]
+    public static partial void TlsKept(this ILogger log, string listener, string reason);
+
+    [LoggerMessage(214, LogLevel.Warning, "This node won't be able to log in to listener {Listener} of other nodes. {Reason}")]
+    public static partial void NoCredential(this ILogger log, string listener, string reason);
+
+    [LoggerMessage(215, LogLevel.Warning, "Clients of listener {Listener} send their passwords without encryption (PLAIN on "
+        + "SASL_PLAINTEXT). Use SASL_SSL, unless nobody else can read the network.")]
+    public static partial void PasswordsReadable(this ILogger log, string listener);
+
+    [LoggerMessage(216, LogLevel.Warning, "Other machines may reach {Listeners} without encryption or a login (PLAINTEXT). Use SSL or "
+        + "SASL_SSL, unless you trust the whole network.")]
+    public static partial void ListenersOpen(this ILogger log, string listeners);
+}

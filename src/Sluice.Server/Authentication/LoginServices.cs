@@ -1,0 +1,17 @@
+using Microsoft.Extensions.Logging;
+
+namespace Sluice.Server.Authentication;
+
+/// <summary>What listeners share for their logins. Those for controllers have their own, so that clients can't use it up.</summary>
+internal sealed record LoginServices(LoginLanes Lanes, PendingLogins Pending, ILogger Log)
+{
+    /// <summary><c>sluice.login.timeout.ms</c>.</summary>
+    public required long TimeoutMs { get; init; }
+
+    /// <summary><c>connection.failed.authentication.delay.ms</c>.</summary>
+    public required int FailureDelayMs { get; init; }
+
+    public LoginBackoff Backoff { get; } = new();
+
+    public LogLimit LogLimit { get; } = new(maxLines: 20);
+}

@@ -1,0 +1,224 @@
+using System.Net;
+using System.Text;
+using Sluice.Base;
+using Sluice.Base.Buffers;
+using Sluice.Base.Lanes;
+using Sluice.Metadata.Configs;
+using Sluice.Metadata.Images;
+using Sluice.Security;
+using Sluice.Security.Sasl;
+using Sluice.Server.Background;
+using Sluice.Server.Hosting;
+using Sluice.Server.Network;
+using Sluice.Server.Quorum;
+using Sluice.Server.Settings;
+
+namespace Sluice.Server.Authentication;
+
+/// <summary>
+/// Loads what the listeners of a node and its connections to other nodes need for TLS and SASL, and owns the lanes for that. A node whose
+/// listeners are all PLAINTEXT gets no lane and loads nothing.
+/// </summary>
+internal sealed class NodeSecurity
+{
+    /// <summary>What fits into one slab. Kafka's default is eight times as much, but only unusual Kerberos tickets come near.</summary>
+    private const int DefaultFrameBytes = BufferPool.SlabBytes - sizeof(int);
+
+    private readonly BrokerSettings _settings;
+    private readonly NodeSeams _seams;
+    private readonly string _clusterId;
+    private readonly BrokerConfigLayers _layers;
+    private readonly Dictionary<string, ListenerSecurity> _listeners = [];
+    private readonly Dictionary<string, ListenerTls> _tls = [];
+    private readonly List<(string Name, LoginLanes Owner)> _wantedLanes = [];
+    private readonly List<Lane> _lanes = [];
+    private readonly List<object> _loaded = [];
+    private readonly List<SettingProblem> _problems = [];
+    private LoginServices? _ofClients;
+    private LoginServices? _ofControllers;
+    private Func<SecurityImage> _users = static () => SecurityImage.Empty;
+
+    /// <exception cref="SettingsException">Settings, or the files that they name, can't be used.</exception>
+    public NodeSecurity(BrokerSettings settings, NodeSeams seams, string clusterId)
+    {
+        (_settings, _seams, _clusterId) = (settings, seams, clusterId);
+        _layers = new BrokerConfigLayers(ConfigsImage.Empty, settings.NodeId, settings.Properties.ToDictionary());
+        ListenerSettings listeners = settings.Listeners;
+        string? toControllers = listeners.ControllerNames is [string first, ..] ? first : null;
+        string? toBrokers = settings.Roles.HasFlag(ProcessRoles.Broker) ? listeners.InterBrokerName : null;
+        foreach (ListenerEndpoint endpoint in listeners.Listeners.Where(static one => one.Protocol != SecurityProtocol.Plaintext))
+        {
+            var config = new ListenerConfig(endpoint.Name, endpoint.Protocol, _layers, seams);
+            LoadListener(config, connects: endpoint.Name == toControllers || endpoint.Name == toBrokers);
+            if (endpoint.Name == toBrokers) ToBrokers = LoadPeer(config, "sasl.mechanism.inter.broker.protocol", "login-to-brokers");
+        }
+
+        if (listeners.ControllerProtocol != SecurityProtocol.Plaintext)
+        {
+            var config = new ListenerConfig(toControllers!, listeners.ControllerProtocol, _layers, seams);
+            if (!settings.IsController) LoadTls(config, accepts: false, connects: true);
+            ToControllers = LoadPeer(config, "sasl.mechanism.controller.protocol", "login-to-controllers");
+        }
+
+        if (_problems.Count == 0) return;
+        Stop();
+        throw new SettingsException([.. _problems.Distinct()]);
+    }
+
+    /// <summary>How this node gets into other brokers, or null for PLAINTEXT.</summary>
+    public PeerSecurity? ToBrokers { get; }
+
+    /// <summary>How this node gets into controllers, or null for PLAINTEXT.</summary>
+    public PeerSecurity? ToControllers { get; }
+
+    /// <summary>Replaces certificates. It is null before <see cref="Start"/>, and if the node has none.</summary>
+    public CertificateWatch? Certificates { get; private set; }
+
+    /// <summary>Returns how a listener lets clients in, or null for PLAINTEXT.</summary>
+    public ListenerSecurity? Of(string listener) => _listeners.GetValueOrDefault(listener);
+
+    /// <summary>Creates the lanes. Must be called before the metadata driver starts.</summary>
+    public void Start(MetadataDriver metadata, Action<Lane, Exception> fault)
+    {
+        // A broker accepts connections only when it has the metadata. Controllers must let one another in to commit any.
+        SecurityImage stored = _ofControllers is null ? SecurityImage.Empty : metadata.ReadStoredUsers();
+        _users = () => metadata.Image is { Features.MetadataVersion: >= 0 } image ? image.Security : stored;
+        foreach ((string name, LoginLanes owner) in _wantedLanes) owner.Add(CreateLane(name, owner));
+        if (_tls.Count == 0) return;
+        Certificates = new CertificateWatch(_tls, _layers, CreateLane("certificates", PassiveLaneOwner.Instance));
+        Certificates.Start(_layers.Long(OwnSettings.TlsReloadIntervalMs));
+        metadata.AddPublisher(Certificates);
+
+        Lane CreateLane(string name, ILaneOwner owner)
+        {
+            _lanes.Add(_seams.Scheduler.Create(new LaneSettings(name), owner, transport: null, fault));
+            return _lanes[^1];
+        }
+    }
+
+    /// <summary>Warns about PLAINTEXT listeners that are not bound to a loopback address.</summary>
+    public void WarnIfOpen(IReadOnlyDictionary<string, IPEndPoint> bound)
+    {
+        string open = string.Join(", ", _settings.Listeners.Listeners
+            .Where(one => one.Protocol == SecurityProtocol.Plaintext && !IPAddress.IsLoopback(bound[one.Name].Address)));
+        if (open.Length > 0) _seams.Loggers.Network.ListenersOpen(open);
+    }
+
+    public void Stop()
+    {
+        foreach (Lane lane in _lanes) _seams.Scheduler.Stop(lane);
+        foreach (IDisposable loaded in _loaded.OfType<IDisposable>()) loaded.Dispose();
+    }
+
+    private void LoadListener(ListenerConfig config, bool connects)
+    {
+        LoadTls(config, accepts: true, connects);
+        DescriptorShares shares = _seams.Descriptors;
+        int forControllers = _settings.Roles == ProcessRoles.Controller ? shares.Connections : shares.ForControllers;
+        LoginServices logins = _settings.Listeners.IsController(config.Name)
+            ? _ofControllers ??= CreateServices("controller-login", lanes: 1, forControllers)
+            : _ofClients ??= CreateServices("login", Math.Clamp(_seams.LoopLimit / 4, 1, 8), shares.Connections);
+        int maxFrameBytes = (int?)config.FindNumber("sasl.server.max.receive.size") ?? DefaultFrameBytes;
+        _listeners[config.Name] = new ListenerSecurity(
+            _tls.GetValueOrDefault(config.Name), config.UsesSasl ? LoadMechanisms(config) : null, maxFrameBytes, logins);
+    }
+
+    private void LoadTls(ListenerConfig config, bool accepts, bool connects)
+    {
+        if (config.UsesTls) Try(config, () => _tls[config.Name] = new ListenerTls(config, accepts, connects));
+    }
+
+    private List<EnabledMechanism> LoadMechanisms(ListenerConfig listener)
+    {
+        var users = new MetadataUsers(() => _users(), _settings.TokenKey, () => Clock.NowMs(_seams.Scheduler.Time));
+        var mechanisms = new SaslMechanisms(users, Encoding.UTF8.GetBytes(_clusterId));
+        List<EnabledMechanism> enabled = [];
+        foreach (string name in listener.EnabledMechanisms)
+        {
+            ListenerConfig config = listener with { Mechanism = name };
+            long maxSessionMs = config.FindNumber("connections.max.reauth.ms") ?? 0;
+            Try(config, () => enabled.Add(new EnabledMechanism(mechanisms.Create(name, config.ToSecurityConfig()), maxSessionMs)));
+            CheckPlain(config);
+        }
+
+        if (listener.EnabledMechanisms.Count == 0)
+            Report(listener, new(ListenerConfig.Enabled, $"{ListenerConfig.Enabled} is empty. Name a mechanism, such as SCRAM-SHA-512."));
+        _loaded.AddRange(enabled.Select(static one => one.Mechanism));
+        return enabled;
+    }
+
+    private PeerSecurity LoadPeer(ListenerConfig listener, string mechanismSetting, string laneName)
+    {
+        var lanes = new LoginLanes();
+        _wantedLanes.Add((laneName, lanes));
+        ISaslCredential? credential = listener.UsesSasl ? LoadCredential(listener, mechanismSetting) : null;
+        if (credential is not null) _loaded.Add(credential);
+        return new PeerSecurity(listener.Name, _tls.GetValueOrDefault(listener.Name), credential, lanes, _seams.Loggers.Network);
+    }
+
+    private ISaslCredential LoadCredential(ListenerConfig listener, string setting)
+    {
+        string mechanism = _layers.String(setting)!;
+        ListenerConfig config = listener with { Mechanism = mechanism };
+        bool isOwn = _listeners.ContainsKey(listener.Name);
+        if (!isOwn) CheckPlain(config);
+        if (isOwn && !listener.EnabledMechanisms.Contains(mechanism))
+        {
+            Report(config, new(setting, $"{setting} is {mechanism}, which is not in {ListenerConfig.Enabled}. "
+                + $"Set it to one of: {string.Join(", ", listener.EnabledMechanisms)}."));
+        }
+
+        try
+        {
+            return SaslCredentials.Create(mechanism, config.ToSecurityConfig());
+        }
+        catch (SecurityConfigException problem)
+        {
+            // A node that is no controller can do nothing without a login at one.
+            string reason = config.Describe(problem);
+            if (!isOwn) Report(config, problem);
+            else if (_problems.Count == 0) _seams.Loggers.Network.NoCredential(listener.Name, reason);
+            return new MissingCredential(mechanism, reason);
+        }
+    }
+
+    private void CheckPlain(ListenerConfig config)
+    {
+        const string setting = OwnSettings.PlainNeedsTls;
+        if (config is not { Mechanism: "PLAIN", UsesTls: false }) return;
+        if (!_layers.Boolean(config.FullNameOf(setting))) _seams.Loggers.Network.PasswordsReadable(config.Name);
+        else Report(config, new(setting, $"{setting} forbids PLAIN without encryption. Use SASL_SSL or another mechanism."));
+    }
+
+    /// <summary>Strangers get half of the descriptors and a quarter of the budget for buffers, so the rest is left for users.</summary>
+    private LoginServices CreateServices(string name, int lanes, int descriptors)
+    {
+        var owner = new LoginLanes();
+        for (int i = 0; i < lanes; i++) _wantedLanes.Add(($"{name}-{i}", owner));
+        long maxBytes = new NetworkLimits(_settings.Network).MemoryBudget(_seams.MemoryBytes) / 4;
+        var pending = new PendingLogins(descriptors / 2, _layers.Int(OwnSettings.LoginsPerAddress), maxBytes);
+        return new LoginServices(owner, pending, _seams.Loggers.Network)
+        {
+            TimeoutMs = _layers.Long(OwnSettings.LoginTimeoutMs),
+            FailureDelayMs = _layers.Int("connection.failed.authentication.delay.ms"),
+        };
+    }
+
+    private void Try(ListenerConfig config, Action load)
+    {
+        try
+        {
+            load();
+        }
+        catch (SecurityConfigException problem)
+        {
+            Report(config, problem);
+        }
+    }
+
+    private void Report(ListenerConfig config, SecurityConfigException problem)
+    {
+        string name = config.FullNameOf(problem.Setting);
+        _problems.Add(new SettingProblem(name, $"Listener {config.Name}: {config.Describe(problem)}", _settings.Properties.OriginOf(name)));
+    }
+}
