@@ -1,4 +1,5 @@
 using System.Collections;
+using Sluice.Security;
 using Sluice.Server.Settings;
 
 namespace Sluice.Cli;
@@ -20,6 +21,7 @@ internal static class SettingsLoader
     public static BrokerSettings Load(ServerProperties file, IEnumerable<RawSetting> flags, Output output)
     {
         Merge(file, Variables(), flags);
+        ReplacePlaceholders(file);
         try
         {
             BrokerSettings settings = BrokerSettings.Read(file, Environment.MachineName);
@@ -47,9 +49,28 @@ internal static class SettingsLoader
         foreach (string text in overrides)
         {
             int equals = text.IndexOf('=');
-            if (equals <= 0) throw CommandFailedException.Usage($"--override needs key=value, but got \"{text}\".");
+            if (equals <= 0) throw CommandFailedException.Usage($"--override needs key=value, but got \"{SecretText.Shorten(text)}\".");
             yield return new RawSetting(text[..equals].Trim(), text[(equals + 1)..], "--override");
         }
+    }
+
+    private static void ReplacePlaceholders(ServerProperties properties)
+    {
+        var providers = new ConfigProviders(properties.ToDictionary(), Environment.GetEnvironmentVariable);
+        List<SettingProblem> problems = [];
+        foreach (RawSetting setting in properties.All.ToArray())
+        {
+            try
+            {
+                string value = providers.Resolve(setting.Name);
+                if (value != setting.Value) properties.SetProvided(setting.Name, value.TrimEnd());
+            }
+            catch (CommandFailedException e)
+            {
+                problems.Add(new SettingProblem(setting.Name, e.Message, setting.Origin));
+            }
+        }
+        if (problems.Count > 0) throw new SettingsException(problems);
     }
 
     private static void Print(IReadOnlyList<SettingProblem> warnings, Output output)

@@ -50,7 +50,7 @@ public sealed class KafkaClient : IAsyncDisposable
             options.Dial is { } dial ? new Dialer(dial) : TcpDialer.DialAsync)
         { Telemetry = options.Telemetry };
         _log = _runtime.CreateLogger("Sluice.Client");
-        _runtime = _runtime with { Security = ClientSecurity.Load(config.Values, options.TimeProvider, _log) };
+        _runtime = _runtime with { Security = ClientSecurity.Load(config.Values, options, _log) };
         _warnings = config.Check();
         foreach (ConfigProblem warning in _warnings) _log.SettingIsDoubtful(warning);
         _connections = new BrokerConnections(_runtime);

@@ -18,6 +18,10 @@ public sealed class KafkaClientOptions
     /// <remarks>Neither the function nor the asynchronous methods of its streams may block. They run on the client's own loops.</remarks>
     public Func<string, int, CancellationToken, ValueTask<Stream>>? Dial { get; set; }
 
+    /// <summary>Gets the tokens for <c>sasl.mechanism=OAUTHBEARER</c>, for example from the library of a cloud.</summary>
+    /// <remarks>All connections share a token. If the function throws or takes a minute, the client tries again.</remarks>
+    public Func<CancellationToken, ValueTask<OAuthToken>>? GetOAuthToken { get; set; }
+
     /// <summary>The meter and the activity source. Tests replace them, so that they don't see other clients.</summary>
     internal ClientTelemetry Telemetry { get; set; } = ClientTelemetry.Shared;
 }

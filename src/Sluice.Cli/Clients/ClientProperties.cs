@@ -1,3 +1,7 @@
+using Sluice.Security;
+using Sluice.Security.Sasl;
+using Sluice.Server.Authentication;
+using Sluice.Server.Settings;
 using Sluice.Storage.Properties;
 
 namespace Sluice.Cli.Clients;
@@ -16,7 +20,12 @@ internal sealed class ClientProperties
     public ClientProperties AddFile(string? path)
     {
         if (path is null) return this;
-        foreach (PropertyLine line in JavaProperties.Parse(InputFile.ReadAllBytes(path))) _values[line.Key] = line.Value;
+        foreach (PropertyLine line in JavaProperties.Parse(InputFile.ReadAllBytes(path)))
+        {
+            _values[line.Key] = SecretText.HasJoinedSecret(line.Key, line.Value)
+                ? throw new CommandFailedException($"{path}:{line.Line}: a secret setting is a part of this value. Remove the backslash.")
+                : line.Value;
+        }
         return this;
     }
 
@@ -48,6 +57,15 @@ internal sealed class ClientProperties
         return this;
     }
 
+    /// <summary>Returns a copy in which <c>config.providers</c> have done their work. A saved context keeps the placeholders.</summary>
+    public ClientProperties Resolve()
+    {
+        var providers = new ConfigProviders(_values, Environment.GetEnvironmentVariable);
+        var resolved = new ClientProperties();
+        foreach (string name in _values.Keys.Where(name => !ConfigProviders.IsOwn(name))) resolved.Set(name, providers.Resolve(name));
+        return resolved;
+    }
+
     /// <summary>
     /// Creates a client, whose producers or consumers get these settings too. People use one file for all tools, so settings of other
     /// kinds of clients are left out, and unknown ones only cause a warning.
@@ -68,7 +86,7 @@ internal sealed class ClientProperties
     {
         List<string> warnings = [];
         var config = new TConfig();
-        foreach ((string name, string value) in _values)
+        foreach ((string name, string value) in Resolve()._values)
         {
             try
             {
@@ -78,9 +96,30 @@ internal sealed class ClientProperties
             catch (ConfigException e)
             {
                 ConfigProblem problem = e.Problems[0];
-                if (problem.Id == UnknownSetting) warnings.Add($"{problem.Message} It is ignored. {problem.Suggestion}".TrimEnd());
+                if (problem.Id != UnknownSetting) continue;
+                warnings.Add(SecretText.IsStray(name, value)
+                    ? "A line that is not a setting is ignored. It is not shown, because it may be a part of a secret."
+                    : $"{problem.Message} It is ignored. {problem.Suggestion}".TrimEnd());
             }
         }
+        AddJaasEntry(config);
         return (config, warnings);
+    }
+
+    /// <summary>If the settings have no login, Kafka's tools take it from the JAAS file of KAFKA_OPTS.</summary>
+    private static void AddJaasEntry(Config config)
+    {
+        if (JavaOptions.FindJaasFile(Environment.GetEnvironmentVariable(JavaOptions.Variable)) is not { } path
+            || config.Get("security.protocol")?.StartsWith("SASL", StringComparison.OrdinalIgnoreCase) != true
+            || config.IsSet(JaasEntry.Setting)) return;
+        try
+        {
+            string mechanism = config.Get("sasl.mechanism") ?? "GSSAPI";
+            config.Set(JaasEntry.Setting, JaasFile.FindEntry(path, InputFile.ReadAllBytes, mechanism, "KafkaClient"));
+        }
+        catch (SecurityConfigException e)
+        {
+            throw new CommandFailedException(e.Message);
+        }
     }
 }

@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Unicode;
 using Sluice.Configuration;
+using Sluice.Security;
 
 namespace Sluice;
 
@@ -49,8 +50,9 @@ public abstract class Config : IEnumerable<KeyValuePair<string, string>>
     public static TConfig Parse<TConfig>(string propertiesText) where TConfig : Config, new()
     {
         var config = new TConfig();
-        foreach ((string key, string value, bool isMalformed) in PropertiesText.Read(propertiesText))
+        foreach ((string name, string value, bool isMalformed) in PropertiesText.Read(propertiesText))
         {
+            string key = SettingTable.Instance.Find(name) is null && SecretText.IsStray(name, value) ? SecretText.Stars : name;
             SettingEntry entry = SettingTable.Instance.Read(key, value);
             config.Values.Set(key, isMalformed ? entry with { Problem = ConfigChecker.DescribeMalformed(key) } : entry);
         }

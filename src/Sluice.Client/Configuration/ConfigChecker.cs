@@ -1,3 +1,5 @@
+using Sluice.Security;
+
 namespace Sluice.Configuration;
 
 /// <summary>
@@ -36,7 +38,8 @@ internal static class ConfigChecker
     }
 
     /// <summary>Returns the value if messages may show it. That of an unknown setting may be a password behind a misspelled name.</summary>
-    public static string? Visible(SettingEntry entry) => entry.Definition is { IsSecret: false } ? entry.Text : null;
+    public static string? Visible(SettingEntry entry) => entry.Definition is { IsSecret: false, Name: var name }
+        && !SecretText.IsUrlWithSecret(name, entry.Text) && !SecretText.HasJoinedSecret(name, entry.Text) ? entry.Text : null;
 
     public static string DescribeMalformed(string name) =>
         $"The value of {name} has \\u without four hexadecimal digits behind it. Write \\\\ for a backslash.";

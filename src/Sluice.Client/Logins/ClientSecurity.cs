@@ -15,8 +15,9 @@ internal sealed record ClientSecurity(ClientCertificates? Certificates, ISaslCre
 
     /// <summary>Reads the files that the settings name. It connects to nothing.</summary>
     /// <exception cref="ConfigException">A setting or a file can't be used.</exception>
-    public static ClientSecurity Load(SettingValues values, TimeProvider time, ILogger log)
+    public static ClientSecurity Load(SettingValues values, KafkaClientOptions options, ILogger log)
     {
+        TimeProvider time = options.TimeProvider;
         (bool usesTls, bool usesSasl) = (SecurityChecks.UsesTls(values), SecurityChecks.UsesSasl(values));
         if (!usesTls && !usesSasl) return None;
         Dictionary<string, string> texts = values.Entries.ToDictionary(static one => one.Key, static one => one.Value.Text);
@@ -26,13 +27,18 @@ internal sealed record ClientSecurity(ClientCertificates? Certificates, ISaslCre
         {
             return new ClientSecurity(
                 usesTls ? new ClientCertificates(config, log) : null,
-                usesSasl ? SaslCredentials.Create(values.Text("sasl.mechanism")!, config) : null);
+                usesSasl ? CreateCredential(values.Text("sasl.mechanism")!, config, options) : null);
         }
         catch (SecurityConfigException wrong)
         {
             throw new ConfigException([new ConfigProblem("SLU6030", wrong.Setting, null, ConfigSeverity.Error, wrong.Message, null)]);
         }
     }
+
+    private static ISaslCredential CreateCredential(string mechanism, SecurityConfig config, KafkaClientOptions options) =>
+        options.GetOAuthToken is not { } getToken ? SaslCredentials.Create(mechanism, config)
+        : mechanism == "OAUTHBEARER" ? ApplicationTokens.CreateCredential(config, getToken, options.TimeProvider)
+        : throw new SecurityConfigException("sasl.mechanism", $"{nameof(options.GetOAuthToken)} needs sasl.mechanism=OAUTHBEARER.");
 
     private static byte[] ReadFile(string path)
     {

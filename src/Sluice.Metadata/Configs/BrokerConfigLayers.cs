@@ -11,6 +11,9 @@ namespace Sluice.Metadata.Configs;
 /// </summary>
 public sealed class BrokerConfigLayers : TypedSettings
 {
+    private const string Providers = "config.providers";
+
+    private readonly HashSet<string> _providers;
     private readonly ImmutableSortedDictionary<string, string> _dynamic;
     private readonly ImmutableSortedDictionary<string, string> _dynamicDefault;
     private readonly IReadOnlyDictionary<string, string> _static;
@@ -25,10 +28,15 @@ public sealed class BrokerConfigLayers : TypedSettings
 
     private BrokerConfigLayers(
         ConfigsImage configs, int nodeId, IReadOnlyDictionary<string, string> staticSettings,
-        ImmutableSortedDictionary<string, string> ofNode, ImmutableSortedDictionary<string, string> ofAll) =>
-        (Configs, NodeId, _static, _dynamic, _dynamicDefault) = (configs, nodeId, staticSettings,
-            ofNode.RemoveRange(ofNode.Keys.Where(static name => !ConfigChangeValidation.CanChange(name, ofOneBroker: true))),
-            ofAll.RemoveRange(ofAll.Keys.Where(static name => !ConfigChangeValidation.CanChange(name, ofOneBroker: false))));
+        ImmutableSortedDictionary<string, string> ofNode, ImmutableSortedDictionary<string, string> ofAll)
+    {
+        (Configs, NodeId, _static) = (configs, nodeId, staticSettings);
+        _providers = [.. new[] { _static, ofNode, ofAll }.SelectMany(one => SettingText.Items(one.GetValueOrDefault(Providers, "")))];
+        (_dynamic, _dynamicDefault) = (KeepUsable(ofNode, ofOneBroker: true), KeepUsable(ofAll, ofOneBroker: false));
+
+        ImmutableSortedDictionary<string, string> KeepUsable(ImmutableSortedDictionary<string, string> all, bool ofOneBroker) =>
+            all.RemoveRange(all.Keys.Where(name => !ConfigChangeValidation.CanChange(name, ofOneBroker) || NeedsProvider(all[name])));
+    }
 
     public ConfigsImage Configs { get; }
 
@@ -49,6 +57,13 @@ public sealed class BrokerConfigLayers : TypedSettings
     public BrokerConfigLayers With(ImmutableSortedDictionary<string, string> replaced, bool ofAllNodes) => ofAllNodes
         ? new BrokerConfigLayers(Configs, NodeId, _static, _dynamic, replaced)
         : new BrokerConfigLayers(Configs, NodeId, _static, replaced, _dynamicDefault);
+
+    /// <summary>
+    /// True if a value has a placeholder of <c>config.providers</c>. In the metadata it has no effect. To replace it would let clients read
+    /// the node's files, and taken literally it would be a password that is easy to guess.
+    /// </summary>
+    public bool NeedsProvider(string value) =>
+        _providers.Count > 0 && value.Split("${").Skip(1).Any(rest => rest.Split(':', 2) is [string name, _] && _providers.Contains(name));
 
     /// <inheritdoc/>
     public override SettingValue? FindSet(string name)

@@ -12,7 +12,11 @@ internal static class BuiltInClasses
     {
         "ssl.engine.factory.class" => ["ssl.DefaultSslEngineFactory"],
         "sasl.login.class" => ["authenticator.DefaultLogin", "kerberos.KerberosLogin", "oauthbearer.internals.OAuthBearerRefreshingLogin"],
-        "sasl.login.callback.handler.class" => ["oauthbearer.OAuthBearerLoginCallbackHandler"],
+        "sasl.login.callback.handler.class" =>
+            ["oauthbearer.OAuthBearerLoginCallbackHandler", "oauthbearer.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler"],
+        "sasl.oauthbearer.jwt.retriever.class" =>
+            ["oauthbearer.ClientCredentialsJwtRetriever", "oauthbearer.JwtBearerJwtRetriever", "oauthbearer.FileJwtRetriever"],
+        "sasl.oauthbearer.jwt.validator.class" => ["oauthbearer.BrokerJwtValidator"],
         "sasl.client.callback.handler.class" =>
         [
             "authenticator.SaslClientCallbackHandler", "kerberos.KerberosClientCallbackHandler",
@@ -22,6 +26,7 @@ internal static class BuiltInClasses
         [
             "authenticator.SaslServerCallbackHandler", "plain.internals.PlainServerCallbackHandler",
             "scram.internals.ScramServerCallbackHandler", "oauthbearer.OAuthBearerValidatorCallbackHandler",
+            "oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler",
         ],
         _ => [],
     };

@@ -57,9 +57,12 @@ public static class ConfigChangeValidation
         foreach ((string name, string? value) in changes)
             if ((SettingCatalog.Instance.FindBroker(name)?.Check(value) ?? CheckAccess(name, value)) is { } refused)
                 return new(ErrorCode.InvalidRequest, refused);
+        BrokerConfigLayers changed = layers.With(after, ofAllNodes: nodeId is null);
+        if (set.FirstOrDefault(name => changed.NeedsProvider(changes[name]!)) is { } indirect)
+            return new(ErrorCode.InvalidRequest, $"{indirect} cannot use config.providers at run time. Set the value, or use the file.");
         // Only the node itself knows what its file says, and that is needed to judge settings together.
         return nodeId is null || nodeId == layers.NodeId
-            ? Check(SettingScope.Broker, layers.With(after, ofAllNodes: nodeId is null), ErrorCode.InvalidRequest)
+            ? Check(SettingScope.Broker, changed, ErrorCode.InvalidRequest)
             : ApiError.None;
     }
 

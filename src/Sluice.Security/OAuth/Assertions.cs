@@ -65,7 +65,7 @@ internal sealed class Assertions
 
     private byte[] Sign(string algorithm, byte[] content)
     {
-        string pem = _settings.Text(Prefix + "private.key.pem") ?? _settings.ReadText(KeyFile);
+        string pem = _settings.ReadText(KeyFile);
         string? passphrase = _settings.Config.Find(Passphrase) is { Length: > 0 } given ? given : null;
         // Java also reads a key without the first and the last line of PEM.
         string label = passphrase is null ? "PRIVATE KEY" : "ENCRYPTED PRIVATE KEY";

@@ -105,7 +105,6 @@ public sealed class ProviderEndpoint
         var values = settings.Options.Where(static option => option.Key.StartsWith("ssl.", StringComparison.Ordinal)).ToDictionary();
         if (settings.Text("https.ca.location") is { } path and not "probe")
             (values["ssl.truststore.type"], values["ssl.truststore.location"]) = ("PEM", path);
-        if (settings.Text("https.ca.pem") is { } pem) (values["ssl.truststore.type"], values["ssl.truststore.certificates"]) = ("PEM", pem);
         return values.Count == 0 ? null : TlsClientSettings.Load(settings.Config with { Find = values.GetValueOrDefault });
     }
 }

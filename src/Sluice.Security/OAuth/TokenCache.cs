@@ -19,14 +19,16 @@ internal sealed class TokenCache(OAuthSettings settings, Func<bool, BearerToken>
     private readonly double _minPeriodMs = settings.Number("sasl.login.refresh.min.period.seconds", 60) * 1000;
     private readonly double _bufferMs = settings.Number("sasl.login.refresh.buffer.seconds", 300) * 1000;
     private volatile SaslException? _failure;
-    private BearerToken? _token;
+    private volatile BearerToken? _token;
+    private volatile bool _isRefreshing;
     private long _askedAtMs;
     private long _refreshAtMs;
 
-    private BearerToken? Valid => settings.Config.NowMs() < _token?.ExpiresAtMs ? _token : null;
+    private BearerToken? Valid => _token is { } token && settings.Config.NowMs() < token.ExpiresAtMs ? token : null;
 
     public BearerToken Get()
     {
+        if (_isRefreshing && Valid is { } old) return old;
         SaslException? earlier = _failure;
         lock (_lock)
         {
@@ -47,6 +49,7 @@ internal sealed class TokenCache(OAuthSettings settings, Func<bool, BearerToken>
     {
         try
         {
+            _isRefreshing = true;
             _askedAtMs = settings.Config.NowMs();
             _token = fetch(Valid is null);
             double lifeMs = _token.ExpiresAtMs - _askedAtMs;
@@ -60,6 +63,10 @@ internal sealed class TokenCache(OAuthSettings settings, Func<bool, BearerToken>
             _failure = e as SaslException ?? new SaslException(e.Message);
             _refreshAtMs = settings.Config.NowMs() + RetryMs;
             return null;
+        }
+        finally
+        {
+            _isRefreshing = false;
         }
     }
 }

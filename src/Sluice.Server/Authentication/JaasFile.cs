@@ -6,11 +6,11 @@ using Sluice.Server.Settings;
 namespace Sluice.Server.Authentication;
 
 /// <summary>The file in which Kafka looks for the JAAS entries that its settings don't have.</summary>
-internal static class JaasFile
+public static class JaasFile
 {
-    /// <summary>Returns the entry for a mechanism of a listener in the notation of <c>sasl.jaas.config</c>, or null.</summary>
+    /// <summary>Returns the entry for a mechanism from the first section that exists, as in <c>sasl.jaas.config</c>, or null.</summary>
     /// <exception cref="SecurityConfigException">The file can't be read.</exception>
-    public static string? FindEntry(string path, Func<string, byte[]> readFile, string listener, string mechanism)
+    public static string? FindEntry(string path, Func<string, byte[]> readFile, string mechanism, params string[] sectionNames)
     {
         IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>> sections;
         try
@@ -29,8 +29,7 @@ internal static class JaasFile
             "GSSAPI" => ".Krb5LoginModule",
             _ => ".ScramLoginModule",
         };
-        IReadOnlyList<JaasEntry>? section =
-            sections.GetValueOrDefault($"{listener.ToLowerInvariant()}.KafkaServer") ?? sections.GetValueOrDefault("KafkaServer");
+        IReadOnlyList<JaasEntry>? section = Array.Find(sectionNames, sections.ContainsKey) is { } name ? sections[name] : null;
         return section?.FirstOrDefault(one => one.LoginModule.EndsWith(module, StringComparison.Ordinal)) is { } entry
             ? $"{entry.LoginModule} required {string.Join(' ', entry.Options.Select(static o => $"{Quote(o.Key)}={Quote(o.Value)}"))};"
             : null;

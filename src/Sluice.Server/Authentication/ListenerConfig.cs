@@ -31,14 +31,15 @@ internal sealed record ListenerConfig(
 
     public IReadOnlyList<string> EnabledMechanisms => Settings.List(FullNameOf(Enabled));
 
-    public SecurityConfig ToSecurityConfig() => new(Find, ReadFile, () => Clock.NowMs(Seams.Scheduler.Time), Seams.Random);
+    public SecurityConfig ToSecurityConfig() =>
+        new(Find, ReadFile, () => Clock.NowMs(Seams.Scheduler.Time), Seams.Random) { Providers = Seams.Providers };
 
     /// <summary>Returns the value that somebody has set, or null.</summary>
     public string? Find(string setting)
     {
         string? value = Settings.FindSet(FullNameOf(setting))?.Text;
         return value is null && setting == Jaas && Mechanism is not null && Settings.String(OwnSettings.JaasFile) is { Length: > 0 } path
-            ? JaasFile.FindEntry(path, ReadFile, Name, Mechanism)
+            ? JaasFile.FindEntry(path, ReadFile, Mechanism, $"{Name.ToLowerInvariant()}.KafkaServer", "KafkaServer")
             : value;
     }
 

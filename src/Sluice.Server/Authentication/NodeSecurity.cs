@@ -7,6 +7,7 @@ using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Security;
 using Sluice.Security.Sasl;
+using Sluice.Server.Authentication.OAuth;
 using Sluice.Server.Background;
 using Sluice.Server.Hosting;
 using Sluice.Server.Network;
@@ -28,6 +29,7 @@ internal sealed class NodeSecurity
     private readonly NodeSeams _seams;
     private readonly string _clusterId;
     private readonly BrokerConfigLayers _layers;
+    private readonly OAuthListeners _oauth;
     private readonly Dictionary<string, ListenerSecurity> _listeners = [];
     private readonly Dictionary<string, ListenerTls> _tls = [];
     private readonly List<(string Name, LoginLanes Owner)> _wantedLanes = [];
@@ -43,6 +45,7 @@ internal sealed class NodeSecurity
     {
         (_settings, _seams, _clusterId) = (settings, seams, clusterId);
         _layers = new BrokerConfigLayers(ConfigsImage.Empty, settings.NodeId, settings.Properties.ToDictionary());
+        _oauth = new OAuthListeners(seams.Loggers.Network);
         ListenerSettings listeners = settings.Listeners;
         string? toControllers = listeners.ControllerNames is [string first, ..] ? first : null;
         string? toBrokers = settings.Roles.HasFlag(ProcessRoles.Broker) ? listeners.InterBrokerName : null;
@@ -84,6 +87,7 @@ internal sealed class NodeSecurity
         SecurityImage stored = _ofControllers is null ? SecurityImage.Empty : metadata.ReadStoredUsers();
         _users = () => metadata.Image is { Features.MetadataVersion: >= 0 } image ? image.Security : stored;
         foreach ((string name, LoginLanes owner) in _wantedLanes) owner.Add(CreateLane(name, owner));
+        _oauth.Start(name => CreateLane(name, PassiveLaneOwner.Instance));
         if (_tls.Count == 0) return;
         Certificates = new CertificateWatch(_tls, _layers, CreateLane("certificates", PassiveLaneOwner.Instance));
         Certificates.Start(_layers.Long(OwnSettings.TlsReloadIntervalMs));
@@ -131,7 +135,7 @@ internal sealed class NodeSecurity
     private List<EnabledMechanism> LoadMechanisms(ListenerConfig listener)
     {
         var users = new MetadataUsers(() => _users(), _settings.TokenKey, () => Clock.NowMs(_seams.Scheduler.Time));
-        var mechanisms = new SaslMechanisms(users, Encoding.UTF8.GetBytes(_clusterId));
+        var mechanisms = new SaslMechanisms(users, Encoding.UTF8.GetBytes(_clusterId), _oauth);
         List<EnabledMechanism> enabled = [];
         foreach (string name in listener.EnabledMechanisms)
         {

@@ -49,7 +49,7 @@ public sealed class StorageFormatter(
     private void FormatOne(string directory, string clusterId, byte[] bootstrap, IReadOnlyList<InitialController>? voters, Uuid? id)
     {
         CreateDurably(directory);
-        AtomicFile.Write(disk, $"{directory}/{BootstrapFile.Name}", bootstrap);
+        AtomicFile.Write(disk, $"{directory}/{BootstrapFile.Name}", bootstrap, isSecret: true);
         if (voters is not null)
         {
             string log = $"{directory}/{TopicNames.ClusterMetadata}-0";

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
+using Sluice.Security.OAuth;
 using Sluice.Storage.Disks;
 
 namespace Sluice.Server.Hosting;
@@ -27,6 +28,9 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
 
     /// <summary>Tells how much of that memory is in use. It is null if the node shares its process, for example with tests.</summary>
     public IHeap? Heap { get; init; }
+
+    /// <summary>The way to OAuth providers. Only a node with OAUTHBEARER uses it.</summary>
+    public IProviderNetwork Providers { get; init; } = new HttpProviderNetwork();
 
     internal MemoryShares Memory => new(MemoryBytes);
 

@@ -60,6 +60,9 @@ internal sealed class MetadataLog : IDisposable
         PartitionLog log = PartitionLog.Open(directory, Partition, LogSettingsOf(settings), opening, nowMs);
         try
         {
+            // The log will have the keys of users and the passwords in settings. An old folder keeps what its operator has chosen.
+            if (log.LogEndOffset == 0) directory.Disk.DenyOthers(PathIn(directory));
+
             // Each epoch begins with a record. If one begins at the end, the process ended while its records were removed, and other
             // controllers may have records of an older epoch there.
             log.TruncateTo(log.LogEndOffset, nowMs);

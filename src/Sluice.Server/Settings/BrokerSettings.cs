@@ -124,15 +124,15 @@ public sealed class BrokerSettings
         }
     }
 
-    /// <summary>Taken literally, such a value could name a new directory, and so start an empty cluster.</summary>
+    /// <summary>Only the program replaces placeholders. Taken literally, one could name a new directory, or be a password.</summary>
     private void CheckPlaceholders()
     {
         foreach (string provider in _reader.List("config.providers"))
         {
             foreach (RawSetting setting in Properties.All.Where(one => one.Value.Contains($"${{{provider}:", StringComparison.Ordinal)))
             {
-                _reader.Report(setting.Name, $"{setting.Name} needs the provider {provider} of config.providers, which Sluice cannot run. "
-                    + "Write the value itself, or set it by an environment variable such as KAFKA_LOG_DIRS.");
+                _reader.Report(setting.Name, $"{setting.Name} needs the provider {provider} of config.providers, which does not run here. "
+                    + "Write the value itself.");
             }
         }
     }

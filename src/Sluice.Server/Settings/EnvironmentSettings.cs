@@ -46,15 +46,6 @@ public static class EnvironmentSettings
         variable.Contains("_SERVICE_HOST", StringComparison.Ordinal) || variable.Contains("_SERVICE_PORT", StringComparison.Ordinal)
         || variable.Contains("_PORT_", StringComparison.Ordinal) || variable == "KAFKA_SLUICE_PORT";
 
-    /// <summary>Java takes the last of several options, and also accepts a second equals sign or a URL.</summary>
-    private static string? FindJaasFile(string javaOptions)
-    {
-        const string option = "-Djava.security.auth.login.config=";
-        string? path = javaOptions.Split().Select(static word => word.Trim('"', '\''))
-            .LastOrDefault(static word => word.StartsWith(option, StringComparison.Ordinal))?[option.Length..].TrimStart('=', '"', '\'');
-        return path?.StartsWith("file:", StringComparison.Ordinal) == true ? path["file:".Length..] : path;
-    }
-
     /// <summary>Applies all variables that are settings. They replace what is already set.</summary>
     public static void Apply(IEnumerable<KeyValuePair<string, string>> variables, ServerProperties properties)
     {
@@ -62,7 +53,8 @@ public static class EnvironmentSettings
         foreach ((string variable, string value) in variables)
         {
             if (SettingName(variable) is { } name) settings.Add(new RawSetting(name, value, variable));
-            if (variable == "KAFKA_OPTS" && FindJaasFile(value) is { } path) properties.SetDefault(OwnSettings.JaasFile, path, variable);
+            if (variable == JavaOptions.Variable && JavaOptions.FindJaasFile(value) is { } path)
+                properties.SetDefault(OwnSettings.JaasFile, path, variable);
         }
         settings.Sort(static (left, right) => string.CompareOrdinal(left.Origin, right.Origin));
         foreach (RawSetting setting in settings) properties.Set(setting.Name, setting.Value, setting.Origin);

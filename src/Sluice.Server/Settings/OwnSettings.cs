@@ -44,6 +44,9 @@ public static class OwnSettings
     /// <summary>If true, a node doesn't start with the mechanism PLAIN on a listener without TLS.</summary>
     public const string PlainNeedsTls = "sluice.sasl.plain.require.tls";
 
+    /// <summary>If true, OAUTHBEARER without keys accepts Kafka's tokens for development, which anybody can make.</summary>
+    public const string UnsecuredTokens = "sluice.sasl.oauthbearer.allow.unsecured";
+
     /// <summary>Every how many milliseconds a node looks whether its key stores and trust stores have changed. 0 turns that off.</summary>
     public const string TlsReloadIntervalMs = "sluice.ssl.reload.interval.ms";
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Sluice.Metadata.Configs;
+using Sluice.Security;
 using Sluice.Storage.Properties;
 
 namespace Sluice.Server.Settings;
@@ -37,9 +38,11 @@ public sealed class ServerProperties
         var properties = new ServerProperties();
         foreach (PropertyLine line in JavaProperties.Parse(content))
         {
-            if (line.IsMalformed)
+            if (line.IsMalformed || SecretText.HasJoinedSecret(line.Key, line.Value))
             {
-                string text = $"line {line.Line}: \\u must be followed by four hexadecimal digits";
+                string text = line.IsMalformed
+                    ? $"line {line.Line}: \\u must be followed by four hexadecimal digits"
+                    : $"line {line.Line}: a secret setting is a part of this value. Remove the backslash at the end of the line";
                 throw new SettingsException([new SettingProblem(fileName, text, fileName)]);
             }
             properties.Set(line.Key, line.Value.TrimEnd(), $"{fileName}:{line.Line}");
@@ -55,6 +58,13 @@ public sealed class ServerProperties
     {
         if (!_settings.ContainsKey(name)) Set(name, value, origin);
     }
+
+    /// <summary>Replaces a value with what <c>config.providers</c> have made of it.</summary>
+    public void SetProvided(string name, string value) => _settings[name] = _settings[name] with { Value = value, IsProvided = true };
+
+    internal bool IsProvided(string name) => _settings.GetValueOrDefault(name) is { IsProvided: true };
+
+    internal void Remove(string name) => _settings.Remove(name);
 
     /// <summary>Finds the text of a setting.</summary>
     public bool TryGet(string name, [MaybeNullWhen(false)] out string value)

@@ -1,5 +1,6 @@
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
+using Sluice.Security;
 
 namespace Sluice.Server.Settings;
 
@@ -18,7 +19,7 @@ internal sealed class SettingReader : TypedSettings
     {
         _properties = properties;
         _layers = new BrokerConfigLayers(ConfigsImage.Empty, nodeId: -1, properties.ToDictionary());
-        foreach (RawSetting setting in properties.All) Check(setting);
+        foreach (RawSetting setting in properties.All.ToArray()) Check(setting);
         foreach (SettingDefinition definition in SettingCatalog.Instance.All(SettingScope.Broker))
         {
             if (definition.IsRequired && !properties.TryGet(definition.Name, out _))
@@ -53,7 +54,15 @@ internal sealed class SettingReader : TypedSettings
         if (SettingCatalog.Instance.FindBroker(name) is { } definition)
         {
             if (definition.IsDynamicOnly) Warn(name, $"{name} can only be set while the node runs and is ignored here.");
-            else if (definition.Check(setting.Value) is { } refused) Report(name, refused);
+            else if (definition.Check(setting.Value) is { } refused)
+                Report(name, setting.IsProvided ? $"The value from config.providers is not valid for {name}. It is not shown." : refused);
+        }
+        else if (SecretText.IsStray(name, setting.Value) && RemovedSettings.Explain(name) is null)
+        {
+            const string message = "This line is not a setting, and is ignored. It is not shown, because it may be a part of a secret. "
+                + "A value of several lines needs a backslash at the end of each.";
+            _warnings.Add(new SettingProblem(SecretText.Stars, message, setting.Origin));
+            _properties.Remove(name); // DescribeConfigs would show the name.
         }
         else if (name.StartsWith(OwnSettings.Prefix, StringComparison.Ordinal))
         {

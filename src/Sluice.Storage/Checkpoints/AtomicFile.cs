@@ -18,12 +18,13 @@ public static class AtomicFile
     /// Replaces the file's content durably. If several lanes may do that at the same time, each needs its own <paramref name="stage"/>,
     /// which the name of the new file has behind the usual one until the file is complete.
     /// </summary>
-    public static void Write(IDisk disk, string path, ReadOnlySpan<byte> content, string stage = StageSuffix)
+    public static void Write(IDisk disk, string path, ReadOnlySpan<byte> content, string stage = StageSuffix, bool isSecret = false)
     {
         string staged = path + stage;
         disk.DeleteFile(staged);
         using (IDiskFile file = disk.Open(staged, DiskOpenMode.CreateNew))
         {
+            if (isSecret) disk.DenyOthers(staged);
             file.WriteAt(0, content);
             file.Flush();
         }

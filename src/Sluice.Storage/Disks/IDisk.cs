@@ -27,6 +27,11 @@ public interface IDisk
     /// <summary>Creates a directory and its missing parents. Does nothing if it exists.</summary>
     void CreateDirectory(string path);
 
+    /// <summary>Closes a file or directory for secrets to all but its owner and group. Disks without users do nothing.</summary>
+    void DenyOthers(string path)
+    {
+    }
+
     /// <summary>Renames a file (replacing an existing one) or a directory, atomically.</summary>
     void Rename(string from, string to);
 

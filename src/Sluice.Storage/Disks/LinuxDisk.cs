@@ -63,6 +63,9 @@ public sealed class LinuxDisk : IDisk
     }
 
     /// <inheritdoc/>
+    public void DenyOthers(string path) => FileModes.DenyOthers(path);
+
+    /// <inheritdoc/>
     public void CreateDirectory(string path)
     {
         Errno error = PathCalls.MakeDirectory(path);

@@ -55,6 +55,9 @@ public sealed class PortableDisk : IDisk
     });
 
     /// <inheritdoc/>
+    public void DenyOthers(string path) => FileModes.DenyOthers(path);
+
+    /// <inheritdoc/>
     public void CreateDirectory(string path) => Called("mkdir", path, () => Directory.CreateDirectory(path));
 
     /// <inheritdoc/>

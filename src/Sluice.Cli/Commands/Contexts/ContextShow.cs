@@ -1,13 +1,14 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals.Tables;
+using Sluice.Security;
 
 namespace Sluice.Cli.Commands.Contexts;
 
 /// <summary><c>sluice context show</c>.</summary>
 internal sealed class ContextShow : FriendlyCommand
 {
-    private const string Stars = "***";
+    private const string Stars = SecretText.Stars;
 
     private readonly Argument<string?> _name = new("CONTEXT")
     {
@@ -28,7 +29,10 @@ internal sealed class ContextShow : FriendlyCommand
             ?? throw CommandFailedException.NotFound("There is no current context.\n'sluice context list' shows those that can be named.");
         var settings = new Table("setting", "value");
         foreach ((string key, string value) in store.Read(name).OrderBy(static one => one.Key, StringComparer.Ordinal))
-            settings.Add(key, IsHarmless(key, value) ? value : Stars);
+        {
+            if (IsHarmless(key, value)) settings.Add(key, value);
+            else settings.Add(SecretText.IsStray(key, value) ? Stars : key, Stars);
+        }
         run.Print(Table.OfDetails(
             ("context", name), ("current", name == store.FindChosen()), ("file", store.GetPath(name)), ("settings", settings)));
         return Task.FromResult(ExitCode.Ok);

@@ -5,6 +5,7 @@ using Sluice.Cli.Clients;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Terminals.Tables;
+using Sluice.Security;
 
 namespace Sluice.Cli.Commands.Doctor;
 
@@ -79,7 +80,8 @@ internal sealed class DoctorCommand : FriendlyCommand
     private static async Task<Finding[]> CheckSettingsAsync(ChosenCluster chosen)
     {
         const string Remedy = "Correct it in the context, in the file of --command-config, or in -X.";
-        string[] names = [.. chosen.Properties.Values.Keys.Except([ChosenCluster.AddressSetting]).Order(StringComparer.Ordinal)];
+        string[] names = [.. chosen.Properties.Values.Where(static one => !SecretText.IsStray(one.Key, one.Value))
+            .Select(static one => one.Key).Except([ChosenCluster.AddressSetting]).Order(StringComparer.Ordinal)];
         string others = names.Length == 0 ? "" : $" Also set: {string.Join(", ", names)}.";
         Finding inUse = Finding.Ok(SettingsCheck, $"The address is {chosen.Address}, from {chosen.Origin ?? "the command line"}.{others}");
         try

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Sluice.Security;
 
 namespace Sluice.Cli.Commands.Framework;
 
@@ -59,7 +60,7 @@ internal static class InputText
         foreach (string text in texts ?? [])
         {
             if (text.Split('=', 2) is not [{ Length: > 0 } name, string value])
-                throw CommandFailedException.Usage($"{flag} {text}: write NAME=VALUE.");
+                throw CommandFailedException.Usage($"{flag} {SecretText.Shorten(text)}: write NAME=VALUE.");
             pairs[name] = value;
         }
         return pairs;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Sluice.Server.Settings;
+using Sluice.Storage.Disks;
 
 namespace Sluice.Cli.Commands.Nodes;
 
@@ -63,6 +64,7 @@ internal sealed record ClusterNode(int Id, string Folder, int FirstPort)
             .. overrides.Select(static one => $"{one.Name}={one.Value.Replace(@"\", @"\\", StringComparison.Ordinal)}"),
         ];
         Directory.CreateDirectory(Folder);
+        FileModes.DenyOthers(Folder); // The overrides may contain passwords.
         System.IO.File.WriteAllLines(File, lines);
     }
 

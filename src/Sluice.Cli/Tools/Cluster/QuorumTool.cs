@@ -62,7 +62,7 @@ internal static class QuorumTool
     {
         if (!arguments.Has(ToolClient.CommandConfig.Name))
             return terminal.Fail("You must supply the configuration file of the controller you are adding when using add-controller.");
-        ClientProperties properties = ToolClient.ReadProperties(arguments);
+        ClientProperties properties = ToolClient.ReadProperties(arguments).Resolve();
         var files = new ControllerFiles(properties.Values);
         (int id, Uuid directoryId, NodeEndpoint[] endpoints) = (files.ReadId(), files.ReadDirectoryId(), files.ReadEndpoints());
 

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Security;
 using Sluice.Storage.Properties;
 
 namespace Sluice.Cli.Tools.Configs;
@@ -25,7 +26,11 @@ internal sealed partial record ConfigEdits(IReadOnlyDictionary<string, string> A
         foreach ((string name, string value) in ReadPairs(arguments))
         {
             if (!name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '$' or '.' or '_' or '-'))
-                throw new CommandFailedException($"Invalid character found for config key: {name}");
+            {
+                // A line of a file without a value may be a part of a key in PEM.
+                string shown = arguments.Has("add-config-file") && value is "" or "=" ? SecretText.Stars : name;
+                throw new CommandFailedException($"Invalid character found for config key: {shown}");
+            }
             added[name] = value;
         }
         return new ConfigEdits(added, [.. arguments.Items("delete-config").Select(static name => name.Trim())]);

@@ -4,6 +4,7 @@ using Sluice.Cli.Measuring;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
 using Sluice.Cli.Tools.Java;
+using Sluice.Security;
 
 namespace Sluice.Cli.Tools.Performance;
 
@@ -103,7 +104,10 @@ internal static class ProducerPerfTool
         string pairsFlag = Settings.Choose(arguments, output);
         var properties = new ClientProperties().AddFile(arguments.Value(SettingsFile.Choose(arguments, output)));
         if (arguments.Values(pairsFlag).FirstOrDefault(static pair => pair.TrimEnd('=').Split('=').Length != 2) is { } wrong)
-            throw new CommandFailedException($"Invalid property: {wrong}\nWrite NAME=VALUE. Put values with = into --command-config.");
+        {
+            throw new CommandFailedException(
+                $"Invalid property: {SecretText.Shorten(wrong)}\nWrite NAME=VALUE. Put values with = into --command-config.");
+        }
         properties.AddPairs(arguments.Values(pairsFlag))
             .Set("bootstrap.servers", arguments.Value("bootstrap-server"))
             .SetDefault("client.id", "perf-producer-client")

@@ -6,7 +6,9 @@ using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
+using Sluice.Security;
 using Sluice.Server.Background;
+using Sluice.Server.Settings;
 
 namespace Sluice.Server.Requests.Handlers;
 
@@ -116,11 +118,20 @@ internal sealed class DescribeConfigsHandler(BlockingPool? pool) : SlowHandler<D
         {
             ConfigResourceType.Topic => ConfigDescriber.Topic(name, layers, keys),
             ConfigResourceType.Broker when name.Length == 0 => ConfigDescriber.ClusterDefault(layers, keys),
-            ConfigResourceType.Broker => ConfigDescriber.Broker(layers, keys),
+            ConfigResourceType.Broker => ConfigDescriber.Broker(layers, keys).ConvertAll(entry => Conceal(entry, view.Settings.Properties)),
             ConfigResourceType.ClientMetrics => ConfigDescriber.ClientMetrics(name, layers, keys),
             ConfigResourceType.Group => ConfigDescriber.Group(name, layers, keys),
             _ => LoggerChanges.Describe(view.Loggers, keys),
         };
+    }
+
+    /// <summary>Hides what Kafka shows although it may be secret: keys in URLs, and security settings from config.providers.</summary>
+    private static ConfigEntry Conceal(ConfigEntry entry, ServerProperties file)
+    {
+        bool isOfSecurity = entry.Name.Contains("sasl.", StringComparison.Ordinal) || entry.Name.Contains("ssl.", StringComparison.Ordinal);
+        return isOfSecurity && entry.Synonyms.Any(one => file.IsProvided(one.Name) || SecretText.IsUrlWithSecret(one.Name, one.Value))
+            ? entry with { Value = null, IsSensitive = true, Synonyms = [.. entry.Synonyms.Select(one => one with { Value = null })] }
+            : entry;
     }
 
     private static DescribeConfigsResponseConfig ToWire(ConfigEntry entry, bool withSynonyms) => new()

@@ -1,0 +1,27 @@
+using Sluice.Security;
+using Sluice.Security.OAuth;
+using Sluice.Security.Sasl;
+
+namespace Sluice.Logins;
+
+/// <summary>Logs in with the tokens of <see cref="KafkaClientOptions.GetOAuthToken"/>.</summary>
+internal static class ApplicationTokens
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+
+    public static OAuthCredential CreateCredential(
+        SecurityConfig config, Func<CancellationToken, ValueTask<OAuthToken>> getToken, TimeProvider time) => new(config, () =>
+    {
+        using var limit = new CancellationTokenSource(Limit, time);
+        try
+        {
+            OAuthToken token = getToken(limit.Token).AsTask().WaitAsync(limit.Token).GetAwaiter().GetResult();
+            return new BearerToken(token.Value, token.ExpiresAt.ToUnixTimeMilliseconds(), token.Extensions);
+        }
+        catch (Exception failure)
+        {
+            string reason = limit.IsCancellationRequested ? "taken a minute." : $"thrown {failure.GetType().Name}: {failure.Message}";
+            throw new SaslException($"{nameof(KafkaClientOptions.GetOAuthToken)} has {reason}") { IsTemporary = true };
+        }
+    });
+}

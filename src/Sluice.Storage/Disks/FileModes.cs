@@ -1,0 +1,20 @@
+namespace Sluice.Storage.Disks;
+
+/// <summary>Changes the permissions of real files.</summary>
+public static class FileModes
+{
+    private const UnixFileMode Others = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+
+    /// <summary>Leaves access only to the owner and the group. Containers often reach their volumes through the group.</summary>
+    public static void DenyOthers(string path)
+    {
+        try
+        {
+            if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, File.GetUnixFileMode(path) & ~Others);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // Some file systems have no permissions, and Kafka runs on them.
+        }
+    }
+}
