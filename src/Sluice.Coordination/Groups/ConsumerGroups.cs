@@ -215,7 +215,7 @@ public sealed class ConsumerGroups
             ClusterChange = ClusterChange,
         };
         update.Run(decision);
-        _expressions.BeginIfDue(group, metadata, ClusterChange, decision);
+        _expressions.BeginIfDue(group, metadata, to.AllowsTopic, ClusterChange, decision);
         _timers.Restart(update, settings.ConsumerSessionTimeoutMs, decision);
         decision.Respond(to, CreateResponse(memberId, request, update, settings));
         return null;

@@ -16,16 +16,18 @@ internal sealed class ExpressionLookups(GroupShard shard)
     /// <summary>Begins a lookup if a heartbeat shows that one is due.</summary>
     /// <param name="group">The group as it was before the heartbeat.</param>
     /// <param name="member">The member after the heartbeat.</param>
+    /// <param name="allowsTopic">The permissions of that member. As in Kafka, they count for all expressions of the group.</param>
     /// <param name="change">The number of changes of the cluster so far.</param>
     /// <param name="decision">The decision on the heartbeat.</param>
-    public void BeginIfDue(ConsumerGroup group, ConsumerGroupMemberMetadataValue member, long change, Decision decision)
+    public void BeginIfDue(
+        ConsumerGroup group, ConsumerGroupMemberMetadataValue member, Func<string, bool>? allowsTopic, long change, Decision decision)
     {
         string own = member.SubscribedTopicRegex ?? "";
         if ((own.Length == 0 && !group.Subscriptions.HasExpressions) || decision.Now < group.Refresh.BusyUntil) return;
-        if (IsDue(group, own, change, decision)) Begin(group, own, change, decision);
+        if (IsDue(group, own, change, decision)) Begin(group, own, allowsTopic, change, decision);
     }
 
-    private void Begin(ConsumerGroup group, string own, long change, Decision decision)
+    private void Begin(ConsumerGroup group, string own, Func<string, bool>? allowsTopic, long change, Decision decision)
     {
         // The work waits in a queue, so no lambda in this method may capture the decision, which refers to its request.
         string[] expressions = Shuffle(group.Subscriptions.Expressions.Append(own), decision.Random);
@@ -37,7 +39,7 @@ internal sealed class ExpressionLookups(GroupShard shard)
             if (shard.Consumer.Find(id) is { } current) current.Refresh = current.Refresh with { BusyUntil = busyUntil };
         });
         decision.RunInBackground(
-            isOverdue => Array.ConvertAll(expressions, one => (one, TopicExpressions.FindTopics(one, cluster, isOverdue))),
+            isOverdue => Array.ConvertAll(expressions, one => (one, TopicExpressions.FindTopics(one, cluster, isOverdue, allowsTopic))),
             (found, later) => OnFound(id, found, cluster.Version, change, later),
             () => shard.Consumer.Find(id) is { Subscriptions.HasExpressions: true });
     }

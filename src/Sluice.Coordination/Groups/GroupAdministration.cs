@@ -90,16 +90,23 @@ public sealed class GroupAdministration(GroupShard shard)
         decision.Respond(to, new OffsetDeleteResponse
         {
             ErrorCode = (short)error,
-            Topics = error != ErrorCode.None ? [] : request.Topics.ConvertAll(topic => new OffsetDeleteResponseTopic
+            Topics = error != ErrorCode.None ? [] : request.Topics.ConvertAll(DeleteTopic),
+        });
+
+        OffsetDeleteResponseTopic DeleteTopic(OffsetDeleteRequestTopic topic)
+        {
+            bool isDenied = to.AllowsTopic?.Invoke(topic.Name) == false;
+            return new()
             {
                 Name = topic.Name,
                 Partitions = topic.Partitions.ConvertAll(partition => new OffsetDeleteResponsePartition
                 {
                     PartitionIndex = partition.PartitionIndex,
-                    ErrorCode = (short)DeleteOffset(subscriptions!, topic.Name, partition.PartitionIndex, subscribed, deletion, decision),
+                    ErrorCode = (short)(isDenied ? ErrorCode.TopicAuthorizationFailed
+                        : DeleteOffset(subscriptions!, topic.Name, partition.PartitionIndex, subscribed, deletion, decision)),
                 }),
-            }),
-        });
+            };
+        }
     }
 
     private static bool Passes(HashSet<string> filter, string name) => filter.Count == 0 || filter.Contains(name);

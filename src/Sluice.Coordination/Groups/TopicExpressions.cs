@@ -21,14 +21,15 @@ internal static class TopicExpressions
     }
 
     /// <summary>Finds the topics whose whole name matches; none if the expression is not valid. Null if it takes too long.</summary>
-    public static List<string>? FindTopics(string expression, IClusterView cluster, Func<bool> isOverdue)
+    public static List<string>? FindTopics(
+        string expression, IClusterView cluster, Func<bool> isOverdue, Func<string, bool>? allowsTopic = null)
     {
         if (isOverdue()) return null;
         if (!Pattern.TryParse(expression, MaxSteps, out Pattern? pattern, out _)) return [];
         var found = new List<string>();
         foreach (string name in cluster.TopicNames)
         {
-            if (pattern.IsMatch(name)) found.Add(name);
+            if (pattern.IsMatch(name) && allowsTopic?.Invoke(name) != false) found.Add(name);
             if (isOverdue()) return null;
         }
         return found;

@@ -10,7 +10,9 @@ namespace Sluice.Coordination.Offsets;
 /// <param name="hasTopicIds">True if the request has the ids of topics instead of their names.</param>
 /// <param name="requireStable">True if the client must not see offsets that an open transaction may replace.</param>
 /// <param name="cluster">The topics.</param>
-internal sealed class OffsetLookup(OffsetStore store, string group, bool hasTopicIds, bool requireStable, IClusterView cluster)
+/// <param name="allowsTopic">Says whether the client may know of a topic. Null if it always may.</param>
+internal sealed class OffsetLookup(
+    OffsetStore store, string group, bool hasTopicIds, bool requireStable, IClusterView cluster, Func<string, bool>? allowsTopic)
 {
     private readonly HashSet<(string Topic, int Partition)> _found = [];
     private readonly GroupOffsets? _offsets = store.TryFind(group, out GroupOffsets? offsets) ? offsets : null;
@@ -24,6 +26,7 @@ internal sealed class OffsetLookup(OffsetStore store, string group, bool hasTopi
         foreach (TopicOffsets topic in _offsets?.Topics ?? [])
         {
             if (cluster.FindTopic(topic.Topic) is not { } info) continue; // it was just deleted
+            if (allowsTopic?.Invoke(info.Name) == false) continue;
             var partitions = new List<OffsetFetchResponseGroupTopicPartition>(topic.Offsets.Length);
             foreach (ref readonly CommittedOffset offset in topic.Offsets)
             {
@@ -38,11 +41,12 @@ internal sealed class OffsetLookup(OffsetStore store, string group, bool hasTopi
     public OffsetFetchResponseGroupTopic Fetch(OffsetFetchRequestGroupTopic topic)
     {
         TopicInfo? info = hasTopicIds ? cluster.FindTopic(topic.TopicId) : cluster.FindTopic(topic.Name);
+        bool isDenied = (hasTopicIds ? info?.Name : topic.Name) is { } name && allowsTopic?.Invoke(name) == false;
         var partitions = new List<OffsetFetchResponseGroupTopicPartition>(topic.PartitionIndexes.Count);
         foreach (int partition in topic.PartitionIndexes)
         {
-            partitions.Add(info is not null
-                ? Fetch(info, partition)
+            partitions.Add(isDenied ? None(partition, ErrorCode.TopicAuthorizationFailed)
+                : info is not null ? Fetch(info, partition)
                 : None(partition, hasTopicIds ? ErrorCode.UnknownTopicId : ErrorCode.None));
         }
         return new() { Name = topic.Name, TopicId = topic.TopicId, Partitions = partitions };

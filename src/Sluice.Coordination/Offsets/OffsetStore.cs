@@ -44,19 +44,28 @@ public sealed class OffsetStore
         var committer = new Committer(
             request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch, to.Version, IsTransactional: false);
         var commit = new OffsetCommit(_shard, request.GroupId, committer, ExpireTimestampMs(request, decision), decision);
+        HashSet<OffsetCommitRequestTopic>? denied = null;
         foreach (OffsetCommitRequestTopic topic in request.Topics)
         {
             TopicInfo? info = Find(topic);
+            if ((hasTopicIds ? info?.Name : topic.Name) is { } name && to.AllowsTopic?.Invoke(name) == false)
+            {
+                (denied ??= []).Add(topic);
+                continue;
+            }
             foreach (OffsetCommitRequestPartition partition in topic.Partitions) commit.Check(info, partition.PartitionIndex);
         }
         var response = new OffsetCommitResponse { Topics = new(request.Topics.Count) };
         foreach (OffsetCommitRequestTopic topic in request.Topics)
         {
             TopicInfo? info = Find(topic);
+            ErrorCode? refusal = denied?.Contains(topic) == true ? ErrorCode.TopicAuthorizationFailed
+                : hasTopicIds && info is null ? ErrorCode.UnknownTopicId
+                : null;
             var partitions = new List<OffsetCommitResponsePartition>(topic.Partitions.Count);
             foreach (OffsetCommitRequestPartition partition in topic.Partitions)
             {
-                ErrorCode error = hasTopicIds && info is null ? ErrorCode.UnknownTopicId : commit.Write(
+                ErrorCode error = refusal ?? commit.Write(
                     info, partition.PartitionIndex, partition.CommittedOffset, partition.CommittedLeaderEpoch, partition.CommittedMetadata);
                 partitions.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = (short)error });
             }
@@ -77,7 +86,7 @@ public sealed class OffsetStore
         if (response.ErrorCode == (short)ErrorCode.None)
         {
             var lookup = new OffsetLookup(
-                this, request.GroupId, to.Version >= FirstVersionWithTopicIds, requireStable, decision.Cluster);
+                this, request.GroupId, to.Version >= FirstVersionWithTopicIds, requireStable, decision.Cluster, to.AllowsTopic);
             response.Topics = request.Topics?.ConvertAll(lookup.Fetch) ?? lookup.FetchAll();
         }
         decision.Respond(to, response);

@@ -17,6 +17,9 @@ public abstract class PendingRequest(string clientId, string clientHost, short v
 
     public short Version { get; } = version;
 
+    /// <summary>Says whether the client may do to a topic what this request does. Null if it always may. Any lane may call it.</summary>
+    public Func<string, bool>? AllowsTopic { get; init; }
+
     /// <summary>Responds with an error, because the coordinator has stopped or could not write. Only the host calls it.</summary>
     public abstract void Refuse(ErrorCode error);
 }

@@ -23,8 +23,9 @@ public sealed class TopicDecisions
         CreateTopicsRequest request, IRandomSource random, Func<int, bool>? quota = null) =>
         TopicCreation.Decide(_controller.View, request, random, quota);
 
-    public ControllerResult<DeleteTopicsResponse> Delete(DeleteTopicsRequest request, short version, Func<int, bool>? quota = null) =>
-        TopicDeletion.Decide(_controller.View, request, version, quota);
+    public ControllerResult<DeleteTopicsResponse> Delete(
+        DeleteTopicsRequest request, short version, Func<int, bool>? quota = null, DeletionRights? rights = null) =>
+        TopicDeletion.Decide(_controller.View, request, version, quota, rights);
 
     public ControllerResult<CreatePartitionsResponse> CreatePartitions(
         CreatePartitionsRequest request, IRandomSource random, Func<int, bool>? quota = null) =>

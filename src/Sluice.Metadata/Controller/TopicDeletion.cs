@@ -11,7 +11,7 @@ internal static class TopicDeletion
     private const short FirstVersionThatKnowsDisabled = 3;
 
     public static ControllerResult<DeleteTopicsResponse> Decide(
-        ControllerView view, DeleteTopicsRequest request, short version, Func<int, bool>? quota)
+        ControllerView view, DeleteTopicsRequest request, short version, Func<int, bool>? quota, DeletionRights? rights)
     {
         var response = new DeleteTopicsResponse { Responses = [] };
         List<MetadataRecord> records = [];
@@ -27,6 +27,11 @@ internal static class TopicDeletion
         {
             ApiError error = enabled ? Check(name, id, count > 1) : disabled;
             TopicImage? topic = error.IsFailure ? null : name is null ? view.Image.Topics.Find(id) : view.Image.Topics.Find(name);
+            if (!error.IsFailure && rights is not null && Deny(rights, name, id, topic) is { } denied)
+            {
+                response.Responses.Add(denied);
+                continue;
+            }
             if (!error.IsFailure && topic is null) error = new(name is null ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition);
             if (topic is not null && name is null && byName.Contains(topic.Id)) continue; // refused once, by its name
             if (topic is not null) error = Delete(topic, isNamedTwice: name is not null && byId.Contains(topic.Id), quota, records);
@@ -39,6 +44,16 @@ internal static class TopicDeletion
             });
         }
         return new(records, response, IsAtomic: false);
+    }
+
+    /// <summary>A client that may not describe a topic learns neither whether its name exists, nor which name its id has.</summary>
+    private static DeleteTopicsResponseTopic? Deny(DeletionRights rights, string? name, Uuid id, TopicImage? topic)
+    {
+        if ((name ?? topic?.Name) is not { } known) return null;
+        bool mayDescribe = rights.MayDescribe(known);
+        if (mayDescribe && (topic is null || rights.MayDelete(known))) return null;
+        const ErrorCode error = ErrorCode.TopicAuthorizationFailed;
+        return new() { Name = mayDescribe ? known : name, TopicId = id, ErrorCode = (short)error, ErrorMessage = error.Message() };
     }
 
     private static ApiError Delete(TopicImage topic, bool isNamedTwice, Func<int, bool>? quota, List<MetadataRecord> into)

@@ -6,6 +6,7 @@ namespace Sluice.Metadata.Images;
 /// </summary>
 internal static class MetadataMemory
 {
+    private const int BytesOfAcl = 1_000;
     private const int BytesOfTopic = 2_000;
     private const int BytesOfPartition = 5_000; // mostly for its log, even if that is empty
     private const int BytesOfSetting = 400;
@@ -20,6 +21,10 @@ internal static class MetadataMemory
 
     public static long Of(DelegationTokenImage? token) =>
         token is null ? 0 : BytesOfCredential + OfName(token.Owner) + OfName(token.Requester) + token.Renewers.Sum(OfName);
+
+    /// <summary>The index has a copy of the principal.</summary>
+    public static long Of(AclImage acl) =>
+        BytesOfAcl + ((long)BytesOfCharacter * (acl.ResourceName.Length + (2 * acl.Principal.Length) + acl.Host.Length));
 
     public static long OfSetting(string resource, string name, string value) =>
         BytesOfSetting + ((long)BytesOfCharacter * (resource.Length + name.Length + value.Length));

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Sluice.Metadata.Acls;
 
 namespace Sluice.Metadata.Images;
 
@@ -7,7 +8,7 @@ public sealed record SecurityImage
 {
     public static readonly SecurityImage Empty = new();
 
-    public ImmutableSortedDictionary<Uuid, AclImage> Acls { get; init; } = ImmutableSortedDictionary<Uuid, AclImage>.Empty;
+    public ImmutableSortedDictionary<Uuid, AclImage> Acls { get; private init; } = ImmutableSortedDictionary<Uuid, AclImage>.Empty;
     public ImmutableSortedDictionary<ScramKey, ScramImage> Scram { get; init; } = ImmutableSortedDictionary<ScramKey, ScramImage>.Empty;
     public ImmutableSortedDictionary<string, DelegationTokenImage> DelegationTokens { get; init; } =
         SortedMaps.Strings<DelegationTokenImage>();
@@ -31,4 +32,14 @@ public sealed record SecurityImage
         DelegationTokens = token is null ? DelegationTokens.Remove(id) : DelegationTokens.SetItem(id, token),
         TokenBytes = TokenBytes + MetadataMemory.Of(token) - MetadataMemory.Of(DelegationTokens.GetValueOrDefault(id)),
     };
+
+    /// <summary>The index of <see cref="Acls"/>.</summary>
+    public AclRules Rules { get; private init; } = AclRules.Empty;
+
+    internal SecurityImage WithAcl(Uuid id, AclImage acl) =>
+        this with { Acls = Acls.SetItem(id, acl), Rules = RulesWithout(id).Add(id, acl) };
+
+    internal SecurityImage WithoutAcl(Uuid id) => this with { Acls = Acls.Remove(id), Rules = RulesWithout(id) };
+
+    private AclRules RulesWithout(Uuid id) => Acls.TryGetValue(id, out AclImage? acl) ? Rules.Remove(id, acl) : Rules;
 }

@@ -13,10 +13,10 @@ internal static class SecurityRecords
         switch (record)
         {
             case AccessControlEntryRecord acl:
-                return image with { Acls = image.Acls.SetItem(acl.Id, Read(acl)) };
+                return image.WithAcl(acl.Id, Read(acl));
             case RemoveAccessControlEntryRecord acl:
                 return image.Acls.ContainsKey(acl.Id)
-                    ? image with { Acls = image.Acls.Remove(acl.Id) }
+                    ? image.WithoutAcl(acl.Id)
                     : throw new MetadataFaultException($"no ACL has the id {acl.Id}");
             case UserScramCredentialRecord scram:
                 return image.WithScram(new ScramKey(scram.Mechanism, scram.Name), Read(scram));

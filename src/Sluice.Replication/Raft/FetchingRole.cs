@@ -16,6 +16,9 @@ internal abstract class FetchingRole(RaftNode node) : RaftRole(node)
     private Instant _nextVoterRequestAt = Instant.Never;
     private long _leaderHighWatermark = -1;
 
+    /// <summary>True if all is committed here that the leader has called committed.</summary>
+    public bool HasLeadersCommits => _leaderHighWatermark >= 0 && Node.HighWatermark >= _leaderHighWatermark;
+
     public override Instant Deadline => Instant.Min(_nextFetchAt, _nextVoterRequestAt);
 
     /// <summary>Returns the node to fetch from, or −1 if there is none.</summary>

@@ -18,8 +18,14 @@ public enum RaftError : short
     /// <summary>BROKER_NOT_AVAILABLE: the node stops.</summary>
     BrokerNotAvailable = 8,
 
+    /// <summary>CLUSTER_AUTHORIZATION_FAILED: the sender has no permission.</summary>
+    ClusterAuthorizationFailed = 31,
+
     /// <summary>UNSUPPORTED_VERSION: the kraft.version is too low.</summary>
     UnsupportedVersion = 35,
+
+    /// <summary>NOT_CONTROLLER: the receiver has not loaded the ACLs yet, and the sender is no super user.</summary>
+    NotController = 41,
 
     /// <summary>INVALID_REQUEST.</summary>
     InvalidRequest = 42,

@@ -61,6 +61,9 @@ public sealed class RaftNode
     /// <summary>All records below this offset are committed. It is −1 as long as the node does not know.</summary>
     public long HighWatermark { get; private set; }
 
+    /// <summary>True if this node leads, or has reached the high watermark that its leader has reported last.</summary>
+    public bool HasLeadersCommits => IsActiveLeader || _role is FetchingRole { HasLeadersCommits: true };
+
     /// <summary>When the leader has last responded to a fetch of this node.</summary>
     public Instant LeaderHeardAt { get; internal set; }
 

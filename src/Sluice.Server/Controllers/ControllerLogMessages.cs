@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Logging;
+using Sluice.Server.Authorization;
 
 namespace Sluice.Server.Controllers;
 
-/// <summary>What is logged about the controller: events 40 to 44, and 49.</summary>
+/// <summary>What is logged about the controller: events 40 to 44, 49 and 174.</summary>
 internal static partial class ControllerLogMessages
 {
     [LoggerMessage(40, LogLevel.Warning, "A request to the controller failed. Nothing was changed.")]
@@ -23,4 +24,8 @@ internal static partial class ControllerLogMessages
 
     [LoggerMessage(49, LogLevel.Information, "{Change}")]
     public static partial void MetadataChanged(this ILogger log, string change);
+
+    [LoggerMessage(174, LogLevel.Warning,
+        "Controller {Leader} does not allow this node to forward the requests of clients: " + NodeAuthorizer.Remedy + ".")]
+    public static partial void NotAllowedToForward(this ILogger log, int leader);
 }

@@ -4,6 +4,7 @@ using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
 using Sluice.Replication.Raft;
+using Sluice.Server.Authorization;
 using Sluice.Server.Quorum;
 
 namespace Sluice.Server.Controllers;
@@ -27,6 +28,9 @@ internal sealed class ControllerTurn
     public Controller Controller { get; }
 
     public IRandomSource Random { get; }
+
+    /// <summary>Who has sent the request, and what they may do. It is not set for the requests that this node makes for itself.</summary>
+    public Access Access { get; set; }
 
     /// <summary>
     /// Counts created and deleted partitions, and returns false if the client has used up its quota. Null without a quota.

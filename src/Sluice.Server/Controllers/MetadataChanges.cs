@@ -9,8 +9,8 @@ using static Sluice.Server.Hosting.LogMessageText;
 namespace Sluice.Server.Controllers;
 
 /// <summary>
-/// Describes for the log what one request changes of topics, settings, quotas and features. Clients choose the names and values, so the
-/// number and the length of the lines are limited, and no text can begin a line of its own.
+/// Describes for the log what one request changes of topics, settings, quotas, ACLs and features. Clients choose the names and values, so
+/// the number and the length of the lines are limited, and no text can begin a line of its own.
 /// </summary>
 internal static class MetadataChanges
 {
@@ -23,7 +23,8 @@ internal static class MetadataChanges
         int leftOut = 0;
         foreach (MetadataRecord record in records)
         {
-            if (Describe(record, before.Topics, after.Topics) is not { } line) continue;
+            string? line = Describe(record, before.Topics, after.Topics) ?? DescribeAcl(record, before.Security, after.Security);
+            if (line is null) continue;
             if (lines.Count < MaxLines) lines.Add(line);
             else leftOut++;
         }
@@ -83,4 +84,16 @@ internal static class MetadataChanges
         string change = quota.Remove ? "removed" : string.Create(CultureInfo.InvariantCulture, $"set to {quota.Value}");
         return $"The quota {Quote(quota.Key)} of {Quote(owner)} was {change}.";
     }
+
+    private static string? DescribeAcl(MetadataRecord record, SecurityImage before, SecurityImage after) => record.Message switch
+    {
+        AccessControlEntryRecord added when after.Acls.TryGetValue(added.Id, out AclImage? acl) => $"An ACL was created: {Describe(acl)}.",
+        RemoveAccessControlEntryRecord removed when before.Acls.TryGetValue(removed.Id, out AclImage? acl) =>
+            $"An ACL was deleted: {Describe(acl)}.",
+        _ => null,
+    };
+
+    private static string Describe(AclImage acl) =>
+        $"{(AclPermissionType)acl.PermissionType} {(AclOperation)acl.Operation} on {(AclResourceType)acl.ResourceType} "
+        + $"{Quote(acl.ResourceName)} ({(AclPatternType)acl.PatternType}) for {Quote(acl.Principal)} from {Quote(acl.Host)}";
 }

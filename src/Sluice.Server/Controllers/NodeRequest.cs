@@ -20,7 +20,7 @@ internal abstract class NodeRequest<TRequest, TResponse>(ApiKey key) : Controlle
 
     public sealed override ControllerResult<TResponse> Decide(ControllerTurn turn) => Decide(turn, Create());
 
-    internal sealed override PeerRequest CreateRequest(Action<ErrorCode> onDone)
+    internal override PeerRequest CreateRequest(Action<ErrorCode> onDone)
     {
         TRequest request = Create();
         return new PeerRequest<TResponse>(key, _ => request, response =>

@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Protocol;
@@ -20,6 +21,8 @@ internal sealed class RemoteController
     /// <summary>The pause before a request looks for the active controller again.</summary>
     private const int RetryMs = 50;
 
+    private const int WarnMs = 60_000;
+
     private readonly MetadataServices _services;
     private readonly Lane _lane;
     private readonly RaftNode _raft;
@@ -31,6 +34,7 @@ internal sealed class RemoteController
     private PeerConnection? _forClients;
     private int _leader = -1;
     private bool _isClosed;
+    private Instant _nextWarning;
 
     /// <param name="services">The services of the metadata lane.</param>
     /// <param name="lane">The metadata lane.</param>
@@ -127,7 +131,17 @@ internal sealed class RemoteController
         void OnDone(ErrorCode error)
         {
             if (error == ErrorCode.NotController) Wait(work);
+            else if (error == ErrorCode.ClusterAuthorizationFailed) OnEnvelopeDenied(work, leader);
             else work.Finish(error, _lane, _services.Log);
         }
+    }
+
+    /// <summary>It is the broker that lacks a permission, so the client must not be told that it does.</summary>
+    private void OnEnvelopeDenied(ControllerWork work, int leader)
+    {
+        work.Finish(ErrorCode.UnknownServerError, _lane, _services.Log);
+        if (_lane.Now < _nextWarning) return;
+        _nextWarning = _lane.Now.PlusMs(WarnMs);
+        _services.Log.NotAllowedToForward(leader);
     }
 }

@@ -20,6 +20,9 @@ internal sealed class GroupCall<TResponse>(
     /// <summary>Estimates the memory of a part of a response, if it can be much larger than its request.</summary>
     public Func<TResponse, long>? BytesOf { get; init; }
 
+    /// <summary>True if the client has no permission for the group. The shard is not asked then.</summary>
+    public bool IsDenied { get; init; }
+
     /// <summary>Called when the request does not wait for its shard any more.</summary>
     public Action? OnWaitEnded { get; set; }
 

@@ -1,6 +1,7 @@
 using Sluice.Base.Lanes;
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
+using Sluice.Metadata.Acls;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Errors;
 using Sluice.Replication.Isr;
@@ -29,6 +30,7 @@ internal sealed class GroupCoordinator
     private readonly WaitingRequests _requestsToMany; // so that a tool which reads all groups does not disturb their members
     private LoopShards[] _loops = [];
     private TopicsImage? _topics;
+    private AclRules? _acls; // they decide which topics a regular expression finds
 
     public GroupCoordinator(IScheduler scheduler, int loaders, CoordinatorServices services, Action<Lane, Exception> fault)
     {
@@ -136,7 +138,8 @@ internal sealed class GroupCoordinator
         void Ask(TItem item, Action<TPart> onPart)
         {
             GroupCall<TPart> call = createCall(item, onPart);
-            if (--calls < 0) call.Refuse(ErrorCode.CoordinatorNotAvailable);
+            if (call.IsDenied) call.Refuse(ErrorCode.GroupAuthorizationFailed);
+            else if (--calls < 0) call.Refuse(ErrorCode.CoordinatorNotAvailable);
             else if (partitionOf(item) is { } partition) SubmitTo(partition, call);
             else call.Refuse(ErrorCode.NotCoordinator);
         }
@@ -150,11 +153,11 @@ internal sealed class GroupCoordinator
         shards.Lane.Post(_ => OpenOrCloseShard(partition, shards));
     }
 
-    /// <summary>Tells the shards about changed topics. Called on the replica lane, after requests can see the image.</summary>
+    /// <summary>Tells the shards about changed topics and ACLs. Called on the replica lane, after requests can see the image.</summary>
     public void OnImageApplied(MetadataImage image)
     {
-        if (ReferenceEquals(_topics, image.Topics)) return;
-        _topics = image.Topics;
+        if (ReferenceEquals(_topics, image.Topics) && ReferenceEquals(_acls, image.Security.Rules)) return;
+        (_topics, _acls) = (image.Topics, image.Security.Rules);
         foreach (LoopShards shards in _loops)
         {
             shards.Lane.Post(_ =>

@@ -109,6 +109,7 @@ internal sealed partial class FetchOperation(FetchPool pool) : LaneTimer
     {
         BrokerView view = _view.Current;
         foreach (ref FetchPartition target in Targets) FetchResolver.Resolve(view, ref target, UsesTopicIds, Parameters.ReplicaId);
+        if (view.Authorizer is not null) RefuseDenied(view, view.AccessOf(Context));
         if (!IsIncremental) RemoveRepeated(); // a session has each partition once
         Context.OnClosed(_connectionClosed);
         ReadAndRespond(mayWait: Parameters.MaxWaitMs > 0 && Count > 0);
@@ -148,6 +149,7 @@ internal sealed partial class FetchOperation(FetchPool pool) : LaneTimer
         RequestContext context = Context;
         try
         {
+            RefuseNewlyDenied();
             RespondOrWait(mayWait);
         }
         catch (Exception fault)

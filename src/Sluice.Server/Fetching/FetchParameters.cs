@@ -18,4 +18,7 @@ internal readonly record struct FetchParameters(int MaxWaitMs, int MinBytes, int
 
     /// <summary>The broker epoch of a follower, or −1 if it did not send one.</summary>
     public long ReplicaEpoch { get; init; } = -1;
+
+    /// <summary>True if the sender calls itself a follower without permission. It counts as a consumer that may read nothing.</summary>
+    public bool IsDeniedFollower { get; init; }
 }

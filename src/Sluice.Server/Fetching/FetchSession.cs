@@ -27,6 +27,9 @@ internal sealed class FetchSession(int id, bool isPrivileged, bool usesTopicIds,
     /// <summary>True if requests name topics by id, which they do from version 13 on. A session can't mix both.</summary>
     public bool UsesTopicIds { get; } = usesTopicIds;
 
+    /// <summary>The user who has created the session. For all others it doesn't exist, because it names topics.</summary>
+    public KafkaPrincipal? Owner { get; set; }
+
     /// <summary>The epoch that the next request must have.</summary>
     public int NextEpoch { get; private set; } = 1;
 

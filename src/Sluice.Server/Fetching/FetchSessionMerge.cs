@@ -22,19 +22,23 @@ internal readonly ref struct FetchSessionMerge(FetchSessionCache cache, Instant 
     {
         if (request.SessionEpoch is FinalEpoch or InitialEpoch)
         {
-            if (request.SessionId != 0) cache.Remove(request.SessionId);
+            if (request.SessionId != 0 && FindOwn(fetch, request) is not null) cache.Remove(request.SessionId);
             FetchSession? session = request.SessionEpoch == FinalEpoch
                 ? null
                 : cache.TryCreate(!fetch.Parameters.IsConsumer, usesTopicIds, CountPartitions(request), now);
+            session?.Owner = fetch.Context.Principal;
             Fill(fetch, request, session);
             return ErrorCode.None;
         }
         return Update(fetch, request, usesTopicIds);
     }
 
+    private FetchSession? FindOwn(FetchOperation fetch, FetchRequest request) =>
+        cache.Find(request.SessionId) is { } session && session.Owner == fetch.Context.Principal ? session : null;
+
     private ErrorCode Update(FetchOperation fetch, FetchRequest request, bool usesTopicIds)
     {
-        if (cache.Find(request.SessionId) is not { } session) return ErrorCode.FetchSessionIdNotFound;
+        if (FindOwn(fetch, request) is not { } session) return ErrorCode.FetchSessionIdNotFound;
         lock (session.Gate)
         {
             if (session.NextEpoch != request.SessionEpoch) return ErrorCode.InvalidFetchSessionEpoch;

@@ -46,7 +46,8 @@ internal sealed class FetchFailures(ILogger log, int leaderId)
     public void OnPartitionFailed(TopicPartition partition, ErrorCode error, Instant now)
     {
         if (now < _partitionWarningAt) return;
-        log.PartitionNotCopied(partition, leaderId, error);
+        if (error == ErrorCode.TopicAuthorizationFailed) log.NotAllowedToCopy(leaderId);
+        else log.PartitionNotCopied(partition, leaderId, error);
         _partitionWarningAt = now.PlusMs(RepeatMs);
     }
 }

@@ -1,9 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Protocol.Errors;
+using Sluice.Server.Authorization;
 
 namespace Sluice.Server.Followers;
 
-/// <summary>What is logged about the copies of logs on this node: events 80 to 84, and 92.</summary>
+/// <summary>What is logged about the copies of logs on this node: events 80 to 84, 92 and 173.</summary>
 internal static partial class FollowerLogMessages
 {
     [LoggerMessage(80, LogLevel.Error, "Node {Leader} has sent damaged records of {Partition}. They are requested again.")]
@@ -27,4 +28,7 @@ internal static partial class FollowerLogMessages
     [LoggerMessage(92, LogLevel.Warning,
         "Records of {Partition} were missing or damaged at the start. The log is copied again from its leader, from offset {Offset} on.")]
     public static partial void LostRecordsCopied(this ILogger log, TopicPartition partition, long offset);
+
+    [LoggerMessage(173, LogLevel.Warning, "Broker {Leader} does not allow this node to copy its records: " + NodeAuthorizer.Remedy + ".")]
+    public static partial void NotAllowedToCopy(this ILogger log, int leader);
 }

@@ -29,6 +29,7 @@ internal sealed class ControllerNetwork
     {
         _seams = seams;
         _fault = fault;
+        view.Current.Authorizer?.Follow(metadata);
         var limits = new NetworkLimits(settings.Network).WithResponsesUpTo(seams.Memory.Response);
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), seams.Memory.Overdraft);
         var connections = new ConnectionAdmission(descriptors);

@@ -25,7 +25,8 @@ public sealed class NodeLoggers
         Logs = new NodeLogger("kafka.log", sink, _root);
         Metadata = new NodeLogger("org.apache.kafka.controller", sink, _root);
         Groups = new NodeLogger("org.apache.kafka.coordinator.group", sink, _root);
-        _all = [Logs, Network, Server, Metadata, Groups, _root];
+        Authorizer = new NodeLogger("kafka.authorizer.logger", sink, _root);
+        _all = [Authorizer, Logs, Network, Server, Metadata, Groups, _root];
     }
 
     /// <summary>Start and stop, registration, and requests that fail.</summary>
@@ -42,6 +43,9 @@ public sealed class NodeLoggers
 
     /// <summary>The group coordinator.</summary>
     internal NodeLogger Groups { get; }
+
+    /// <summary>Decisions about permissions.</summary>
+    internal NodeLogger Authorizer { get; }
 
     /// <summary>All loggers in the order of their names.</summary>
     internal IReadOnlyList<NodeLogger> All => _all;

@@ -72,9 +72,6 @@ internal sealed class ProcessorLoop : ILaneOwner
     /// <summary>Reads from disks in place of the loop, which must not wait for them.</summary>
     public required IColdReader ColdReader { get; init; }
 
-    /// <summary>Decides what clients may do.</summary>
-    public IAuthorizer Authorizer { get; init; } = new AllowAllAuthorizer();
-
     /// <summary>What the loop counts for the metrics.</summary>
     internal LoopCounters Counters { get; } = new();
 

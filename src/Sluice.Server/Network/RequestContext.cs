@@ -103,10 +103,6 @@ internal sealed class RequestContext : ILaneWork
 
     internal bool IsOpen => Volatile.Read(ref _state) == Started;
 
-    /// <summary>Returns true if the principal may do this to the resource.</summary>
-    public bool IsAllowed(AclOperation operation, AclResourceType type, string name) =>
-        Loop.Authorizer.IsAllowed(this, operation, type, name);
-
     /// <summary>
     /// Lets no further request of the connection start until this one is completed or <see cref="Unmute"/> is called. A Produce request
     /// calls it before another lane checks its batches, so that the next one can't overtake it. On the loop.

@@ -34,7 +34,10 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     private bool _isWaiting;
     private int _generation;
 
-    public bool IsTransactional { get; set; }
+    /// <summary>Where the transactional id is in the frame. The length is −1 if there is none.</summary>
+    public (int Start, int Length) TransactionalId { get; set; }
+
+    public bool IsTransactional => TransactionalId.Length >= 0;
 
     public short Acks { get; set; }
 

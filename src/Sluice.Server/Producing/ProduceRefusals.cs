@@ -1,3 +1,4 @@
+using System.Text;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Records;
 using Sluice.Server.Partitions;
@@ -29,7 +30,7 @@ internal static class ProduceRefusals
     public static bool Check(ProduceOperation operation, BrokerView view)
     {
         FindPartitions(operation, view);
-        if (!CheckHeaders(operation)) return false;
+        if (!CheckHeaders(operation, view)) return false;
         RefuseUnwritable(operation);
         return true;
     }
@@ -42,6 +43,7 @@ internal static class ProduceRefusals
         foreach (ref ProduceTopic topic in operation.Topics)
         {
             topic.Topic = byId ? topics.Find(topic.Id) : topics.Find(operation.NameOf(topic));
+            if (view.Authorizer is not null && RefuseIfDenied(operation, view, ref topic, byId)) continue;
             foreach (ref ProducePartition slot in operation.SlotsOf(topic))
             {
                 if (topic.Topic is not { } found) slot.Refuse(byId ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition);
@@ -51,6 +53,16 @@ internal static class ProduceRefusals
             }
         }
         RefuseDuplicates(operation);
+    }
+
+    /// <summary>A name without permission gets the same response whether the topic exists or not.</summary>
+    private static bool RefuseIfDenied(ProduceOperation operation, BrokerView view, ref ProduceTopic topic, bool byId)
+    {
+        string? name = topic.Topic?.Name ?? (byId ? null : Encoding.UTF8.GetString(operation.NameOf(topic)));
+        if (name is null || view.AccessOf(operation.Context).AllowsTopic(name)) return false;
+        topic.Topic = null;
+        foreach (ref ProducePartition slot in operation.SlotsOf(topic)) slot.Refuse(ErrorCode.TopicAuthorizationFailed);
+        return true;
     }
 
     /// <summary>
@@ -89,12 +101,16 @@ internal static class ProduceRefusals
     }
 
     /// <summary>Reads the headers of the batches. False if the request fails as a whole, with the errors set.</summary>
-    private static bool CheckHeaders(ProduceOperation operation)
+    private static bool CheckHeaders(ProduceOperation operation, BrokerView view)
     {
         bool transactional = false;
         foreach (ref ProducePartition slot in operation.Slots)
         {
-            if (slot.Error != ErrorCode.None) continue;
+            if (slot.Error != ErrorCode.None)
+            {
+                transactional |= slot.Error == ErrorCode.TopicAuthorizationFailed && IsTransactional(operation, slot);
+                continue;
+            }
             if (slot.RecordsLength < 0)
             {
                 slot.Refuse(ErrorCode.InvalidRecord);
@@ -110,7 +126,7 @@ internal static class ProduceRefusals
             slot.RecordsLength = slot.Header.TotalSize;
             transactional |= slot.Header.IsTransactional;
         }
-        if (transactional && !operation.IsTransactional)
+        if (transactional && !AllowsTransaction(operation, view))
         {
             operation.RefuseAll(ErrorCode.TransactionalIdAuthorizationFailed);
             return false;
@@ -121,6 +137,20 @@ internal static class ProduceRefusals
             if (slot.Error == ErrorCode.None) slot.Refuse(ErrorCode.InvalidRequiredAcks);
         }
         return false;
+    }
+
+    private static bool IsTransactional(ProduceOperation operation, in ProducePartition slot)
+    {
+        if (slot.RecordsLength < 0) return false;
+        ReadOnlySpan<byte> records = operation.Context.Frame.Span.Slice(slot.RecordsStart, slot.RecordsLength);
+        return RequestRecords.SingleBatch(records, out RecordBatchHeader header) == ErrorCode.None && header.IsTransactional;
+    }
+
+    private static bool AllowsTransaction(ProduceOperation operation, BrokerView view)
+    {
+        if (!operation.IsTransactional || view.Authorizer is null) return operation.IsTransactional;
+        ReadOnlySpan<byte> id = operation.Context.Frame.Span.Slice(operation.TransactionalId.Start, operation.TransactionalId.Length);
+        return view.AccessOf(operation.Context).Allows(AclResourceType.TransactionalId, Encoding.UTF8.GetString(id));
     }
 
     private static string? UnknownMagic(ReadOnlySpan<byte> records) =>

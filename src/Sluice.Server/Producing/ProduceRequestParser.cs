@@ -25,7 +25,8 @@ internal static class ProduceRequestParser
     public static void Parse(ref WireReader reader, short version, ProduceOperation into)
     {
         bool flexible = version >= FirstFlexibleVersion;
-        into.IsTransactional = ReadText(ref reader, flexible, out _) >= 0;
+        int idLength = ReadText(ref reader, flexible, out int idStart);
+        into.TransactionalId = (idStart, idLength);
         into.Acks = reader.ReadInt16();
         into.TimeoutMs = reader.ReadInt32();
         int topics = ReadCount(ref reader, flexible);

@@ -34,6 +34,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     private readonly WaitingRequests _requests;
     private readonly Action<ControllerWork> _onFinished;
     private Action? _stopped;
+    private volatile bool _hasCaughtUp;
     private bool _hasEnded; // because it was stopped or because it failed
 
     private MetadataDriver(MetadataServices services, MetadataLog log)
@@ -63,6 +64,9 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
 
     /// <summary>The newest published image. Can be read from any lane.</summary>
     public MetadataImage Image => _committed.Image;
+
+    /// <summary>True once <see cref="Image"/> has all that was committed before this node started. Can be read from any lane.</summary>
+    public bool HasCaughtUp => _hasCaughtUp;
 
     /// <summary>The current <c>kraft.version</c>. Can be read from any lane.</summary>
     public short KRaftVersion => Node.Membership.KRaftVersion;
@@ -156,7 +160,14 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     public void OnReady(Lane lane, in ReadyEvent ready) => ((ISocketOwner)ready.Token).OnReady(ready.Readiness);
 
     /// <inheritdoc/>
-    public bool EndOfStep(Lane lane) => !_hasEnded && _raft.FlushAppended(lane);
+    public bool EndOfStep(Lane lane)
+    {
+        if (_hasEnded) return false;
+        bool hasMore = _raft.FlushAppended(lane);
+        // A new leader knows what was committed before only when a record of its own epoch is committed.
+        if (!_hasCaughtUp && Node.HasLeadersCommits && Image.Provenance.Epoch == Node.Epoch) _hasCaughtUp = true;
+        return hasMore;
+    }
 
     /// <summary>Closes the files without a flush. Must be called after the lane has stopped.</summary>
     public void Dispose()

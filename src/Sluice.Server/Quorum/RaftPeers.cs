@@ -1,6 +1,7 @@
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Replication.Raft;
+using Sluice.Server.Authorization;
 using Sluice.Server.Network;
 
 namespace Sluice.Server.Quorum;
@@ -72,9 +73,7 @@ internal sealed class RaftPeers(MetadataServices services, ITransport transport,
     public string Describe() => string.Join("; ", _connections.Values.DistinctBy(static one => (one.Host, one.Port)).Select(one =>
     {
         string state = _refusals.TryGetValue((one.Host, one.Port), out RaftError refusal)
-            ? refusal == RaftError.InconsistentClusterId
-                ? $"belongs to another cluster (this node was formatted with the cluster id {services.ClusterId})"
-                : "is not a controller, or not its port for controllers"
+            ? Describe(refusal)
             : one.IsOpen ? "responds"
             : one.IsRefused ? "refuses connections"
             : "cannot be reached";
@@ -102,10 +101,19 @@ internal sealed class RaftPeers(MetadataServices services, ITransport transport,
         _connections.Clear();
     }
 
+    private string Describe(RaftError refusal) => refusal switch
+    {
+        RaftError.InconsistentClusterId => $"belongs to another cluster (this node was formatted with the cluster id {services.ClusterId})",
+        RaftError.ClusterAuthorizationFailed => $"refuses this node for lack of permission ({NodeAuthorizer.Remedy})",
+        RaftError.NotController => "admits only super.users until the controllers have a leader, and the user of this node is none of them",
+        _ => "is not a controller, or not its port for controllers",
+    };
+
     private void OnFetched(PeerConnection connection, RaftError error)
     {
         (string Host, int Port) address = (connection.Host, connection.Port);
-        bool isRefusal = error is RaftError.InconsistentClusterId or RaftError.UnknownTopicId or RaftError.UnknownTopicOrPartition;
+        bool isRefusal = error is RaftError.InconsistentClusterId or RaftError.UnknownTopicId or RaftError.UnknownTopicOrPartition
+            or RaftError.ClusterAuthorizationFailed or RaftError.NotController;
         if (isRefusal) _refusals[address] = error;
         else if (_refusals.Count > 0) _refusals.Remove(address);
     }

@@ -10,6 +10,7 @@ using Sluice.Metadata.Records;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Background;
 using Sluice.Server.Controllers;
 using Sluice.Server.Quorum;
@@ -230,6 +231,7 @@ internal sealed class BrokerLifecycle
         ? $"a broker with node.id={_settings.NodeId} is still registered. Its session ends {_settings.Cluster.SessionTimeoutMs} ms "
             + "(broker.session.timeout.ms) after its last heartbeat. If it doesn't, another process has this node.id: stop "
             + "that one, or give this one another node.id."
+        : error == ErrorCode.ClusterAuthorizationFailed ? $"it lacks permission: {NodeAuthorizer.Remedy}."
         : $"{error.KafkaName()}: {error.Message()}";
 
     /// <summary>The exception that ends the node, as in Kafka. Otherwise the node would wait for ever.</summary>

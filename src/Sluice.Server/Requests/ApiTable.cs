@@ -1,5 +1,7 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
+using Sluice.Server.Network;
 
 namespace Sluice.Server.Requests;
 
@@ -15,12 +17,16 @@ internal sealed class ApiTable
     private readonly ApiEntry?[] _entries = new ApiEntry?[KeyLimit];
 
     /// <summary>Makes a table of handlers that serve all versions of their API's schema.</summary>
-    public ApiTable(params ReadOnlySpan<RequestHandler> handlers)
+    public ApiTable(ListenerKind listener, params ReadOnlySpan<RequestHandler> handlers)
     {
         foreach (RequestHandler handler in handlers)
         {
             if (!MessageCatalog.TryGet(handler.Key, out ApiInfo? schema))
                 throw new ArgumentException($"{handler.Key} has no schema", nameof(handlers));
+            Need[] needs = ApiNeeds.Find(handler.Key, listener)
+                ?? throw new ArgumentException($"{handler.Key} has no row in {nameof(ApiNeeds)}", nameof(handlers));
+            if (!handler.IsGuarded && Array.Exists(needs, static need => need.Scope == NeedScope.Request))
+                throw new ArgumentException($"The handler of {handler.Key} would get requests without permission", nameof(handlers));
             // librdkafka needs to see Produce from version 0 on, although versions below 3 are refused (KAFKA-18659).
             short advertised = handler.Key == ApiKey.Produce ? (short)0 : schema.LowestVersion;
             _entries[(int)handler.Key] = new ApiEntry(handler, schema.LowestVersion, schema.HighestVersion, advertised);

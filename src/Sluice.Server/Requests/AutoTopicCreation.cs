@@ -6,6 +6,7 @@ using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Controllers;
 using Sluice.Server.Coordinators;
+using Sluice.Server.Network;
 using Sluice.Server.Quorum;
 using Sluice.Server.Settings;
 
@@ -23,13 +24,15 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
     private readonly HashSet<string> _underWay = new(StringComparer.Ordinal);
 
     /// <summary>Begins to create a topic with the cluster's defaults. Nobody is told when it exists.</summary>
-    public void Create(string topic)
+    /// <param name="topic">The name of the topic.</param>
+    /// <param name="client">In whose name the controller is asked, so that the broker itself needs no permission to create topics.</param>
+    public void Create(string topic, Caller? client = null)
     {
         lock (_gate)
         {
             if (!_underWay.Add(topic)) return;
         }
-        if (!driver.TrySubmit(new Creation(this, topic))) OnEnded(topic);
+        if (!driver.TrySubmit(new Creation(this, topic, client))) OnEnded(topic);
     }
 
     private void OnEnded(string topic)
@@ -49,6 +52,8 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
             ? null : result.ErrorMessage ?? error.Message();
         if (error == ErrorCode.InvalidReplicationFactor && result.Name == GroupCoordinator.Topic)
             reason += " If the cluster has fewer brokers, set offsets.topic.replication.factor to their number in the file of each broker.";
+        if (error == ErrorCode.TopicAuthorizationFailed && reason is not null)
+            reason += " Add the user of this node to super.users on the controllers, or allow it Create on the topic.";
         lock (_gate)
         {
             _underWay.Remove(result.Name);
@@ -62,9 +67,22 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
     [LoggerMessage(2, LogLevel.Warning, "The topic {Topic} can't be created, so clients find no coordinator: {Reason}")]
     private static partial void NotCreated(ILogger log, string topic, string reason);
 
-    private sealed class Creation(AutoTopicCreation owner, string topic)
+    private sealed class Creation(AutoTopicCreation owner, string topic, Caller? client)
         : NodeRequest<CreateTopicsRequest, CreateTopicsResponse>(ApiKey.CreateTopics)
     {
+        private const short Version = 7;
+
+        internal override PeerRequest CreateRequest(Action<ErrorCode> onDone)
+        {
+            if (client is null) return base.CreateRequest(onDone);
+            var header = new RequestHeader { RequestApiKey = (short)ApiKey.CreateTopics, RequestApiVersion = Version };
+            return Envelopes.CreateRequest<CreateTopicsResponse>(client, header, Create(), (response, error) =>
+            {
+                if (response is not null) SetResponse(response);
+                onDone(error);
+            });
+        }
+
         protected override CreateTopicsRequest Create()
         {
             TopicShape shape = owner._defaults.ShapeOf(topic);

@@ -1,7 +1,10 @@
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Quotas;
+using Sluice.Protocol;
+using Sluice.Server.Authorization;
 using Sluice.Server.Hosting;
+using Sluice.Server.Network;
 using Sluice.Server.Partitions;
 using Sluice.Server.Replicas;
 using Sluice.Server.Settings;
@@ -38,6 +41,16 @@ internal sealed record BrokerView
     /// <summary>The topics with partitions on this node.</summary>
     public required HostedTopics Topics { get; init; }
 
+    /// <summary>Checks permissions. Null if everybody may do everything.</summary>
+    public NodeAuthorizer? Authorizer { get; init; }
+
+    /// <summary>Returns what the sender of a request may do.</summary>
+    public Access AccessOf(RequestContext context) => AccessOf(context, context.Connection.Caller, context.ApiKey);
+
+    /// <summary>Returns what a client may do whose request has come in an Envelope.</summary>
+    public Access AccessOf(RequestContext context, Caller caller, ApiKey api) =>
+        Authorizer is null ? new Access(caller) : Authorizer.AccessOf(context, caller, api, Image);
+
     /// <summary>Returns the name of a topic, or null if the metadata doesn't have it.</summary>
     public string? FindTopicName(Uuid id) => Image.Topics.Find(id)?.Name;
 
@@ -51,6 +64,7 @@ internal sealed record BrokerView
             Settings = settings,
             ClusterId = clusterId,
             Loggers = loggers,
+            Authorizer = settings.Authorization is { } checks ? new NodeAuthorizer(checks, loggers.Authorizer) : null,
             Image = MetadataImage.Empty,
             TopicSettings = new TopicLogSettings(new BrokerConfigLayers(ConfigsImage.Empty, settings.NodeId, fromFile)),
             Topics = HostedTopics.Empty,

@@ -1,3 +1,4 @@
+using Sluice.Server.Network;
 using Sluice.Server.Quorum;
 using Sluice.Server.Quotas;
 using Sluice.Server.Requests.Handlers;
@@ -10,12 +11,13 @@ internal static class ControllerApis
     public static ApiTable Table(MetadataDriver metadata, QuotaMeters quotas)
     {
         ApiTable? table = null;
-        table = new ApiTable(
+        table = new ApiTable(ListenerKind.Controller,
         [
             .. QuorumApis.All(metadata),
             .. AdminApis.All(metadata),
             new ApiVersionsHandler(() => table!, () => metadata.KRaftVersion),
             new DescribeConfigsHandler(pool: null),
+            new DescribeAclsHandler(pool: null),
             new BrokerRegistrationHandler(metadata),
             new BrokerHeartbeatHandler(metadata),
             new ControllerRegistrationHandler(metadata),

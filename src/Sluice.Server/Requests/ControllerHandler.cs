@@ -4,6 +4,7 @@ using Sluice.Metadata.Controller;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Wire;
+using Sluice.Server.Authorization;
 using Sluice.Server.Controllers;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum;
@@ -27,19 +28,26 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
     protected abstract ControllerResult<TResponse> Decide(ControllerTurn turn, TRequest request, short version);
 
     /// <summary>The response if the whole request fails with this error.</summary>
-    protected abstract TResponse Refuse(TRequest request, ErrorCode error);
+    protected abstract override TResponse Refuse(TRequest request, ErrorCode error);
 
     /// <summary>How long the client waits for a decision. A request that is older when its turn comes isn't decided any more.</summary>
     protected virtual int TimeoutMs(TRequest request) => int.MaxValue;
 
+    /// <summary>
+    /// Removes the parts of a request that the caller has no permission for. Returns what adds their errors to the response. Both the
+    /// broker that forwards a request and the controller call it, before they look at anything else.
+    /// </summary>
+    protected virtual Action<TResponse>? TakeDenied(Access access, TRequest request) => null;
+
     /// <inheritdoc/>
-    protected override void Handle(RequestContext context, BrokerView view, TRequest request) => Submit(context, request, null);
+    protected override void Handle(RequestContext context, BrokerView view, TRequest request) =>
+        Submit(context, view, request, TakeDenied(view.AccessOf(context), request));
 
     /// <summary>Sends the request to the controller. <paramref name="complete"/> may add to the response before it is sent.</summary>
-    protected void Submit(RequestContext context, TRequest request, Action<TResponse>? complete)
+    protected void Submit(RequestContext context, BrokerView view, TRequest request, Action<TResponse>? complete)
     {
         int timeoutMs = TimeoutMs(request);
-        var work = new Work(driver, this, context, request, context.ReceivedAt.PlusMs(timeoutMs), complete)
+        var work = new Work(driver, this, context, view.AccessOf(context), request, context.ReceivedAt.PlusMs(timeoutMs), complete)
         {
             // Clients that have used up the memory must not keep brokers from the controller.
             HeldBytes = context.ApiKey is ApiKey.BrokerHeartbeat or ApiKey.BrokerRegistration or ApiKey.AlterPartition
@@ -55,18 +63,23 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
     {
         var request = new TRequest();
         request.Read(ref body, forwarded.Version);
-        var work = new ForwardedWork(this, forwarded, request) { HeldBytes = forwarded.Envelope.HeldBytes };
-        if (!driver.TrySubmit(work)) forwarded.Refuse(ErrorCode.RequestTimedOut);
+        ErrorCode error = forwarded.Access.Admit(group: null);
+        Action<TResponse>? complete = error == ErrorCode.None ? TakeDenied(forwarded.Access, request) : null;
+        var work = new ForwardedWork(this, forwarded, request, complete) { HeldBytes = forwarded.Envelope.HeldBytes };
+        if (error != ErrorCode.None) work.OnRefused(error, forwarded.Envelope.Loop.Lane);
+        else if (!driver.TrySubmit(work)) forwarded.Refuse(ErrorCode.RequestTimedOut);
     }
 
-    private ControllerResult<TResponse> Decide(ControllerTurn turn, TRequest request, short version, MutationCharge? mutations)
+    private ControllerResult<TResponse> Decide(
+        ControllerTurn turn, Access access, TRequest request, short version, MutationCharge? mutations)
     {
+        turn.Access = access;
         if (mutations is not null) turn.PartitionQuota = mutations.TryAdd;
         return Decide(turn, request, version);
     }
 
     private sealed class Work(
-        MetadataDriver driver, ControllerHandler<TRequest, TResponse> handler, RequestContext context, TRequest request,
+        MetadataDriver driver, ControllerHandler<TRequest, TResponse> handler, RequestContext context, Access access, TRequest request,
         Instant deadline, Action<TResponse>? complete)
         : ControllerWork<TResponse>
     {
@@ -87,14 +100,14 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
 
         public override ControllerResult<TResponse> Decide(ControllerTurn turn) => turn.Now >= deadline
             ? new([], handler.Refuse(request, ErrorCode.RequestTimedOut))
-            : handler.Decide(turn, request, context.ApiVersion, _mutations);
+            : handler.Decide(turn, access, request, context.ApiVersion, _mutations);
 
         public override void OnResponse(TResponse response, Lane lane) => Send(() => response);
 
         public override void OnRefused(ErrorCode error, Lane lane) => Send(() => handler.Refuse(request, error));
 
         internal override PeerRequest? CreateRequest(Action<ErrorCode> onDone) => !IsForwarding ? null
-            : Envelopes.CreateRequest<TResponse>(context, request, (response, error) =>
+            : Envelopes.CreateRequest<TResponse>(access.Caller, Envelopes.HeaderOf(context), request, (response, error) =>
             {
                 if (response is not null) SetResponse(response);
                 onDone(error);
@@ -121,18 +134,23 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
     }
 
     /// <summary>A request that a broker has forwarded. The broker tries again if this node is not the active controller.</summary>
-    private sealed class ForwardedWork(ControllerHandler<TRequest, TResponse> handler, ForwardedRequest forwarded, TRequest request)
+    private sealed class ForwardedWork(
+        ControllerHandler<TRequest, TResponse> handler, ForwardedRequest forwarded, TRequest request, Action<TResponse>? complete)
         : ControllerWork<TResponse>
     {
         public override ControllerResult<TResponse> Decide(ControllerTurn turn) =>
-            handler.Decide(turn, request, forwarded.Version, forwarded.Mutations);
+            handler.Decide(turn, forwarded.Access, request, forwarded.Version, forwarded.Mutations);
 
-        public override void OnResponse(TResponse response, Lane lane) => forwarded.Respond(response);
+        public override void OnResponse(TResponse response, Lane lane)
+        {
+            complete?.Invoke(response);
+            forwarded.Respond(response);
+        }
 
         public override void OnRefused(ErrorCode error, Lane lane)
         {
             if (error == ErrorCode.NotController) forwarded.Refuse(error);
-            else forwarded.Respond(handler.Refuse(request, error));
+            else OnResponse(handler.Refuse(request, error), lane);
         }
     }
 }

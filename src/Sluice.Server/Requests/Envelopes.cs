@@ -1,3 +1,4 @@
+using System.Net;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
@@ -14,16 +15,17 @@ internal static class Envelopes
     private const short PrincipalVersion = 0;
 
     /// <summary>Forwards a request. <paramref name="onDone"/> gets the response, or the reason why there is none.</summary>
-    public static PeerRequest CreateRequest<TResponse>(RequestContext client, IMessage request, Action<TResponse?, ErrorCode> onDone)
+    public static PeerRequest CreateRequest<TResponse>(
+        Caller client, RequestHeader header, IMessage request, Action<TResponse?, ErrorCode> onDone)
         where TResponse : class, IMessage, new()
     {
         var envelope = new EnvelopeRequest
         {
-            RequestData = Write(client, request),
-            RequestPrincipal = Write(client.Principal),
-            ClientHostAddress = client.Connection.ClientAddress.GetAddressBytes(),
+            RequestData = WriteRequest(header, request),
+            RequestPrincipal = Write(client),
+            ClientHostAddress = client.Address.GetAddressBytes(),
         };
-        (ApiKey key, short version) = (client.ApiKey, client.ApiVersion);
+        (ApiKey key, short version) = ((ApiKey)header.RequestApiKey, header.RequestApiVersion);
         return new PeerRequest<EnvelopeResponse>(ApiKey.Envelope, _ => envelope, response =>
         {
             var error = (ErrorCode)(response?.ErrorCode ?? (short)ErrorCode.NotController);
@@ -31,6 +33,14 @@ internal static class Envelopes
             else onDone(null, error == ErrorCode.None ? ErrorCode.UnknownServerError : error);
         });
     }
+
+    public static RequestHeader HeaderOf(RequestContext client) => new()
+    {
+        RequestApiKey = (short)client.ApiKey,
+        RequestApiVersion = client.ApiVersion,
+        CorrelationId = client.CorrelationId,
+        ClientId = client.ClientId,
+    };
 
     /// <summary>Reads the header of a forwarded request. The reader then stands at its body.</summary>
     public static RequestHeader ReadHeader(ref WireReader reader, ReadOnlySpan<byte> request)
@@ -42,15 +52,15 @@ internal static class Envelopes
         return header;
     }
 
-    /// <summary>Reads the principal of a client. Returns null if it is of an unknown kind.</summary>
-    public static KafkaPrincipal? ReadPrincipal(byte[]? bytes)
+    /// <summary>Reads who the client is. Returns null if its principal or its address is of an unknown kind.</summary>
+    public static Caller? ReadCaller(EnvelopeRequest envelope)
     {
-        if (bytes is null) return null;
+        if (envelope is not { RequestPrincipal: { } bytes, ClientHostAddress.Length: 4 or 16 }) return null;
         var reader = new WireReader(bytes);
         if (reader.ReadInt16() != PrincipalVersion) return null;
         var principal = new DefaultPrincipalData();
         principal.Read(ref reader, PrincipalVersion);
-        return new KafkaPrincipal(principal.Type, principal.Name);
+        return new Caller(new(principal.Type, principal.Name), new IPAddress(envelope.ClientHostAddress), principal.TokenAuthenticated);
     }
 
     /// <summary>Writes the response to a forwarded request.</summary>
@@ -63,25 +73,24 @@ internal static class Envelopes
         return writer.Written.ToArray();
     }
 
-    private static byte[] Write(RequestContext client, IMessage request)
+    private static byte[] WriteRequest(RequestHeader header, IMessage request)
     {
         var writer = new WireWriter();
-        new RequestHeader
-        {
-            RequestApiKey = (short)client.ApiKey,
-            RequestApiVersion = client.ApiVersion,
-            CorrelationId = client.CorrelationId,
-            ClientId = client.ClientId,
-        }.Write(writer, HeaderVersions.Request(client.ApiKey, client.ApiVersion));
-        request.Write(writer, client.ApiVersion);
+        header.Write(writer, HeaderVersions.Request((ApiKey)header.RequestApiKey, header.RequestApiVersion));
+        request.Write(writer, header.RequestApiVersion);
         return writer.Written.ToArray();
     }
 
-    private static byte[] Write(KafkaPrincipal principal)
+    private static byte[] Write(Caller client)
     {
         var writer = new WireWriter();
         writer.WriteInt16(PrincipalVersion);
-        new DefaultPrincipalData { Type = principal.Type, Name = principal.Name }.Write(writer, PrincipalVersion);
+        new DefaultPrincipalData
+        {
+            Type = client.Principal.Type,
+            Name = client.Principal.Name,
+            TokenAuthenticated = client.UsesDelegationToken,
+        }.Write(writer, PrincipalVersion);
         return writer.Written.ToArray();
     }
 

@@ -1,6 +1,7 @@
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
+using Sluice.Server.Authorization;
 using Sluice.Server.Network;
 using Sluice.Server.Quotas;
 
@@ -9,8 +10,9 @@ namespace Sluice.Server.Requests;
 /// <summary>A client's request that a broker has forwarded in an Envelope.</summary>
 /// <param name="Envelope">The request of the broker, which gets the response.</param>
 /// <param name="Header">The header of the client's request.</param>
+/// <param name="Access">Who the client is, and what it may do.</param>
 /// <param name="Mutations">Counts the partitions that the request creates or deletes, if the client has a quota for that.</param>
-internal sealed record ForwardedRequest(RequestContext Envelope, RequestHeader Header, MutationCharge? Mutations)
+internal sealed record ForwardedRequest(RequestContext Envelope, RequestHeader Header, Access Access, MutationCharge? Mutations)
 {
     /// <summary>The version of the client's request.</summary>
     public short Version => Header.RequestApiVersion;

@@ -1,6 +1,7 @@
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Wire;
+using Sluice.Server.Authorization;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
 
@@ -19,11 +20,18 @@ internal abstract class GroupHandler<TRequest, TResponse>(GroupCoordinator coord
 
     protected sealed override void Handle(RequestContext context, BrokerView view, TRequest request)
     {
+        Access access = view.AccessOf(context);
+        if (access.IsChecked && !AllowsTopics(access, request))
+        {
+            context.Respond(Refuse(request, ErrorCode.TopicAuthorizationFailed));
+            return;
+        }
         if (BytesOf is not null) context.Held = new HeldMemory(coordinator.Requests, requestBytes: 0);
         var call = new GroupCall<TResponse>(
             context, (shard, to, decision) => Decide(shard, to, request, decision), error => Refuse(request, error), context.Respond)
         {
             BytesOf = BytesOf,
+            AllowsTopic = access.IsChecked ? TopicCheckOf(access) : null,
         };
         if (context.Frame.Length > LargeBytes)
         {
@@ -39,12 +47,18 @@ internal abstract class GroupHandler<TRequest, TResponse>(GroupCoordinator coord
         context.ReleaseFrame(); // a member may wait for others for hours; a large request would hold memory that all clients share
     }
 
+    /// <summary>Returns false if the whole request fails for lack of a permission on a topic.</summary>
+    protected virtual bool AllowsTopics(Access access, TRequest request) => true;
+
+    /// <summary>Returns the check for the topics that the shard comes across, or null if the API needs none.</summary>
+    protected virtual Func<string, bool>? TopicCheckOf(Access access) => null;
+
     /// <summary>Returns the id of the group.</summary>
-    protected abstract string GroupOf(TRequest request);
+    protected abstract override string GroupOf(TRequest request);
 
     /// <summary>Lets the shard decide. Runs on the processor loop of the shard, which need not be that of the request.</summary>
     protected abstract void Decide(GroupShard shard, PendingRequest<TResponse> to, TRequest request, Decision decision);
 
     /// <summary>Creates the response for an error that concerns the whole request.</summary>
-    protected abstract TResponse Refuse(TRequest request, ErrorCode error);
+    protected abstract override TResponse Refuse(TRequest request, ErrorCode error);
 }

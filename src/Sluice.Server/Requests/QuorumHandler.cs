@@ -29,6 +29,8 @@ internal abstract class QuorumHandler<TRequest, TResponse>(MetadataDriver driver
     /// <summary>The response if the whole request fails with this error.</summary>
     protected abstract TResponse Refuse(ErrorCode error);
 
+    protected sealed override IMessage Refuse(TRequest request, ErrorCode error) => Refuse(error);
+
     /// <inheritdoc/>
     protected override void Handle(RequestContext context, BrokerView view, TRequest request)
     {

@@ -1,5 +1,7 @@
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Wire;
+using Sluice.Server.Authorization;
 using Sluice.Server.Network;
 
 namespace Sluice.Server.Requests;
@@ -12,6 +14,9 @@ internal abstract class RequestHandler
 {
     /// <summary>The API that this handler serves.</summary>
     public abstract ApiKey Key { get; }
+
+    /// <summary>True if requests must pass <see cref="Access.Admit"/> before they are served.</summary>
+    internal virtual bool IsGuarded => false;
 
     /// <summary>
     /// Reads the body of a request and serves it. The connection is closed if this throws <see cref="WireFormatException"/>.
@@ -27,14 +32,25 @@ internal abstract class RequestHandler
 internal abstract class RequestHandler<TRequest> : RequestHandler
     where TRequest : class, IMessage, new()
 {
+    internal sealed override bool IsGuarded => true;
+
     /// <inheritdoc/>
     internal sealed override void Handle(RequestContext context, BrokerView view, LoopState loop, ref WireReader body)
     {
         var request = new TRequest();
         request.Read(ref body, context.ApiVersion);
-        Handle(context, view, request);
+        ErrorCode error = view.AccessOf(context).Admit(GroupOf(request));
+        if (error == ErrorCode.None) Handle(context, view, request);
+        else if (Refuse(request, error) is { } refusal) context.Respond(refusal);
+        else context.Close(CloseReason.InvalidRequest);
     }
 
     /// <summary>Serves the request.</summary>
     protected abstract void Handle(RequestContext context, BrokerView view, TRequest request);
+
+    /// <summary>Returns the id of the group that the whole request concerns, if there is one.</summary>
+    protected virtual string? GroupOf(TRequest request) => null;
+
+    /// <summary>Creates the response if the whole request fails with this error. Without one, the connection is closed.</summary>
+    protected virtual IMessage? Refuse(TRequest request, ErrorCode error) => null;
 }

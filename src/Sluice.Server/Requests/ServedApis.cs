@@ -1,6 +1,7 @@
 using Sluice.Server.Background;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Fetching;
+using Sluice.Server.Network;
 using Sluice.Server.Quorum;
 using Sluice.Server.Requests.Handlers;
 using Sluice.Server.Settings;
@@ -23,7 +24,7 @@ internal static class ServedApis
         BrokerSettings settings = view.Current.Settings;
         var autoCreation = new AutoTopicCreation(metadata, settings, view.Current.Loggers.Server);
         ApiTable? table = null;
-        table = new ApiTable(
+        table = new ApiTable(ListenerKind.Client,
         [
             .. GroupApis.All(groups, autoCreation),
             .. AdminApis.All(metadata),
@@ -39,6 +40,7 @@ internal static class ServedApis
             new DescribeClientQuotasHandler(),
             new DescribeProducersHandler(pool),
             new DescribeConfigsHandler(pool),
+            new DescribeAclsHandler(pool),
             new ListConfigResourcesHandler(),
             new DescribeTopicPartitionsHandler(),
         ]);

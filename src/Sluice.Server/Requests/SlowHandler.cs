@@ -1,4 +1,5 @@
 using Sluice.Protocol.Wire;
+using Sluice.Server.Authorization;
 using Sluice.Server.Background;
 using Sluice.Server.Network;
 
@@ -15,16 +16,17 @@ internal abstract class SlowHandler<TRequest>(BlockingPool? pool) : RequestHandl
     protected sealed override void Handle(RequestContext context, BrokerView view, TRequest request)
     {
         int maxBytes = context.Loop.Limits.ResponseBytes;
-        if (pool is null) context.Respond(Respond(view, request, maxBytes));
-        else if (!new PooledSteps(context, pool, OneStep(view, request, maxBytes)).TryBegin())
+        Access access = view.AccessOf(context);
+        if (pool is null) context.Respond(Respond(view, access, request, maxBytes));
+        else if (!new PooledSteps(context, pool, OneStep(view, access, request, maxBytes)).TryBegin())
             context.Close(CloseReason.OutOfMemory); // too many wait, and the client connects again later
     }
 
-    private IEnumerable<IMessage?> OneStep(BrokerView view, TRequest request, int maxBytes)
+    private IEnumerable<IMessage?> OneStep(BrokerView view, Access access, TRequest request, int maxBytes)
     {
-        yield return Respond(view, request, maxBytes);
+        yield return Respond(view, access, request, maxBytes);
     }
 
     /// <summary>Creates the response. One with more than <paramref name="maxBytes"/> would not be sent.</summary>
-    protected abstract IMessage Respond(BrokerView view, TRequest request, int maxBytes);
+    protected abstract IMessage Respond(BrokerView view, Access access, TRequest request, int maxBytes);
 }

@@ -37,7 +37,7 @@ public sealed class BrokerSettings
         UnstableFeatures = _reader.Boolean("unstable.feature.versions.enable");
         HttpListeners = ReadHttpListeners();
         HasClientTelemetry = _reader.Boolean(OwnSettings.ClientTelemetry);
-        CheckAuthorizer();
+        Authorization = AuthorizerSettings.Read(_reader, properties);
         CheckPlaceholders();
         WithoutEffect = SettingsWithoutEffect.In(properties);
         if (_reader.Problems.Count > 0) throw new SettingsException(_reader.Problems) { Warnings = Warnings };
@@ -88,6 +88,9 @@ public sealed class BrokerSettings
     /// <summary><c>sluice.client.telemetry</c>.</summary>
     public bool HasClientTelemetry { get; }
 
+    /// <summary>How permissions are checked, or null if they are not.</summary>
+    internal AuthorizerSettings? Authorization { get; }
+
     /// <summary>What was written, and where.</summary>
     public ServerProperties Properties { get; }
 
@@ -112,16 +115,6 @@ public sealed class BrokerSettings
         if (!Properties.TryGet(name, out _) || Properties.TryGet("process.roles", out _)) return;
         const string message = $"This file is for Kafka with ZooKeeper ({name}). Migrate to KRaft with Kafka 3.9 first.";
         throw new SettingsException([new SettingProblem(name, message, Properties.OriginOf(name))]);
-    }
-
-    private void CheckAuthorizer()
-    {
-        const string name = "authorizer.class.name";
-        if (_reader.String(name) is { Length: > 0 })
-        {
-            _reader.Report(name, $"{name} is set, but this version of Sluice cannot check permissions and would allow everything to "
-                + "everybody. Remove the setting if that is what you want.");
-        }
     }
 
     /// <summary>Only the program replaces placeholders. Taken literally, one could name a new directory, or be a password.</summary>

@@ -15,6 +15,9 @@ public static class OwnSettings
     /// </summary>
     public const string FlushBeforeAck = "sluice.log.flush.before.ack";
 
+    /// <summary>Which decisions of the authorizer are logged: <c>all</c>, <c>denied</c> or <c>none</c>.</summary>
+    public const string Audit = "sluice.authorizer.audit";
+
     /// <summary>How many bytes of index pages a node keeps in memory.</summary>
     public const string IndexCacheBytes = "sluice.log.index.cache.bytes";
 

@@ -2,6 +2,7 @@ using Sluice.Metadata.Controller;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Controllers;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum;
@@ -19,6 +20,7 @@ internal sealed class AlterConfigsHandler(MetadataDriver driver)
 
     protected override void Handle(RequestContext context, BrokerView view, AlterConfigsRequest request)
     {
+        Action<AlterConfigsResponse> addDenied = TakeDenied(view.AccessOf(context), request);
         List<AlterConfigsResponseResult> refused = new ConfigChangePrecheck(view).TakeRefused(
             context, request.Resources,
             resource => (resource.ResourceType, resource.ResourceName),
@@ -30,11 +32,23 @@ internal sealed class AlterConfigsHandler(MetadataDriver driver)
                 return new ApiError((ErrorCode)result.ErrorCode, result.ErrorMessage);
             },
             Result);
-        Submit(context, request, response => response.Responses.AddRange(refused));
+        Submit(context, view, request, addDenied + (response => response.Responses.AddRange(refused)));
     }
 
     protected override AlterConfigsResponse Refuse(AlterConfigsRequest request, ErrorCode error) =>
         new() { Responses = [.. request.Resources.Select(resource => Result(resource, error, error.Message()))] };
+
+    protected override Action<AlterConfigsResponse> TakeDenied(Access access, AlterConfigsRequest request)
+    {
+        List<AlterConfigsResponseResult> denied = [];
+        request.Resources.RemoveAll(resource =>
+        {
+            ErrorCode error = access.CheckSettings(resource.ResourceType, resource.ResourceName);
+            if (error != ErrorCode.None) denied.Add(Result(resource, error, error.Message()));
+            return error != ErrorCode.None;
+        });
+        return response => response.Responses.AddRange(denied);
+    }
 
     private static AlterConfigsResponseResult Result(AlterConfigsRequestResource resource, ErrorCode error, string? message) => new()
     {

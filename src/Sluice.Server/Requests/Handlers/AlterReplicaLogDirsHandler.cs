@@ -1,4 +1,5 @@
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Background;
 using Sluice.Server.Network;
@@ -32,6 +33,16 @@ internal sealed class AlterReplicaLogDirsHandler(IReadOnlyList<LogDirectory> dir
             waiting.Release(heldBytes);
         });
     }
+
+    protected override AlterReplicaLogDirsResponse Refuse(AlterReplicaLogDirsRequest request, ErrorCode error) => new()
+    {
+        Results = [.. request.Dirs.SelectMany(static one => one.Topics).Select(topic => new AlterReplicaLogDirsResponseResult
+        {
+            TopicName = topic.Name,
+            Partitions = topic.Partitions.ConvertAll(
+                index => new AlterReplicaLogDirsResponsePartition { PartitionIndex = index, ErrorCode = (short)error }),
+        })],
+    };
 
     /// <summary>As in Kafka, the last directory counts for a partition that the request names more than once.</summary>
     private AlterReplicaLogDirsResponse MoveAll(BrokerView view, AlterReplicaLogDirsRequest request)

@@ -1,5 +1,7 @@
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
 
@@ -12,7 +14,9 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator coordinator)
 
     public override ApiKey Key => ApiKey.ConsumerGroupDescribe;
 
-    protected override void Handle(RequestContext context, BrokerView view, ConsumerGroupDescribeRequest request) =>
+    protected override void Handle(RequestContext context, BrokerView view, ConsumerGroupDescribeRequest request)
+    {
+        Access access = view.AccessOf(context);
         coordinator.SubmitAll<string, ConsumerGroupDescribeResponseGroup>(
             context, [.. request.GroupIds.Distinct(StringComparer.Ordinal)], id => GroupCoordinator.PartitionOf(id, view.Image),
             (id, onDescribed) => new GroupCall<ConsumerGroupDescribeResponseGroup>(
@@ -25,13 +29,24 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator coordinator)
                 group =>
                 {
                     bool isWanted = request.IncludeAuthorizedOperations && group.ErrorCode == 0;
-                    if (isWanted) group.AuthorizedOperations = AuthorizedOperations.Group;
-                    onDescribed(group);
+                    if (isWanted) group.AuthorizedOperations = access.OperationsOn(AclResourceType.Group, id);
+                    onDescribed(access.IsChecked ? HideIfTopicDenied(access, group) : group);
                 })
             {
+                IsDenied = !access.AllowsGroup(id),
                 BytesOf = static group => group.Members.Sum(static one => BytesOf(one.Assignment) + BytesOf(one.TargetAssignment)),
             },
             groups => context.Respond(new ConsumerGroupDescribeResponse { Groups = [.. groups] }));
+    }
+
+    private static ConsumerGroupDescribeResponseGroup HideIfTopicDenied(Access access, ConsumerGroupDescribeResponseGroup group) =>
+        group.Members.SelectMany(static member => member.Assignment.TopicPartitions.Concat(member.TargetAssignment.TopicPartitions))
+            .Select(static topic => topic.TopicName).Distinct().All(access.AllowsTopic) ? group : new()
+            {
+                GroupId = group.GroupId,
+                ErrorCode = (short)ErrorCode.TopicAuthorizationFailed,
+                ErrorMessage = "The group has described topic(s) that the client is not authorized to describe.",
+            };
 
     private static long BytesOf(ConsumerGroupDescribeResponseAssignment assignment) =>
         BytesOfEntry + assignment.TopicPartitions.Sum(static topic => BytesOfEntry + (sizeof(int) * (long)topic.Partitions.Count));

@@ -2,6 +2,7 @@ using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Coordinators;
 
 namespace Sluice.Server.Requests.Handlers;
@@ -23,4 +24,10 @@ internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator coordinator
 
     protected override ConsumerGroupHeartbeatResponse Refuse(ConsumerGroupHeartbeatRequest request, ErrorCode error) =>
         new() { ErrorCode = (short)error, ErrorMessage = error.Message() };
+
+    protected override bool AllowsTopics(Access access, ConsumerGroupHeartbeatRequest request) =>
+        request.SubscribedTopicNames?.TrueForAll(access.AllowsTopic) != false;
+
+    /// <summary>Regular expressions find only the topics that the member may describe.</summary>
+    protected override Func<string, bool> TopicCheckOf(Access access) => access.Quietly.AllowsTopic;
 }

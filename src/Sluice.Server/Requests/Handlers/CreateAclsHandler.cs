@@ -1,21 +1,21 @@
+using Sluice.Metadata.Controller;
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
-using Sluice.Server.Network;
+using Sluice.Server.Controllers;
+using Sluice.Server.Quorum;
 
 namespace Sluice.Server.Requests.Handlers;
 
-/// <summary>30 CreateAcls (KIP-140): refused, because there is no authorizer.</summary>
-internal sealed class CreateAclsHandler : RequestHandler<CreateAclsRequest>
+/// <summary>30 CreateAcls (KIP-140, KIP-290): adds ACLs.</summary>
+internal sealed class CreateAclsHandler(MetadataDriver driver) : ControllerHandler<CreateAclsRequest, CreateAclsResponse>(driver)
 {
     public override ApiKey Key => ApiKey.CreateAcls;
 
-    protected override void Handle(RequestContext context, BrokerView view, CreateAclsRequest request) =>
-        context.Respond(new CreateAclsResponse
-        {
-            Results = [.. request.Creations.Select(_ => new CreateAclsResponseResult
-            {
-                ErrorCode = (short)ErrorCode.SecurityDisabled,
-                ErrorMessage = "No Authorizer is configured on the broker",
-            })],
-        });
+    protected override ControllerResult<CreateAclsResponse> Decide(ControllerTurn turn, CreateAclsRequest request, short version) =>
+        turn.Access.IsChecked
+            ? AclCreation.Decide(turn.Controller.Image.Security, request, turn.Random)
+            : new([], AclCreation.Refuse(request, DescribeAclsHandler.NoAuthorizer));
+
+    protected override CreateAclsResponse Refuse(CreateAclsRequest request, ErrorCode error) => AclCreation.Refuse(request, new(error));
 }

@@ -1,6 +1,8 @@
 using Sluice.Metadata.Controller;
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Controllers;
 using Sluice.Server.Quorum;
 
@@ -27,5 +29,14 @@ internal sealed class CreatePartitionsHandler(MetadataDriver driver)
                 new CreatePartitionsResponseResult { Name = topic.Name, ErrorCode = (short)error, ErrorMessage = null });
         }
         return response;
+    }
+
+    protected override Action<CreatePartitionsResponse>? TakeDenied(Access access, CreatePartitionsRequest request)
+    {
+        if (!access.IsChecked) return null;
+        ILookup<bool, CreatePartitionsRequestTopic> isAllowed = request.Topics.ToLookup(topic => access.AllowsTopic(topic.Name));
+        request.Topics = [.. isAllowed[true]];
+        var denied = new CreatePartitionsRequest { Topics = [.. isAllowed[false].DistinctBy(static topic => topic.Name)] };
+        return response => response.Results.AddRange(Refuse(denied, ErrorCode.TopicAuthorizationFailed).Results);
     }
 }

@@ -1,6 +1,8 @@
 using Sluice.Metadata.Controller;
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Controllers;
 using Sluice.Server.Quorum;
 
@@ -25,5 +27,23 @@ internal sealed class CreateTopicsHandler(MetadataDriver driver) : ControllerHan
                 new CreateTopicsResponseTopic { Name = topic.Name, ErrorCode = (short)error, ErrorMessage = null, Configs = [] });
         }
         return response;
+    }
+
+    protected override Action<CreateTopicsResponse>? TakeDenied(Access access, CreateTopicsRequest request)
+    {
+        if (!access.IsChecked) return null;
+        const short denied = (short)ErrorCode.TopicAuthorizationFailed;
+        ILookup<bool, CreateTopicsRequestTopic> isAllowed = request.Topics.ToLookup(topic => access.AllowsTopic(topic.Name));
+        request.Topics = [.. isAllowed[true]];
+        return response =>
+        {
+            foreach (CreateTopicsResponseTopic topic in response.Topics)
+            {
+                if (topic.ErrorCode == 0 && !access.Quietly.AllowsExtra(topic.Name))
+                    (topic.TopicConfigErrorCode, topic.NumPartitions, topic.ReplicationFactor, topic.Configs) = (denied, -1, -1, []);
+            }
+            foreach (string name in isAllowed[false].Select(static topic => topic.Name).Distinct())
+                response.Topics.Add(new() { Name = name, ErrorCode = denied, ErrorMessage = "Authorization failed.", Configs = [] });
+        };
     }
 }

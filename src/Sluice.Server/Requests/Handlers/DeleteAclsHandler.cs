@@ -1,21 +1,21 @@
+using Sluice.Metadata.Controller;
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
-using Sluice.Server.Network;
+using Sluice.Server.Controllers;
+using Sluice.Server.Quorum;
 
 namespace Sluice.Server.Requests.Handlers;
 
-/// <summary>31 DeleteAcls (KIP-140): refused, because there is no authorizer.</summary>
-internal sealed class DeleteAclsHandler : RequestHandler<DeleteAclsRequest>
+/// <summary>31 DeleteAcls (KIP-140, KIP-290): removes the ACLs that match any of some filters.</summary>
+internal sealed class DeleteAclsHandler(MetadataDriver driver) : ControllerHandler<DeleteAclsRequest, DeleteAclsResponse>(driver)
 {
     public override ApiKey Key => ApiKey.DeleteAcls;
 
-    protected override void Handle(RequestContext context, BrokerView view, DeleteAclsRequest request) =>
-        context.Respond(new DeleteAclsResponse
-        {
-            FilterResults = [.. request.Filters.Select(_ => new DeleteAclsResponseFilterResult
-            {
-                ErrorCode = (short)ErrorCode.SecurityDisabled,
-                ErrorMessage = "No Authorizer is configured on the broker",
-            })],
-        });
+    protected override ControllerResult<DeleteAclsResponse> Decide(ControllerTurn turn, DeleteAclsRequest request, short version) =>
+        turn.Access.IsChecked
+            ? AclDeletion.Decide(turn.Controller.Image.Security, request)
+            : new([], AclDeletion.Refuse(request, DescribeAclsHandler.NoAuthorizer));
+
+    protected override DeleteAclsResponse Refuse(DeleteAclsRequest request, ErrorCode error) => AclDeletion.Refuse(request, new(error));
 }

@@ -17,6 +17,9 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : Reques
                 context,
                 (shard, to, decision) => shard.Administration.Delete(to, id, decision),
                 error => new DeleteGroupsResponseResult { GroupId = id, ErrorCode = (short)error },
-                onDeleted),
+                onDeleted)
+            {
+                IsDenied = !view.AccessOf(context).AllowsGroup(id),
+            },
             results => context.Respond(new DeleteGroupsResponse { Results = [.. results] }));
 }

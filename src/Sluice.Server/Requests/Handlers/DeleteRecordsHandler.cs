@@ -26,12 +26,16 @@ internal sealed class DeleteRecordsHandler(PublishedView published) : RequestHan
         foreach (IGrouping<string, DeleteRecordsRequestTopic> topic in request.Topics.GroupBy(topic => topic.Name))
         {
             var deleted = new DeleteRecordsResponseTopic { Name = topic.Key };
+            bool isAllowed = view.AccessOf(context).AllowsTopic(topic.Key);
             foreach (var partition in topic.SelectMany(part => part.Partitions).GroupBy(one => one.PartitionIndex, SeededNumbers.Comparer))
-                deleted.Partitions.Add(Delete(view, topic.Key, partition.Last(), wait));
+                deleted.Partitions.Add(isAllowed ? Delete(view, topic.Key, partition.Last(), wait) : Deny(partition.Key));
             if (deleted.Partitions.Count > 0) response.Topics.Add(deleted);
         }
         wait.Start(request.TimeoutMs);
     }
+
+    private static DeleteRecordsResponsePartition Deny(int partition) =>
+        new() { PartitionIndex = partition, ErrorCode = (short)ErrorCode.TopicAuthorizationFailed, LowWatermark = -1 };
 
     private static DeleteRecordsResponsePartition Delete(
         BrokerView view, string topic, DeleteRecordsRequestPartition asked, DeletionWait wait)

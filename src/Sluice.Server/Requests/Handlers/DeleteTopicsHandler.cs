@@ -12,7 +12,7 @@ internal sealed class DeleteTopicsHandler(MetadataDriver driver) : ControllerHan
     public override ApiKey Key => ApiKey.DeleteTopics;
 
     protected override ControllerResult<DeleteTopicsResponse> Decide(ControllerTurn turn, DeleteTopicsRequest request, short version) =>
-        turn.Controller.Topics.Delete(request, version, turn.PartitionQuota);
+        turn.Controller.Topics.Delete(request, version, turn.PartitionQuota, new(turn.Access.AllowsExtra, turn.Access.AllowsTopic));
 
     protected override int TimeoutMs(DeleteTopicsRequest request) => request.TimeoutMs;
 

@@ -37,6 +37,9 @@ internal sealed class DescribeClientQuotasHandler : RequestHandler<DescribeClien
         context.Respond(new DescribeClientQuotasResponse { Entries = entries });
     }
 
+    protected override DescribeClientQuotasResponse Refuse(DescribeClientQuotasRequest request, ErrorCode error) =>
+        new() { ErrorCode = (short)error, ErrorMessage = error.Message(), Entries = null };
+
     private static ApiError Check(List<DescribeClientQuotasRequestComponent> components)
     {
         HashSet<string> types = [];

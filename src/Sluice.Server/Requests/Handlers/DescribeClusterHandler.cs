@@ -1,5 +1,6 @@
 using Sluice.Metadata.Images;
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 
@@ -27,11 +28,15 @@ internal sealed class DescribeClusterHandler(Func<int> leaderId) : RequestHandle
         {
             ClusterId = view.ClusterId, ControllerId = served == Controllers ? leaderId() : view.NodeId, EndpointType = served,
         };
-        if (request.IncludeClusterAuthorizedOperations) response.ClusterAuthorizedOperations = AuthorizedOperations.Cluster;
+        if (request.IncludeClusterAuthorizedOperations)
+            response.ClusterAuthorizedOperations = view.AccessOf(context).OperationsOnCluster();
         if (served == Brokers) AddBrokers(response, view.Image, context.Listener.Name, request.IncludeFencedBrokers);
         else AddControllers(response, view.Image, context.Listener.Name);
         context.Respond(response);
     }
+
+    protected override DescribeClusterResponse Refuse(DescribeClusterRequest request, ErrorCode error) =>
+        new() { ErrorCode = (short)error, ErrorMessage = error.Message() };
 
     private static DescribeClusterResponse RefuseType(sbyte served, sbyte asked, short version)
     {

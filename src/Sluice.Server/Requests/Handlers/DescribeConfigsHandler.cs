@@ -7,6 +7,7 @@ using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
 using Sluice.Security;
+using Sluice.Server.Authorization;
 using Sluice.Server.Background;
 using Sluice.Server.Settings;
 
@@ -31,20 +32,22 @@ internal sealed class DescribeConfigsHandler(BlockingPool? pool) : SlowHandler<D
 
     public override ApiKey Key => ApiKey.DescribeConfigs;
 
-    protected override IMessage Respond(BrokerView view, DescribeConfigsRequest request, int maxBytes) =>
-        Describe(view, request, Math.Min(MaxBytes, maxBytes / 2));
+    protected override IMessage Respond(BrokerView view, Access access, DescribeConfigsRequest request, int maxBytes) =>
+        Describe(view, access, request, Math.Min(MaxBytes, maxBytes / 2));
 
     /// <summary>
     /// Describes the resources in order, each of them once. When the response has too many bytes, the others are refused.
     /// </summary>
-    internal static DescribeConfigsResponse Describe(BrokerView view, DescribeConfigsRequest request, int maxBytes = MaxBytes)
+    internal static DescribeConfigsResponse Describe(
+        BrokerView view, Access access, DescribeConfigsRequest request, int maxBytes = MaxBytes)
     {
         long bytes = 0;
         HashSet<(sbyte Type, string Name)> described = [];
         var response = new DescribeConfigsResponse();
         foreach (DescribeConfigsRequestResource resource in request.Resources)
         {
-            ApiError error = Check((ConfigResourceType)resource.ResourceType, resource.ResourceName, view);
+            var error = new ApiError(access.CheckSettings(resource.ResourceType, resource.ResourceName));
+            if (!error.IsFailure) error = Check((ConfigResourceType)resource.ResourceType, resource.ResourceName, view);
             if (!error.IsFailure && !described.Add((resource.ResourceType, CanonicalName(resource, view))))
                 error = Invalid("The request names this resource more than once.");
             if (!error.IsFailure && bytes > maxBytes)

@@ -1,5 +1,6 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
 
@@ -12,7 +13,9 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator coordinator) : Requ
 
     public override ApiKey Key => ApiKey.DescribeGroups;
 
-    protected override void Handle(RequestContext context, BrokerView view, DescribeGroupsRequest request) =>
+    protected override void Handle(RequestContext context, BrokerView view, DescribeGroupsRequest request)
+    {
+        Access access = view.AccessOf(context);
         coordinator.SubmitAll<string, DescribeGroupsResponseGroup>(
             context, [.. request.Groups.Distinct(StringComparer.Ordinal)], id => GroupCoordinator.PartitionOf(id, view.Image),
             (id, onDescribed) => new GroupCall<DescribeGroupsResponseGroup>(
@@ -25,11 +28,13 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator coordinator) : Requ
                 group =>
                 {
                     bool isWanted = request.IncludeAuthorizedOperations && group.ErrorCode == 0;
-                    if (isWanted) group.AuthorizedOperations = AuthorizedOperations.Group;
+                    if (isWanted) group.AuthorizedOperations = access.OperationsOn(AclResourceType.Group, id);
                     onDescribed(group);
                 })
             {
+                IsDenied = !access.AllowsGroup(id),
                 BytesOf = static group => (long)group.Members.Count * BytesOfMember,
             },
             groups => context.Respond(new DescribeGroupsResponse { Groups = [.. groups] }));
+    }
 }

@@ -1,4 +1,5 @@
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Partitions;
@@ -22,6 +23,9 @@ internal sealed class DescribeLogDirsHandler(IReadOnlyList<LogDirectory> directo
         foreach (LogDirectory directory in directories) response.Results.Add(Describe(directory, view, wanted));
         context.Respond(response);
     }
+
+    protected override DescribeLogDirsResponse Refuse(DescribeLogDirsRequest request, ErrorCode error) =>
+        new() { ErrorCode = (short)error };
 
     private static DescribeLogDirsResponseResult Describe(LogDirectory directory, BrokerView view, NamedPartitions? wanted)
     {

@@ -3,6 +3,7 @@ using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
+using Sluice.Server.Authorization;
 using Sluice.Server.Background;
 using Sluice.Server.Partitions;
 using Sluice.Storage.Producers;
@@ -25,7 +26,7 @@ internal sealed class DescribeProducersHandler(BlockingPool pool) : SlowHandler<
     /// <summary>
     /// Describes the partitions in order, each of them once. When the response has too many producers, the others are refused.
     /// </summary>
-    protected override IMessage Respond(BrokerView view, DescribeProducersRequest request, int maxBytes)
+    protected override IMessage Respond(BrokerView view, Access access, DescribeProducersRequest request, int maxBytes)
     {
         int most = Math.Min(MaxProducers, maxBytes / BytesPerProducer);
         string tooMany = $"A response has at most {most} producers. Ask for fewer partitions.";
@@ -36,6 +37,7 @@ internal sealed class DescribeProducersHandler(BlockingPool pool) : SlowHandler<
         {
             var result = new DescribeProducersResponseTopic { Name = topic.Name };
             ApiError name = TopicNames.Check(topic.Name);
+            if (!name.IsFailure && !access.AllowsTopic(topic.Name)) name = new(ErrorCode.TopicAuthorizationFailed);
             HashSet<int> indexes = named.Of(topic.Name);
             foreach (int index in topic.PartitionIndexes)
             {
@@ -53,7 +55,7 @@ internal sealed class DescribeProducersHandler(BlockingPool pool) : SlowHandler<
 
     /// <param name="view">What the node knows.</param>
     /// <param name="topic">The name of the topic.</param>
-    /// <param name="name">Whether the name is valid. All partitions share the text, because a small request can name very many.</param>
+    /// <param name="name">Why the topic is refused. All partitions share the text, because a small request can name very many.</param>
     /// <param name="index">The number of the partition.</param>
     private static DescribeProducersResponsePartition Describe(BrokerView view, string topic, ApiError name, int index)
     {

@@ -3,6 +3,7 @@ using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Network;
 
 namespace Sluice.Server.Requests.Handlers;
@@ -35,8 +36,14 @@ internal sealed class DescribeTopicPartitionsHandler : RequestHandler<DescribeTo
         int left = Math.Clamp(request.ResponsePartitionLimit, 1, view.Settings.Fetch.DescribePartitionsLimit);
         string from = request.Cursor?.TopicName ?? "";
         IEnumerable<string> names = request.Topics.Count == 0 ? topics.ByName.Keys : request.Topics.Select(t => t.Name).Distinct();
+        Access access = request.Topics.Count == 0 ? view.AccessOf(context).Quietly : view.AccessOf(context);
         foreach (string name in names.Where(n => string.CompareOrdinal(n, from) >= 0).Order(StringComparer.Ordinal))
         {
+            if (!access.AllowsTopic(name)) // first, so that no cursor names such a topic
+            {
+                if (!access.IsQuiet) response.Topics.Add(new() { ErrorCode = (short)ErrorCode.TopicAuthorizationFailed, Name = name });
+                continue;
+            }
             if (left == 0)
             {
                 response.NextCursor = new DescribeTopicPartitionsResponseNextCursor { TopicName = name, PartitionIndex = 0 };
@@ -44,12 +51,12 @@ internal sealed class DescribeTopicPartitionsHandler : RequestHandler<DescribeTo
             }
             if (topics.Find(name) is not { } topic)
             {
-                response.Topics.Add(DescribeUnknown(name));
+                response.Topics.Add(DescribeUnknown(access, name));
                 continue;
             }
             int first = name == from ? Math.Max(0, request.Cursor?.PartitionIndex ?? 0) : 0;
             int end = (int)Math.Min(topic.Partitions.Length, (long)first + left);
-            response.Topics.Add(Describe(context, view.Image, topic, first, end));
+            response.Topics.Add(Describe(context, access, view.Image, topic, first, end));
             left -= Math.Max(0, end - first);
             if (end >= topic.Partitions.Length) continue;
             response.NextCursor = new DescribeTopicPartitionsResponseNextCursor { TopicName = name, PartitionIndex = end };
@@ -60,23 +67,23 @@ internal sealed class DescribeTopicPartitionsHandler : RequestHandler<DescribeTo
     private static DescribeTopicPartitionsResponseTopic Refuse(string name) =>
         new() { ErrorCode = (short)ErrorCode.InvalidRequest, Name = name };
 
-    private static DescribeTopicPartitionsResponseTopic DescribeUnknown(string name) => new()
+    private static DescribeTopicPartitionsResponseTopic DescribeUnknown(Access access, string name) => new()
     {
         ErrorCode = (short)(TopicNames.IsValid(name) ? ErrorCode.UnknownTopicOrPartition : ErrorCode.InvalidTopicException),
         Name = name,
         IsInternal = TopicNames.IsInternal(name),
-        TopicAuthorizedOperations = AuthorizedOperations.Topic,
+        TopicAuthorizedOperations = access.OperationsOn(AclResourceType.Topic, name),
     };
 
     private static DescribeTopicPartitionsResponseTopic Describe(
-        RequestContext context, MetadataImage image, TopicImage topic, int first, int end)
+        RequestContext context, Access access, MetadataImage image, TopicImage topic, int first, int end)
     {
         var described = new DescribeTopicPartitionsResponseTopic
         {
             Name = topic.Name,
             TopicId = topic.Id,
             IsInternal = TopicNames.IsInternal(topic.Name),
-            TopicAuthorizedOperations = AuthorizedOperations.Topic,
+            TopicAuthorizedOperations = access.OperationsOn(AclResourceType.Topic, topic.Name),
         };
         for (int i = first; i < end; i++)
         {

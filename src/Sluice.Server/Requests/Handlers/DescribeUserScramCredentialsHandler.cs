@@ -33,6 +33,14 @@ internal sealed class DescribeUserScramCredentialsHandler : RequestHandler<Descr
         context.Respond(response);
     }
 
+    protected override DescribeUserScramCredentialsResponse Refuse(DescribeUserScramCredentialsRequest request, ErrorCode error) =>
+        new()
+        {
+            ErrorCode = (short)error,
+            ErrorMessage = error.Message(),
+            Results = [.. (request.Users ?? []).Select(_ => new DescribeUserScramCredentialsResponseResult { ErrorCode = (short)error })],
+        };
+
     private static DescribeUserScramCredentialsResponseResult Describe(
         string user, bool isRepeated, List<DescribeUserScramCredentialsResponseCredentialInfo> credentials)
     {

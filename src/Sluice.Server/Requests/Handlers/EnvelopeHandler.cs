@@ -21,8 +21,10 @@ internal sealed class EnvelopeHandler(Func<ApiTable> table, QuotaMeters quotas) 
         {
             // Only the forwarded request is malformed. Others on the connection must not fail with it.
         }
-        context.Respond(new EnvelopeResponse { ErrorCode = (short)ErrorCode.InvalidRequest });
+        context.Respond(Refuse(request, ErrorCode.InvalidRequest));
     }
+
+    protected override EnvelopeResponse Refuse(EnvelopeRequest request, ErrorCode error) => new() { ErrorCode = (short)error };
 
     private bool TryHandle(RequestContext context, BrokerView view, EnvelopeRequest request)
     {
@@ -30,14 +32,14 @@ internal sealed class EnvelopeHandler(Func<ApiTable> table, QuotaMeters quotas) 
         RequestHeader header = Envelopes.ReadHeader(ref body, request.RequestData);
         short version = header.RequestApiVersion;
         if (table().Find(header.RequestApiKey) is not { Handler: IForwardedHandler handler } api || !api.Serves(version)) return false;
-        if (Envelopes.ReadPrincipal(request.RequestPrincipal) is not { } principal) return false;
+        if (Envelopes.ReadCaller(request) is not { } client) return false;
         MutationCharge? mutations = null;
         if (view.Quotas.LimitsClients)
         {
-            var quota = new ClientQuota(quotas, view.Quotas, generation: 0, principal, header.ClientId ?? "");
+            var quota = new ClientQuota(quotas, view.Quotas, generation: 0, client.Principal, header.ClientId ?? "");
             mutations = quota.BeginMutations(api.Key, version);
         }
-        handler.Handle(new ForwardedRequest(context, header, mutations), ref body);
+        handler.Handle(new ForwardedRequest(context, header, view.AccessOf(context, client, api.Key), mutations), ref body);
         return true;
     }
 }

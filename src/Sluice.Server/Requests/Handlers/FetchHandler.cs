@@ -1,5 +1,6 @@
 using Sluice.Metadata.Images;
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
 using Sluice.Server.Fetching;
@@ -60,11 +61,14 @@ internal sealed class FetchHandler(PublishedView published, FetchSessionCache se
     {
         int maxBytes = Math.Clamp(request.MaxBytes, 0, Math.Min(view.Settings.Fetch.MaxBytes, MaxBytes));
         int replicaId = context.ApiVersion >= 15 ? request.ReplicaState.ReplicaId : request.ReplicaId;
+        bool isDenied = replicaId >= 0 && !view.AccessOf(context).AllowsCluster();
+        if (isDenied) replicaId = -1;
         if (replicaId >= 0) context.Quota = null; // Followers have quotas of their own.
         if (context.Quota is { } quota) maxBytes = quota.LimitFetch(maxBytes);
         return new FetchParameters(Math.Min(request.MaxWaitMs, MaxWaitLimitMs), Math.Min(request.MinBytes, maxBytes), maxBytes,
             request.IsolationLevel == 1, replicaId)
         {
+            IsDeniedFollower = isDenied,
             ReplicaEpoch = request.ReplicaState.ReplicaEpoch,
             AllowsFollowers = replicaId < 0 && context.ApiVersion >= FirstVersionForFollowers,
             Nearer = replicaId < 0 ? FindNearer(view, request.RackId) : null,

@@ -1,6 +1,8 @@
 using Sluice.Metadata.Images;
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
 
@@ -14,6 +16,7 @@ internal sealed class FindCoordinatorHandler(AutoTopicCreation creation) : Reque
     private const short FirstBatchVersion = 4;
     private const sbyte GroupKeys = 0;
     private const sbyte TransactionKeys = 1;
+    private const sbyte ShareKeys = 2;
 
     public override ApiKey Key => ApiKey.FindCoordinator;
 
@@ -40,6 +43,12 @@ internal sealed class FindCoordinatorHandler(AutoTopicCreation creation) : Reque
 
     private FindCoordinatorResponseCoordinator Find(RequestContext context, BrokerView view, sbyte keyType, string key)
     {
+        Access access = view.AccessOf(context);
+        if (keyType == GroupKeys && !access.AllowsGroup(key)) return Refuse(key, ErrorCode.GroupAuthorizationFailed);
+        if (keyType == TransactionKeys && !access.Allows(AclResourceType.TransactionalId, key))
+            return Refuse(key, ErrorCode.TransactionalIdAuthorizationFailed);
+        if (keyType == ShareKeys && !access.AllowsCluster()) return Refuse(key, ErrorCode.ClusterAuthorizationFailed);
+
         // Transactions and share groups have no coordinators yet.
         if (keyType == TransactionKeys) return Refuse(key, ErrorCode.CoordinatorNotAvailable);
         if (keyType != GroupKeys) return Refuse(key, ErrorCode.InvalidRequest);

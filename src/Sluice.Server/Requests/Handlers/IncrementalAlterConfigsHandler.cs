@@ -2,6 +2,7 @@ using Sluice.Metadata.Controller;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Controllers;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum;
@@ -20,6 +21,7 @@ internal sealed class IncrementalAlterConfigsHandler(MetadataDriver driver)
 
     protected override void Handle(RequestContext context, BrokerView view, IncrementalAlterConfigsRequest request)
     {
+        Action<IncrementalAlterConfigsResponse> addDenied = TakeDenied(view.AccessOf(context), request);
         IEnumerable<IncrementalAlterConfigsResponseResult> loggers =
             [.. LoggerChanges.Take(view, request).Select(done => Result(done.Resource, done.Error.Code, done.Error.Text))];
         List<IncrementalAlterConfigsResponseResult> refused = new ConfigChangePrecheck(view).TakeRefused(
@@ -33,11 +35,23 @@ internal sealed class IncrementalAlterConfigsHandler(MetadataDriver driver)
                 return new ApiError((ErrorCode)result.ErrorCode, result.ErrorMessage);
             },
             Result);
-        Submit(context, request, response => response.Responses.AddRange(refused.Concat(loggers)));
+        Submit(context, view, request, addDenied + (response => response.Responses.AddRange(refused.Concat(loggers))));
     }
 
     protected override IncrementalAlterConfigsResponse Refuse(IncrementalAlterConfigsRequest request, ErrorCode error) =>
         new() { Responses = [.. request.Resources.Select(resource => Result(resource, error, error.Message()))] };
+
+    protected override Action<IncrementalAlterConfigsResponse> TakeDenied(Access access, IncrementalAlterConfigsRequest request)
+    {
+        List<IncrementalAlterConfigsResponseResult> denied = [];
+        request.Resources.RemoveAll(resource =>
+        {
+            ErrorCode error = access.CheckSettings(resource.ResourceType, resource.ResourceName);
+            if (error != ErrorCode.None) denied.Add(Result(resource, error, error.Message()));
+            return error != ErrorCode.None;
+        });
+        return response => response.Responses.AddRange(denied);
+    }
 
     private static IncrementalAlterConfigsResponseResult Result(IncrementalAlterConfigsRequestResource resource, ErrorCode error,
         string? message) => new()

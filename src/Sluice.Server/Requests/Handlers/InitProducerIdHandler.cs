@@ -1,6 +1,7 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Network;
 
 namespace Sluice.Server.Requests.Handlers;
@@ -15,7 +16,12 @@ internal sealed class InitProducerIdHandler(ProducerIdAllocator ids) : RequestHa
 
     protected override void Handle(RequestContext context, BrokerView view, InitProducerIdRequest request)
     {
-        if (request.TransactionalId is { } transactionalId)
+        Access access = view.AccessOf(context);
+        if (request.TransactionalId is not null && !access.Allows(AclResourceType.TransactionalId, request.TransactionalId))
+            context.Respond(Refuse(ErrorCode.TransactionalIdAuthorizationFailed));
+        else if (request.TransactionalId is null && !access.AllowsAnyTopic() && !access.AllowsCluster())
+            context.Respond(Refuse(ErrorCode.ClusterAuthorizationFailed));
+        else if (request.TransactionalId is { } transactionalId)
             context.Respond(Refuse(transactionalId.Length == 0 ? ErrorCode.InvalidRequest : ErrorCode.NotCoordinator));
         else if ((request.ProducerId < 0) != (request.ProducerEpoch < 0))
             context.Respond(Refuse(ErrorCode.InvalidRequest));

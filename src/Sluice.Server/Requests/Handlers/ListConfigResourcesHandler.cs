@@ -40,6 +40,9 @@ internal sealed class ListConfigResourcesHandler : RequestHandler<ListConfigReso
         context.Respond(response);
     }
 
+    protected override ListConfigResourcesResponse Refuse(ListConfigResourcesRequest request, ErrorCode error) =>
+        new() { ErrorCode = (short)error };
+
     private static IEnumerable<string> NamesOf(ConfigResourceType type, MetadataImage image) => type switch
     {
         ConfigResourceType.Topic => image.Topics.ByName.Keys,

@@ -1,6 +1,7 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
 
@@ -23,11 +24,13 @@ internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestH
             context.Respond(new ListGroupsResponse { ErrorCode = (short)ErrorCode.InvalidRequest, Groups = [] });
             return;
         }
+        Access access = view.AccessOf(context).Quietly;
         coordinator.SubmitAll<int, (ErrorCode Error, List<ListGroupsResponseGroup> Groups)>(
             context, [.. GroupCoordinator.HostedPartitions(view)], static partition => partition,
             (_, onListed) => new GroupCall<(ErrorCode Error, List<ListGroupsResponseGroup> Groups)>(
                 context,
-                (shard, to, decision) => decision.Respond(to, (ErrorCode.None, [.. shard.Administration.List(request)])),
+                (shard, to, decision) => decision.Respond(
+                    to, (ErrorCode.None, [.. shard.Administration.List(request).Where(group => access.AllowsGroup(group.GroupId))])),
 
                 // The partition has a new leader, which will list its groups.
                 error => (error == ErrorCode.NotCoordinator ? ErrorCode.None : error, []),

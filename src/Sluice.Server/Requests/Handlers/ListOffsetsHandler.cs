@@ -1,4 +1,5 @@
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Background;
 using Sluice.Server.Network;
@@ -46,7 +47,7 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
         return false;
     }
 
-    private static ListOffsetsResponse Refuse(ListOffsetsRequest request, ErrorCode error) => new()
+    protected override ListOffsetsResponse Refuse(ListOffsetsRequest request, ErrorCode error) => new()
     {
         Topics = [.. request.Topics.Select(topic => new ListOffsetsResponseTopic
         {
@@ -65,10 +66,11 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
         foreach (IGrouping<string, ListOffsetsRequestTopic> topic in request.Topics.GroupBy(topic => topic.Name))
         {
             var found = new ListOffsetsResponseTopic { Name = topic.Key };
+            bool isAllowed = view.AccessOf(context).AllowsTopic(topic.Key);
             foreach (var asked in topic.SelectMany(part => part.Partitions).GroupBy(one => one.PartitionIndex, SeededNumbers.Comparer))
             {
-                found.Partitions.Add(asked.Count() > 1
-                    ? Refuse(asked.First(), ErrorCode.InvalidRequest)
+                found.Partitions.Add(!isAllowed ? Refuse(asked.First(), ErrorCode.TopicAuthorizationFailed)
+                    : asked.Count() > 1 ? Refuse(asked.First(), ErrorCode.InvalidRequest)
                     : Find(context, view, request, topic.Key, asked.First()));
                 yield return null;
             }

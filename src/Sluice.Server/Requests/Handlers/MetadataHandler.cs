@@ -3,6 +3,7 @@ using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Network;
 
 namespace Sluice.Server.Requests.Handlers;
@@ -36,51 +37,63 @@ internal sealed class MetadataHandler(AutoTopicCreation creation) : RequestHandl
             response.Brokers.Add(
                 new MetadataResponseBroker { NodeId = broker.Id, Host = endpoint.Host, Port = endpoint.Port, Rack = broker.Rack });
         }
-        AddTopics(context, view, request, response);
-        if (request.IncludeClusterAuthorizedOperations) response.ClusterAuthorizedOperations = AuthorizedOperations.Cluster;
+        Access access = view.AccessOf(context);
+        AddTopics(context, view, access, request, response);
+        if (request.IncludeClusterAuthorizedOperations) response.ClusterAuthorizedOperations = access.OperationsOnCluster();
         if (request.IncludeTopicAuthorizedOperations)
         {
             foreach (MetadataResponseTopic topic in response.Topics)
             {
-                if (topic.Name is not null) topic.TopicAuthorizedOperations = AuthorizedOperations.Topic;
+                if (topic.Name is not null && topic.ErrorCode != (short)ErrorCode.TopicAuthorizationFailed)
+                    topic.TopicAuthorizedOperations = access.OperationsOn(AclResourceType.Topic, topic.Name);
             }
         }
         context.Respond(response);
     }
 
-    private void AddTopics(RequestContext context, BrokerView view, MetadataRequest request, MetadataResponse response)
+    private void AddTopics(RequestContext context, BrokerView view, Access access, MetadataRequest request, MetadataResponse response)
     {
         TopicsImage topics = view.Image.Topics;
         if (request.Topics is null || (context.ApiVersion == 0 && request.Topics.Count == 0))
         {
-            foreach (TopicImage topic in topics.ByName.Values) response.Topics.Add(Describe(context, view.Image, topic));
+            foreach (TopicImage topic in topics.ByName.Values)
+            {
+                if (access.Quietly.AllowsTopic(topic.Name)) response.Topics.Add(Describe(context, view.Image, topic));
+            }
             return;
         }
+
         // As in Kafka, a request with ids is a request by id: its names don't count.
         if (request.Topics.Exists(topic => !topic.TopicId.IsZero))
         {
             foreach (Uuid id in request.Topics.Select(topic => topic.TopicId).Where(id => !id.IsZero).Distinct())
             {
-                response.Topics.Add(topics.Find(id) is { } topic
-                    ? Describe(context, view.Image, topic)
-                    : new MetadataResponseTopic { ErrorCode = (short)ErrorCode.UnknownTopicId, Name = null, TopicId = id });
+                response.Topics.Add(topics.Find(id) is not { } topic ? Refuse(id, ErrorCode.UnknownTopicId)
+                    : access.AllowsTopic(topic.Name) ? Describe(context, view.Image, topic)
+                    : Refuse(id, ErrorCode.TopicAuthorizationFailed));
             }
             return;
         }
+
         int canCreate = request.AllowAutoTopicCreation && view.Settings.Topics.AutoCreate ? MaxCreatedTopics : 0;
         foreach (string name in request.Topics.Select(topic => topic.Name!).Distinct())
         {
-            if (topics.Find(name) is { } topic)
-            {
-                response.Topics.Add(Describe(context, view.Image, topic));
-                continue;
-            }
-            ErrorCode error = TopicNames.IsValid(name) ? ErrorCode.UnknownTopicOrPartition : ErrorCode.InvalidTopicException;
-            response.Topics.Add(
-                new MetadataResponseTopic { ErrorCode = (short)error, Name = name, IsInternal = TopicNames.IsInternal(name) });
-            if (error == ErrorCode.UnknownTopicOrPartition && canCreate-- > 0) creation.Create(name);
+            response.Topics.Add(!access.AllowsTopic(name) ? new() { ErrorCode = (short)ErrorCode.TopicAuthorizationFailed, Name = name }
+                : topics.Find(name) is { } topic ? Describe(context, view.Image, topic)
+                : CreateMissing(access, name, ref canCreate));
         }
     }
+
+    private MetadataResponseTopic CreateMissing(Access access, string name, ref int canCreate)
+    {
+        ErrorCode error = canCreate > 0 && !access.AllowsExtra(name) ? ErrorCode.TopicAuthorizationFailed
+            : TopicNames.IsValid(name) ? ErrorCode.UnknownTopicOrPartition
+            : ErrorCode.InvalidTopicException;
+        if (error == ErrorCode.UnknownTopicOrPartition && canCreate-- > 0) creation.Create(name, access.IsChecked ? access.Caller : null);
+        return new() { ErrorCode = (short)error, Name = name, IsInternal = TopicNames.IsInternal(name) };
+    }
+
+    private static MetadataResponseTopic Refuse(Uuid id, ErrorCode error) => new() { ErrorCode = (short)error, Name = null, TopicId = id };
 
     private static MetadataResponseTopic Describe(RequestContext context, MetadataImage image, TopicImage topic)
     {

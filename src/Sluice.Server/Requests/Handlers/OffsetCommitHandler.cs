@@ -3,6 +3,7 @@ using Sluice.Coordination.Offsets;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Coordinators;
 
 namespace Sluice.Server.Requests.Handlers;
@@ -20,4 +21,6 @@ internal sealed class OffsetCommitHandler(GroupCoordinator coordinator)
         shard.Offsets.Commit(to, request, decision);
 
     protected override OffsetCommitResponse Refuse(OffsetCommitRequest request, ErrorCode error) => OffsetStore.Refuse(request, error);
+
+    protected override Func<string, bool> TopicCheckOf(Access access) => access.AllowsTopic;
 }

@@ -2,6 +2,7 @@ using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Coordinators;
 
 namespace Sluice.Server.Requests.Handlers;
@@ -19,4 +20,6 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator coordinator)
         shard.Administration.DeleteOffsets(to, request, decision);
 
     protected override OffsetDeleteResponse Refuse(OffsetDeleteRequest request, ErrorCode error) => new() { ErrorCode = (short)error };
+
+    protected override Func<string, bool> TopicCheckOf(Access access) => access.AllowsTopic;
 }

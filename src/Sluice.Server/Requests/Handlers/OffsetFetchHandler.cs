@@ -1,6 +1,8 @@
 using Sluice.Coordination.Offsets;
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
 
@@ -19,6 +21,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator coordinator) : Request
         short version = context.ApiVersion;
         bool hasGroups = version >= FirstVersionWithGroups;
         HashSet<string> named = new(StringComparer.Ordinal);
+        Access access = view.AccessOf(context);
         coordinator.SubmitAll<OffsetFetchRequestGroup, OffsetFetchResponseGroup>(
             context, hasGroups ? request.Groups : [OffsetFetchVersions.ToGroup(request)],
             group => GroupCoordinator.PartitionOf(group.GroupId, view.Image),
@@ -36,6 +39,8 @@ internal sealed class OffsetFetchHandler(GroupCoordinator coordinator) : Request
                     error => Refuse(group, error),
                     onFetched)
                 {
+                    IsDenied = !access.AllowsGroup(group.GroupId),
+                    AllowsTopic = !access.IsChecked ? null : (group.Topics is null ? access.Quietly : access).AllowsTopic,
                     BytesOf = static fetched => fetched.Topics.Sum(static topic => (1L + topic.Partitions.Count) * BytesOfEntry),
                 };
             },

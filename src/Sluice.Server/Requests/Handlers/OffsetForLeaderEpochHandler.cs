@@ -1,4 +1,5 @@
 using Sluice.Protocol;
+using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Partitions;
@@ -20,14 +21,18 @@ internal sealed class OffsetForLeaderEpochHandler : RequestHandler<OffsetForLead
         var response = new OffsetForLeaderEpochResponse();
         foreach (OffsetForLeaderEpochRequestTopic topic in request.Topics)
         {
+            bool isAllowed = view.AccessOf(context).AllowsTopic(topic.Topic);
             response.Topics.Add(new OffsetForLeaderEpochResponseTopic
             {
                 Topic = topic.Topic,
-                Partitions = [.. topic.Partitions.Select(partition => Find(view, topic.Topic, partition))],
+                Partitions = [.. topic.Partitions.Select(partition => isAllowed ? Find(view, topic.Topic, partition) : Deny(partition))],
             });
         }
         context.Respond(response);
     }
+
+    private static OffsetForLeaderEpochResponsePartition Deny(OffsetForLeaderEpochRequestPartition asked) =>
+        new() { ErrorCode = (short)ErrorCode.TopicAuthorizationFailed, Partition = asked.Partition };
 
     private static OffsetForLeaderEpochResponsePartition Find(
         BrokerView view, string topic, OffsetForLeaderEpochRequestPartition asked)

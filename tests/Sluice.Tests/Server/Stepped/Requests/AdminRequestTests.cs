@@ -38,7 +38,7 @@ public sealed class AdminRequestTests
         }
         view = view with { TopicSettings = view.TopicSettings.With(delta.Build(Provenance.None)) };
 
-        List<DescribeConfigsResponseResult> results = DescribeConfigsHandler.Describe(view, request).Results;
+        List<DescribeConfigsResponseResult> results = DescribeConfigsHandler.Describe(view, access: default, request).Results;
 
         Assert.Equal(3_000, results.Count);
         Assert.Equal(ErrorCode.None, (ErrorCode)results[0].ErrorCode);

@@ -1,0 +1,51 @@
+using Sluice.Metadata.Images;
+
+namespace Sluice.Metadata.Acls;
+
+/// <summary>What some ACLs allow and deny together. Bit <c>n</c> stands for the operation with the code <c>n</c> (KIP-430).</summary>
+public readonly record struct AclGrants(int Allowed, int Denied)
+{
+    public static readonly AclGrants Everything = new(Allowed: ~0, Denied: 0);
+
+    private const int Read = 1 << (int)AclOperation.Read;
+    private const int Write = 1 << (int)AclOperation.Write;
+    private const int Create = 1 << (int)AclOperation.Create;
+    private const int Delete = 1 << (int)AclOperation.Delete;
+    private const int Alter = 1 << (int)AclOperation.Alter;
+    private const int Describe = 1 << (int)AclOperation.Describe;
+    private const int ClusterAction = 1 << (int)AclOperation.ClusterAction;
+    private const int DescribeConfigs = 1 << (int)AclOperation.DescribeConfigs;
+    private const int AlterConfigs = 1 << (int)AclOperation.AlterConfigs;
+    private const int IdempotentWrite = 1 << (int)AclOperation.IdempotentWrite;
+
+    /// <summary>True if an ACL allows the operation and none denies it.</summary>
+    public bool Allows(AclOperation operation) => (Allowed & ~Denied & (1 << (int)operation)) != 0;
+
+    public bool Denies(AclOperation operation) => (Denied & (1 << (int)operation)) != 0;
+
+    /// <summary>Returns the "authorized operations" of a response about a topic, a group or the cluster.</summary>
+    public int OperationsOn(AclResourceType type) => Allowed & ~Denied & (Describe | DescribeConfigs | AlterConfigs | type switch
+    {
+        AclResourceType.Topic => Read | Write | Create | Delete | Alter,
+        AclResourceType.Group => Read | Delete,
+        AclResourceType.Cluster => Create | Alter | ClusterAction | IdempotentWrite,
+        _ => throw new ArgumentOutOfRangeException(nameof(type)),
+    });
+
+    /// <summary>Whoever may use or change something may also describe it. Denying an operation denies nothing else.</summary>
+    internal static AclGrants Of(AclImage acl)
+    {
+        int operations = (AclOperation)acl.Operation switch
+        {
+            AclOperation.All => ~0,
+            > AclOperation.All and <= AclOperation.TwoPhaseCommit => 1 << acl.Operation,
+            _ => 0,
+        };
+        if (acl.PermissionType != (sbyte)AclPermissionType.Allow) return new(Allowed: 0, operations);
+        if ((operations & (Read | Write | Delete | Alter)) != 0) operations |= Describe;
+        if ((operations & AlterConfigs) != 0) operations |= DescribeConfigs;
+        return new(operations, Denied: 0);
+    }
+
+    internal AclGrants Union(AclGrants other) => new(Allowed | other.Allowed, Denied | other.Denied);
+}

@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using Sluice.Metadata.Images;
+
+namespace Sluice.Metadata.Acls;
+
+/// <summary>
+/// The index of an image's ACLs: by resource, and by whom they are for. A check allocates nothing, and looks only at ACLs that apply to its
+/// user and its resource. Immutable. A change takes logarithmic time, and shares the rest with the index before.
+/// </summary>
+public sealed class AclRules
+{
+    public static readonly AclRules Empty = new(AclSet.Empty, ImmutableSortedDictionary.Create<Grantee, AclSet>(new GranteeOrder()), 0);
+
+    /// <summary>It also stands for principals of other types than <c>User</c>.</summary>
+    private static readonly KafkaPrincipal Everybody = KafkaPrincipal.User(AclNames.Wildcard);
+
+    private readonly AclSet _all;
+    private readonly ImmutableSortedDictionary<Grantee, AclSet> _byGrantee;
+
+    private AclRules(AclSet all, ImmutableSortedDictionary<Grantee, AclSet> byGrantee, long heldBytes) =>
+        (_all, _byGrantee, HeldBytes) = (all, byGrantee, heldBytes);
+
+    /// <summary>An estimate of the memory that a node needs for the ACLs.</summary>
+    internal long HeldBytes { get; }
+
+    /// <summary>Returns the ACLs that match a valid filter. Those with the same pattern follow one another.</summary>
+    public IEnumerable<AclImage> Find(AclFilter filter) => FindCandidates(filter).Select(static one => one.Acl).Where(filter.Matches);
+
+    /// <summary>Returns the ACLs that may match. These are few if the filter names a pattern, or a principal and a host.</summary>
+    internal IEnumerable<(Uuid Id, AclImage Acl)> FindCandidates(AclFilter filter)
+    {
+        AclSet set = filter is { Principal: { } principal, Host: { } host } ? SetOf(Grantee.Of(principal, host)) : _all;
+        if (filter.Name is not { } name || filter.Type == AclResourceType.Any || filter.Pattern == AclPatternType.Match) return set.All;
+        return set.WithPattern(filter.Type, AclPatternType.Literal, name)
+            .Concat(set.WithPattern(filter.Type, AclPatternType.Prefixed, name));
+    }
+
+    /// <summary>Adds an ACL. No other may have its id.</summary>
+    internal AclRules Add(Uuid id, AclImage acl)
+    {
+        var grantee = Grantee.Of(acl.Principal, acl.Host);
+        return new(_all.Add(id, acl), _byGrantee.SetItem(grantee, SetOf(grantee).Add(id, acl)), HeldBytes + MetadataMemory.Of(acl));
+    }
+
+    internal AclRules Remove(Uuid id, AclImage acl)
+    {
+        var grantee = Grantee.Of(acl.Principal, acl.Host);
+        AclSet left = SetOf(grantee).Remove(id, acl);
+        ImmutableSortedDictionary<Grantee, AclSet> sets = left.IsEmpty ? _byGrantee.Remove(grantee) : _byGrantee.SetItem(grantee, left);
+        return new(_all.Remove(id, acl), sets, HeldBytes - MetadataMemory.Of(acl));
+    }
+
+    /// <summary>True if any ACL applies to the resource, whoever it is for.</summary>
+    internal bool Covers(AclResourceType type, string name) => _all.Covers(type, name);
+
+    /// <inheritdoc cref="AclSet.Collect"/>
+    internal AclGrants Collect(KafkaPrincipal principal, AclHost host, AclResourceType type, string name, bool isPrefix = false) =>
+        SetOf(new(principal, AclHost.Any)).Collect(type, name, isPrefix)
+            .Union(SetOf(new(principal, host)).Collect(type, name, isPrefix))
+            .Union(SetOf(new(Everybody, AclHost.Any)).Collect(type, name, isPrefix))
+            .Union(SetOf(new(Everybody, host)).Collect(type, name, isPrefix));
+
+    /// <summary>Returns all ACLs that are for this client.</summary>
+    internal IEnumerable<AclImage> For(KafkaPrincipal principal, AclHost host) =>
+        new Grantee[] { new(principal, AclHost.Any), new(principal, host), new(Everybody, AclHost.Any), new(Everybody, host) }
+            .SelectMany(grantee => SetOf(grantee).All, static (_, one) => one.Acl);
+
+    private AclSet SetOf(Grantee grantee) => _byGrantee.TryGetValue(grantee, out AclSet? set) ? set : AclSet.Empty;
+
+    /// <summary>Whom an ACL is for. Old versions of Kafka stored principals without a type; these are null here.</summary>
+    private readonly record struct Grantee(KafkaPrincipal? Principal, AclHost Host)
+    {
+        public static Grantee Of(string principal, string host) => new(KafkaPrincipal.TryParse(principal), AclHost.Parse(host));
+    }
+
+    private sealed class GranteeOrder : IComparer<Grantee>
+    {
+        public int Compare(Grantee x, Grantee y)
+        {
+            int order = AclHost.Compare(x.Host, y.Host);
+            if (order == 0) order = string.CompareOrdinal(x.Principal?.Name, y.Principal?.Name);
+            return order != 0 ? order : string.CompareOrdinal(x.Principal?.Type, y.Principal?.Type);
+        }
+    }
+}
