@@ -46,7 +46,7 @@ internal sealed class Kdc : IDisposable
     /// <summary>Has a line for each ticket that was issued.</summary>
     public string Log => File.Exists(_directory["kdc.log"]) ? File.ReadAllText(_directory["kdc.log"]) : "";
 
-    private string[] Variables => [$"KRB5_CONFIG={ConfigPath}", $"KRB5_KDC_PROFILE={ConfigPath}", "LC_ALL=C"];
+    private string[] Variables => [$"KRB5_CONFIG={ConfigPath}", "KRB5_KDC_PROFILE=/dev/null", "LC_ALL=C"];
 
     /// <summary>Lets clients and nodes within the tests' process use this KDC, until it is disposed.</summary>
     public void UseInThisProcess()
