@@ -38,6 +38,7 @@ internal static class ServedApis
             new InitProducerIdHandler(new ProducerIdAllocator(metadata, view, settings.NodeId)),
             new OffsetForLeaderEpochHandler(),
             new DescribeClientQuotasHandler(),
+            new DescribeDelegationTokenHandler(pool),
             new DescribeProducersHandler(pool),
             new DescribeConfigsHandler(pool),
             new DescribeAclsHandler(pool),

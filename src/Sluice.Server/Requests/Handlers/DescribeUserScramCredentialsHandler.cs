@@ -7,8 +7,7 @@ using Sluice.Server.Network;
 namespace Sluice.Server.Requests.Handlers;
 
 /// <summary>
-/// 50 DescribeUserScramCredentials (KIP-554): lists the SCRAM credentials in the metadata. Sluice doesn't create any yet, but a data
-/// directory of Apache Kafka may have some. <c>kafka-configs</c> asks for them when it describes the quotas of users.
+/// 50 DescribeUserScramCredentials (KIP-554): lists the mechanisms and the iterations of users, but never their salts and keys.
 /// </summary>
 internal sealed class DescribeUserScramCredentialsHandler : RequestHandler<DescribeUserScramCredentialsRequest>
 {
