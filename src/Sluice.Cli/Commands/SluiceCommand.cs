@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using Sluice.Cli.Commands.Acls;
 using Sluice.Cli.Commands.Bench;
 using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Commands.Completion;
@@ -12,6 +13,7 @@ using Sluice.Cli.Commands.Groups;
 using Sluice.Cli.Commands.Nodes;
 using Sluice.Cli.Commands.Producing;
 using Sluice.Cli.Commands.Topics;
+using Sluice.Cli.Commands.Users;
 using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Commands;
@@ -30,6 +32,8 @@ internal static class SluiceCommand
         ("group", static _ => GroupCommands.Create()),
         ("config", static _ => ConfigCommands.Create()),
         ("cluster", static _ => ClusterCommands.Create()),
+        ("user", static _ => UserCommands.Create()),
+        ("acl", static _ => AclCommands.Create()),
         ("bench", static _ => new BenchCommand()),
         ("context", static _ => ContextCommands.Create()),
         ("doctor", static _ => new DoctorCommand()),

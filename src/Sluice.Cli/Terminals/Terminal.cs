@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Sluice.Cli.Hosting;
 
@@ -11,6 +12,8 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
 {
     /// <summary>The number of SIGINT, which Ctrl-C sends.</summary>
     public const int Interrupt = 2;
+
+    private const int MaxLineBytes = 64 * 1024;
 
     private static readonly (int Columns, int Rows) UsualSize = (120, 40);
 
@@ -41,6 +44,9 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     /// <summary>Returns an environment variable, or null.</summary>
     public Func<string, string?> GetVariable { get; init; } = static _ => null;
 
+    /// <summary>Shows a prompt, and reads a line without showing it. Returns null if the user has given up.</summary>
+    public Func<Terminal, string, string?> ReadHiddenLine { get; init; } = static (terminal, _) => terminal.ReadLine();
+
     /// <summary>Begins to handle signals. It is called at most once.</summary>
     public Func<StopSignals> ListenForSignals { get; init; } = static () => new StopSignals(TimeProvider.System, static _ => { });
 
@@ -69,6 +75,7 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
             IsInputInteractive = !Console.IsInputRedirected,
             IsOutInteractive = !Console.IsOutputRedirected,
             IsErrorInteractive = !Console.IsErrorRedirected,
+            ReadHiddenLine = HiddenInput.ReadLine,
             GetSize = MeasureWindow,
             GetVariable = Environment.GetEnvironmentVariable,
             ListenForSignals = static () => StopSignals.Listen(beforeLeaving: EndByKey),
@@ -95,6 +102,18 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
             if (SlowStop is { } patience) _ = ExplainStopAsync(patience);
         });
         return _stop;
+    }
+
+    /// <summary>Reads an answer byte by byte, so that nothing behind the line is taken from the input.</summary>
+    public string ReadLine()
+    {
+        List<byte> line = [];
+        while (Input.ReadByte() is >= 0 and not '\n' and int next)
+        {
+            if (line.Count == MaxLineBytes) throw CommandFailedException.Usage("The line on standard input is too long.");
+            line.Add((byte)next);
+        }
+        return Encoding.UTF8.GetString([.. line]).TrimEnd('\r');
     }
 
     private async Task ExplainStopAsync(TimeSpan patience)

@@ -13,6 +13,7 @@ using Sluice.Cli.Tools.MetadataShell;
 using Sluice.Cli.Tools.Nodes;
 using Sluice.Cli.Tools.Partitions;
 using Sluice.Cli.Tools.Performance;
+using Sluice.Cli.Tools.Security;
 using Sluice.Cli.Tools.Topics;
 using Sluice.Cli.Tools.Verifiable;
 
@@ -26,6 +27,7 @@ internal static class KafkaTools
     /// <summary>Sorted by name. A tool is described only when it is needed.</summary>
     private static readonly (string Name, Func<ToolDefinition> Describe)[] All =
     [
+        ("kafka-acls", AclsTool.Describe),
         ("kafka-broker-api-versions", ApiVersionsTool.Describe),
         ("kafka-client-metrics", ClientMetricsTool.Describe),
         ("kafka-cluster", ClusterTool.Describe),
@@ -34,6 +36,7 @@ internal static class KafkaTools
         ("kafka-console-producer", ConsoleProducerTool.Describe),
         ("kafka-consumer-groups", ConsumerGroupsTool.Describe),
         ("kafka-consumer-perf-test", ConsumerPerfTool.Describe),
+        ("kafka-delegation-tokens", DelegationTokensTool.Describe),
         ("kafka-delete-records", DeleteRecordsTool.Describe),
         ("kafka-dump-log", DumpLogTool.Describe),
         ("kafka-e2e-latency", EndToEndLatencyTool.Describe),

@@ -8,9 +8,7 @@ internal static class MissingTools
     /// <summary>Tools for something that Sluice does not have.</summary>
     private static readonly Dictionary<string, string> Useless = new(StringComparer.Ordinal)
     {
-        ["kafka-acls"] = "ACLs",
         ["kafka-console-share-consumer"] = "share groups",
-        ["kafka-delegation-tokens"] = "delegation tokens",
         ["kafka-share-consumer-perf-test"] = "share groups",
         ["kafka-share-groups"] = "share groups",
         ["kafka-streams-groups"] = "streams groups",

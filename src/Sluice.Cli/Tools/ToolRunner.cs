@@ -10,7 +10,7 @@ internal static class ToolRunner
     /// <returns>The exit code of the process.</returns>
     public static int Run(ToolDefinition tool, string[] args, Terminal terminal)
     {
-        var arguments = new ToolArguments(tool) { Typed = args };
+        var arguments = new ToolArguments(tool);
         try
         {
             if (args is [] && tool.PrintsHelpWithoutArguments) return PrintHelp(arguments, terminal, ExitCode.Ok);

@@ -33,7 +33,7 @@ public readonly record struct AclGrants(int Allowed, int Denied)
     });
 
     /// <summary>Whoever may use or change something may also describe it. Denying an operation denies nothing else.</summary>
-    internal static AclGrants Of(AclImage acl)
+    public static AclGrants Of(AclImage acl)
     {
         int operations = (AclOperation)acl.Operation switch
         {

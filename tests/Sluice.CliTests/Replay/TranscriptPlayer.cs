@@ -16,6 +16,8 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
     };
 
     private bool _isNextSorted;
+    private Regex? _keeping;
+    private string _kept = "";
 
     public List<string> Differences { get; } = [];
 
@@ -46,6 +48,7 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
             case ["golden"]: UnpackGolden(); break;
             case ["patch" or "cut", string place]: Damage(place.Split(' '), step); break;
             case ["mask", string pattern]: _masks.Add(new Regex(pattern, RegexOptions.Multiline)); break;
+            case ["keep", string pattern]: _keeping = new Regex(pattern); break;
             case ["unmask"]: _masks.Clear(); break;
             case ["sorted"]: _isNextSorted = true; break;
             case ["shutdown", string id]: cluster.ShutDown(int.Parse(id, CultureInfo.InvariantCulture)); break;
@@ -94,6 +97,7 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
         ProgramResult result = usesApache ? RunProcess(ApacheKafka.Program, step)
             : ReplayOptions.Tools == "program" ? RunProcess(ReplayOptions.Program, step)
             : Start(step).Wait();
+        if (_keeping?.Match(result.Out) is { Success: true } found) _kept = found.Value;
         string output = _masks.Aggregate(result.Out, static (text, mask) => mask.Replace(text, "*"));
         if (isRecording) step.Record(cluster.Abbreviate(output), result.ExitCode);
         string recorded = cluster.Expand(Escapes.FromLines(step.Below('>')));
@@ -158,7 +162,11 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
         return new ProgramResult(process.ExitCode, Escapes.Decode(output.ToArray()), error.Result);
     }
 
-    private string[] ArgumentsOf(Step step) => [.. Escapes.Split(cluster.Expand(step.Text)).SkipWhile(static word => word == "sluice")];
+    private string[] ArgumentsOf(Step step) =>
+    [
+        .. Escapes.Split(cluster.Expand(step.Text)).SkipWhile(static word => word == "sluice")
+            .Select(word => word == "$KEPT" ? _kept : word),
+    ];
 
     private byte[] InputOf(Step step) => Escapes.Encode(cluster.Expand(step.Input));
 }

@@ -39,6 +39,23 @@ public sealed class RealTerminalTests(TerminalTests.OneNode node) : IClassFixtur
     }
 
     [Theory]
+    [InlineData(@"hunter2ä\177\rwrong\025hunter2\r", "Created the user")]
+    [InlineData(@"hunter2\rhunter3\r", "The two passwords differ.")]
+    [InlineData(@"hunter2\003", "Nothing was changed.")]
+    public void A_typed_password_is_not_shown_and_the_terminal_is_restored(string keys, string outcome)
+    {
+        string screen = Path.Combine(node.Cluster.Folder, $"screen-{keys.Length}");
+        string shown = RunOnTerminal($$"""
+            (until grep -qs Password: '{{screen}}'; do sleep 0.05; done; printf '{{keys}}') |
+            script --quiet --flush --command "{{Sluice}} user create typist-{{keys.Length}}; stty -a" '{{screen}}'
+            """);
+
+        Assert.Contains(outcome, shown, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter", shown, StringComparison.Ordinal);
+        Assert.Contains(" echo ", shown, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(">&-", 1, "Cannot write the output: Bad file descriptor.\n")]
     [InlineData("| true", 0, "")]
     [InlineData(">/dev/full", 1, "Cannot write the output: No space left on device.\n")]

@@ -7,7 +7,6 @@ public sealed class MissingToolsTests
 {
     [Theory]
     [InlineData("kafka-server-stop", "stop Sluice with Ctrl-C, or with: kill PID")]
-    [InlineData("kafka-acls", "this version of Sluice has no ACLs.")]
     [InlineData("kafka-transactions", "this version of Sluice has no transactions.")]
     [InlineData("kafka-storge", "there is no such tool. Did you mean kafka-storage?")]
     [InlineData("kafka-something-else", "Sluice does not have this tool.")]

@@ -63,6 +63,8 @@ internal sealed class Completer(Terminal terminal, TimeSpan limit)
         {
             "TOPIC" => await AskClusterAsync(line, static async (admin, stop) => await admin.ListTopicsAsync(false, stop)),
             "GROUP" => await AskClusterAsync(line, static async (admin, stop) => (await admin.ListGroupsAsync(stop)).Select(one => one.Id)),
+            "USER" => await AskClusterAsync(
+                line, static async (admin, stop) => (await admin.ListScramCredentialsAsync(null, stop)).Select(one => one.User)),
             "CONTEXT" => new ContextStore(terminal.GetVariable).List(),
             "SETTING" => ListSettings(line),
             "SETTING=VALUE" => ListSettings(line).Select(static name => $"{name}="),

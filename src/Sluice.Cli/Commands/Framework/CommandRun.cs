@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using Sluice.Cli.Clients;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Terminals.Tables;
@@ -108,19 +107,11 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
             throw CommandFailedException.Usage($"Nothing was changed.\n{consequence}\nAdd --yes to do it without a terminal.");
         Say(consequence);
         terminal.Error.Write(name is null ? "Go on? [y/N] " : $"To go on, type {HumanText.Escape(name)}: ");
-        string answer = ReadLine().Trim();
+        string answer = terminal.ReadLine().Trim();
         bool agrees = name is null ? answer.ToUpperInvariant() is "Y" or "YES" : answer == name;
         if (!agrees) throw new CommandFailedException("Nothing was changed.");
     }
 
     private static string EscapeLines(string text, string separator = "\n  ") =>
         string.Join(separator, text.Split('\n').Select(HumanText.Escape));
-
-    /// <summary>Reads byte by byte, so that nothing behind the line is taken from the input.</summary>
-    private string ReadLine()
-    {
-        List<byte> line = [];
-        while (terminal.Input.ReadByte() is >= 0 and not '\n' and int next) line.Add((byte)next);
-        return Encoding.UTF8.GetString([.. line]);
-    }
 }

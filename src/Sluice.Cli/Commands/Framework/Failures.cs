@@ -48,6 +48,8 @@ internal static class Failures
         ErrorCode.TopicAlreadyExists => "\nChoose another name, or add --if-not-exists.",
         ErrorCode.InvalidReplicationFactor => "\nEach replica needs a broker of its own. 'sluice cluster brokers' lists them.",
         ErrorCode.InvalidConfig => "\n'sluice config docs' explains the settings.",
+        ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed =>
+            "\nAn administrator can allow it with 'sluice acl grant'.",
         _ => "",
     };
 

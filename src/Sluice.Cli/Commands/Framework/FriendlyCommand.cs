@@ -5,7 +5,7 @@ namespace Sluice.Cli.Commands.Framework;
 
 /// <summary>
 /// A command of the friendly face. Its constructor adds its own arguments and options, and its examples. Arguments and values that the help
-/// calls TOPIC, GROUP, CONTEXT or SETTING are completed in a shell.
+/// calls TOPIC, GROUP, USER, CONTEXT or SETTING are completed in a shell.
 /// </summary>
 internal abstract class FriendlyCommand : DocumentedCommand
 {

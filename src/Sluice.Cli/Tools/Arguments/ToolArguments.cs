@@ -23,9 +23,6 @@ internal sealed class ToolArguments(ToolDefinition tool)
     /// <summary>The arguments that are neither flags nor their values.</summary>
     public List<string> Words { get; } = [];
 
-    /// <summary>All arguments as they were typed.</summary>
-    public IReadOnlyList<string> Typed { get; init; } = [];
-
     /// <summary>The flags with their values, in the order in which they were given.</summary>
     public List<(string Name, string? Value)> Sequence { get; } = [];
 

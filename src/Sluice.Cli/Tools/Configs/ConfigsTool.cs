@@ -4,10 +4,10 @@ using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Configs;
 
-/// <summary><c>kafka-configs</c>: its flags, and the choice between settings and quotas.</summary>
+/// <summary><c>kafka-configs</c>: its flags, and the choice between settings, quotas and credentials.</summary>
 internal static class ConfigsTool
 {
-    public static ToolDefinition Describe() => new("kafka-configs", "Shows and changes settings, log levels and quotas.")
+    public static ToolDefinition Describe() => new("kafka-configs", "Shows and changes settings, log levels, quotas and SCRAM users.")
     {
         Flags =
         [
@@ -33,6 +33,7 @@ internal static class ConfigsTool
             "kafka-configs --bootstrap-server localhost:9092 --describe --topic orders --all",
             "kafka-configs --bootstrap-server localhost:9092 --alter --topic orders --add-config 'cleanup.policy=[compact,delete]'",
             "kafka-configs --bootstrap-server localhost:9092 --alter --client-defaults --add-config producer_byte_rate=1048576",
+            "kafka-configs --bootstrap-server localhost:9092 --alter --user alice --add-config 'SCRAM-SHA-512=[password=secret]'",
         ],
         Run = RunAsync,
     };
@@ -52,7 +53,8 @@ internal static class ConfigsTool
         }
         catch (KafkaException e)
         {
-            return terminal.Fail($"Error while executing config command with args '{string.Join(' ', arguments.Typed)}'\n"
+            // Apache's tool repeats the arguments here, but they can contain passwords.
+            return terminal.Fail("Error while executing config command\n"
                 + JavaErrorNames.Format(e.Error.Code, e.Error.BrokerMessage ?? e.Error.Reason));
         }
     }
@@ -68,17 +70,20 @@ internal static class ConfigsTool
             : "Either --bootstrap-server or --bootstrap-controller must be specified.");
     }
 
-    private static Task DescribeAsync(IAdminClient admin, EntitySelection entities, bool showsAll, TextWriter output) =>
-        entities.Type.Target is null
-            ? new EntityQuotas(admin, entities).DescribeAsync(output)
-            : new EntitySettings(admin, entities.Type).DescribeAsync(entities.Names.ElementAtOrDefault(0), showsAll, output);
+    private static async Task DescribeAsync(IAdminClient admin, EntitySelection entities, bool showsAll, TextWriter output)
+    {
+        string? name = entities.Names.ElementAtOrDefault(0);
+        if (entities.Type.Target is null) await new EntityQuotas(admin, entities).DescribeAsync(output);
+        else await new EntitySettings(admin, entities.Type).DescribeAsync(name, showsAll, output);
+        if (entities.HasOnlyUsers && name is not "") await UserCredentials.DescribeAsync(admin, name, output);
+    }
 
     private static async Task AlterAsync(IAdminClient admin, EntitySelection entities, ConfigEdits edits, TextWriter output)
     {
         string name = entities.Names[0];
-        await (entities.Type.Target is null
-            ? new EntityQuotas(admin, entities).AlterAsync(edits)
-            : new EntitySettings(admin, entities.Type).AlterAsync(name, edits));
+        if (entities.HasOnlyUsers && QuotaEdits.AreCredentials(name, edits)) await UserCredentials.AlterAsync(admin, name, edits);
+        else if (entities.Type.Target is null) await new EntityQuotas(admin, entities).AlterAsync(edits);
+        else await new EntitySettings(admin, entities.Type).AlterAsync(name, edits);
         output.WriteLine(name.Length > 0
             ? $"Completed updating config for {entities.Type.Singular} {name}."
             : $"Completed updating default config for {entities.Type} in the cluster.");

@@ -12,6 +12,9 @@ internal sealed record EntitySelection(IReadOnlyList<EntityType> Types, IReadOnl
 {
     public EntityType Type => Types[0];
 
+    /// <summary>Only users without a client id have credentials.</summary>
+    public bool HasOnlyUsers => Types.Count == 1 && Type == EntityType.Users;
+
     /// <exception cref="ToolUsageException">The flags don't choose entities that can be described or altered.</exception>
     public static EntitySelection Read(ToolArguments arguments)
     {

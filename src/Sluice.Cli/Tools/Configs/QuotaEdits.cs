@@ -1,4 +1,5 @@
 using System.Globalization;
+using Sluice.Cli.Clients;
 
 namespace Sluice.Cli.Tools.Configs;
 
@@ -10,7 +11,16 @@ internal static class QuotaEdits
     private static readonly string[] Quotas =
         ["producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate"];
 
-    private static readonly string[] Credentials = ["SCRAM-SHA-256", "SCRAM-SHA-512"];
+    /// <summary>Checks the names in the edits of a user. Returns true if they are SCRAM credentials, and false for quotas.</summary>
+    public static bool AreCredentials(string user, ConfigEdits edits)
+    {
+        CheckNames(edits, [.. Quotas, .. ScramNames.All], "quota and SCRAM credential", EntityType.Users);
+        if (!edits.Names.Any(ScramNames.All.Contains)) return false;
+        if (user.Length > 0 && !edits.Names.Any(Quotas.Contains)) return true;
+        throw new CommandFailedException(user.Length == 0
+            ? "The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials using --bootstrap-server."
+            : "Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.");
+    }
 
     /// <summary>Returns the new limits, with null for those to delete.</summary>
     /// <exception cref="CommandFailedException">A name or a value is wrong.</exception>
@@ -18,7 +28,6 @@ internal static class QuotaEdits
     {
         if (entities.Type == EntityType.Ips) CheckForIp(edits);
         else if (entities.Types.Contains(EntityType.Clients)) CheckNames(edits, Quotas, "quota", EntityType.Clients);
-        else CheckForUser(entities.Names[0], edits);
         var limits = edits.Added.ToDictionary(static pair => pair.Key, static pair => (double?)Parse(pair.Key, pair.Value));
         foreach (string name in edits.Deleted)
         {
@@ -31,17 +40,6 @@ internal static class QuotaEdits
     {
         string[] unknown = [.. edits.Names.Except([IpQuota])];
         if (unknown.Length > 0) throw Unexpected("connection quota", "added", EntityType.Ips, string.Join(',', unknown));
-    }
-
-    private static void CheckForUser(string user, ConfigEdits edits)
-    {
-        CheckNames(edits, [.. Quotas, .. Credentials], "quota and SCRAM credential", EntityType.Users);
-        if (!edits.Names.Any(Credentials.Contains)) return;
-        throw new CommandFailedException(user.Length == 0
-            ? "The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials using --bootstrap-server."
-            : edits.Names.Any(Quotas.Contains)
-                ? "Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server."
-                : $"Cannot change the SCRAM credentials of '{user}': this version of Sluice has no SCRAM users. Nothing was changed.");
     }
 
     private static void CheckNames(ConfigEdits edits, string[] allowed, string kind, EntityType type)

@@ -1,0 +1,15 @@
+namespace Sluice.Cli.Clients;
+
+/// <summary>Kafka's names of the two SCRAM mechanisms.</summary>
+internal static class ScramNames
+{
+    private const string Sha256 = "SCRAM-SHA-256";
+    private const string Sha512 = "SCRAM-SHA-512";
+
+    public static string[] All => [Sha256, Sha512];
+
+    public static string Format(SaslMechanism mechanism) => mechanism == SaslMechanism.ScramSha256 ? Sha256 : Sha512;
+
+    /// <summary>The name must be one of <see cref="All"/>.</summary>
+    public static SaslMechanism Parse(string name) => name == Sha256 ? SaslMechanism.ScramSha256 : SaslMechanism.ScramSha512;
+}

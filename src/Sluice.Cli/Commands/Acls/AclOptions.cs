@@ -1,0 +1,101 @@
+using System.CommandLine;
+using System.Net;
+using Sluice.Cli.Clients;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Metadata.Acls;
+
+namespace Sluice.Cli.Commands.Acls;
+
+/// <summary>The arguments with which all commands of <c>sluice acl</c> name a user, operations, resources and a host.</summary>
+internal sealed class AclOptions
+{
+    private static readonly AclOperation[] Known = [.. Enum.GetValues<AclOperation>().Where(static one => one >= AclOperation.All)];
+
+    private readonly Argument<string?> _user = new("USER") { Description = "A name, '*' for all users, or a principal like User:alice." };
+    private readonly Argument<string[]> _operations = new("OPERATION") { Description = $"One of {List(Known)}." };
+    private readonly Option<bool> _cluster = new("--cluster") { Description = "The cluster itself." };
+    private readonly Option<bool> _prefix = new("--prefix") { Description = "The names of the resources are beginnings of names." };
+    private readonly Option<string> _host = new("--host") { Description = "The address from which the user connects.", HelpName = "IP" };
+    private readonly (AclResourceType Type, Option<string[]> Names)[] _named =
+    [
+        (AclResourceType.Topic, new("--topic", "-t") { Description = "A topic, or '*' for all.", HelpName = "TOPIC" }),
+        (AclResourceType.Group, new("--group", "-g") { Description = "A group, or '*' for all.", HelpName = "GROUP" }),
+        (AclResourceType.TransactionalId, new("--transactional-id") { Description = "A transactional id.", HelpName = "ID" }),
+        (AclResourceType.DelegationToken, new("--token") { Description = "A delegation token.", HelpName = "ID" }),
+        (AclResourceType.User, new("--tokens-of") { Description = "The delegation tokens of a user.", HelpName = "USER" }),
+    ];
+
+    /// <summary>Adds the arguments and options to a command.</summary>
+    public AclOptions(Command command, ArgumentArity users, ArgumentArity operations, bool hasPrefix = true)
+    {
+        (_user.Arity, _operations.Arity) = (users, operations);
+        _operations.CompletionSources.Add([.. Known.Select(AclText.Word)]);
+        command.Add(_user);
+        command.Add(_operations);
+        foreach ((_, Option<string[]> names) in _named) command.Add(names);
+        command.Add(_cluster);
+        if (hasPrefix) command.Add(_prefix);
+        command.Add(_host);
+    }
+
+    /// <summary>Returns a filter for each combination of a resource and an operation. What was left out matches everything.</summary>
+    /// <param name="run">Has the arguments.</param>
+    /// <param name="pattern">How names are compared without <c>--prefix</c>.</param>
+    public AclFilter[] ReadFilters(CommandRun run, AclPatternType pattern)
+    {
+        bool isPrefix = run.Get(_prefix);
+        List<AclFilter> resources =
+        [
+            .. from kind in _named
+               from name in run.Get(kind.Names) ?? []
+               select new AclFilter
+               {
+                   ResourceType = kind.Type,
+                   ResourceName = kind.Type == AclResourceType.User && name != "*" ? ToPrincipal(name) : name,
+                   PatternType = isPrefix ? AclPatternType.Prefixed : pattern,
+               },
+        ];
+        if (run.Get(_cluster))
+            resources.Add(new() { ResourceType = AclResourceType.Cluster, ResourceName = Acl.ClusterName, PatternType = pattern });
+        if (resources.Count == 0) resources.Add(new() { PatternType = isPrefix ? AclPatternType.Prefixed : AclPatternType.Any });
+        string? principal = run.Get(_user) is { } user ? ToPrincipal(user) : null;
+        return
+        [
+            .. from resource in resources
+               from operation in run.Get(_operations).Select(ToOperation).DefaultIfEmpty(AclOperation.Any)
+               select resource with { Principal = principal, Operation = operation, Host = ToHost(run.Get(_host)) },
+        ];
+    }
+
+    /// <summary>Returns an ACL that allows for each combination of a resource and an operation.</summary>
+    public Acl[] ReadAcls(CommandRun run) => [.. ReadFilters(run, AclPatternType.Literal).Select(ToAcl).Distinct()];
+
+    private static Acl ToAcl(AclFilter filter)
+    {
+        if (filter.ResourceName is not { Length: > 0 } name)
+            throw CommandFailedException.Usage("Name a resource, for example with --topic, --group or --cluster.");
+        if (name.EndsWith('*') && (name.Length > 1 || filter.PatternType == AclPatternType.Prefixed))
+            throw CommandFailedException.Usage($"\"{name}\" is not a pattern.\nUse '*' alone, or the beginning of names with --prefix.");
+        AclOperation[] supported = AclOperations.Of(filter.ResourceType);
+        return supported.Contains(filter.Operation)
+            ? new(filter.Principal!, filter.Operation, filter.ResourceType, name)
+            {
+                PatternType = filter.PatternType, Host = filter.Host ?? "*",
+            }
+            : throw CommandFailedException.Usage($"A {AclText.Word(filter.ResourceType)} has only these operations: {List(supported)}.");
+    }
+
+    private static string List(AclOperation[] operations) => string.Join(", ", operations.Select(AclText.Word));
+
+    private static string ToPrincipal(string user) => user.StartsWith("User:", StringComparison.Ordinal) ? user : $"User:{user}";
+
+    private static AclOperation ToOperation(string word) =>
+        Array.FindIndex(Known, one => AclText.Word(one).Equals(word, StringComparison.OrdinalIgnoreCase)) is >= 0 and int found
+            ? Known[found]
+            : throw CommandFailedException.Usage($"There is no operation \"{word}\".\nThe operations are {List(Known)}.");
+
+    /// <summary>Brokers compare hosts as texts, in which an IPv6 address has all its eight parts.</summary>
+    private static string? ToHost(string? text) => text is null or "*" ? text
+        : !IPAddress.TryParse(text, out IPAddress? address) ? throw CommandFailedException.Usage("--host takes one IP address, or '*'.")
+        : AclNames.OfHost(address);
+}

@@ -1,0 +1,79 @@
+using System.CommandLine;
+using Sluice.Cli.Clients;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.Users;
+
+/// <summary>
+/// <c>sluice user create</c> and <c>sluice user password</c>. No flag takes the password, because other users of the machine can read
+/// the arguments of a process.
+/// </summary>
+internal sealed class UserPassword : FriendlyCommand
+{
+    private readonly bool _isNew;
+    private readonly Argument<string> _user;
+    private readonly Option<string> _mechanism = new("--mechanism")
+    {
+        Description = "Only SCRAM-SHA-256, or only SCRAM-SHA-512. The default is both.", HelpName = "NAME",
+    };
+
+    private readonly Option<int?> _iterations = new("--iterations")
+    {
+        Description = "How often the password is hashed, from 4096 to 16384. New users get 4096.", HelpName = "N",
+    };
+
+    public UserPassword(bool isNew)
+        : base(isNew ? "create" : "password", isNew ? "Creates a user." : "Gives a user another password.",
+            SharedFlags.Cluster | SharedFlags.DryRun)
+    {
+        _isNew = isNew;
+        _user = new(isNew ? "NAME" : "USER") { Description = "The name with which the user logs in." };
+        Add(_user);
+        if (isNew) Add(_mechanism.AcceptOnlyFromAmong(ScramNames.All));
+        Add(_iterations);
+        Examples =
+        [
+            new("Type the password, which is not shown", $"sluice user {Name} alice"),
+            new("Take it from the first line of standard input", $"cat password.txt | sluice user {Name} alice"),
+        ];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        string user = run.Get(_user);
+        int? iterations = run.Get(_iterations);
+        if (iterations is < ScramCredential.MinIterations or > ScramCredential.MaxIterations)
+            throw CommandFailedException.Usage($"--iterations takes {ScramCredential.MinIterations} to {ScramCredential.MaxIterations}.");
+        await using KafkaClient client = await run.ConnectAsync();
+        IReadOnlyList<ScramCredential> wanted = Choose(run, user, await client.Admin.ListScramCredentialsAsync(user));
+        string subject = $"the {(_isNew ? "user" : "password of")} \"{user}\" for "
+            + string.Join(" and ", wanted.Select(static one => ScramNames.Format(one.Mechanism)));
+        if (run.IsDryRun) return run.Finish($"Would {(_isNew ? "create" : "change")} {subject}.");
+        string password = ReadPassword(run.Terminal);
+        foreach (ScramCredential one in wanted)
+            await client.Admin.SetScramCredentialAsync(user, one.Mechanism, password, iterations ?? one.Iterations);
+        return run.Finish(_isNew ? $"Created {subject}. 'sluice acl grant' gives permissions." : $"Changed {subject}.");
+    }
+
+    private static string ReadPassword(Terminal terminal)
+    {
+        string password = terminal.IsInputInteractive ? Ask("Password: ") : terminal.ReadLine();
+        if (password.Length == 0) throw CommandFailedException.Usage("The password is empty.\nType one, or write it to standard input.");
+        return terminal.IsInputInteractive && Ask("The same again: ") != password
+            ? throw new CommandFailedException("The two passwords differ. Nothing was changed.")
+            : password;
+
+        string Ask(string prompt) => terminal.ReadHiddenLine(terminal, prompt)
+            ?? throw new CommandFailedException("Nothing was changed.") { Code = ExitCode.Signalled + Terminal.Interrupt };
+    }
+
+    /// <summary>A new password replaces all stored ones, so that the old one doesn't go on working with the other mechanism.</summary>
+    private IReadOnlyList<ScramCredential> Choose(CommandRun run, string user, IReadOnlyList<ScramCredential> stored)
+    {
+        if (!_isNew) return stored.Count > 0 ? stored : throw UserCommands.NotFound(user);
+        if (stored.Count > 0) throw new CommandFailedException($"The user \"{user}\" exists.\n'sluice user password' changes a password.");
+        string[] names = run.Get(_mechanism) is { } only ? [only] : ScramNames.All;
+        return [.. names.Select(name => new ScramCredential(user, ScramNames.Parse(name), ScramCredential.MinIterations))];
+    }
+}
