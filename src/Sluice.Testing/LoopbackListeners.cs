@@ -75,12 +75,7 @@ internal sealed class LoopbackListeners : IAsyncDisposable
                 client.NoDelay = true;
                 Stream outside = client.GetStream();
                 using Stream inside = await connect().ConfigureAwait(false);
-                using var over = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
-                Task requests = outside.CopyToAsync(inside, over.Token);
-                Task responses = inside.CopyToAsync(outside, over.Token);
-                await Task.WhenAny(requests, responses).ConfigureAwait(false);
-                await over.CancelAsync().ConfigureAwait(false);
-                await Task.WhenAll(requests, responses).ConfigureAwait(false);
+                await Streams.JoinAsync(outside, inside, _closing.Token).ConfigureAwait(false);
             }
 #pragma warning disable CA1031 // Whatever goes wrong, the client sees that its connection is closed.
             catch (Exception)

@@ -16,7 +16,7 @@ public sealed class TestBroker
 {
     internal const int ClientPort = 9092;
     private const int ControllerPort = 9093;
-    private const int InternalPort = 9094; // for the other brokers, because clients may get an address outside of the memory
+    internal const int InternalPort = 9094; // for the other brokers, because clients may get an address outside of the memory
     private const long MemoryBytes = 1L << 30;
     private const string ClusterId = "dGVzdC1jbHVzdGVyLWlkMQ";
 
@@ -188,6 +188,7 @@ public sealed class TestBroker
         {
             ClusterId = ClusterId,
             InitialControllers = IsController ? string.Join(',', controllers) : null,
+            ScramUsers = _cluster.Users.ScramUsers,
         };
         new StorageFormatter(_settings, Disk.Memory, _cluster.Time.GetUtcNow().ToUnixTimeMilliseconds(), new SystemRandom())
             .Format(request, TextWriter.Null);
@@ -198,14 +199,15 @@ public sealed class TestBroker
     {
         string host = Host;
         string controller = IsController ? $",CONTROLLER://{host}:{ControllerPort}" : "";
+        string clients = _cluster.Users.MustLogIn ? "SASL_PLAINTEXT" : "PLAINTEXT";
         string replicas = Math.Min(3, _cluster.Options.Brokers).ToString(CultureInfo.InvariantCulture);
         (string Name, string Value)[] settings =
         [
             ("process.roles", IsController ? "broker,controller" : "broker"),
             ("node.id", Id.ToString(CultureInfo.InvariantCulture)),
-            ("listeners", $"PLAINTEXT://{host}:{ClientPort},INTERNAL://{host}:{InternalPort}{controller}"),
-            ("advertised.listeners", $"PLAINTEXT://{Address},INTERNAL://{host}:{InternalPort}{controller}"),
-            ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT"),
+            ("listeners", $"{clients}://{host}:{ClientPort},INTERNAL://{host}:{InternalPort}{controller}"),
+            ("advertised.listeners", $"{clients}://{Address},INTERNAL://{host}:{InternalPort}{controller}"),
+            ("listener.security.protocol.map", $"{clients}:{clients},INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT"),
             ("inter.broker.listener.name", "INTERNAL"),
             ("controller.listener.names", "CONTROLLER"),
             ("controller.quorum.bootstrap.servers",
@@ -217,6 +219,7 @@ public sealed class TestBroker
             ("group.initial.rebalance.delay.ms", "0"),
             ("group.consumer.assignment.interval.ms", "0"), // otherwise a member that joins soon after another waits for a heartbeat
             ("initial.broker.registration.timeout.ms", "86400000"), // the test decides when the other controllers start
+            .. _cluster.Users.ListBrokerSettings(),
         ];
         var properties = new ServerProperties();
         foreach ((string name, string value) in settings) properties.Set(name, value, nameof(TestCluster));

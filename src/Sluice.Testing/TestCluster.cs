@@ -24,6 +24,7 @@ public sealed class TestCluster : IAsyncDisposable
     private readonly TestClock _clock = new();
     private readonly List<RelayedConnection> _connections = []; // only for the thread of the cluster
     private readonly LoopbackListeners? _listeners;
+    private readonly TlsGateway? _tls;
     private readonly Lazy<KafkaClient> _client;
     private readonly SemaphoreSlim _advancing = new(1, 1);
     private long _traffic; // grows when clients and brokers exchange something
@@ -34,12 +35,14 @@ public sealed class TestCluster : IAsyncDisposable
     {
         Options = options;
         _listeners = listeners;
+        Users = new TestUsers(options);
         Faults = new FaultPlan(_clock);
         Network = new TestNetwork(this);
         ControllerIds = [.. Enumerable.Range(1, options.Brokers < Controllers ? 1 : Controllers)];
         Thread = new ClusterThread(_clock, Carry, EndAll);
         Brokers = [.. Enumerable.Range(1, options.Brokers).Select(id => new TestBroker(this, id))];
-        _client = new Lazy<KafkaClient>(() => NewClient(static config => config.Set("allow.auto.create.topics", "false"), faults: null));
+        _tls = options.UseTls ? new TlsGateway(Brokers.Select(broker => AddressOf(broker.Id).Host), _clock) : null;
+        _client = new Lazy<KafkaClient>(CreateOwnClient);
         Thread.Start();
         listeners?.Start(id => ConnectAsync(id, Faults));
     }
@@ -64,7 +67,12 @@ public sealed class TestCluster : IAsyncDisposable
     /// </summary>
     public string BootstrapServers => string.Join(',', Brokers.Select(static broker => broker.Address));
 
+    /// <summary>The certificate that clients must trust, or null without <see cref="TestClusterOptions.UseTls"/>.</summary>
+    public string? AuthorityPem => _tls?.AuthorityPem;
+
     internal TestClusterOptions Options { get; }
+
+    internal TestUsers Users { get; }
 
     internal ClusterThread Thread { get; }
 
@@ -95,7 +103,22 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Creates a client that reaches the brokers through memory, and has the clock of the cluster.</summary>
-    public KafkaClient CreateClient(Action<ClientConfig>? configure = null) => NewClient(configure, Faults);
+    /// <remarks>If the cluster has users, it logs in as <c>admin</c>.</remarks>
+    public KafkaClient CreateClient(Action<ClientConfig>? configure = null) => NewClient(CreateClientConfig(), configure, Faults);
+
+    /// <summary>Creates such a client for a user of <see cref="TestClusterOptions.User"/>.</summary>
+    public KafkaClient CreateClientFor(string user, Action<ClientConfig>? configure = null) =>
+        NewClient(CreateClientConfig(user ?? throw new ArgumentNullException(nameof(user))), configure, Faults);
+
+    /// <summary>Creates the settings for a client that the code under test creates: the addresses, TLS and the login.</summary>
+    /// <param name="user">The user. Null means <c>admin</c> if the cluster has users.</param>
+    public ClientConfig CreateClientConfig(string? user = null)
+    {
+        var config = new ClientConfig { BootstrapServers = BootstrapServers };
+        if (_tls is not null) (config.SecurityProtocol, config.SslCaPem) = (SecurityProtocol.Ssl, _tls.AuthorityPem);
+        if (user is not null || Users.MustLogIn) Users.AddLogin(config, user ?? TestUsers.Admin);
+        return config;
+    }
 
     /// <summary>
     /// Creates options for a client that the code under test creates. With them and <see cref="BootstrapServers"/>, it reaches the brokers
@@ -183,10 +206,22 @@ public sealed class TestCluster : IAsyncDisposable
         }
     }
 
-    private KafkaClient NewClient(Action<ClientConfig>? configure, FaultPlan? faults)
+    private KafkaClient CreateOwnClient()
+    {
+        IEnumerable<string> addresses = Brokers.Select(broker => AddressOf(broker.Id, null)).Select(static one => $"{one.Host}:{one.Port}");
+        var config = new ClientConfig { BootstrapServers = string.Join(',', addresses) };
+        return NewClient(config, static own => own.Set("allow.auto.create.topics", "false"), faults: null);
+    }
+
+    /// <summary>The client of the cluster itself takes the listener of the brokers, so that no test can lock it out.</summary>
+    private bool SkipsLogin(FaultPlan? faults) => faults is null && Users.MustLogIn;
+
+    private (string Host, int Port) AddressOf(int id, FaultPlan? faults) =>
+        SkipsLogin(faults) ? (TestBroker.HostOf(id), TestBroker.InternalPort) : AddressOf(id);
+
+    private KafkaClient NewClient(ClientConfig config, Action<ClientConfig>? configure, FaultPlan? faults)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        var config = new ClientConfig { BootstrapServers = BootstrapServers };
         configure?.Invoke(config);
         return new KafkaClient(config, CreateOptions(faults));
     }
@@ -200,7 +235,7 @@ public sealed class TestCluster : IAsyncDisposable
 
     private async ValueTask<Stream> DialAsync(string host, int port, FaultPlan? faults)
     {
-        TestBroker broker = Brokers.FirstOrDefault(one => AddressOf(one.Id) == (host, port))
+        TestBroker broker = Brokers.FirstOrDefault(one => AddressOf(one.Id, faults) == (host, port))
             ?? throw new IOException($"The cluster has no broker at {host}:{port}, only at {BootstrapServers}.");
         return await ConnectAsync(broker.Id, faults).ConfigureAwait(false);
     }
@@ -211,7 +246,8 @@ public sealed class TestCluster : IAsyncDisposable
         await Thread.RunAsync(() =>
         {
             string host = faults is null ? TestNetwork.OwnClientHost : TestNetwork.ClientHost;
-            IConnection link = Network.Memory.Host(host).Connect(TestBroker.HostOf(broker), TestBroker.ClientPort);
+            int port = SkipsLogin(faults) ? TestBroker.InternalPort : TestBroker.ClientPort;
+            IConnection link = Network.Memory.Host(host).Connect(TestBroker.HostOf(broker), port);
             if (link.IsRefused)
             {
                 link.Dispose();
@@ -220,7 +256,7 @@ public sealed class TestCluster : IAsyncDisposable
             connection = new RelayedConnection(link, Brokers[broker - 1], faults, Thread.Wake);
             _connections.Add(connection);
         }).ConfigureAwait(false);
-        return connection!.Stream;
+        return _tls is null || faults is null ? connection!.Stream : _tls.Encrypt(connection!.Stream);
     }
 
     private bool Carry()

@@ -6,6 +6,7 @@ namespace Sluice.Testing;
 public sealed class TestClusterOptions
 {
     private readonly List<NewTopic> _topics = [];
+    private readonly Dictionary<string, string> _passwords = [];
 
     /// <summary>
     /// The number of nodes. Each is a broker. Of three or more, the first three are controllers, otherwise only the first one.
@@ -17,6 +18,22 @@ public sealed class TestClusterOptions
     /// </summary>
     public bool UseTcp { get; set; }
 
+    /// <summary>Lets clients connect with TLS only. They must trust <see cref="TestCluster.AuthorityPem"/>.</summary>
+    public bool UseTls { get; set; }
+
+    /// <summary>Lets users do only what their ACLs allow. The user <c>admin</c> may do everything. Clients must log in.</summary>
+    public bool UseAuthorizer { get; set; }
+
+    /// <summary>Lets users create delegation tokens. Clients must log in.</summary>
+    public bool UseDelegationTokens { get; set; }
+
+    /// <summary>
+    /// How users can log in, by default with PLAIN and both kinds of SCRAM. The clients of the cluster take the first one. OAUTHBEARER
+    /// accepts unsigned tokens, and GSSAPI isn't possible.
+    /// </summary>
+    public IReadOnlyList<SaslMechanism> SaslMechanisms { get; set; } =
+        [SaslMechanism.Plain, SaslMechanism.ScramSha256, SaslMechanism.ScramSha512];
+
     /// <summary>Settings of all brokers, with Kafka's names.</summary>
     public IDictionary<string, string> BrokerConfig { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
@@ -24,6 +41,17 @@ public sealed class TestClusterOptions
     public ILoggerFactory? LoggerFactory { get; set; }
 
     internal IReadOnlyList<NewTopic> Topics => _topics;
+
+    internal IReadOnlyDictionary<string, string> Passwords => _passwords;
+
+    /// <summary>Adds a user, so that clients must log in. There also is a user <c>admin</c>, whose password is <c>admin</c>.</summary>
+    public TestClusterOptions User(string name, string password)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        ArgumentException.ThrowIfNullOrEmpty(password);
+        _passwords[name] = password;
+        return this;
+    }
 
     /// <summary>Creates a topic before the cluster is handed over.</summary>
     public TestClusterOptions Topic(string name, int partitions = 1, short replicationFactor = -1)
