@@ -20,6 +20,7 @@ internal sealed class FailureLine(string subject, string firstCall)
         catch (Exception e) when (e is KafkaException or CommandFailedException or ToolUsageException or JavaException)
         {
             output.Out.WriteLine($"Error while executing {subject} command : {MessageOf(e)}");
+            if (e is KafkaAuthenticationException) throw;
             return e is KafkaException { Error.BrokerMessage: null } ? output.Fail(e.Message) : ExitCode.Failed;
         }
     }

@@ -1,6 +1,7 @@
 using Sluice.Cli.Commands;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools;
 
@@ -21,6 +22,10 @@ internal static class ToolRunner
             if (!arguments.WantsVersion) return arguments.Command.Run!(arguments, terminal).GetAwaiter().GetResult();
             terminal.Out.WriteLine(VersionCommand.Kafka);
             return ExitCode.Ok;
+        }
+        catch (KafkaException e) when (e.Error.IsAuthenticationFailure || e.Error.IsAuthorizationFailure)
+        {
+            return terminal.Fail(JavaErrorNames.Explain(e.Error, e.Message));
         }
         catch (ToolUsageException e)
         {

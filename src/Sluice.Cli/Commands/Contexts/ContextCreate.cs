@@ -43,10 +43,18 @@ internal sealed class ContextCreate : FriendlyCommand
         // A client checks its settings when it is created, and connects only when it is used.
         await settings.CreateClient<ClientConfig>(run.Terminal).DisposeAsync();
         if (run.IsDryRun) return run.Finish($"Would save the context \"{name}\" in {store.GetPath(name)}.");
+
+        // The context will also be used in other directories.
+        foreach ((string setting, string path) in settings.Values.Where(static one => NamesFile(one.Key)).ToArray())
+        {
+            if (Path.Exists(path)) settings.Set(setting, Path.GetFullPath(path));
+        }
         store.Write(name, settings.Values);
         run.Say($"Saved the context \"{name}\" in {store.GetPath(name)}.");
         if (run.Get(_use)) ContextUse.Switch(run, store, name);
         else if (store.FindCurrent() != name) run.Say($"Use it with --context {name}, or from now on with 'sluice context use {name}'.");
         return ExitCode.Ok;
     }
+
+    private static bool NamesFile(string setting) => setting.Split('.')[^1] is "location" or "file" or "keytab";
 }

@@ -3,6 +3,7 @@ using Sluice.Cli.Clients;
 using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
+using Sluice.Protocol;
 
 namespace Sluice.Cli.Commands.Doctor;
 
@@ -26,13 +27,13 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
     public async IAsyncEnumerable<Finding> RunAsync()
     {
         properties.Set(ChosenCluster.AddressSetting, bootstrap.Address);
-        const string MayNeedLogin = $"The listener may need SASL, which this version of Sluice lacks. {LookAtLog}";
-        yield return (await CheckAsync(IdentityCheck, MayNeedLogin, IdentifyAsync))[0];
+        yield return (await CheckAsync(IdentityCheck, LookAtLog, IdentifyAsync))[0];
         if (_cluster is not { } cluster) yield break;
         Task<ProbedPort>[] probes = [.. cluster.Brokers.Select(ProbeAsync)];
         Task<Finding[]>[] checks =
         [
             .. cluster.Brokers.Zip(probes, CheckListenerAsync),
+            CheckAsync(SecurityFindings.PermissionsCheck, LookAtLog, CheckPermissionsAsync),
             CheckAsync(ClusterFindings.QuorumCheck, "Check that the majority of the controllers runs.", CheckQuorumAsync),
             CheckAsync(ClusterFindings.PartitionsCheck, LookAtLog, CheckPartitionsAsync),
             .. cluster.Brokers.Zip(probes, CheckDisksAsync),
@@ -52,10 +53,30 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
 
     private Task<ProbedPort> ProbeAsync(BrokerDescription broker) => broker.IsFenced
         ? Task.FromResult(new ProbedPort(broker.Host, broker.Port, PortKind.Unreachable))
-        : PortProbe.ProbeAsync(broker.Host, broker.Port, limit);
+        : new LoginProbe(properties, limit).ProbeAsync(broker.Host, broker.Port);
 
-    private async Task<Finding[]> CheckListenerAsync(BrokerDescription broker, Task<ProbedPort> probe) =>
-        [PortFindings.JudgeListener(broker, await probe, bootstrap)];
+    private async Task<Finding[]> CheckListenerAsync(BrokerDescription broker, Task<ProbedPort> probe)
+    {
+        Finding listener = PortFindings.JudgeListener(broker, await probe, bootstrap);
+        return (await probe).Connection?.BrokerCertificate is { } certificate
+            ? [listener, SecurityFindings.JudgeCertificate(certificate, $"broker {broker.Id}")]
+            : [listener];
+    }
+
+    /// <summary>Finds nothing for administrators. In a cluster without an authorizer, everybody is one.</summary>
+    private static async Task<Finding[]> CheckPermissionsAsync(IAdminClient admin, CancellationToken deadline)
+    {
+        try
+        {
+            return (await admin.ListAuthorizedClusterOperationsAsync(deadline)).Contains(AclOperation.Alter)
+                ? []
+                : [SecurityFindings.JudgePermissions(await admin.DescribeAllTopicsAsync(deadline))];
+        }
+        catch (KafkaException e) when (e.Error.Code == ErrorCode.UnsupportedVersion)
+        {
+            return [];
+        }
+    }
 
     private static async Task<Finding[]> CheckQuorumAsync(IAdminClient admin, CancellationToken deadline)
     {
@@ -112,7 +133,7 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
         {
             return await check(client.Admin, deadline.Token);
         }
-        catch (KafkaException e) when (e.Error.Code is ErrorCode.ClusterAuthorizationFailed or ErrorCode.TopicAuthorizationFailed)
+        catch (KafkaException e) when (e.Error.IsAuthorizationFailure)
         {
             return [Finding.Warning(name, e.Error.Reason, "This was not checked. Ask for the right to describe the cluster.")];
         }

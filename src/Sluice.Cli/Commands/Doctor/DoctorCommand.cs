@@ -12,6 +12,8 @@ namespace Sluice.Cli.Commands.Doctor;
 /// <summary><c>sluice doctor</c>: follows the way of a client to a cluster, and says for each problem what to do.</summary>
 internal sealed class DoctorCommand : FriendlyCommand
 {
+    public const string CorrectSetting = "Correct it in the context, in the file of --command-config, or in -X.";
+
     private const string SettingsCheck = "settings";
     private const int EnoughOpenFiles = 10_000;
 
@@ -27,7 +29,7 @@ internal sealed class DoctorCommand : FriendlyCommand
     {
         Add(_timeout);
         Remarks = "It changes nothing. The exit code is 0 if there are at most warnings (!), 2 for wrong settings,\n"
-            + "5 if no broker can be reached, and 1 for other problems (✘).";
+            + "4 if a login or certificate fails, 5 if no broker can be reached, and 1 for other problems (✘).";
         Examples =
         [
             new("Check the cluster of the current context", "sluice doctor"),
@@ -53,6 +55,8 @@ internal sealed class DoctorCommand : FriendlyCommand
         return problems == 0 ? ExitCode.Ok
             : findings.Exists(static one => one is { Check: SettingsCheck, Verdict: Verdict.Problem }) ? ExitCode.Usage
             : findings.Exists(static one => one is { Check: ClusterExamination.IdentityCheck, Verdict: Verdict.Ok }) ? ExitCode.Failed
+            : findings.Exists(static one => one is { Check: SecurityFindings.LoginCheck or SecurityFindings.TlsCheck, Remedy: not null })
+                ? ExitCode.NotAuthorized
             : ExitCode.Unreachable;
     }
 
@@ -64,8 +68,9 @@ internal sealed class DoctorCommand : FriendlyCommand
         if (OperatingSystem.IsLinux()) yield return CheckOpenFiles(ProcessCalls.DescriptorLimit().Value);
 
         // The client has checked the form of the addresses.
+        var probe = new LoginProbe(chosen.Properties, limit);
         ProbedPort[] ports = await Task.WhenAll(AddressList.Split(chosen.Address)
-            .Select(one => PortProbe.ProbeAsync(one.Host, int.Parse(one.Port, CultureInfo.InvariantCulture), limit)));
+            .Select(one => probe.ProbeAsync(one.Host, int.Parse(one.Port, CultureInfo.InvariantCulture))));
         ProbedPort? working = Array.Find(ports, static port => port.Kind == PortKind.Broker);
 
         // A client needs only one address that works.
@@ -79,7 +84,6 @@ internal sealed class DoctorCommand : FriendlyCommand
     /// <summary>Only the names of the settings are shown, because their values may be secrets.</summary>
     private static async Task<Finding[]> CheckSettingsAsync(ChosenCluster chosen)
     {
-        const string Remedy = "Correct it in the context, in the file of --command-config, or in -X.";
         string[] names = [.. chosen.Properties.Values.Where(static one => !SecretText.IsStray(one.Key, one.Value))
             .Select(static one => one.Key).Except([ChosenCluster.AddressSetting]).Order(StringComparer.Ordinal)];
         string others = names.Length == 0 ? "" : $" Also set: {string.Join(", ", names)}.";
@@ -88,11 +92,11 @@ internal sealed class DoctorCommand : FriendlyCommand
         {
             await chosen.Properties.CreateClient<ClientConfig>(Output.Nowhere).DisposeAsync();
             IEnumerable<string> warnings = chosen.Properties.CreateConfig<ClientConfig>().Warnings;
-            return [inUse, .. warnings.Select(static warning => Finding.Warning(SettingsCheck, warning, Remedy))];
+            return [inUse, .. warnings.Select(static warning => Finding.Warning(SettingsCheck, warning, CorrectSetting))];
         }
         catch (ConfigException e)
         {
-            return [inUse, .. e.Problems.Select(static one => Finding.Problem(SettingsCheck, one.Message, one.Suggestion ?? Remedy))];
+            return [inUse, .. e.Problems.Select(static p => Finding.Problem(SettingsCheck, p.Message, p.Suggestion ?? CorrectSetting))];
         }
     }
 

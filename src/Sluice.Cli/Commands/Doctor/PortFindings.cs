@@ -8,7 +8,7 @@ namespace Sluice.Cli.Commands.Doctor;
 /// <summary>Judges what was found at the addresses of a cluster.</summary>
 internal static class PortFindings
 {
-    private const string UseClientPort = "Use the port of a PLAINTEXT listener for clients, usually 9092.";
+    private const string UseClientPort = "Use the port of a listener for clients, usually 9092.";
 
     /// <summary>No client works without these.</summary>
     private static readonly ApiKey[] Essential = [ApiKey.Produce, ApiKey.Fetch, ApiKey.Metadata];
@@ -21,6 +21,7 @@ internal static class PortFindings
         if (port.ConnectTime is { } time)
             yield return Finding.Ok("tcp", $"{port.Address} has accepted a connection in {HumanText.FormatDuration(time)}.");
         yield return FindObstacle(port) ?? Finding.Ok("protocol", $"{port.Address} is a broker that speaks Kafka's protocol.");
+        foreach (Finding finding in SecurityFindings.JudgeConnection(port)) yield return finding;
     }
 
     /// <summary>Judges whether clients on this machine can reach a broker at the address that the cluster tells them.</summary>
@@ -36,7 +37,10 @@ internal static class PortFindings
         string remedy = $"Set advertised.listeners of broker {id} to an address that clients can reach, and restart it.";
         string claim = $"Broker {id} tells clients to use {advertised.Address}";
         if (FindObstacle(advertised) is { } obstacle)
-            return Finding.Problem(Check, $"{claim}. {obstacle.Message}", $"Check that it runs. If so: {remedy}");
+        {
+            string advice = advertised.Kind == PortKind.LoginFailed ? obstacle.Remedy! : $"Check that it runs. If so: {remedy}";
+            return Finding.Problem(Check, $"{claim}. {obstacle.Message}", advice);
+        }
         if (advertised.IsLoopback && !bootstrap.IsLoopback)
             return Finding.Warning(Check, $"{claim}, which works only on its own machine.", remedy);
         if (advertised.Versions.Except(bootstrap.Versions).Any())
@@ -77,7 +81,10 @@ internal static class PortFindings
             "protocol",
             $"{port.Address} closes connections without an answer.",
             "If a proxy or a container forwards the port, check that a broker listens behind it. It may also need TLS."),
-        PortKind.Tls => Finding.Problem("protocol", $"{port.Address} expects TLS, which this version of Sluice lacks.", UseClientPort),
+        PortKind.Tls => Finding.Problem("protocol", $"{port.Address} expects TLS.", "Set security.protocol to SSL or SASL_SSL."),
+        PortKind.NoTls => Finding.Problem(
+            "protocol", $"{port.Address} does not use TLS.", "Use another port, or set security.protocol to PLAINTEXT or SASL_PLAINTEXT."),
+        PortKind.LoginFailed => SecurityFindings.JudgeFailure(port),
         PortKind.Http => Finding.Problem("protocol", $"{port.Address} speaks HTTP.", UseClientPort),
         PortKind.OtherProtocol => Finding.Problem("protocol", $"{port.Address} does not speak Kafka's protocol.", UseClientPort),
         PortKind.Controller => Finding.Problem("protocol", $"{port.Address} is the port of a controller.", UseClientPort),

@@ -17,6 +17,12 @@ internal enum PortKind
     Tls,
     Http,
     OtherProtocol,
+
+    /// <summary>A broker without TLS, although the settings ask for it.</summary>
+    NoTls,
+
+    /// <summary>TLS or SASL has failed.</summary>
+    LoginFailed,
     Controller,
     Broker,
 }

@@ -47,6 +47,7 @@ internal static class Failures
         ErrorCode.GroupIdNotFound => "\n'sluice group list' shows the groups.",
         ErrorCode.TopicAlreadyExists => "\nChoose another name, or add --if-not-exists.",
         ErrorCode.InvalidReplicationFactor => "\nEach replica needs a broker of its own. 'sluice cluster brokers' lists them.",
+        ErrorCode.SaslAuthenticationFailed => "\n'sluice doctor' looks closer.",
         ErrorCode.InvalidConfig => "\n'sluice config docs' explains the settings.",
         ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed =>
             "\nAn administrator can allow it with 'sluice acl grant'.",
@@ -59,6 +60,7 @@ internal static class Failures
             or ErrorCode.BrokerNotAvailable or ErrorCode.BrokerIdNotRegistered => ExitCode.NotFound,
         ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed
             or ErrorCode.TransactionalIdAuthorizationFailed or ErrorCode.SaslAuthenticationFailed => ExitCode.NotAuthorized,
+        ErrorCode.UnsupportedSaslMechanism or ErrorCode.IllegalSaslState => ExitCode.NotAuthorized,
         ErrorCode.NetworkException or ErrorCode.RequestTimedOut or ErrorCode.LeaderNotAvailable => ExitCode.Unreachable,
         _ => ExitCode.Failed,
     };

@@ -55,7 +55,7 @@ internal static class ConfigsTool
         {
             // Apache's tool repeats the arguments here, but they can contain passwords.
             return terminal.Fail("Error while executing config command\n"
-                + JavaErrorNames.Format(e.Error.Code, e.Error.BrokerMessage ?? e.Error.Reason));
+                + JavaErrorNames.Explain(e.Error, e.Error.BrokerMessage ?? e.Error.Reason));
         }
     }
 

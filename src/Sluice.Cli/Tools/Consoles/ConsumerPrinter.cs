@@ -39,7 +39,7 @@ internal sealed class ConsumerPrinter(
         }
         catch (KafkaException e)
         {
-            ReportEnd(JavaErrorNames.Format(e.Error.Code, e.Message));
+            ReportEnd(JavaErrorNames.Explain(e.Error, e.Message));
         }
         catch (IOException)
         {

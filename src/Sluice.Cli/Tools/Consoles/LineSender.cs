@@ -65,13 +65,13 @@ internal sealed class LineSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory
     {
         KafkaException { IsRetriable: true } and not BufferFullException => JavaErrorNames.Format(
             ErrorCode.RequestTimedOut, $"Topic {parser.Topic} not present in metadata after {MaxBlockMs} ms.\n{refusal.Message}"),
-        KafkaException { Error: var error } => JavaErrorNames.Format(error.Code, error.Reason),
+        KafkaException { Error: var error } => JavaErrorNames.Explain(error, error.Reason),
         _ => JavaErrorNames.Format(ErrorCode.InvalidTopicException, refusal.Message),
     };
 
     private void OnDelivery(in DeliveryReport report, object? state)
     {
-        if (report.Error is { } error) Report(JavaErrorNames.Format(error.Code, error.Reason));
+        if (report.Error is { } error) Report(JavaErrorNames.Explain(error, error.Reason));
     }
 
     private void Report(string exception)

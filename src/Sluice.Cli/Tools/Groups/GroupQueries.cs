@@ -32,7 +32,7 @@ internal sealed class GroupQueries(IAdminClient admin, Output output)
         }
         catch (KafkaException e)
         {
-            output.Fail(e.Message);
+            output.Fail(e is KafkaAuthenticationException ? JavaErrorNames.Explain(e.Error, e.Message) : e.Message);
             return [.. fail(JavaErrorNames.OfCall(javaCall, e.Error))];
         }
     }

@@ -4,13 +4,17 @@ namespace Sluice.Cli.Tools.Java;
 internal static class JavaErrorNames
 {
     /// <summary>Returns the full name of the class, a colon and the message.</summary>
-    public static string Format(Error error) => Format(error.Code, MessageOf(error));
+    public static string Format(Error error) => $"{ClassOf(error)}: {MessageOf(error)}";
+
+    /// <summary>For standard error: the class with the client's explanation. A failed login has Java's message first, for scripts.</summary>
+    public static string Explain(Error error, string reason) =>
+        error.IsAuthenticationFailure ? $"{Format(error)}\n{error.Id} {error.Reason}" : Format(error.Code, reason);
 
     /// <summary>Returns the full name of the class, a colon and the message, or else the default message of the code.</summary>
     public static string Format(ErrorCode code, string? message = null) => $"{ClassOf(code)}: {message ?? code.Message()}";
 
     /// <summary>Returns what the broker has said, or else the default message of the code.</summary>
-    public static string MessageOf(Error error) => error.BrokerMessage ?? error.Code.Message();
+    public static string MessageOf(Error error) => error.BrokerMessage ?? (IsOfTls(error) ? "SSL handshake failed" : error.Code.Message());
 
     /// <summary>
     /// Returns the error with which a call of Java's admin client would fail. That client waits for a broker that it can't reach or
@@ -26,6 +30,12 @@ internal static class JavaErrorNames
     /// <summary>Returns the full name of the class.</summary>
     public static string ClassOf(ErrorCode code) =>
         $"org.apache.kafka.common.{(code == ErrorCode.InvalidRecord ? "" : "errors.")}{NameOf(code)}";
+
+    public static string ClassOf(Error error) =>
+        IsOfTls(error) ? "org.apache.kafka.common.errors.SslAuthenticationException" : ClassOf(error.Code);
+
+    /// <summary>The protocol has no error code for TLS.</summary>
+    private static bool IsOfTls(Error error) => error.Id is "SLU8010" or "SLU8011" or "SLU8012";
 
     private static string NameOf(ErrorCode code) => code switch
     {

@@ -15,7 +15,8 @@ internal sealed class JavaException(string className, string message, Exception?
     /// <summary>Returns what a failed call of Java's admin client throws.</summary>
     public static JavaException OfCall(ErrorCode code, string message, Exception? cause = null)
     {
-        var failure = new JavaException(JavaErrorNames.ClassOf(code), message, cause);
+        string name = cause is KafkaAuthenticationException refusal ? JavaErrorNames.ClassOf(refusal.Error) : JavaErrorNames.ClassOf(code);
+        var failure = new JavaException(name, message, cause);
         return new JavaException("java.util.concurrent.ExecutionException", failure.Headline, failure);
     }
 }

@@ -138,7 +138,7 @@ internal static class ProducerPerfTool
         string? last = null;
         return error =>
         {
-            if (Interlocked.Exchange(ref last, error.Reason) != error.Reason) output.Fail(JavaErrorNames.Format(error.Code, error.Reason));
+            if (Interlocked.Exchange(ref last, error.Reason) != error.Reason) output.Fail(JavaErrorNames.Explain(error, error.Reason));
         };
     }
 }

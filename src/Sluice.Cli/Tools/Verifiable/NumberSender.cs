@@ -107,7 +107,7 @@ internal sealed class NumberSender(
     {
         json.WriteString("topic", plan.Topic);
         WriteContents(json, number);
-        json.WriteString("exception", $"class {JavaErrorNames.ClassOf(failure.Code)}");
+        json.WriteString("exception", $"class {JavaErrorNames.ClassOf(failure)}");
         json.WriteString("message", failure.Reason);
     });
 

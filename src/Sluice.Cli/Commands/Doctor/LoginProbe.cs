@@ -1,0 +1,37 @@
+using Sluice.Cli.Clients;
+using Sluice.Protocol;
+
+namespace Sluice.Cli.Commands.Doctor;
+
+/// <summary>Goes on where a <see cref="PortProbe"/> ends: it tries TLS and the login with the settings of the user.</summary>
+/// <param name="properties">The settings.</param>
+/// <param name="limit">How long one step may take.</param>
+internal sealed class LoginProbe(ClientProperties properties, TimeSpan limit)
+{
+    /// <summary>A login is several steps: TLS, getting a token or ticket, and SASL.</summary>
+    private const int Steps = 3;
+
+    public async Task<ProbedPort> ProbeAsync(string host, int port)
+    {
+        SecurityProtocol protocol = properties.CreateConfig<ClientConfig>().Config.SecurityProtocol ?? SecurityProtocol.Plaintext;
+        bool usesTls = protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl;
+        ProbedPort found = await PortProbe.ProbeAsync(host, port, limit);
+        if (usesTls && found.Kind == PortKind.Broker) return found with { Kind = PortKind.NoTls };
+        if (usesTls ? found.Kind is not (PortKind.Tls or PortKind.Closed or PortKind.Silent) : found.Kind != PortKind.Broker) return found;
+        await using KafkaClient client = properties.CreateClient<ClientConfig>(Output.Nowhere);
+        using var deadline = new CancellationTokenSource(protocol == SecurityProtocol.Plaintext ? limit : limit * Steps);
+        try
+        {
+            ConnectionDescription connection = await client.CheckConnectionAsync(host, port, deadline.Token);
+            var versions = connection.ApiVersions.ToDictionary(static api => (ApiKey)api.Key, static api => (api.Lowest, api.Highest));
+            PortKind kind = versions.ContainsKey(ApiKey.Metadata) ? PortKind.Broker : PortKind.Controller;
+            return found with { Kind = kind, Versions = versions, Connection = connection };
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        {
+            // Without TLS and SASL, the only question was whether the listener expects a login.
+            if (protocol == SecurityProtocol.Plaintext && e is not KafkaAuthenticationException) return found;
+            return found with { Kind = PortKind.LoginFailed, Failure = (e as KafkaException)?.Error };
+        }
+    }
+}
