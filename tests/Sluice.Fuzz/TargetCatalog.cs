@@ -15,6 +15,8 @@ internal static class TargetCatalog
     private static readonly (string Name, Func<string, FuzzTarget> Make)[] All =
     [
         ("frames", name => new FramesTarget(name)),
+        ("sasl-session", name => new SaslSessionTarget(name)),
+        ("tls", name => new TlsTarget(name)),
         ("headers", name => new MessageTarget(name, info => info.Kind == MessageKind.Header)),
         ("requests", name => new MessageTarget(name, info => info.Kind == MessageKind.Request)),
         ("produce", name => new ProduceTarget(name)),

@@ -13,4 +13,7 @@ internal sealed record ClusterOptions
 
     /// <summary>The release that the disks are formatted for, or null for the newest.</summary>
     public string? Release { get; init; }
+
+    /// <summary>The values of <c>--add-scram</c> with which the disks are formatted.</summary>
+    public IReadOnlyList<string> ScramUsers { get; init; } = [];
 }

@@ -154,6 +154,7 @@ internal sealed class SteppedMember : ISteppedHost
                 {
                     ClusterId = SteppedNode.ClusterId,
                     Release = _cluster.Options.Release,
+                    ScramUsers = _cluster.Options.ScramUsers,
                     Features = _cluster.IsDynamic ? [] : ["kraft.version=0"],
                     InitialControllers = _cluster.IsDynamic && _cluster.VoterIds.Contains(Id) ? VotersOf(_cluster) : null,
                     NoInitialControllers = _cluster.IsDynamic && IsController && !_cluster.VoterIds.Contains(Id),

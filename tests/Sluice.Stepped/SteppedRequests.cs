@@ -117,6 +117,10 @@ internal static class SteppedRequests
     public static ErrorCode AlterBrokers(this SteppedClient client, params (string Name, string? Value)[] configs) =>
         Alter(client, resourceType: 4, "", configs);
 
+    /// <summary>Changes the settings of one broker.</summary>
+    public static ErrorCode AlterBroker(this SteppedClient client, int id, params (string Name, string? Value)[] configs) =>
+        Alter(client, resourceType: 4, $"{id}", configs);
+
     private static ErrorCode Alter(SteppedClient client, sbyte resourceType, string name, (string Name, string? Value)[] configs)
     {
         var resource = new IncrementalAlterConfigsRequestResource { ResourceType = resourceType, ResourceName = name };

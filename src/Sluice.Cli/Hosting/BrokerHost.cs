@@ -29,6 +29,7 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
             Heap = new ProcessHeap(),
         };
         INode node = INode.Open(settings, seams);
+        OpenListeners.Report(settings.Listeners, node.Endpoints, seams.Log);
         using var ended = new ManualResetEventSlim();
         bool failed = false;
         using var overdue = new Timer(_ =>

@@ -1,32 +1,58 @@
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
+using Sluice.Protocol.Messages;
 using Sluice.Server.Background;
 using Sluice.Server.Quorum;
 
 namespace Sluice.Server.Authentication;
 
 /// <summary>Replaces the certificates of the listeners when their settings or files change. Its lane may wait for the disk.</summary>
-internal sealed class CertificateWatch(IReadOnlyDictionary<string, ListenerTls> listeners, BrokerConfigLayers atStart, Lane lane)
-    : IMetadataPublisher
+internal sealed class CertificateWatch(IReadOnlyDictionary<string, ListenerTls> listeners, BrokerConfigLayers atStart) : IMetadataPublisher
 {
     private volatile BrokerConfigLayers _settings = atStart;
-
-    public Lane Lane => lane;
+    private Lane? _lane;
 
     /// <summary>Begins to look at the files, unless the period is 0.</summary>
-    public void Start(long periodMs) => lane.Post(new ActionTimer(Follow, periodMs).Begin);
+    public void Start(Lane lane, long periodMs)
+    {
+        _lane = lane;
+        lane.Post(new ActionTimer(Follow, periodMs).Begin);
+    }
 
-    /// <summary>Returns why a listener could not go on with these settings, or null. On the lane.</summary>
-    public string? Check(string listener, TypedSettings settings) => listeners.GetValueOrDefault(listener)?.Check(settings);
+    /// <summary>Finds out whether the listeners could go on after a change of this node's settings.</summary>
+    /// <param name="changes">The change. The value null removes a setting.</param>
+    /// <param name="caller">The lane of the caller.</param>
+    /// <param name="onChecked">Gets the problem or null, on that lane. If no listener is concerned, it is called at once.</param>
+    public void Check(IReadOnlyList<ConfigRecord> changes, Lane caller, Action<string?> onChecked)
+    {
+        ListenerTls[] concerned = [.. listeners.Where(one => changes.Any(change => IsFor(one.Key, change))).Select(one => one.Value)];
+        if (concerned.Length == 0) onChecked(null);
+        else if (!_lane!.TryPost(CheckConcerned)) onChecked("Too many changes wait to be checked. Try again later.");
+
+        void CheckConcerned(Lane lane)
+        {
+            BrokerConfigLayers now = _settings;
+            BrokerConfigLayers after = now.With(
+                changes.Aggregate(now.Configs.Of(ConfigResource.Broker(now.NodeId)),
+                    static (all, change) => change.Value is null ? all.Remove(change.Name) : all.SetItem(change.Name, change.Value)),
+                ofAllNodes: false);
+            string? problem = concerned.Select(listener => listener.Check(after)).FirstOrDefault(static found => found is not null);
+            caller.Post(_ => onChecked(problem));
+        }
+    }
 
     /// <summary>The controller also writes settings that are unchanged, so setting the same path again loads its file.</summary>
-    void IMetadataPublisher.Publish(MetadataImage image, MetadataDelta delta, Lane metadataLane)
+    void IMetadataPublisher.Publish(MetadataImage image, MetadataDelta delta, Lane lane)
     {
         if (!delta.ChangedConfigs.Contains(ConfigResource.Broker(_settings.NodeId))) return;
         _settings = _settings.With(image.Configs);
-        lane.TryPost(Follow);
+        _lane!.Post(Follow);
     }
+
+    private static bool IsFor(string listener, ConfigRecord change) =>
+        change.Name.StartsWith($"listener.name.{listener}.", StringComparison.OrdinalIgnoreCase)
+        && change.Name.Contains(".ssl.", StringComparison.Ordinal);
 
     private void Follow(Lane _)
     {

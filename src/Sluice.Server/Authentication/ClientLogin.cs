@@ -17,6 +17,9 @@ internal sealed class ClientLogin : IDisposable
     /// <summary>The objects of a connection and its socket.</summary>
     private const int ConnectionBytes = 4096;
 
+    /// <summary>A client that cuts its handshake into more steps than this has to take turns again.</summary>
+    private const int MaxUrgentSteps = 8;
+
     private readonly ListenerSecurity _security;
     private readonly LoginServices _logins;
     private readonly SaslSession? _sasl;
@@ -27,6 +30,7 @@ internal sealed class ClientLogin : IDisposable
     private ActionTimer? _delay;
     private LoginWork? _work;
     private long _keptBytes;                  // What TLS and the mechanism may have kept of the client's messages.
+    private int _steps;
     private bool _hasBackedOff;
     private bool _isRefused;
 
@@ -97,7 +101,7 @@ internal sealed class ClientLogin : IDisposable
     public bool Admits(ReadOnlySpan<byte> frame)
     {
         if (_sasl is null) return true;
-        SaslStep step = _sasl.Receive(frame, Lane.Now);
+        SaslDecision step = _sasl.Receive(frame, Lane.Now);
         if (step.Action == SaslAction.Serve) return true;
         _keptBytes += 2L * frame.Length;
         CarryOut(step);
@@ -136,7 +140,7 @@ internal sealed class ClientLogin : IDisposable
         return null;
     }
 
-    private void CarryOut(SaslStep step)
+    private void CarryOut(SaslDecision step)
     {
         switch (step.Action)
         {
@@ -161,7 +165,7 @@ internal sealed class ClientLogin : IDisposable
 
     private void Evaluate()
     {
-        SaslStep step = default;
+        SaslDecision step = default;
         Compute(lane =>
         {
             // It is counted here, so that it also counts if the client has gone.
@@ -216,7 +220,7 @@ internal sealed class ClientLogin : IDisposable
             _work = null;
             if (failure is null) Continue(next);
             else _connection.Loop.OnFailed(_connection, failure);
-        }));
+        }), isUrgent: _steps++ is > 0 and <= MaxUrgentSteps);
 
     private void After(long delayMs, Action next)
     {

@@ -38,7 +38,7 @@ internal sealed record ListenerConfig(
     public string? Find(string setting)
     {
         string? value = Settings.FindSet(FullNameOf(setting))?.Text;
-        return value is null && setting == Jaas && Mechanism is not null && Settings.String(OwnSettings.JaasFile) is { Length: > 0 } path
+        return value is null && setting == Jaas && Mechanism is not null && Find(OwnSettings.JaasFile) is { Length: > 0 } path
             ? JaasFile.FindEntry(path, ReadFile, Mechanism, $"{Name.ToLowerInvariant()}.KafkaServer", "KafkaServer")
             : value;
     }

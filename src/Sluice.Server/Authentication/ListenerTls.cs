@@ -28,7 +28,7 @@ internal sealed class ListenerTls
     public TlsClientSettings Client => _current.Client!;
 
     /// <summary>Returns why the listener could not go on with these settings, or null. It reads files.</summary>
-    public string? Check(TypedSettings settings) => LoadIfChanged(settings, out _);
+    public string? Check(TypedSettings settings) => LoadIfChanged(settings, checksPeers: true, out _);
 
     /// <summary>
     /// Takes over what has changed in the settings or the files, if it can be used. If not, the next call tries again, because a new
@@ -36,7 +36,9 @@ internal sealed class ListenerTls
     /// </summary>
     public void Follow(TypedSettings settings)
     {
-        string? problem = LoadIfChanged(settings, out Loaded? next);
+        // Settings were checked when they were set. After a restart, they may be several authorities ahead of the node's file.
+        bool checksPeers = _current.Sources.HaveSettingsOf(_config with { Settings = settings });
+        string? problem = LoadIfChanged(settings, checksPeers, out Loaded? next);
         if (problem is not null && problem != _lastProblem) _config.Seams.Loggers.Network.TlsKept(_config.Name, problem);
         _lastProblem = problem;
         if (next is null) return;
@@ -44,7 +46,7 @@ internal sealed class ListenerTls
         _config.Seams.Loggers.Network.TlsReplaced(_config.Name);
     }
 
-    private string? LoadIfChanged(TypedSettings settings, out Loaded? next)
+    private string? LoadIfChanged(TypedSettings settings, bool checksPeers, out Loaded? next)
     {
         next = null;
         ListenerConfig config = _config with { Settings = settings };
@@ -53,7 +55,7 @@ internal sealed class ListenerTls
             if (!_current.Sources.DifferFrom(config)) return null;
             Loaded loaded = Load(config);
             loaded.Server?.CheckReplaces(Server);
-            if (_accepts && _connects)
+            if (checksPeers && _accepts && _connects && TrustsItself())
             {
                 // Other nodes probably have the stores that this one had so far.
                 loaded.Server!.CheckTrusts(Server);
@@ -65,6 +67,20 @@ internal sealed class ListenerTls
         catch (Exception failure)
         {
             return failure is SecurityConfigException problem ? config.Describe(problem) : failure.Message;
+        }
+    }
+
+    /// <summary>If it doesn't, for example because its certificate has expired, a replacement can't make things worse.</summary>
+    private bool TrustsItself()
+    {
+        try
+        {
+            Server.CheckTrusts(Server);
+            return true;
+        }
+        catch (SecurityConfigException)
+        {
+            return false;
         }
     }
 

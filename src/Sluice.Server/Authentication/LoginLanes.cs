@@ -6,13 +6,14 @@ namespace Sluice.Server.Authentication;
 
 /// <summary>
 /// The lanes that compute handshakes and logins, so that no loop does. Addresses take turns, so one with thousands of connections delays
-/// another by one step only. A connection has at most one piece of work here, and takes it back when it is closed. Any lane may use it.
+/// another by one login only. A connection has at most one piece of work here, and takes it back when it is closed. Any lane may use it.
 /// </summary>
 internal sealed class LoginLanes : ILaneOwner
 {
     private readonly Lock _lock = new();
     private readonly LinkedList<LinkedList<LoginWork>> _turns = new();
     private readonly Dictionary<IPAddress, LinkedListNode<LinkedList<LoginWork>>> _byAddress = [];
+    private readonly LinkedList<LoginWork> _urgent = new();
     private readonly List<Lane> _idle = [];
 
     /// <summary>Adds a lane whose owner this is.</summary>
@@ -21,14 +22,16 @@ internal sealed class LoginLanes : ILaneOwner
         lock (_lock) MarkIdle(lane);
     }
 
-    public LoginWork Run(LoginWork work)
+    /// <summary>
+    /// Queues work. The further steps of a login are urgent. If they waited behind thousands of first steps, all those logins would hold
+    /// their memory at the same time, and none would end.
+    /// </summary>
+    public LoginWork Run(LoginWork work, bool isUrgent = false)
     {
         Lane? idle;
         lock (_lock)
         {
-            if (!_byAddress.TryGetValue(work.Address, out LinkedListNode<LinkedList<LoginWork>>? turn))
-                _byAddress[work.Address] = turn = _turns.AddLast(new LinkedList<LoginWork>());
-            work.Place = turn.Value.AddLast(work);
+            work.Place = (isUrgent ? _urgent : QueueOf(work.Address)).AddLast(work);
             idle = _idle.LastOrDefault();
             if (idle is not null) _idle.Remove(idle);
         }
@@ -62,19 +65,28 @@ internal sealed class LoginLanes : ILaneOwner
         LoginWork work;
         lock (_lock)
         {
-            if (_turns.First is not { } turn)
+            if ((_urgent.First ?? TakeTurn()?.First) is not { } next)
             {
                 MarkIdle(lane);
                 return false;
             }
 
-            _turns.Remove(turn);
-            _turns.AddLast(turn);
-            Remove(work = turn.Value.First!.Value);
+            Remove(work = next.Value);
         }
 
         work.Compute(lane);
         return true;
+    }
+
+    private LinkedList<LoginWork> QueueOf(IPAddress address) =>
+        (_byAddress.GetValueOrDefault(address) ?? (_byAddress[address] = _turns.AddLast(new LinkedList<LoginWork>()))).Value;
+
+    private LinkedList<LoginWork>? TakeTurn()
+    {
+        if (_turns.First is not { } turn) return null;
+        _turns.Remove(turn);
+        _turns.AddLast(turn);
+        return turn.Value;
     }
 
     private void MarkIdle(Lane lane)
@@ -84,11 +96,11 @@ internal sealed class LoginLanes : ILaneOwner
 
     private void Remove(LoginWork work)
     {
-        LinkedListNode<LinkedList<LoginWork>> turn = _byAddress[work.Address];
-        turn.Value.Remove(work.Place!);
+        LinkedList<LoginWork> queue = work.Place!.List!;
+        queue.Remove(work.Place);
         work.Place = null;
-        if (turn.Value.Count > 0) return;
-        _turns.Remove(turn);
+        if (queue == _urgent || queue.Count > 0) return;
+        _turns.Remove(_byAddress[work.Address]);
         _byAddress.Remove(work.Address);
     }
 }

@@ -24,8 +24,4 @@ internal static partial class LoginLogMessages
     [LoggerMessage(215, LogLevel.Warning, "Clients of listener {Listener} send their passwords without encryption (PLAIN on "
         + "SASL_PLAINTEXT). Use SASL_SSL, unless nobody else can read the network.")]
     public static partial void PasswordsReadable(this ILogger log, string listener);
-
-    [LoggerMessage(216, LogLevel.Warning, "Other machines may reach {Listeners} without encryption or a login (PLAINTEXT). Use SSL or "
-        + "SASL_SSL, unless you trust the whole network.")]
-    public static partial void ListenersOpen(this ILogger log, string listeners);
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text;
 using Sluice.Base;
 using Sluice.Base.Buffers;
@@ -63,6 +62,7 @@ internal sealed class NodeSecurity
             ToControllers = LoadPeer(config, "sasl.mechanism.controller.protocol", "login-to-controllers");
         }
 
+        if (_tls.Count > 0) Certificates = new CertificateWatch(_tls, _layers);
         if (_problems.Count == 0) return;
         Stop();
         throw new SettingsException([.. _problems.Distinct()]);
@@ -74,8 +74,8 @@ internal sealed class NodeSecurity
     /// <summary>How this node gets into controllers, or null for PLAINTEXT.</summary>
     public PeerSecurity? ToControllers { get; }
 
-    /// <summary>Replaces certificates. It is null before <see cref="Start"/>, and if the node has none.</summary>
-    public CertificateWatch? Certificates { get; private set; }
+    /// <summary>Replaces certificates. It is null if the node has none.</summary>
+    public CertificateWatch? Certificates { get; }
 
     /// <summary>Returns how a listener lets clients in, or null for PLAINTEXT.</summary>
     public ListenerSecurity? Of(string listener) => _listeners.GetValueOrDefault(listener);
@@ -88,24 +88,15 @@ internal sealed class NodeSecurity
         _users = () => metadata.Image is { Features.MetadataVersion: >= 0 } image ? image.Security : stored;
         foreach ((string name, LoginLanes owner) in _wantedLanes) owner.Add(CreateLane(name, owner));
         _oauth.Start(name => CreateLane(name, PassiveLaneOwner.Instance));
-        if (_tls.Count == 0) return;
-        Certificates = new CertificateWatch(_tls, _layers, CreateLane("certificates", PassiveLaneOwner.Instance));
-        Certificates.Start(_layers.Long(OwnSettings.TlsReloadIntervalMs));
+        if (Certificates is null) return;
+        Certificates.Start(CreateLane("certificates", PassiveLaneOwner.Instance), _layers.Long(OwnSettings.TlsReloadIntervalMs));
         metadata.AddPublisher(Certificates);
 
         Lane CreateLane(string name, ILaneOwner owner)
         {
-            _lanes.Add(_seams.Scheduler.Create(new LaneSettings(name), owner, transport: null, fault));
+            _lanes.Add(_seams.Scheduler.Create(new LaneSettings(name, MailboxCapacity: 16), owner, transport: null, fault));
             return _lanes[^1];
         }
-    }
-
-    /// <summary>Warns about PLAINTEXT listeners that are not bound to a loopback address.</summary>
-    public void WarnIfOpen(IReadOnlyDictionary<string, IPEndPoint> bound)
-    {
-        string open = string.Join(", ", _settings.Listeners.Listeners
-            .Where(one => one.Protocol == SecurityProtocol.Plaintext && !IPAddress.IsLoopback(bound[one.Name].Address)));
-        if (open.Length > 0) _seams.Loggers.Network.ListenersOpen(open);
     }
 
     public void Stop()

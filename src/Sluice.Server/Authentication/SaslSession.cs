@@ -43,12 +43,12 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
     public bool CanRenew { get; private set; }
 
     /// <summary>Decides on the next frame, which is given without its size.</summary>
-    public SaslStep Receive(ReadOnlySpan<byte> frame, Instant now)
+    public SaslDecision Receive(ReadOnlySpan<byte> frame, Instant now)
     {
         if (_stage == Stage.Open)
         {
             bool renews = frame is [0, (byte)ApiKey.SaslHandshake, ..] && _end != Instant.Never && now >= _nextRenewal;
-            if (!renews) return new SaslStep(now < _end ? SaslAction.Serve : SaslAction.Expire);
+            if (!renews) return new SaslDecision(now < _end ? SaslAction.Serve : SaslAction.Expire);
             (_stage, _frames, _nextRenewal) = (Stage.Handshake, 0, now.PlusMs(MinRenewalPauseMs));
         }
 
@@ -65,7 +65,7 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
     }
 
     /// <summary>Lets the mechanism check the last frame. That may take milliseconds.</summary>
-    public SaslStep Evaluate(Instant now, long nowMs)
+    public SaslDecision Evaluate(Instant now, long nowMs)
     {
         Check.That(_stage == Stage.Evaluation);
         try
@@ -74,7 +74,7 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
             byte[] challenge = _server.Evaluate(_token);
             if (_server.Identity is { } identity) return Accept(identity, challenge, now, nowMs);
             _stage = Stage.Token;
-            return new SaslStep(SaslAction.Respond, FrameToken(challenge, lifetimeMs: 0));
+            return new SaslDecision(SaslAction.Respond, FrameToken(challenge, lifetimeMs: 0));
         }
         catch (SaslException failure)
         {
@@ -94,7 +94,7 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
         _server = null;
     }
 
-    private SaslStep ReceiveRequest(ReadOnlySpan<byte> frame)
+    private SaslDecision ReceiveRequest(ReadOnlySpan<byte> frame)
     {
         var reader = new WireReader(frame);
         (ApiKey key, short version, _) = _request = ((ApiKey)reader.ReadInt16(), reader.ReadInt16(), reader.ReadInt32());
@@ -102,7 +102,7 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
         if (_stage == Stage.Start && key == ApiKey.ApiVersions)
         {
             if (isKnown) _stage = Stage.Handshake; // Otherwise the client asks again with an older version.
-            return new SaslStep(SaslAction.Serve);
+            return new SaslDecision(SaslAction.Serve);
         }
 
         if (!isKnown) return Refuse("The client sent an unknown request before it had logged in.");
@@ -132,7 +132,7 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
         }
     }
 
-    private SaslStep Choose(string name)
+    private SaslDecision Choose(string name)
     {
         var response = new SaslHandshakeResponse { Mechanisms = [.. enabled.Select(static one => one.Name)] };
         if (enabled.FirstOrDefault(one => one.Name == name) is not { } chosen)
@@ -143,16 +143,16 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
 
         _chosen ??= chosen;
         _stage = ReferenceEquals(_chosen, chosen) ? Stage.Token : Stage.OtherMechanism;
-        return new SaslStep(SaslAction.Respond, Frame(response));
+        return new SaslDecision(SaslAction.Respond, Frame(response));
     }
 
-    private SaslStep Keep(byte[] token)
+    private SaslDecision Keep(byte[] token)
     {
         (_token, _stage) = (token, Stage.Evaluation);
-        return new SaslStep(SaslAction.Evaluate);
+        return new SaslDecision(SaslAction.Evaluate);
     }
 
-    private SaslStep Accept(SaslIdentity identity, byte[] challenge, Instant now, long nowMs)
+    private SaslDecision Accept(SaslIdentity identity, byte[] challenge, Instant now, long nowMs)
     {
         if (Identity is { Principal: var before } && before != identity.Principal)
         {
@@ -166,19 +166,19 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
         Dispose();
 
         // Kerberos has no last message of the server, and clients that send bare tokens don't expect an empty one.
-        return new SaslStep(SaslAction.Accept, _hasBareTokens && _chosen.Name == "GSSAPI" ? null : FrameToken(challenge, lifetimeMs ?? 0));
+        return new SaslDecision(SaslAction.Accept, _hasBareTokens && _chosen.Name == "GSSAPI" ? null : FrameToken(challenge, lifetimeMs ?? 0));
     }
 
-    private SaslStep RefuseToken(string reason, string message) => Refuse(reason, _hasBareTokens ? null : new SaslAuthenticateResponse
+    private SaslDecision RefuseToken(string reason, string message) => Refuse(reason, _hasBareTokens ? null : new SaslAuthenticateResponse
     {
         ErrorCode = (short)ErrorCode.SaslAuthenticationFailed,
         ErrorMessage = message[..Math.Min(message.Length, 1000)],
     });
 
-    private SaslStep Refuse(string reason, IMessage? response = null)
+    private SaslDecision Refuse(string reason, IMessage? response = null)
     {
         _stage = Stage.Refused;
-        return new SaslStep(SaslAction.Refuse, response is null ? null : Frame(response), reason);
+        return new SaslDecision(SaslAction.Refuse, response is null ? null : Frame(response), reason);
     }
 
     private byte[] FrameToken(byte[] token, long lifetimeMs)

@@ -18,10 +18,11 @@ internal sealed class TlsSources(ListenerConfig config)
         return content;
     }
 
+    public bool HaveSettingsOf(ListenerConfig now) => _settings.All(setting => now.Find(setting.Key) == setting.Value);
+
     /// <summary>Compares the content of the files, because their times say little where links are swapped, as in Kubernetes.</summary>
     public bool DifferFrom(ListenerConfig now) =>
-        _settings.Any(setting => now.Find(setting.Key) != setting.Value)
-        || _hashes.Any(file => !Hash(file.Key).AsSpan().SequenceEqual(file.Value));
+        !HaveSettingsOf(now) || _hashes.Any(file => !Hash(file.Key).AsSpan().SequenceEqual(file.Value));
 
     private byte[] Hash(string path)
     {

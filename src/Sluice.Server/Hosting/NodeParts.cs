@@ -26,7 +26,8 @@ internal sealed class NodeParts
     public NodeParts(BrokerSettings settings, NodeSeams seams, LogDirectories directories, NodeEvents events)
     {
         Security = new NodeSecurity(settings, seams, directories.ClusterId);
-        View = new PublishedView(BrokerView.AtStart(settings, seams.Loggers, directories.ClusterId));
+        View = new PublishedView(
+            BrokerView.AtStart(settings, seams.Loggers, directories.ClusterId) with { Certificates = Security.Certificates });
         foreach (LogDirectory directory in directories.Data)
         {
             _flushers.Add(directory, new LogFlusher(seams.Scheduler, directory, RequestFlush, events.OnLaneFailed));

@@ -2,6 +2,7 @@ using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Quotas;
 using Sluice.Protocol;
+using Sluice.Server.Authentication;
 using Sluice.Server.Authorization;
 using Sluice.Server.Hosting;
 using Sluice.Server.Network;
@@ -28,6 +29,9 @@ internal sealed record BrokerView
 
     /// <summary>The loggers of this node. Unlike everything else here, their levels can change at any time.</summary>
     public required NodeLoggers Loggers { get; init; }
+
+    /// <summary>Checks changes of key stores and trust stores. It is null unless the node is a broker with TLS.</summary>
+    public CertificateWatch? Certificates { get; init; }
 
     /// <summary>The cluster's metadata.</summary>
     public required MetadataImage Image { get; init; }

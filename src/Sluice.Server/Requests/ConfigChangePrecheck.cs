@@ -2,15 +2,17 @@ using System.Runtime.InteropServices;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
+using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 
 namespace Sluice.Server.Requests;
 
 /// <summary>
 /// The checks of a changed configuration that only the broker itself can make, before the controller decides: that the request reached
-/// the right broker, that its numbers of threads change in small steps, and that the settings go together with those in its file. Otherwise
-/// a change could shut out all clients, or could not be applied.
+/// the right broker, that its numbers of threads change in small steps, that the settings go together with those in its file, and that
+/// its listeners can use new key stores. Otherwise a change could shut out all clients, or could not be applied.
 /// </summary>
 internal sealed class ConfigChangePrecheck(BrokerView view)
 {
@@ -21,8 +23,8 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
     ];
 
     /// <summary>
-    /// Removes the resources that this broker refuses from a request, and returns the results to send for them. The controller decides on
-    /// the rest. It also gets requests directly; nothing is refused then.
+    /// Removes the resources that this broker refuses from a request, and then calls <paramref name="submit"/> on the loop. The
+    /// controller decides on the rest. It also gets requests directly; nothing is refused then.
     /// </summary>
     /// <param name="context">The request.</param>
     /// <param name="resources">What it changes.</param>
@@ -30,18 +32,25 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
     /// <param name="changesOf">The changed settings of a resource.</param>
     /// <param name="decide">What a controller with the metadata and the file of this broker would decide.</param>
     /// <param name="refuse">Creates the result for a refused resource.</param>
-    public List<TResult> TakeRefused<TResource, TResult>(
+    /// <param name="submit">Gets the results for the refused resources.</param>
+    public void TakeRefused<TResource, TResult>(
         RequestContext context, List<TResource> resources, Func<TResource, (sbyte Type, string Name)> nameOf,
-        Func<TResource, IEnumerable<(string Name, string? Value)>> changesOf, Func<Controller, TResource, ApiError> decide,
-        Func<TResource, ErrorCode, string?, TResult> refuse)
+        Func<TResource, IEnumerable<(string Name, string? Value)>> changesOf,
+        Func<Controller, TResource, (ApiError Error, IReadOnlyList<MetadataRecord> Records)> decide,
+        Func<TResource, ErrorCode, string?, TResult> refuse, Action<List<TResult>> submit)
     {
-        if (context.Listener.Kind == ListenerKind.Controller) return [];
+        if (context.Listener.Kind == ListenerKind.Controller)
+        {
+            submit([]);
+            return;
+        }
         List<TResult> results = [];
         HashSet<(sbyte Type, string Name)> refused = [];
         Dictionary<(sbyte Type, string Name), int> times = [];
         foreach (TResource resource in resources)
             CollectionsMarshal.GetValueRefOrAddDefault(times, nameOf(resource), out _)++;
         Controller? controller = null;
+        (TResource Resource, IReadOnlyList<MetadataRecord> Records)? own = null;
         foreach (TResource resource in resources)
         {
             (sbyte type, string name) = nameOf(resource);
@@ -51,16 +60,27 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
             if (!error.IsFailure && isOwn)
             {
                 // This broker has many names, such as 1 and 01, and each decision takes a while.
-                error = controller is null
+                (error, IReadOnlyList<MetadataRecord> records) = controller is null
                     ? decide(controller = CreateController(), resource)
-                    : new ApiError(ErrorCode.InvalidRequest, "Each resource must appear at most once.");
+                    : (new ApiError(ErrorCode.InvalidRequest, "Each resource must appear at most once."), []);
+                if (!error.IsFailure) own = (resource, records);
             }
             if (!error.IsFailure) continue;
             results.Add(refuse(resource, error.Code, error.Text));
             refused.Add((type, name));
         }
         resources.RemoveAll(resource => refused.Contains(nameOf(resource)));
-        return results;
+        if (own is not { } accepted || view.Certificates is not { } certificates)
+        {
+            submit(results);
+            return;
+        }
+        certificates.Check([.. accepted.Records.Select(static one => one.Message).OfType<ConfigRecord>()], context.Loop.Lane, problem =>
+        {
+            if (problem is not null && resources.Remove(accepted.Resource))
+                results.Add(refuse(accepted.Resource, ErrorCode.InvalidRequest, problem));
+            context.CloseIfFails(submit, results);
+        });
     }
 
     private Controller CreateController() =>

@@ -15,5 +15,6 @@ internal static class SettingsReadAtStart
     ];
 
     /// <summary>True if a value of this setting in the metadata has no effect.</summary>
-    public static bool Contains(string name) => Names.Contains(SettingCatalog.Instance.FindBroker(name)?.Name);
+    public static bool Contains(string name) => SettingCatalog.Instance.FindBroker(name)?.Name is { } known
+        && (Names.Contains(known) || known.StartsWith("sasl.", StringComparison.Ordinal));
 }

@@ -12,14 +12,13 @@ internal static class SettingsWithoutEffect
     [
         "controller.performance.", "group.share.", "group.streams.", "internal.metadata.",
         "kafka.metrics.", "log.local.retention.", "metrics.",
-        "remote.", "replica.socket.receive.", "sasl.", "socket.connection.setup.", "ssl.",
+        "remote.", "replica.socket.receive.", "socket.connection.setup.",
         "transaction.abort.", "transaction.remove.",
     ];
 
     private static readonly string[] Names =
     [
         "add.partitions.to.txn.retry.backoff.max.ms", "add.partitions.to.txn.retry.backoff.ms", "background.threads",
-        "connection.failed.authentication.delay.ms", "connections.max.reauth.ms",
         "controller.quorum.append.linger.ms", "controller.quorum.fetch.max.bytes",
         "controller.quorum.fetch.snapshot.max.bytes", "controller.socket.timeout.ms",
         "delete.records.purgatory.purge.interval.requests", "fetch.purgatory.purge.interval.requests",
@@ -34,9 +33,15 @@ internal static class SettingsWithoutEffect
         "share.coordinator.load.buffer.size", "share.coordinator.snapshot.update.records.per.snapshot",
         "share.coordinator.state.topic.compression.codec", "share.coordinator.state.topic.prune.interval.ms",
         "share.coordinator.threads", "share.coordinator.write.timeout.ms", "share.fetch.purgatory.purge.interval.requests",
+        "sasl.kerberos.kinit.cmd", "ssl.keymanager.algorithm", "ssl.provider", "ssl.secure.random.implementation",
+        "ssl.trustmanager.algorithm",
         "transaction.max.timeout.ms", "transaction.state.log.load.buffer.size",
         "transaction.two.phase.commit.enable", "transactional.id.expiration.ms",
     ];
+
+    /// <summary>The beginnings of the settings that a listener can have for itself.</summary>
+    private static readonly string[] OfListeners =
+        ["max.connection.creation.rate", "connections.max.reauth.ms", "sasl.", "ssl.", "sluice.sasl.", "sluice.ssl.crl."];
 
     /// <summary>The settings without effect whose value is not the default.</summary>
     public static IReadOnlyList<string> In(ServerProperties properties) =>
@@ -53,8 +58,8 @@ internal static class SettingsWithoutEffect
         // A command such as "sluice up" sets some values itself. Nobody needs to hear about those.
         if (setting.Origin.StartsWith("sluice ", StringComparison.Ordinal)) return false;
         if (SettingCatalog.Instance.FindBroker(setting.Name) is not { IsDynamicOnly: false } definition) return false;
-        // The only setting that a listener can have for itself.
-        bool isOfListener = definition.Name != setting.Name && definition.Name != "max.connection.creation.rate";
+        bool isOfListener = definition.Name != setting.Name
+            && !Array.Exists(OfListeners, start => definition.Name.StartsWith(start, StringComparison.Ordinal));
         return (isOfListener || IsListed(definition.Name))
             && definition.TryParse(setting.Value, out SettingValue value, out _) && value != definition.DefaultValue;
     }

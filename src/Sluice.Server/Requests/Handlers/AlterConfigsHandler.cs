@@ -21,18 +21,18 @@ internal sealed class AlterConfigsHandler(MetadataDriver driver)
     protected override void Handle(RequestContext context, BrokerView view, AlterConfigsRequest request)
     {
         Action<AlterConfigsResponse> addDenied = TakeDenied(view.AccessOf(context), request);
-        List<AlterConfigsResponseResult> refused = new ConfigChangePrecheck(view).TakeRefused(
+        new ConfigChangePrecheck(view).TakeRefused(
             context, request.Resources,
             resource => (resource.ResourceType, resource.ResourceName),
             resource => resource.Configs.Select(config => (config.Name, config.Value)),
             static (controller, resource) =>
             {
-                var request = new AlterConfigsRequest { Resources = [resource], ValidateOnly = true };
-                AlterConfigsResponseResult result = controller.Configs.Replace(request).Response.Responses[0];
-                return new ApiError((ErrorCode)result.ErrorCode, result.ErrorMessage);
+                ControllerResult<AlterConfigsResponse> decided = controller.Configs.Replace(new() { Resources = [resource] });
+                AlterConfigsResponseResult result = decided.Response.Responses[0];
+                return (new ApiError((ErrorCode)result.ErrorCode, result.ErrorMessage), decided.Records);
             },
-            Result);
-        Submit(context, view, request, addDenied + (response => response.Responses.AddRange(refused)));
+            Result,
+            refused => Submit(context, view, request, addDenied + (response => response.Responses.AddRange(refused))));
     }
 
     protected override AlterConfigsResponse Refuse(AlterConfigsRequest request, ErrorCode error) =>

@@ -24,18 +24,18 @@ internal sealed class IncrementalAlterConfigsHandler(MetadataDriver driver)
         Action<IncrementalAlterConfigsResponse> addDenied = TakeDenied(view.AccessOf(context), request);
         IEnumerable<IncrementalAlterConfigsResponseResult> loggers =
             [.. LoggerChanges.Take(view, request).Select(done => Result(done.Resource, done.Error.Code, done.Error.Text))];
-        List<IncrementalAlterConfigsResponseResult> refused = new ConfigChangePrecheck(view).TakeRefused(
+        new ConfigChangePrecheck(view).TakeRefused(
             context, request.Resources,
             resource => (resource.ResourceType, resource.ResourceName),
             resource => resource.Configs.Select(config => (config.Name, config.Value)),
             static (controller, resource) =>
             {
-                var request = new IncrementalAlterConfigsRequest { Resources = [resource], ValidateOnly = true };
-                IncrementalAlterConfigsResponseResult result = controller.Configs.Alter(request).Response.Responses[0];
-                return new ApiError((ErrorCode)result.ErrorCode, result.ErrorMessage);
+                ControllerResult<IncrementalAlterConfigsResponse> decided = controller.Configs.Alter(new() { Resources = [resource] });
+                IncrementalAlterConfigsResponseResult result = decided.Response.Responses[0];
+                return (new ApiError((ErrorCode)result.ErrorCode, result.ErrorMessage), decided.Records);
             },
-            Result);
-        Submit(context, view, request, addDenied + (response => response.Responses.AddRange(refused.Concat(loggers))));
+            Result,
+            refused => Submit(context, view, request, addDenied + (response => response.Responses.AddRange(refused.Concat(loggers)))));
     }
 
     protected override IncrementalAlterConfigsResponse Refuse(IncrementalAlterConfigsRequest request, ErrorCode error) =>

@@ -47,10 +47,6 @@ public sealed class BrokerSettingsTests
     [InlineData("log.dirs=/a,", "Configuration 'log.dirs' values must not be empty.")]
     [InlineData("create.topic.policy.class.name=org.example.Policy", "Sluice does not load Java classes")]
     [InlineData("authorizer.class.name=org.example.Authorizer", "this version of Sluice cannot check permissions")]
-    [InlineData("listeners=SSL://h:1,CONTROLLER://h:2", "Listener SSL://h:1 needs encryption or authentication")]
-    [InlineData("listeners=SASL_PLAINTEXT://h:1,CONTROLLER://h:2", "Listener SASL_PLAINTEXT://h:1 needs encryption or authentication")]
-    [InlineData("listener.security.protocol.map=PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT", "needs encryption or authentication")]
-    [InlineData("listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL", "needs encryption or authentication")]
     [InlineData("advertised.listeners=PLAINTEXT://h:1,SSL://h:2", "names the listener SSL, which is not in listeners")]
     [InlineData("compression.type=brotli", "String must be one of: uncompressed, zstd, lz4, snappy, gzip, producer")]
     [InlineData("log.segment.bytes=1000", "Value must be at least 1048576")]
@@ -96,9 +92,6 @@ public sealed class BrokerSettingsTests
         "Unknown listener CONTROLER. Did you mean CONTROLLER? For a name of your own, add it to listener.security.protocol.map.")]
     [InlineData("listeners=PLAINTEXT:h:1,CONTROLLER://h:2",
         "listeners: cannot read \"PLAINTEXT:h:1\", a listener has the form NAME://host:port")]
-    [InlineData("listeners=SSL://h:1,CONTROLLER://h:2",
-        "Listener SSL://h:1 needs encryption or authentication (listener.security.protocol.map gives its protocol), which this version of "
-        + "Sluice does not have. It would serve everybody in plain text. Use a listener with the protocol PLAINTEXT.")]
     [InlineData("listener.security.protocol.map=PLAINTEXT:PLAIN,CONTROLLER:PLAINTEXT",
         "Invalid security protocol `PLAIN` defined in listener.security.protocol.map")]
     public void A_wrong_listener_is_the_only_problem_that_is_reported(string line, string problem)
@@ -108,11 +101,10 @@ public sealed class BrokerSettingsTests
     }
 
     [Fact]
-    public void A_listener_that_needs_encryption_is_refused_as_such_even_if_the_map_lacks_it()
+    public void Beside_a_protected_listener_that_of_the_controller_is_not_PLAINTEXT_by_default()
     {
-        var e = Assert.Throws<SettingsException>(
-            () => Read("listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT", "listeners=SSL://h:1,CONTROLLER://h:2"));
-        Assert.StartsWith("Listener SSL://h:1 needs encryption", Assert.Single(e.Problems).Message, StringComparison.Ordinal);
+        var e = Assert.Throws<SettingsException>(() => Read("listeners=SSL://h:1,CONTROLLER://h:2"));
+        Assert.StartsWith("Unknown listener CONTROLLER", Assert.Single(e.Problems).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -36,7 +36,7 @@ internal sealed class BadInputBench(SteppedNode node, int play)
     }
 
     /// <summary>Replaces the connection by a new one.</summary>
-    public void Reconnect() => Client = Node.Connect("bad");
+    public void Reconnect(int port = SteppedNode.Port) => Client = Node.Connect("bad", port);
 
     /// <summary>Sends some bytes and runs the node until it has handled them.</summary>
     public void Send(params ReadOnlySpan<byte> bytes)

@@ -28,8 +28,6 @@ internal static class FramingInputs
         Hint("GET / HTTP/1.1\r\n\r\n", "HTTP"),
         Hint("\u0016\u0003\u0001\u0002\u0000\u0001\u0000\u0001", "TLS"),
         Hint("PROXY TCP4 1.2.3.4 5.6.7.8 1 2\r\n", "PROXY"),
-        new("a Kafka frame on a TLS port", _ => { }) { Pending = "TLS listeners come later" },
-        new("half a ClientHello", _ => { }) { Pending = "TLS listeners come later" },
         new("half a frame and then a byte every nine minutes", DrippingFrame),
         new("a frame, half a frame, and the end", HalfFrameAndEnd),
         new("a request that waits for long, and the end", WaitingRequestAndEnd),
@@ -41,7 +39,6 @@ internal static class FramingInputs
         },
         new("a reset in the middle of an acks=all produce", ResetInProduce),
         new("2,000 idle connections of one address", IdleConnections) { IsExpensive = true },
-        new("more than 200 unauthenticated connections", _ => { }) { Pending = "SASL and TLS listeners come later" },
         new("1,000 connections that close at once", ConnectAndClose) { IsExpensive = true },
         new("more connections a second than the node lets in", MoreThanTheRate)
         {

@@ -1,0 +1,27 @@
+using System.Net;
+using Sluice.Base;
+using Sluice.Base.Lanes;
+using Sluice.Server.Authentication;
+using Xunit;
+
+namespace Sluice.Tests.Server.Authentication;
+
+public sealed class LoginLanesTests
+{
+    [Fact]
+    public void Logins_that_have_begun_come_first_then_addresses_take_turns_and_cancelled_work_is_left_out()
+    {
+        var scheduler = new SteppingScheduler(new ManualTimeProvider(), new Prng(1, "lanes"));
+        var lanes = new LoginLanes();
+        Lane lane = scheduler.Create(new LaneSettings("login"), lanes, transport: null, static (_, failure) => throw failure);
+        lanes.Add(lane);
+        List<string> done = [];
+        LoginWork[] queued = [Run("a1"), Run("a2"), Run("a3"), Run("a4"), Run("b1"), Run("c1", isUrgent: true)];
+        lanes.Cancel(queued[2]);
+        scheduler.RunUntilIdle(1000);
+        Assert.Equal(["c1", "a1", "b1", "a2", "a4"], done);
+
+        LoginWork Run(string name, bool isUrgent = false) =>
+            lanes.Run(new LoginWork(lane, new IPAddress(name[0]), _ => done.Add(name), Assert.Null), isUrgent);
+    }
+}

@@ -1,0 +1,122 @@
+using Sluice.Protocol;
+using Sluice.Protocol.Errors;
+using Sluice.Protocol.Messages;
+using Sluice.Security.Sasl;
+using Xunit;
+
+namespace Sluice.Tests.Server.Authentication;
+
+public sealed class SaslListenerTests
+{
+    private static readonly ISaslCredential Alice = SteppedLogins.Credential("PLAIN", "alice", "alice-secret");
+
+    [Fact]
+    public void A_large_request_that_is_sent_right_behind_the_login_is_served_only_if_the_login_succeeds()
+    {
+        SteppedNode node = SecureNode.Start();
+        node.Connect().CreateTopic("t");
+        foreach (byte[] token in new[] { "\0alice\0wrong"u8.ToArray(), "\0alice\0alice-secret"u8.ToArray() })
+        {
+            SteppedClient client = node.ConnectTls(SecureNode.SaslSslPort);
+            client.Send(ApiKey.SaslHandshake, 1, new SaslHandshakeRequest { Mechanism = "PLAIN" });
+            client.Send(ApiKey.SaslAuthenticate, 2, new SaslAuthenticateRequest { AuthBytes = token });
+            client.Send(ApiKey.Produce, 12, SteppedRequests.ProduceOf("t", 0, Batches.Of(new string('x', 100_000))));
+            node.RunFor(1000);
+        }
+        Assert.Single(node.Connect().ReadAll("t"));
+    }
+
+    [Fact]
+    public void After_the_old_handshake_tokens_have_no_header_and_may_be_shorter_than_one()
+    {
+        SteppedNode node = SecureNode.Start(("listener.name.sasl.plain.sasl.jaas.config", SteppedLogins.Entry("PLAIN", "", "", "user_a=b")));
+        SteppedClient client = node.ConnectSasl();
+        client.ChooseMechanism("PLAIN", version: 0);
+        client.SendRaw([0, 0, 0, 4, .. "\0a\0b"u8]);
+        client.Settle();
+        Assert.Empty(client.TakeFrame()!);
+        Assert.True(client.IsServed());
+        Assert.Equal(1, node.Metrics().Sum("successful_authentication_no_reauth_total"));
+    }
+
+    [Fact]
+    public void A_session_lasts_as_long_as_it_is_renewed()
+    {
+        SteppedNode node = SecureNode.Start(
+            ("connections.max.reauth.ms", "1"), ("listener.name.sasl.plain.connections.max.reauth.ms", "20000"));
+        SteppedClient client = node.ConnectSasl();
+        for (int i = 0; i < 3; i++)
+        {
+            Assert.Equal(20_000, client.TryLogIn(Alice).SessionLifetimeMs);
+            node.RunFor(19_000);
+            Assert.True(client.IsServed());
+        }
+        node.RunFor(1_000);
+        Assert.False(client.IsServed());
+        string[] names = ["successful_authentication_total", "successful_reauthentication_total", "expired_connections_killed_count"];
+        Assert.Equal([1d, 2, 1], names.Select(name => node.Metrics().Sum(name)));
+    }
+
+    [Fact]
+    public void A_session_is_renewed_at_most_once_a_second()
+    {
+        SteppedClient client = SecureNode.Start(("connections.max.reauth.ms", "5000")).ConnectSasl().LogIn("alice").LogIn("alice");
+        Assert.Equal(ErrorCode.IllegalSaslState, (ErrorCode)client.TryLogIn(Alice).ErrorCode);
+    }
+
+    [Fact]
+    public void Quotas_follow_the_user_of_the_login_or_of_the_certificate()
+    {
+        SteppedNode node = SecureNode.Start(("ssl.client.auth", "requested"), ("ssl.principal.mapping.rules", "RULE:^CN=(.*)$/$1/L"));
+        node.Connect().CreateTopic("t");
+        node.Connect().SetQuota("user", "alice", "producer_byte_rate", 10);
+        SteppedClient[] clients =
+        [
+            node.ConnectSasl().LogIn("alice"), node.ConnectSasl().LogIn("bob"),
+            node.ConnectTls(own: SteppedTls.Authority.IssueClient("CN=Alice")), node.ConnectTls(),
+        ];
+        ProduceRequest request = SteppedRequests.ProduceOf("t", 0, Batches.Of(new string('x', 1000)));
+        Assert.Equal([true, false, true, false], clients.Select(c => c.Call<ProduceResponse>(ApiKey.Produce, 12, request).ThrottleTimeMs > 0));
+    }
+
+    [Fact]
+    public void Guessing_delays_the_logins_of_that_address_for_a_while_but_locks_nobody_out()
+    {
+        SteppedNode node = SecureNode.Start(("connection.failed.authentication.delay.ms", "0"));
+        for (int i = 0; i < 60; i++) node.ConnectSasl("guesser").TryLogIn(SteppedLogins.Credential("PLAIN", "alice", $"guess-{i}"));
+        Assert.Equal(0, MeasureLogin("other"));
+        Assert.InRange(MeasureLogin("guesser"), 800, 1001);
+        node.RunFor(41_000);
+        Assert.Equal(0, MeasureLogin("guesser"));
+        Assert.Equal(60, node.Metrics().Sum("failed_authentication_total"));
+        node.Log.AssertLogged("earlier failures were not logged");
+        Assert.DoesNotContain(node.Log.Lines, line => line.Contains("guess-", StringComparison.Ordinal));
+
+        long MeasureLogin(string from)
+        {
+            long startMs = node.NowMs;
+            node.ConnectSasl(from).LogIn("alice");
+            return node.NowMs - startMs;
+        }
+    }
+
+    [Fact]
+    public void Strangers_that_hold_too_much_memory_lose_their_own_oldest_connections()
+    {
+        SteppedNode node = SecureNode.Start(("queued.max.request.bytes", "4000000"), ("socket.request.max.bytes", "1000000"));
+        SteppedClient slow = node.ConnectSasl("honest");
+        SteppedClient inside = node.ConnectSasl("hostile").LogIn("bob");
+        List<SteppedClient> hostile = [];
+        for (int i = 0; i < 200; i++)
+        {
+            hostile.Add(node.ConnectSasl("hostile"));
+            hostile[i].SendRaw([0, 0, 1, 0, 0]);
+            node.RunUntilIdle();
+        }
+        hostile.ForEach(client => client.Pump());
+        Assert.InRange(hostile.FindIndex(client => !client.IsClosed), 185, 190);
+        Assert.True(slow.LogIn("alice").IsServed());
+        Assert.True(inside.IsServed());
+        Assert.True(node.ConnectSasl("hostile").LogIn("alice").IsServed());
+    }
+}
