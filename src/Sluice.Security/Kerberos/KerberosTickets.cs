@@ -20,6 +20,7 @@ internal sealed class KerberosTickets(KerberosSettings settings, SecurityConfig 
     private readonly double _share = Math.Min(0.95, Number(config, "sasl.kerberos.ticket.renew.window.factor", 0.8)
         + (Number(config, "sasl.kerberos.ticket.renew.jitter", 0.05) * config.Random.NextInt(1000) / 1000));
 
+    private volatile SaslException? _outage;
     private ITimer? _renewal;
     private long _endMs;
     private double _refreshAtMs;
@@ -44,8 +45,11 @@ internal sealed class KerberosTickets(KerberosSettings settings, SecurityConfig 
     /// <summary>Runs a step of the GSS-API with a ticket for the host. It may wait for the KDC.</summary>
     public byte[] Use(string host, Func<byte[]> step)
     {
+        SaslException? earlier = _outage;
         lock (_lock)
         {
+            // Logins that have waited while the KDC was silent fail too. Otherwise, their threads would pile up here.
+            if (_outage != earlier) throw new SaslException(_outage!.Message) { IsTemporary = true };
             try
             {
                 using var calls = new KerberosCalls();
@@ -56,11 +60,10 @@ internal sealed class KerberosTickets(KerberosSettings settings, SecurityConfig 
             catch (IOException e)
             {
                 string advice = !settings.UsesKeyTab && NowMs >= _endMs ? " Run kinit, or use a key tab." : "";
-                _refreshAtMs = 0;
-                throw new SaslException($"There is no Kerberos ticket for {settings.ServiceName}/{host}: {e.Message}.{advice}")
-                {
-                    IsTemporary = e.HResult == KerberosCalls.Unreachable,
-                };
+                string message = $"There is no Kerberos ticket for {settings.ServiceName}/{host}: {e.Message}.{advice}";
+                if (e.HResult == KerberosCalls.Unreachable) throw _outage = new SaslException(message) { IsTemporary = true };
+                _refreshAtMs = 0; // The KDC may no longer accept the first ticket.
+                throw new SaslException(message);
             }
         }
     }
