@@ -12,6 +12,7 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Groups;
 using Sluice.Cli.Commands.Nodes;
 using Sluice.Cli.Commands.Producing;
+using Sluice.Cli.Commands.Tls;
 using Sluice.Cli.Commands.Topics;
 using Sluice.Cli.Commands.Users;
 using Sluice.Cli.Terminals;
@@ -37,6 +38,7 @@ internal static class SluiceCommand
         ("bench", static _ => new BenchCommand()),
         ("context", static _ => ContextCommands.Create()),
         ("doctor", static _ => new DoctorCommand()),
+        ("tls", static _ => DevCertsCommand.CreateGroup()),
         ("server", ServerCommand.Create),
         (KafkaHelp.CommandName, static _ => new KafkaHelp()),
         ("links", static _ => new LinksCommand()),

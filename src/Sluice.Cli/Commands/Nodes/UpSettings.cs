@@ -17,7 +17,8 @@ internal static class UpSettings
     private const string Assumed = "sluice up";
     private const string PortFlag = "--port";
 
-    private static readonly string[] OneReplica =
+    /// <summary>The settings that must be 1 if there is only one broker.</summary>
+    public static readonly string[] OneReplica =
     [
         "offsets.topic.replication.factor", "transaction.state.log.replication.factor", "transaction.state.log.min.isr",
         "share.coordinator.state.topic.replication.factor", "share.coordinator.state.topic.min.isr",
