@@ -13,12 +13,14 @@ public sealed partial class JavaPattern
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     private readonly List<string> _groupNames = [""];
+    private readonly bool _hasDotAllFlag;
     private readonly Regex _part;
     private readonly Regex _whole;
 
     /// <exception cref="ArgumentException">The pattern is wrong, or would mean something else than in Java.</exception>
     public JavaPattern(string pattern)
     {
+        _hasDotAllFlag = DotAllFlag().IsMatch(pattern);
         string translated = PatternToken().Replace(JavaRegex.Translate(pattern), Translate);
         _part = new Regex(translated, RegexOptions.CultureInvariant, Timeout);
         _whole = new Regex($@"\A(?:{translated})\z", RegexOptions.CultureInvariant, Timeout);
@@ -35,6 +37,7 @@ public sealed partial class JavaPattern
     {
         if (token.Value[0] == '[' && (token.Groups["nested"].Success || token.Value.Contains("&&", StringComparison.Ordinal)))
             throw new ArgumentException("Unions and intersections of character classes are not supported.");
+        if (token.Value == "." && !_hasDotAllFlag) return @"[^\n\r\u0085\u2028\u2029]";
         if (token.Value[0] != '(') return token.Value;
 
         // Java numbers all groups from left to right. .NET would put those with names last.
@@ -55,7 +58,10 @@ public sealed partial class JavaPattern
         return token;
     }
 
-    [GeneratedRegex(@"\\.|\[(?:\\.|(?<nested>\[)|[^\[\]\\])+\]|\((?!\?)|\(\?<(?<name>[a-zA-Z][a-zA-Z0-9]*)>")]
+    [GeneratedRegex(@"\(\?[a-z]*s")]
+    private static partial Regex DotAllFlag();
+
+    [GeneratedRegex(@"\\.|\.|\[(?:\\.|(?<nested>\[)|[^\[\]\\])+\]|\((?!\?)|\(\?<(?<name>[a-zA-Z][a-zA-Z0-9]*)>")]
     private static partial Regex PatternToken();
 
     [GeneratedRegex(@"\\.|\$[0-9]{1,4}|\$\{\w+\}")]

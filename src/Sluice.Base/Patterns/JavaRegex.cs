@@ -29,6 +29,7 @@ public static partial class JavaRegex
         @"\_" => "_",
         ['\\', 'p', '{', .. string name, '}'] when RangesOf(name) is { } ranges => isInClass ? ranges : $"[{ranges}]",
         ['\\', 'w' or 'd' or 's'] => isInClass ? RangesOf(token.Value)! : $"[{RangesOf(token.Value)}]",
+        ['\\', 'W' or 'D' or 'S'] when !isInClass => $"[^{RangesOf(token.Value.ToLowerInvariant())}]",
         ['[', .. string inner, ']'] => $"[{Translate(inner, isInClass: true)}]",
         "{" when !isInClass => throw new ArgumentException("A brace must begin a number of repetitions.", nameof(pattern)),
         _ => token.Value,

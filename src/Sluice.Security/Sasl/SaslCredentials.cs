@@ -23,7 +23,7 @@ public static class SaslCredentials
         string user = Require("username"), password = Require("password");
         bool isToken = string.Equals(entry?.Options.GetValueOrDefault("tokenauth"), "true", StringComparison.OrdinalIgnoreCase);
         return ScramAlgorithm.Find(mechanism) is { } algorithm
-            ? new ScramCredential(algorithm, user, password, isToken, config.Random)
+            ? new ScramPassword(algorithm, user, password, isToken, config.Random)
             : new PlainCredential(user, password);
 
         string Require(string option) =>

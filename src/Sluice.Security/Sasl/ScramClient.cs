@@ -6,7 +6,7 @@ namespace Sluice.Security.Sasl;
 
 /// <summary>One login with SCRAM. It is complete only when the server has proved that it knows the credential too.</summary>
 internal sealed class ScramClient(
-    ScramAlgorithm algorithm, string user, bool isToken, string nonce, Func<byte[], int, ScramCredential.Keys> deriveKeys) : ISaslClient
+    ScramAlgorithm algorithm, string user, bool isToken, string nonce, Func<byte[], int, ScramPassword.Keys> deriveKeys) : ISaslClient
 {
     /// <summary>The most work that a server may ask for. Other servers allow more iterations than Kafka does.</summary>
     public const int MaxIterations = 100_000;
@@ -19,7 +19,7 @@ internal sealed class ScramClient(
 
     public byte[]? Respond(ReadOnlySpan<byte> challenge) => Step(challenge).MessageOrThrow();
 
-    public SaslStep Step(ReadOnlySpan<byte> challenge) => _steps++ switch
+    public ScramStep Step(ReadOnlySpan<byte> challenge) => _steps++ switch
     {
         0 => (byte[])[.. "n,,"u8, .. _first],
         1 => Prove(challenge),
@@ -29,7 +29,7 @@ internal sealed class ScramClient(
 
     public void Dispose() => _serverSignature = null;
 
-    private SaslStep Prove(ReadOnlySpan<byte> challenge)
+    private ScramStep Prove(ReadOnlySpan<byte> challenge)
     {
         if (ScramText.Split(challenge) is not [string nonces, string saltAttribute, string count, .. string[] extensions]
             || !ScramText.IsNonce(nonces) || !ScramText.AreExtensions(extensions)
@@ -44,20 +44,20 @@ internal sealed class ScramClient(
                 $"The server asks for {iterations} iterations. Only {ScramAlgorithm.MinIterations} to {MaxIterations} are accepted.");
         }
 
-        ScramCredential.Keys keys = deriveKeys(salt, iterations);
+        ScramPassword.Keys keys = deriveKeys(salt, iterations);
         string last = $"{ScramText.NoChannelBinding},{nonces}";
         byte[] conversation = [.. _first, (byte)',', .. challenge, (byte)',', .. Encoding.ASCII.GetBytes(last)];
         _serverSignature = algorithm.Sign(keys.ServerKey, conversation);
         return Encoding.ASCII.GetBytes($"{last},p={Convert.ToBase64String(algorithm.Mask(keys.ClientKey, keys.StoredKey, conversation))}");
     }
 
-    private SaslStep Verify(ReadOnlySpan<byte> challenge)
+    private ScramStep Verify(ReadOnlySpan<byte> challenge)
     {
         string first = ScramText.Split(challenge).FirstOrDefault("");
         if (ScramText.ValueOf('e', first) is not "" and string error)
             return new SaslException($"The server has refused the login: {PeerText.Quote(error)}.");
         return CryptographicOperations.FixedTimeEquals(ScramText.FromBase64(ScramText.ValueOf('v', first)), _serverSignature)
-            ? default(SaslStep)
+            ? default(ScramStep)
             : new SaslException("The server has not proved that it knows the credential. It may not be the server that it claims to be.");
     }
 }

@@ -17,7 +17,7 @@ internal sealed class ScramServer(ScramAlgorithm algorithm, IScramUsers users, I
 
     public byte[] Evaluate(ReadOnlySpan<byte> message) => Step(message).MessageOrThrow()!;
 
-    public SaslStep Step(ReadOnlySpan<byte> message)
+    public ScramStep Step(ReadOnlySpan<byte> message)
     {
         (bool hasBegun, Challenge? challenge) = (_hasBegun, _challenge);
         (_hasBegun, _challenge) = (true, null);
@@ -27,7 +27,7 @@ internal sealed class ScramServer(ScramAlgorithm algorithm, IScramUsers users, I
 
     public void Dispose() => _challenge = null;
 
-    private SaslStep Begin(ReadOnlySpan<byte> message)
+    private ScramStep Begin(ReadOnlySpan<byte> message)
     {
         if (ScramText.Split(message) is not ["n", string actsAs, string user, string nonceAttribute, .. string[] extensions]
             || ScramText.UnescapeName(ScramText.ValueOf('n', user)) is not { } name
@@ -53,7 +53,7 @@ internal sealed class ScramServer(ScramAlgorithm algorithm, IScramUsers users, I
         return response;
     }
 
-    private SaslStep Finish(Challenge challenge, ReadOnlySpan<byte> message)
+    private ScramStep Finish(Challenge challenge, ReadOnlySpan<byte> message)
     {
         if (ScramText.Split(message) is not [string binding, string nonce, .. string[] extensions, string last]
             || ScramText.FromBase64(ScramText.ValueOf('p', last)) is not { } proof || proof.Length != algorithm.KeyBytes

@@ -43,8 +43,12 @@ internal static class CertificateRules
             ? $"{Describe(certificate)} could be forged, because its key is too short or its signature is too weak." : null;
 
     /// <summary>Checks that a certificate may issue others. A root of version 1 has no extensions that could say so.</summary>
-    public static string? CheckAuthority(X509Certificate2 certificate) =>
-        certificate.Extensions.Any(extension => extension is X509BasicConstraintsExtension { CertificateAuthority: true })
-        || (certificate.Version == 1 && certificate.Subject == certificate.Issuer)
-            ? null : $"{Describe(certificate)} has issued another, but is not that of an authority.";
+    public static string? CheckAuthority(X509Certificate2 certificate)
+    {
+        X509ExtensionCollection extensions = certificate.Extensions;
+        bool mayIssue = certificate.Version == 1 ? certificate.Subject == certificate.Issuer
+            : extensions.OfType<X509BasicConstraintsExtension>().Any(constraints => constraints.CertificateAuthority)
+                && extensions.OfType<X509KeyUsageExtension>().All(usage => usage.KeyUsages.HasFlag(X509KeyUsageFlags.KeyCertSign));
+        return mayIssue ? null : $"{Describe(certificate)} has issued another, but is not that of an authority.";
+    }
 }

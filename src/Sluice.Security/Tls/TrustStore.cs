@@ -110,6 +110,9 @@ internal sealed class TrustStore
             return problem;
 
         X509ChainStatusFlags flags = Combine(element.ChainElementStatus) & ~(Untrusted | X509ChainStatusFlags.NotTimeValid);
+
+        // CertificateRules checks usages as Java does. Public authorities are also held to the usages that their own certificates name.
+        if (!UsesSystemRoots) flags &= ~X509ChainStatusFlags.NotValidForUsage;
         return flags == 0 ? null : $"{CertificateRules.Describe(certificate)} is not valid ({flags}).";
     }
 

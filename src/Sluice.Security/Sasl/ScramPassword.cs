@@ -3,7 +3,7 @@ using Sluice.Base;
 namespace Sluice.Security.Sasl;
 
 /// <summary>The password of a user or of a delegation token, for SCRAM.</summary>
-internal sealed class ScramCredential(ScramAlgorithm algorithm, string user, string password, bool isToken, IRandomSource random)
+internal sealed class ScramPassword(ScramAlgorithm algorithm, string user, string password, bool isToken, IRandomSource random)
     : ISaslCredential
 {
     private volatile Keys? _lastKeys;
