@@ -4,6 +4,7 @@ using Sluice.Fuzz.Engine;
 using Sluice.Fuzz.Files;
 using Sluice.Fuzz.Messages;
 using Sluice.Fuzz.Network;
+using Sluice.Fuzz.Security;
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Messages;
 
@@ -21,6 +22,15 @@ internal static class TargetCatalog
         ("requests", name => new MessageTarget(name, info => info.Kind == MessageKind.Request)),
         ("produce", name => new ProduceTarget(name)),
         ("responses", name => new MessageTarget(name, info => info.Kind == MessageKind.Response)),
+        ("jaas", name => new JaasTarget(name)),
+        ("key-stores", name => new KeyStoresTarget(name)),
+        ("names", name => new NamesTarget(name)),
+        ("mapping-rules", name => new MappingRulesTarget(name)),
+        ("plain", name => new PlainTarget(name)),
+        ("scram-server", name => new ScramServerTarget(name)),
+        ("scram-client", name => new ScramClientTarget(name)),
+        ("oauth", name => new OAuthTarget(name)),
+        ("gssapi", name => new GssapiTarget(name)),
         ("gzip", name => new CodecTarget(name, CompressionType.Gzip)),
         ("snappy", name => new CodecTarget(name, CompressionType.Snappy)),
         ("lz4", name => new CodecTarget(name, CompressionType.Lz4)),
