@@ -10,6 +10,7 @@ public sealed class TidyTests
     [
         ".cs", ".csproj", ".props", ".slnx", ".md", ".msg", ".json", ".tsv", ".txt", ".editorconfig", ".gitignore", ".gitattributes",
         ".sh", ".java", ".js", ".html", ".hex", ".properties", ".gz", ".bin", ".c", ".svg", ".png",
+        ".jsonl", ".pem", ".p12", ".jks", ".crl",
     ];
 
     private static readonly string[] Nameless = ["LICENSE", "campaign", "package", ".ci/run"];
