@@ -22,4 +22,7 @@ public sealed record ConfigChange
 
     /// <summary>Removes values from a list, with commas between them.</summary>
     public static ConfigChange Subtract(string name, string values) => new(name, values, 3);
+
+    /// <summary>Leaves out the value, which may be a password.</summary>
+    public override string ToString() => $"{nameof(ConfigChange)} {{ Name = {Name} }}";
 }
