@@ -24,10 +24,10 @@ public sealed class AclRules
     internal long HeldBytes { get; }
 
     /// <summary>Returns the ACLs that match a valid filter. Those with the same pattern follow one another.</summary>
-    public IEnumerable<AclImage> Find(AclFilter filter) => FindCandidates(filter).Select(static one => one.Acl).Where(filter.Matches);
+    public IEnumerable<AclImage> Find(AclQuery filter) => FindCandidates(filter).Select(static one => one.Acl).Where(filter.Matches);
 
     /// <summary>Returns the ACLs that may match. These are few if the filter names a pattern, or a principal and a host.</summary>
-    internal IEnumerable<(Uuid Id, AclImage Acl)> FindCandidates(AclFilter filter)
+    internal IEnumerable<(Uuid Id, AclImage Acl)> FindCandidates(AclQuery filter)
     {
         AclSet set = filter is { Principal: { } principal, Host: { } host } ? SetOf(Grantee.Of(principal, host)) : _all;
         if (filter.Name is not { } name || filter.Type == AclResourceType.Any || filter.Pattern == AclPatternType.Match) return set.All;

@@ -19,7 +19,7 @@ public static class AclCreation
         {
             var acl = new AclImage(
                 one.ResourceType, one.ResourceName, one.ResourcePatternType, one.Principal, one.Host, one.Operation, one.PermissionType);
-            var exact = AclFilter.For(acl);
+            var exact = AclQuery.For(acl);
             ApiError error = FindProblem(exact) is { } problem ? new(ErrorCode.InvalidRequest, problem) : ApiError.None;
             response.Results.Add(ToWire(error));
             if (error.IsFailure || !added.Add(acl) || image.Rules.Find(exact).Any()) continue;
@@ -37,7 +37,7 @@ public static class AclCreation
     private static CreateAclsResponseResult ToWire(ApiError error) =>
         new() { ErrorCode = (short)error.Code, ErrorMessage = error.Text ?? "" };
 
-    private static string? FindProblem(AclFilter acl) => acl switch
+    private static string? FindProblem(AclQuery acl) => acl switch
     {
         { Type: AclResourceType.Cluster, Name: not AclNames.Cluster } =>
             $"The only valid name for the CLUSTER resource is {AclNames.Cluster}",

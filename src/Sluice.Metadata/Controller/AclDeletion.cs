@@ -29,7 +29,7 @@ public static class AclDeletion
         var response = new DeleteAclsResponse();
         SortedSet<Uuid> removed = [];
         (int compared, long listedBytes) = (0, 0);
-        foreach (AclFilter filter in request.Filters.Select(Read))
+        foreach (AclQuery filter in request.Filters.Select(Read))
         {
             DeleteAclsResponseFilterResult result = ToWire(filter.Problem is { } why ? new(ErrorCode.InvalidRequest, why) : ApiError.None);
             response.FilterResults.Add(result);
@@ -50,7 +50,7 @@ public static class AclDeletion
     public static DeleteAclsResponse Refuse(DeleteAclsRequest request, ApiError error) =>
         new() { FilterResults = request.Filters.ConvertAll(_ => ToWire(error)) };
 
-    private static AclFilter Read(DeleteAclsRequestFilter filter) => new(
+    private static AclQuery Read(DeleteAclsRequestFilter filter) => new(
         (AclResourceType)filter.ResourceTypeFilter, filter.ResourceNameFilter, (AclPatternType)filter.PatternTypeFilter,
         filter.PrincipalFilter, filter.HostFilter, (AclOperation)filter.Operation, (AclPermissionType)filter.PermissionType);
 

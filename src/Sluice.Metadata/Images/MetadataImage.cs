@@ -23,7 +23,8 @@ public sealed record MetadataImage
     public SecurityImage Security { get; init; } = SecurityImage.Empty;
 
     /// <summary>An estimate of the memory that a node needs for all that clients have added.</summary>
-    public long HeldBytes => MetadataMemory.Of(Topics) + SettingBytes + Security.Rules.HeldBytes + Security.ScramBytes + Security.TokenBytes;
+    public long HeldBytes =>
+        MetadataMemory.Of(Topics) + SettingBytes + Security.Rules.HeldBytes + Security.ScramBytes + Security.TokenBytes;
 
     /// <summary>The part of <see cref="HeldBytes"/> for settings and quotas.</summary>
     internal long SettingBytes { get; init; }

@@ -83,7 +83,11 @@ internal readonly struct Access
             ConfigResourceType.Group => (AclResourceType.Group, name),
             _ => (AclResourceType.Cluster, AclNames.Cluster),
         };
-        return Allows(type, resource) ? ErrorCode.None : ErrorOf(type);
+        bool isLogger = resourceType == (sbyte)ConfigResourceType.BrokerLogger;
+        bool isAllowed = isLogger && IsChecked && Find(NeedScope.Extra, type) is { } ofLoggers
+            ? IsAllowed(ofLoggers, type, resource)
+            : Allows(type, resource);
+        return isAllowed ? ErrorCode.None : ErrorOf(type);
     }
 
     /// <summary>Returns the "authorized operations" on a topic or a group (KIP-430).</summary>
@@ -96,7 +100,7 @@ internal readonly struct Access
         return grants.Allows(AclOperation.Describe) ? grants.OperationsOn(AclResourceType.Cluster) : 0;
     }
 
-    public bool IsAllowed(AclOperation operation, AclResourceType type, string name)
+    private bool IsAllowed(AclOperation operation, AclResourceType type, string name)
     {
         AclGrants grants = Decide(type, name);
         _node?.Audit.OnDecided(this, operation, type, name, grants);

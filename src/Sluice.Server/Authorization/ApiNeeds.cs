@@ -17,6 +17,8 @@ internal static class ApiNeeds
     {
         ApiKey.Fetch => [Request(ClusterAction, Cluster)],
         ApiKey.DescribeCluster => [Request(Alter, Cluster)],
+        // The extra is that the levels of the controller's loggers can be changed.
+        ApiKey.IncrementalAlterConfigs => [.. OfBrokers[(int)key]!, Extra(ClusterAction, Cluster)],
         _ => OfBrokers[(int)key],
     });
 

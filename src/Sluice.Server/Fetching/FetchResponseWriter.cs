@@ -113,7 +113,8 @@ internal static class FetchResponseWriter
 
     /// <summary>For these errors, Kafka returns an empty list of aborted transactions instead of null.</summary>
     private static bool HasEmptyAborted(ErrorCode error) =>
-        error is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.UnknownServerError;
+        error is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.UnknownServerError
+            or ErrorCode.TopicAuthorizationFailed;
 
     private static void WriteAborted(WireWriter writer, bool flexible, List<AbortedTxn>? aborted)
     {

@@ -65,7 +65,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     /// <summary>The newest published image. Can be read from any lane.</summary>
     public MetadataImage Image => _committed.Image;
 
-    /// <summary>True once <see cref="Image"/> has all that was committed before this node started. Can be read from any lane.</summary>
+    /// <summary>True once <see cref="Image"/> has had all that a leader knew to be committed. Can be read from any lane.</summary>
     public bool HasCaughtUp => _hasCaughtUp;
 
     /// <summary>The current <c>kraft.version</c>. Can be read from any lane.</summary>

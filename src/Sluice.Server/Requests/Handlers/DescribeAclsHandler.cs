@@ -19,7 +19,7 @@ internal sealed class DescribeAclsHandler(BlockingPool? pool) : SlowHandler<Desc
     protected override IMessage Respond(BrokerView view, Access access, DescribeAclsRequest request, int maxBytes)
     {
         if (!access.IsChecked) return Refuse(NoAuthorizer);
-        var filter = new AclFilter(
+        var filter = new AclQuery(
             (AclResourceType)request.ResourceTypeFilter, request.ResourceNameFilter, (AclPatternType)request.PatternTypeFilter,
             request.PrincipalFilter, request.HostFilter, (AclOperation)request.Operation, (AclPermissionType)request.PermissionType);
         if (filter.Problem is { } problem) return Refuse(new(ErrorCode.InvalidRequest, problem));

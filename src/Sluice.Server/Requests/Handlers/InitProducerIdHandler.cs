@@ -21,10 +21,10 @@ internal sealed class InitProducerIdHandler(ProducerIdAllocator ids) : RequestHa
             context.Respond(Refuse(ErrorCode.TransactionalIdAuthorizationFailed));
         else if (request.TransactionalId is null && !access.AllowsAnyTopic() && !access.AllowsCluster())
             context.Respond(Refuse(ErrorCode.ClusterAuthorizationFailed));
-        else if (request.TransactionalId is { } transactionalId)
-            context.Respond(Refuse(transactionalId.Length == 0 ? ErrorCode.InvalidRequest : ErrorCode.NotCoordinator));
         else if ((request.ProducerId < 0) != (request.ProducerEpoch < 0))
             context.Respond(Refuse(ErrorCode.InvalidRequest));
+        else if (request.TransactionalId is { } transactionalId)
+            context.Respond(Refuse(transactionalId.Length == 0 ? ErrorCode.InvalidRequest : ErrorCode.NotCoordinator));
         else
             ids.Allocate(id => context.CloseIfFails(given => context.Respond(Respond(given)), id));
     }

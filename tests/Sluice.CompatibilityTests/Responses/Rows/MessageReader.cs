@@ -40,6 +40,7 @@ internal static partial class MessageReader
         if (type == typeof(string)) return json.GetString();
         if (type == typeof(bool)) return json.GetBoolean();
         if (type == typeof(Uuid)) return context.TopicId(json.GetString()!.Trim('$', '{', '}'));
+        if (type == typeof(byte[]) && json.GetString() is ['0', 'x', .. string hex]) return Convert.FromHexString(hex);
         if (type == typeof(byte[])) return ReadBatch(json.GetString()!);
         if (typeof(IList).IsAssignableFrom(type))
         {
@@ -61,6 +62,7 @@ internal static partial class MessageReader
         {
             ProducerId = numbers.GetValueOrDefault("pid", -1),
             ProducerEpoch = (short)numbers.GetValueOrDefault("epoch", -1),
+            IsTransactional = numbers.ContainsKey("txn"),
             BaseSequence = numbers.GetValueOrDefault("seq", -1),
         });
     }

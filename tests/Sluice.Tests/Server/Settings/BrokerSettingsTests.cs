@@ -46,7 +46,7 @@ public sealed class BrokerSettingsTests
     [InlineData("max.connections.per.ip=0", "can be set to zero only if max.connections.per.ip.overrides property is set")]
     [InlineData("log.dirs=/a,", "Configuration 'log.dirs' values must not be empty.")]
     [InlineData("create.topic.policy.class.name=org.example.Policy", "Sluice does not load Java classes")]
-    [InlineData("authorizer.class.name=org.example.Authorizer", "this version of Sluice cannot check permissions")]
+    [InlineData("authorizer.class.name=org.example.Authorizer", "which Sluice cannot run. To check ACLs")]
     [InlineData("advertised.listeners=PLAINTEXT://h:1,SSL://h:2", "names the listener SSL, which is not in listeners")]
     [InlineData("compression.type=brotli", "String must be one of: uncompressed, zstd, lz4, snappy, gzip, producer")]
     [InlineData("log.segment.bytes=1000", "Value must be at least 1048576")]

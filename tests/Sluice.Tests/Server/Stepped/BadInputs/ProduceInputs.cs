@@ -17,7 +17,7 @@ internal static class ProduceInputs
         new("null records", bench => bench.ExpectProduce(ErrorCode.InvalidRecord, null)),
         new("empty records", bench => bench.ExpectProduce(ErrorCode.InvalidRecord, [])),
         new("a transactional batch without a transactional id", TransactionalWithoutId),
-        new("a transactional batch without the right to its id", _ => { }) { Pending = "authorization comes later" },
+        new("a transactional batch without the right to its id", TransactionalWithoutRight) { Settings = SteppedAcls.Open },
         new("two producer ids in one transactional request", _ => { }) { Pending = "transactions come later" },
         new("a transactional batch of a partition outside of the transaction", _ => { }) { Pending = "transactions come later" },
         new("a gap in the sequence", SequenceGap),
@@ -62,11 +62,20 @@ internal static class ProduceInputs
         bench.ExpectResponse();
     }
 
-    private static void TransactionalWithoutId(BadInputBench bench)
+    private static void TransactionalWithoutId(BadInputBench bench) => ExpectTransactionRefused(bench, id: null);
+
+    private static void TransactionalWithoutRight(BadInputBench bench)
+    {
+        bench.Client.CreateAcls(SteppedAcls.Of("alice", AclOperation.Write, "of-alice", AclResourceType.TransactionalId));
+        ExpectTransactionRefused(bench, "of-alice");
+    }
+
+    private static void ExpectTransactionRefused(BadInputBench bench, string? id)
     {
         var settings = new RecordBatchSettings { ProducerId = 5, ProducerEpoch = 0, BaseSequence = 0, IsTransactional = true };
         ProduceRequest request = SteppedRequests.ProduceOf("t", 0, Batches.Of(settings, Batches.NowMs, "x"));
         request.TopicData[0].PartitionData.Add(new ProduceRequestPartitionData { Index = 1, Records = Batches.Of("y") });
+        request.TransactionalId = id;
         ProduceResponse result = bench.Call<ProduceResponse>(ApiKey.Produce, 11, request);
         Assert.All(result.Responses[0].PartitionResponses,
             p => Assert.Equal(ErrorCode.TransactionalIdAuthorizationFailed, (ErrorCode)p.ErrorCode));

@@ -3,7 +3,7 @@ using Sluice.Metadata.Images;
 namespace Sluice.Metadata.Acls;
 
 /// <summary>Chooses the ACLs to describe or to delete. Null and <c>Any</c> match everything; a <c>*</c> matches only a <c>*</c>.</summary>
-public sealed record AclFilter(
+public sealed record AclQuery(
     AclResourceType Type, string? Name, AclPatternType Pattern, string? Principal, string? Host, AclOperation Operation,
     AclPermissionType Permission)
 {
@@ -16,7 +16,7 @@ public sealed record AclFilter(
         : null;
 
     /// <summary>Returns the filter that matches only ACLs which are equal to this one.</summary>
-    public static AclFilter For(AclImage acl) => new(
+    public static AclQuery For(AclImage acl) => new(
         (AclResourceType)acl.ResourceType, acl.ResourceName, (AclPatternType)acl.PatternType, acl.Principal, acl.Host,
         (AclOperation)acl.Operation, (AclPermissionType)acl.PermissionType);
 

@@ -1,0 +1,108 @@
+using System.Diagnostics;
+using System.Globalization;
+using Sluice.IntegrationTests;
+using Xunit;
+
+namespace Sluice.CompatibilityTests.Permissions;
+
+/// <summary>Each user of the matrix gets from Sluice what it got from Apache Kafka 4.3.1. <c>./campaign acls</c> records that.</summary>
+public sealed class AclMatrixTests
+{
+    private static readonly string[] Recorded = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "acl-matrix.txt"));
+
+    private static readonly string Logins = "org.apache.kafka.common.security.plain.PlainLoginModule required "
+        + $"username=\"{MatrixUsers.Super}\" password=\"{MatrixUsers.Password}\" "
+        + $"{string.Join(' ', MatrixUsers.Names.Select(user => $"user_{user}=\"{MatrixUsers.Password}\""))};";
+
+    private static readonly string[] Settings =
+    [
+        "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", $"super.users=User:{MatrixUsers.Super}",
+        "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT", "inter.broker.listener.name=PLAINTEXT",
+        "sasl.enabled.mechanisms=PLAIN", "sasl.mechanism.inter.broker.protocol=PLAIN", "sasl.mechanism.controller.protocol=PLAIN",
+        $"listener.name.plaintext.plain.sasl.jaas.config={Logins}", $"listener.name.controller.plain.sasl.jaas.config={Logins}",
+        "delegation.token.secret.key=the key of the matrix", "sluice.client.telemetry=true", "sluice.authorizer.audit=none",
+        "offsets.topic.replication.factor=1", "offsets.topic.num.partitions=1",
+        "transaction.state.log.replication.factor=3", // so that Kafka has no coordinator of transactions, either
+        // Nothing may expire on a slow machine.
+        "log.initial.task.delay.ms=86400000", "producer.id.expiration.check.interval.ms=86400000", "broker.session.timeout.ms=3600000",
+        "controller.quorum.fetch.timeout.ms=600000", "controller.quorum.request.timeout.ms=600000",
+        "group.consumer.session.timeout.ms=3600000", "group.consumer.max.session.timeout.ms=3600000",
+    ];
+
+    [Fact]
+    public void A_combined_node_responds_as_Apache_Kafka_did()
+    {
+        using var node = new SluiceNode(Settings);
+
+        AssertAsRecorded(node.Port, node.ControllerPort);
+    }
+
+    [Fact]
+    public void A_broker_that_forwards_to_a_controller_responds_as_Apache_Kafka_did()
+    {
+        int port = ServerProperties.FreePort();
+        string quorum = $"controller.quorum.bootstrap.servers=127.0.0.1:{port + 1}";
+        using TemporaryDirectory first = new(), second = new();
+        using RunningSluice controller = Start(
+            first, "--standalone", "process.roles=controller", "node.id=2", $"listeners=CONTROLLER://127.0.0.1:{port + 1}", quorum);
+        using RunningSluice broker = Start(
+            second, "--no-initial-controllers", "process.roles=broker", $"listeners=PLAINTEXT://127.0.0.1:{port}", quorum);
+
+        AssertAsRecorded(port, port + 1);
+    }
+
+    [Fact]
+    public void Apache_Kafka_is_recorded()
+    {
+        string? file = Environment.GetEnvironmentVariable("SLUICE_RECORD_ACLS");
+        Assert.SkipWhen(file is null, "./campaign acls runs this test");
+        using var directory = new TemporaryDirectory();
+        int port = ServerProperties.FreePort();
+        ProgramResult started =
+            SluiceProgram.RunAs($"{ApacheKafka.Program}-cluster-up", null, [directory["k"], "1", $"{port}", .. Settings]);
+        Assert.True(started.ExitCode == 0, started.ToString());
+        using var kafka = Process.GetProcessById(int.Parse(started.Out.Split(" pid ")[1].Split(' ')[0], CultureInfo.InvariantCulture));
+        try
+        {
+            using var run = new MatrixRun(port, port + 1);
+            File.WriteAllLines(file, run.Play(File.ReadAllLines(file)));
+        }
+        finally
+        {
+            kafka.Kill();
+        }
+    }
+
+    private static RunningSluice Start(TemporaryDirectory directory, string quorumFlag, params string[] settings)
+    {
+        string file = ServerProperties.Write(directory, [.. Settings, .. settings]);
+        ProgramResult formatted = SluiceProgram.Run("kafka-storage", "format", quorumFlag, "-t", "4L6g3nShT-eMCtK--X86sw", "-c", file);
+        Assert.True(formatted.ExitCode == 0, formatted.ToString());
+        return RunningSluice.Start("kafka-server-start", file);
+    }
+
+    private static void AssertAsRecorded(int port, int controllerPort)
+    {
+        using var run = new MatrixRun(port, controllerPort);
+        string[] differences =
+        [
+            .. ToBlocks(Recorded).Zip(ToBlocks(run.Play(Recorded))).Where(pair => !pair.First.SequenceEqual(pair.Second))
+                .SelectMany(pair => pair.First.Take(1)
+                    .Concat(pair.First.Except(pair.Second).Select(line => $" kafka: {line}"))
+                    .Concat(pair.Second.Except(pair.First).Select(line => $" sluice:{line}"))),
+        ];
+        Assert.True(differences.Length == 0, string.Join('\n', differences));
+    }
+
+    /// <summary>Puts each request together with its responses.</summary>
+    private static List<List<string>> ToBlocks(IEnumerable<string> lines)
+    {
+        List<List<string>> blocks = [];
+        foreach (string line in lines)
+        {
+            if (line.StartsWith(' ')) blocks[^1].Add(line);
+            else blocks.Add([line]);
+        }
+        return blocks;
+    }
+}
