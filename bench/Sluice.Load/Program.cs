@@ -1,4 +1,9 @@
+using System.Globalization;
 using Sluice.Load;
+using Sluice.Load.Loops;
+
+if (args is [HostileCrowd.Argument, string port, string connections])
+    return new HostileCrowd(int.Parse(port, CultureInfo.InvariantCulture)).Run(int.Parse(connections, CultureInfo.InvariantCulture));
 
 try
 {

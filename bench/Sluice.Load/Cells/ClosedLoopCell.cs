@@ -27,9 +27,12 @@ internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int 
     /// <summary>True if records are flushed before they are acknowledged.</summary>
     public bool IsFlushed { get; init; }
 
-    public override bool Includes(ServerKind kind) => kind != ServerKind.Floor || !IsFlushed;
+    /// <summary>True if the requests go to the <see cref="SecureListener"/>.</summary>
+    public bool HasTls { get; init; }
 
-    public override string Mode => IsFlushed ? FlushMode : base.Mode;
+    public override bool Includes(ServerKind kind) => kind != ServerKind.Floor || !(IsFlushed || HasTls);
+
+    public override string Mode => IsFlushed ? FlushMode : HasTls ? "tls" : base.Mode;
 
     /// <summary>True if the cost is given per 100,000 requests, and false if it is given per GiB.</summary>
     public bool IsPerRequest => Bytes < SmallBytes;
@@ -40,7 +43,7 @@ internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int 
     {
         (true, ServerKind.Sluice) => ["sluice.log.flush.before.ack=true"],
         (true, ServerKind.Kafka) => ["log.flush.interval.messages=1"],
-        _ => [],
+        _ => HasTls ? SecureListener.Settings(hasLogins: false) : [],
     };
 
     public override IWorkload Open(Server server, RunPlace place) => new ClosedLoopWorkload(this, server, place);

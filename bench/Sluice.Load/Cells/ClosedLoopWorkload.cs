@@ -10,7 +10,6 @@ namespace Sluice.Load.Cells;
 /// </summary>
 internal sealed class ClosedLoopWorkload : IWorkload
 {
-    private const int StoredBatchBytes = 16 << 10;
     private const long RingBytes = 64 << 20;
     private const int MostFetchFrames = 32;
     private const int FloorMisalignment = 1024;
@@ -30,9 +29,14 @@ internal sealed class ClosedLoopWorkload : IWorkload
         _place = place;
         _batch = Requests.Batch(cell.IsFetch ? StoredBatchBytes : cell.Bytes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         _fetchFrames = cell.IsCold ? cell.Requests / cell.Connections : (int)Math.Clamp(RingBytes / cell.Bytes, 1, MostFetchFrames);
-        _loop = new LoadLoop(connection => server.LeaderOf(connection % cell.Partitions), cell.Connections, cell.Depth);
+        // Kafka opens its listeners one after the other. When it has created a topic, all are open.
+        if (cell.HasTls) _topic = new Topic(server, place, 1);
+        _loop = new LoadLoop(
+            number => cell.HasTls ? server.Node.SecureEndpoint : server.LeaderOf(number % cell.Partitions), cell.Connections, cell.Depth);
         if (cell.IsFetch) RenewTopic();
     }
+
+    private int StoredBatchBytes => Math.Min(_cell.Bytes, 16 << 10);
 
     public void Warm(double seconds)
     {

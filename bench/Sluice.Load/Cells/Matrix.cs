@@ -40,6 +40,13 @@ internal static class Matrix
         new FairnessCell("fairness-metadata", FloodKind.Metadata, 64),
         new FairnessCell("fairness-offsets", FloodKind.ListOffsets, 64),
         new FairnessCell("fairness-storm", FloodKind.Storm, 32),
+        // Java encrypts slowly until it has compiled that code, so the warm-up has a least number of requests.
+        new ClosedLoopCell("tls-produce-1k-8", false, 1024, 8, 5, 40_000) { HasTls = true, WarmRequests = 200_000 },
+        new ClosedLoopCell("tls-produce-1k-1", false, 1024, 1, 1, 10_000) { HasTls = true },
+        new ClosedLoopCell("tls-produce-1m", false, 1_000_000, 4, 2, 500) { HasTls = true, WarmRequests = 500 },
+        new ClosedLoopCell("tls-fetch-1k", true, 1024, 8, 1, 30_000) { HasTls = true, WarmRequests = 150_000 },
+        new ClosedLoopCell("tls-fetch-1m", true, 1 << 20, 4, 1, 1 << 10) { HasTls = true, WarmRequests = 2 << 10 },
+        new HostileCell("hostile", 10_000) { AlsoUnit = "ms for a new client to log in", MostPairs = 3 },
         // Three JVMs that share the cores compile for longer than the usual warm-up, so it has a least number of requests.
         new ClosedLoopCell("cluster-produce-1k", false, 1024, 9, 5, 10_000) { Nodes = 3, Partitions = 9, WarmRequests = 80_000 },
         new ClosedLoopCell("cluster-produce-16k", false, 16 << 10, 9, 5, 6 << 10) { Nodes = 3, Partitions = 9, WarmRequests = 12 << 10 },

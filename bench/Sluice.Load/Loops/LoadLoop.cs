@@ -29,7 +29,7 @@ internal sealed class LoadLoop : IDisposable
         for (int i = 0; i < connections; i++)
         {
             Endpoint endpoint = endpointOf(i);
-            var connection = new LoadConnection(transport.Connect(endpoint.Host, endpoint.Port));
+            var connection = new LoadConnection(endpoint.Connect(transport));
             connection.Connection.Register(_poller, connection);
             _connections.Add(connection);
         }

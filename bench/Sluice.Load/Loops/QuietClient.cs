@@ -25,7 +25,7 @@ internal sealed class QuietClient : IDisposable
     {
         var transport = new EpollTransport();
         _poller = transport.CreatePoller();
-        _connection = new LoadConnection(transport.Connect(endpoint.Host, endpoint.Port));
+        _connection = new LoadConnection(endpoint.Connect(transport));
         _connection.Connection.Register(_poller, _connection);
         _connection.Use(ring);
     }

@@ -18,11 +18,13 @@ internal sealed class TargetTable
     [
         ("produce-1k-1", 5), ("produce-1k-8", 5), ("produce-1k-64", 5), ("produce-16k-1", 3.5), ("produce-16k-8", 3.5), ("produce-1m", 5),
         ("fetch-64k", 3), ("cluster-produce-1k", 4), ("cluster-produce-16k", 2),
+        ("tls-produce-1k-8", 2), ("tls-produce-1k-1", 2), ("tls-fetch-1k", 2), ("tls-produce-1m", 1), ("tls-fetch-1m", 1),
     ];
 
     private static readonly (string Cell, double Most, string What)[] MostCosts =
     [
         ("parked", 0.05, "CPU-s in 10 s"), ("restart-clean", 5, "s to the first batch"), ("restart-killed", 15, "s to the first batch"),
+        ("hostile", HostileCell.MostRatio, "× the usual p99"),
     ];
 
     private readonly List<(Cell Cell, IReadOnlyList<ServerRuns> Runs)> _results = [];
@@ -64,6 +66,11 @@ internal sealed class TargetTable
             if (Find(cell, ServerKind.Sluice) is not { } runs) continue;
             double cost = Median(runs, run => run.Cost);
             _rows.Add(($"{cell} ≤ {Figures.Short(most)} {what}", Figures.Short(cost), cost <= most));
+        }
+        if (Find("hostile", ServerKind.Sluice) is { } hostile)
+        {
+            double peak = hostile.Of(run => run.Server.PeakMiB).Most;
+            _rows.Add(("hostile: peak memory ≤ 1 GiB", $"{Figures.Short(peak)} MiB", peak <= HostileCell.MemoryMiB));
         }
         AddFairness();
         AddCluster();

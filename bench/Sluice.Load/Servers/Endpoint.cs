@@ -1,4 +1,15 @@
+using Sluice.Base.Transports;
+using Sluice.Load.Loops;
+
 namespace Sluice.Load.Servers;
 
 /// <summary>The address of a server. The floor doesn't use Kafka's protocol.</summary>
-internal readonly record struct Endpoint(string Host, int Port, bool IsFloor);
+internal readonly record struct Endpoint(string Host, int Port, bool IsFloor)
+{
+    public bool HasTls { get; init; }
+
+    public bool HasLogins { get; init; }
+
+    public IConnection Connect(ITransport transport) =>
+        HasTls ? new TlsConnection(transport.Connect(Host, Port), HasLogins) : transport.Connect(Host, Port);
+}

@@ -19,12 +19,14 @@ internal sealed class Node : IDisposable
 
     private readonly ServerSource _source;
     private readonly string? _directory;
+    private readonly int _securePort;
     private Process? _process;
 
     /// <summary>Creates the directory, unless the node is already running.</summary>
-    public Node(ServerSource source, string parentDirectory, int id, int port)
+    public Node(ServerSource source, string parentDirectory, int id, int port, int securePort)
     {
         _source = source;
+        _securePort = securePort;
         Id = id;
         Endpoint = source.RunningAt;
         if (source.IsRunning) return;
@@ -37,6 +39,11 @@ internal sealed class Node : IDisposable
     public int Id { get; }
 
     public Endpoint Endpoint { get; }
+
+    /// <summary>The address of the <see cref="SecureListener"/>, if the settings ask for it.</summary>
+    public Endpoint SecureEndpoint => _source.IsRunning
+        ? throw new NotSupportedException("a running server has no listener with TLS that is known")
+        : Endpoint with { Port = _securePort, HasTls = true };
 
     public int ProcessId => _process?.Id ?? _source.RunningProcessId;
 
@@ -65,7 +72,7 @@ internal sealed class Node : IDisposable
     }
 
     /// <summary>Starts the process without waiting for it.</summary>
-    public void Launch(bool isProbed)
+    public void Launch(bool isProbed, long? heapBytes = null)
     {
         if (_source.IsRunning) return;
         _process?.Dispose();
@@ -74,6 +81,7 @@ internal sealed class Node : IDisposable
             : [.. Tool("kafka-server-start"), PropertiesFile];
         var info = new ProcessStartInfo("sh", ["-c", "exec \"$@\" >> \"$0\" 2>&1 < /dev/null", LogFile, .. command]);
         if (isProbed && _source.Kind != ServerKind.Kafka) Allocations = AllocationProbe.Create(_directory!, info.Environment);
+        if (heapBytes is not null) info.Environment["DOTNET_GCHeapHardLimit"] = $"{heapBytes:x}";
         _process = Process.Start(info)!;
         Running[_process.Id] = _process;
     }

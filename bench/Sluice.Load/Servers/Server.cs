@@ -16,9 +16,9 @@ internal sealed class Server : IDisposable
         Source = source;
         bool isFormatted = !source.IsRunning && source.Kind != ServerKind.Floor;
         int count = isFormatted ? nodes : 1;
-        int[] ports = ServerProperties.FreePorts(2 * count);
-        Nodes = [.. ports[..count].Select((port, i) => new Node(source, parentDirectory, i + 1, port))];
-        if (isFormatted) Format([.. ports[count..].Select(port => $"127.0.0.1:{port}")], settings);
+        int[] ports = ServerProperties.FreePorts(3 * count);
+        Nodes = [.. ports[..count].Select((port, i) => new Node(source, parentDirectory, i + 1, port, ports[count + i]))];
+        if (isFormatted) Format([.. ports[^count..].Select(port => $"127.0.0.1:{port}")], settings);
     }
 
     public ServerSource Source { get; }
@@ -101,6 +101,7 @@ internal sealed class Server : IDisposable
     {
         string voters = string.Join(',', Nodes.Select(node => $"{node.Id}@{controllers[node.Id - 1]}:{NewId()}"));
         string[] options = IsCluster ? ["-t", NewId(), "--initial-controllers", voters] : ["-t", NewId(), "--standalone"];
-        foreach (Node node in Nodes) node.Format([.. ServerProperties.Of(node, controllers), .. settings], options);
+        bool isSecure = settings.Any(setting => setting.StartsWith(SecureListener.ProtocolMap, StringComparison.Ordinal));
+        foreach (Node node in Nodes) node.Format([.. ServerProperties.Of(node, controllers, isSecure), .. settings], options);
     }
 }

@@ -7,9 +7,10 @@ namespace Sluice.Load.Servers;
 internal static class ServerProperties
 {
     /// <summary>Returns the lines for a node. <paramref name="controllers"/> are the addresses of all nodes, ordered by id.</summary>
-    public static string[] Of(Node node, string[] controllers)
+    public static string[] Of(Node node, string[] controllers, bool isSecure)
     {
         string listeners = $"PLAINTEXT://127.0.0.1:{node.Endpoint.Port},CONTROLLER://{controllers[node.Id - 1]}";
+        if (isSecure) listeners = $"{SecureListener.Name}://127.0.0.1:{node.SecureEndpoint.Port},{listeners}";
         string[] lines =
         [
             "process.roles=broker,controller",

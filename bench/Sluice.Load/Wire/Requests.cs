@@ -1,3 +1,4 @@
+using System.Text;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
@@ -143,6 +144,12 @@ internal static class Requests
 
     public static byte[] Heartbeat(string group, string member, int generation) =>
         Frame(ApiKey.Heartbeat, 4, new HeartbeatRequest { GroupId = group, MemberId = member, GenerationId = generation });
+
+    public static byte[][] PlainLogin(string user, string password) =>
+    [
+        Frame(ApiKey.SaslHandshake, 1, new SaslHandshakeRequest { Mechanism = "PLAIN" }),
+        Frame(ApiKey.SaslAuthenticate, 1, new SaslAuthenticateRequest { AuthBytes = Encoding.UTF8.GetBytes($"\0{user}\0{password}") }),
+    ];
 
     // The first replica leads, and must be the one that Server.LeaderOf returns.
     private static CreateTopicsRequestAssignment Replicas(int partition, int nodes) =>

@@ -1,0 +1,140 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Sluice.Load.Servers;
+
+namespace Sluice.Load.Loops;
+
+/// <summary>
+/// Connections that never log in, from 250 addresses of this machine to a port of 127.0.0.1. Each comes back about a second after it was
+/// closed. They have their own process with the lowest priority: a real attacker would neither take the cores of the node, nor pause the
+/// good client to collect garbage.
+/// </summary>
+internal sealed class HostileCrowd(int port)
+{
+    /// <summary>The first argument of that process.</summary>
+    public const string Argument = "--be-hostile";
+
+    private const int Addresses = 250;
+    private const int PauseMs = 1000;
+
+    private static readonly byte[] HalfHello = [0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3, .. new byte[250]];
+    private static readonly byte[] UnfinishedFrame = [0, 0, 0xff, 0, 0, 18, .. new byte[60_000]];
+    private static readonly byte[] HugeFrame = [6, 0, 0, 0, .. new byte[60_000]];
+
+    // Most hold their place. If more did handshakes, this process would be too busy to keep the connections open.
+    private static readonly Kind[] Mix =
+    [
+        .. Enumerable.Repeat(Kind.Silent, 6), .. Enumerable.Repeat(Kind.HalfHello, 6), .. Enumerable.Repeat(Kind.Drip, 5),
+        Kind.Garbage, Kind.UnfinishedFrame, Kind.HugeFrame, Kind.WrongPassword,
+    ];
+
+    private readonly byte[] _ignored = new byte[4096];
+    private int _open;
+    private int _connects;
+    private int _handshakes;
+    private int _refusals;
+
+    private enum Kind
+    {
+        Silent,
+        HalfHello,
+        Garbage,
+        Drip,
+        UnfinishedFrame,
+        HugeFrame,
+        WrongPassword,
+    }
+
+    /// <summary>Starts the process. When its input is closed, it prints what it has done, and ends.</summary>
+    public static Process Start(int port, int connections)
+    {
+        string program = Path.Combine(AppContext.BaseDirectory, "Sluice.Load");
+        return Process.Start(new ProcessStartInfo("nice", ["-n", "19", program, Argument, $"{port}", $"{connections}"])
+        {
+            RedirectStandardInput = true, RedirectStandardOutput = true,
+        })!;
+    }
+
+    /// <summary>Returns the exit code of the process.</summary>
+    public int Run(int connections)
+    {
+        Task[] members = [.. Enumerable.Range(0, connections).Select(RunAsync)];
+        Console.In.ReadToEnd();
+        Exception? failure = Array.Find(members, member => member.IsFaulted)?.Exception?.InnerException;
+        Console.Write(failure?.Message
+            ?? $"{_connects} connections, {_open} open at the end, {_handshakes} handshakes, {_refusals} refused passwords");
+        return failure is null ? 0 : 1;
+    }
+
+    private async Task RunAsync(int number)
+    {
+        var random = new Random(number);
+        while (true)
+        {
+            await Task.Delay(random.Next(2 * PauseMs));
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(new IPAddress([127, 0, 1, (byte)(1 + (number % Addresses))]), 0));
+            try
+            {
+                await socket.ConnectAsync(IPAddress.Loopback, port);
+                await MisbehaveAsync(new NetworkStream(socket), Mix[number % Mix.Length], random);
+            }
+            catch (Exception e) when (e is IOException or SocketException or AuthenticationException)
+            {
+                // The node has closed the connection, as it should.
+            }
+        }
+    }
+
+    private async Task MisbehaveAsync(Stream stream, Kind kind, Random random)
+    {
+        Interlocked.Increment(ref _connects);
+        Interlocked.Increment(ref _open);
+        try
+        {
+            if (kind is Kind.UnfinishedFrame or Kind.HugeFrame or Kind.WrongPassword)
+            {
+                var tls = new SslStream(stream);
+                stream = tls;
+                await tls.AuthenticateAsClientAsync(SecureListener.CreateClientOptions());
+                Interlocked.Increment(ref _handshakes);
+            }
+            await SendAsync(stream, kind, random);
+            while (await stream.ReadAsync(_ignored) > 0) continue;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _open);
+            await stream.DisposeAsync();
+        }
+    }
+
+    private async Task SendAsync(Stream stream, Kind kind, Random random)
+    {
+        switch (kind)
+        {
+            case Kind.HalfHello: await stream.WriteAsync(HalfHello); break;
+            case Kind.UnfinishedFrame: await stream.WriteAsync(UnfinishedFrame); break;
+            case Kind.HugeFrame: await stream.WriteAsync(HugeFrame); break;
+            case Kind.Garbage:
+                byte[] garbage = new byte[200];
+                random.NextBytes(garbage);
+                await stream.WriteAsync(garbage);
+                break;
+            case Kind.Drip:
+                for (int i = 0; i < HalfHello.Length; i++)
+                {
+                    await stream.WriteAsync(HalfHello.AsMemory(i, 1));
+                    await Task.Delay(PauseMs);
+                }
+                break;
+            case Kind.WrongPassword:
+                if (await SecureListener.LogInAsync(stream, "wrong")) throw new InvalidOperationException("a wrong password was accepted");
+                Interlocked.Increment(ref _refusals);
+                break;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using System.Buffers.Binary;
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Sluice.Load.Wire;
+using Sluice.Security.Tls;
+
+namespace Sluice.Load.Servers;
+
+/// <summary>A second listener with TLS, which gets the measured requests. Topics are still prepared over the first one.</summary>
+internal static class SecureListener
+{
+    public const string Name = "SECURE";
+    public const string ProtocolMap = $"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,{Name}:";
+    public const string User = "load";
+    public const string Password = "right";
+
+    public static string[] Settings(bool hasLogins)
+    {
+        var authority = new DevelopmentCertificates(DateTimeOffset.UtcNow);
+        string[] tls = [.. authority.ToSettings(authority.IssueNode("CN=node", "127.0.0.1")).Select(pair => $"{pair.Key}={pair.Value}")];
+        return !hasLogins ? [$"{ProtocolMap}SSL", .. tls] :
+        [
+            $"{ProtocolMap}SASL_SSL", .. tls, "sasl.enabled.mechanisms=PLAIN",
+            "listener.name.secure.plain.sasl.jaas.config="
+                + $"org.apache.kafka.common.security.plain.PlainLoginModule required user_{User}={Password};",
+        ];
+    }
+
+    /// <summary>Only one version and cipher suite are offered, so all servers do the same work. They are those that Java prefers.</summary>
+    public static SslClientAuthenticationOptions CreateClientOptions() => new()
+    {
+        TargetHost = "127.0.0.1",
+        EnabledSslProtocols = SslProtocols.Tls13,
+        CipherSuitesPolicy = OperatingSystem.IsLinux() ? new CipherSuitesPolicy([TlsCipherSuite.TLS_AES_256_GCM_SHA384]) : null,
+        AllowTlsResume = false,
+        CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck },
+        RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate?.Subject == "CN=node",
+    };
+
+    /// <summary>Returns true if the password is accepted.</summary>
+    public static async Task<bool> LogInAsync(Stream stream, string password)
+    {
+        byte[] response = [];
+        foreach (byte[] request in Requests.PlainLogin(User, password))
+        {
+            await stream.WriteAsync(request);
+            await stream.ReadExactlyAsync(response = new byte[sizeof(int)]);
+            await stream.ReadExactlyAsync(response = new byte[BinaryPrimitives.ReadInt32BigEndian(response)]);
+        }
+
+        // The error code follows the correlation id.
+        return response is [_, _, _, _, 0, 0, ..];
+    }
+}
