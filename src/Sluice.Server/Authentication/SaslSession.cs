@@ -20,6 +20,9 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
     /// <summary>A client can't keep the node busy with logins. Kafka has the same limit.</summary>
     private const int MinRenewalPauseMs = 1000;
 
+    /// <summary>A larger request of a client that hasn't logged in is not read.</summary>
+    private const int MaxMetadataBytes = 1024;
+
     private Stage _stage;
     private int _frames;
     private EnabledMechanism? _chosen;
@@ -125,11 +128,23 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
                 {
                     ApiKey.SaslHandshake => new SaslHandshakeResponse { ErrorCode = (short)ErrorCode.IllegalSaslState },
                     ApiKey.ApiVersions => new ApiVersionsResponse { ErrorCode = (short)ErrorCode.IllegalSaslState },
+                    ApiKey.Metadata when _server is not null && frame.Length <= MaxMetadataBytes => RefuseTopics(ref reader, version),
                     _ => null,
                 });
             default:
                 return Refuse($"The client sent {key} before it had logged in. Check its security protocol.");
         }
+    }
+
+    /// <summary>kafkajs takes the refusal of its OAuth token for a success. Only this response tells its user what is wrong.</summary>
+    private static MetadataResponse RefuseTopics(ref WireReader reader, short version)
+    {
+        var request = new MetadataRequest();
+        request.Read(ref reader, version);
+        var response = new MetadataResponse();
+        foreach (MetadataRequestTopic topic in request.Topics ?? [])
+            response.Topics.Add(new MetadataResponseTopic { Name = topic.Name ?? "", ErrorCode = (short)ErrorCode.IllegalSaslState });
+        return response;
     }
 
     private SaslDecision Choose(string name)
