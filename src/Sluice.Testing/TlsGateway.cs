@@ -24,7 +24,7 @@ internal sealed class TlsGateway
 
     public string AuthorityPem { get; }
 
-    /// <summary>Returns the client's end of a connection that expects TLS, and leads to a broker. It ends when one side closes it.</summary>
+    /// <summary>Returns the client's end of a connection that expects TLS, and leads to a broker.</summary>
     public Stream Encrypt(Stream broker)
     {
         (PairedStream client, PairedStream own) = PairedStream.CreatePair();

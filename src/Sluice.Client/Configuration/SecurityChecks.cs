@@ -1,6 +1,6 @@
 namespace Sluice.Configuration;
 
-/// <summary>Checks how the settings of TLS and SASL go together (SLU603x). Files and credentials are read when a client is created.</summary>
+/// <summary>Checks how the settings of TLS and SASL go together (SLU603x). Their files are read when a client is created.</summary>
 internal static class SecurityChecks
 {
     public const string Protocol = "security.protocol";

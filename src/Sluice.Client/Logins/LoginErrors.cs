@@ -3,7 +3,7 @@ using Sluice.Security.Sasl;
 
 namespace Sluice.Logins;
 
-/// <summary>The errors of TLS and SASL. Only what is certain is a refusal, because a refusal makes a producer give its records up.</summary>
+/// <summary>The errors of TLS and SASL. Only what is certain is a refusal, because that makes a producer give its records up.</summary>
 internal static class LoginErrors
 {
     public const string MayExpectTls = "If that happens every time, the listener may expect TLS: set security.protocol to SSL or SASL_SSL.";

@@ -46,7 +46,7 @@ internal static class SecurityFindings
             null => (LoginCheck, "Check that the broker and the provider of tokens or tickets respond, or raise --timeout."),
             "SLU8001" or "SLU8003" => (LoginCheck, DoctorCommand.CorrectSetting),
             "SLU8004" or "SLU8005" => (LoginCheck, "Check the credential in the sasl settings, and the provider of tokens or the KDC."),
-            "SLU8010" => (TlsCheck, "It must be valid now, name this host, and be from an authority in ssl.ca.location or the trust store."),
+            "SLU8010" => (TlsCheck, "It must be valid now, name this host, and have its authority in ssl.ca.location or the trust store."),
             "SLU8011" or "SLU8012" => (TlsCheck, LookAtLog),
             "SLU8002" => (LoginCheck, LookAtLog),
             _ => ("protocol", "Check the port. If it is right, look at the log."),
@@ -54,7 +54,7 @@ internal static class SecurityFindings
         return Finding.Problem(check, port.Failure?.Reason ?? $"The login at {port.Address} has not ended in time.", remedy);
     }
 
-    /// <summary>Says what a user may do who is not an administrator. Brokers hide the topics for which it has no permission at all.</summary>
+    /// <summary>Says what a user may do who is not an administrator. Brokers hide the topics for which it has no permission.</summary>
     public static Finding JudgePermissions(IReadOnlyList<TopicDescription> topics)
     {
         (int read, int write) = (Count(AclOperation.Read), Count(AclOperation.Write));

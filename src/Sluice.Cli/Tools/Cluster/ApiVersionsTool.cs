@@ -37,7 +37,7 @@ internal static class ApiVersionsTool
             // This tries each address only once.
             await kafka.PingAsync();
         }
-        catch (KafkaException e)
+        catch (KafkaException e) when (e is not KafkaAuthenticationException)
         {
             return terminal.Fail($"Request METADATA failed on brokers [{arguments.Value(ToolClient.BootstrapServer.Name)}]\n{e.Message}");
         }

@@ -6,7 +6,7 @@ internal static class JavaErrorNames
     /// <summary>Returns the full name of the class, a colon and the message.</summary>
     public static string Format(Error error) => $"{ClassOf(error)}: {MessageOf(error)}";
 
-    /// <summary>For standard error: the class with the client's explanation. A failed login has Java's message first, for scripts.</summary>
+    /// <summary>Returns the class with the client's explanation. Java's message of a failed login comes first, for scripts.</summary>
     public static string Explain(Error error, string reason) =>
         error.IsAuthenticationFailure ? $"{Format(error)}\n{error.Id} {error.Reason}" : Format(error.Code, reason);
 

@@ -58,7 +58,7 @@ internal static class GetOffsetsTool
             else Print(await client.Admin.ListOffsetsAsync(partitions, at.Value), terminal);
             return ExitCode.Ok;
         }
-        catch (Exception e) when (e is KafkaException or CommandFailedException)
+        catch (Exception e) when (e is (KafkaException and not KafkaAuthenticationException) or CommandFailedException)
         {
             return terminal.Fail($"Error occurred: {e.Message}");
         }

@@ -1,0 +1,57 @@
+using Sluice.Cli.Commands.Doctor;
+using Sluice.Testing;
+using Xunit;
+
+namespace Sluice.CliTests.Commands;
+
+public sealed class FailedLoginTests
+{
+    private const string Doctor = "doctor --timeout 10m";
+
+    [Theory]
+    [InlineData(Doctor, "", 0, "This user sees 0 topics")]
+    [InlineData(Doctor, "security.protocol=SASL_PLAINTEXT", 5, "expects TLS")]
+    [InlineData(Doctor, "security.protocol=SSL", 4, "expects a login. Set security.protocol=SASL_SSL")]
+    [InlineData(Doctor, "ssl.truststore.certificates=", 4, "does not accept the certificate")]
+    [InlineData(Doctor, "sasl.mechanism=SCRAM-SHA-256", 4, "Set sasl.mechanism to one of: PLAIN.")]
+    [InlineData(Doctor, "sasl.password=hunter3", 4, "has refused the login with PLAIN")]
+    [InlineData("topic list", "sasl.password=hunter3", 4, "Check the name of the user and the password.")]
+    [InlineData("topic list", "sasl.mechanism=SCRAM-SHA-256", 4, "does not offer SCRAM-SHA-256")]
+    [InlineData("topic create a", "", 4, "Cannot create")]
+    [InlineData("kafka-topics --list", "sasl.password=hunter3", 1, "topic command : Authentication failed: Invalid username or password\n")]
+    [InlineData("kafka-topics --list", "ssl.truststore.certificates=", 1, "errors.SslAuthenticationException: SSL handshake failed\n")]
+    [InlineData("kafka-console-consumer --topic a", "sasl.password=hunter3", 0, "SaslAuthenticationException: Authentication failed")]
+    public async Task A_command_says_why_it_does_not_get_in(string command, string setting, int exitCode, string expected)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(Secure, TestContext.Current.CancellationToken);
+        using var directory = new TemporaryDirectory();
+        IEnumerable<string> lines = cluster.CreateClientConfig("alice").Select(static one => $"{one.Key}={one.Value.Replace('\n', ' ')}");
+        string[] patience = ["default.api.timeout.ms=600000", "socket.connection.setup.timeout.ms=600000"];
+        File.WriteAllLines(directory["settings"], [.. lines, .. patience, setting]);
+
+        ProgramResult result = await Task.Run(
+            () => RunningCommand.Run($"{command} --bootstrap-server {cluster.BootstrapServers} --command-config {directory["settings"]}"));
+
+        Assert.True(result.ExitCode == exitCode && result.ToString().Contains(expected, StringComparison.Ordinal), result.ToString());
+        Assert.DoesNotContain("hunter", result.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(-1, "has expired")]
+    [InlineData(13, "expires in")]
+    [InlineData(15, "is valid for 14 more days")]
+    public void The_doctor_warns_two_weeks_before_a_certificate_expires(int days, string expected)
+    {
+        var certificate = new CertificateDescription("CN=a", "CN=b", DateTimeOffset.UtcNow.AddDays(days).AddHours(-1));
+        Finding finding = SecurityFindings.JudgeCertificate(certificate, "broker 1");
+        Assert.Equal(days > 14 ? Verdict.Ok : Verdict.Warning, finding.Verdict);
+        Assert.Contains(expected, finding.Message, StringComparison.Ordinal);
+    }
+
+    private static void Secure(TestClusterOptions options)
+    {
+        options.User("alice", "hunter2").SaslMechanisms = [SaslMechanism.Plain];
+        (options.UseTcp, options.UseTls, options.UseAuthorizer) = (true, true, true);
+        options.BrokerConfig["sluice.login.timeout.ms"] = "600000";
+    }
+}
