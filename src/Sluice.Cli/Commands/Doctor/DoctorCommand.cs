@@ -55,8 +55,7 @@ internal sealed class DoctorCommand : FriendlyCommand
         return problems == 0 ? ExitCode.Ok
             : findings.Exists(static one => one is { Check: SettingsCheck, Verdict: Verdict.Problem }) ? ExitCode.Usage
             : findings.Exists(static one => one is { Check: ClusterExamination.IdentityCheck, Verdict: Verdict.Ok }) ? ExitCode.Failed
-            : findings.Exists(static one => one is { Check: SecurityFindings.LoginCheck or SecurityFindings.TlsCheck, Remedy: not null })
-                ? ExitCode.NotAuthorized
+            : findings.Exists(SecurityFindings.IsRefusal) ? ExitCode.NotAuthorized
             : ExitCode.Unreachable;
     }
 

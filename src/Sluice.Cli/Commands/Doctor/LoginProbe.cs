@@ -17,6 +17,7 @@ internal sealed class LoginProbe(ClientProperties properties, TimeSpan limit)
         bool usesTls = protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl;
         ProbedPort found = await PortProbe.ProbeAsync(host, port, limit);
         if (usesTls && found.Kind == PortKind.Broker) return found with { Kind = PortKind.NoTls };
+        if (!usesTls && found.Kind == PortKind.Closed && await SpeaksTlsAsync(host, port)) return found with { Kind = PortKind.Tls };
         if (usesTls ? found.Kind is not (PortKind.Tls or PortKind.Closed or PortKind.Silent) : found.Kind != PortKind.Broker) return found;
         await using KafkaClient client = properties.CreateClient<ClientConfig>(Output.Nowhere);
         using var deadline = new CancellationTokenSource(protocol == SecurityProtocol.Plaintext ? limit : limit * Steps);
@@ -33,5 +34,15 @@ internal sealed class LoginProbe(ClientProperties properties, TimeSpan limit)
             if (protocol == SecurityProtocol.Plaintext && e is not KafkaAuthenticationException) return found;
             return found with { Kind = PortKind.LoginFailed, Failure = (e as KafkaException)?.Error };
         }
+    }
+
+    /// <summary>Some proxies respond to nothing but a complete handshake.</summary>
+    private async Task<bool> SpeaksTlsAsync(string host, int port)
+    {
+        await using var client = new KafkaClient(new ClientConfig { SecurityProtocol = SecurityProtocol.Ssl });
+        using var deadline = new CancellationTokenSource(limit);
+        Task check = client.CheckConnectionAsync(host, port, deadline.Token);
+        await check.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return check.IsCompletedSuccessfully || check.Exception?.InnerException is KafkaAuthenticationException;
     }
 }

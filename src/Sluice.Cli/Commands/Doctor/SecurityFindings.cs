@@ -6,14 +6,16 @@ namespace Sluice.Cli.Commands.Doctor;
 /// <summary>Judges certificates, logins and permissions.</summary>
 internal static class SecurityFindings
 {
-    public const string TlsCheck = "tls";
-    public const string LoginCheck = "login";
     public const string PermissionsCheck = "permissions";
 
+    private const string TlsCheck = "tls";
+    private const string LoginCheck = "login";
     private const string CertificateCheck = "certificate";
     private const string LookAtLog = "The log of the broker has the exact reason.";
 
     private static readonly TimeSpan Soon = TimeSpan.FromDays(14);
+
+    public static bool IsRefusal(Finding finding) => finding is { Check: LoginCheck or TlsCheck, Verdict: Verdict.Problem };
 
     /// <summary>Returns nothing for a connection without TLS and SASL.</summary>
     public static IEnumerable<Finding> JudgeConnection(ProbedPort port)
