@@ -181,7 +181,8 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
         Dispose();
 
         // Kerberos has no last message of the server, and clients that send bare tokens don't expect an empty one.
-        return new SaslDecision(SaslAction.Accept, _hasBareTokens && _chosen.Name == "GSSAPI" ? null : FrameToken(challenge, lifetimeMs ?? 0));
+        bool isSilent = _hasBareTokens && _chosen.Name == "GSSAPI";
+        return new SaslDecision(SaslAction.Accept, isSilent ? null : FrameToken(challenge, lifetimeMs ?? 0));
     }
 
     private SaslDecision RefuseToken(string reason, string message) => Refuse(reason, _hasBareTokens ? null : new SaslAuthenticateResponse

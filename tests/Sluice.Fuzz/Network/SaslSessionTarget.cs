@@ -36,7 +36,8 @@ internal sealed class SaslSessionTarget(string name) : FuzzTarget(name)
             else Request(ApiKey.SaslAuthenticate, 2, [0, 2, token, 0]);
         }
 
-        void Request(ApiKey key, int version, ReadOnlySpan<byte> body) => Frame([0, (byte)key, 0, (byte)version, 0, 0, 0, 7, 0, 0, .. body]);
+        void Request(ApiKey key, int version, ReadOnlySpan<byte> body) =>
+            Frame([0, (byte)key, 0, (byte)version, 0, 0, 0, 7, 0, 0, .. body]);
 
         void Frame(ReadOnlySpan<byte> frame)
         {

@@ -29,7 +29,8 @@ public sealed class SaslListenerTests
     [Fact]
     public void After_the_old_handshake_tokens_have_no_header_and_may_be_shorter_than_one()
     {
-        SteppedNode node = SecureNode.Start(("listener.name.sasl.plain.sasl.jaas.config", SteppedLogins.Entry("PLAIN", "", "", "user_a=b")));
+        SteppedNode node = SecureNode.Start(
+            ("listener.name.sasl.plain.sasl.jaas.config", SteppedLogins.Entry("PLAIN", "", "", "user_a=b")));
         SteppedClient client = node.ConnectSasl();
         client.ChooseMechanism("PLAIN", version: 0);
         client.SendRaw([0, 0, 0, 4, .. "\0a\0b"u8]);
@@ -76,7 +77,8 @@ public sealed class SaslListenerTests
             node.ConnectTls(own: SteppedTls.Authority.IssueClient("CN=Alice")), node.ConnectTls(),
         ];
         ProduceRequest request = SteppedRequests.ProduceOf("t", 0, Batches.Of(new string('x', 1000)));
-        Assert.Equal([true, false, true, false], clients.Select(c => c.Call<ProduceResponse>(ApiKey.Produce, 12, request).ThrottleTimeMs > 0));
+        Assert.Equal(
+            [true, false, true, false], clients.Select(c => c.Call<ProduceResponse>(ApiKey.Produce, 12, request).ThrottleTimeMs > 0));
     }
 
     [Fact]

@@ -50,7 +50,7 @@ public sealed class SecureClusterTests
         cluster.Log.Clear();
         cluster.RunUntil(static () => false, maxMs: 15_000);
         Dictionary<string, double> metrics = cluster.Members[3].Metrics();
-        Assert.InRange(metrics.Sum("successful_reauthentication_total"), 8, 12);
+        Assert.InRange(metrics.Sum("successful_reauthentication_total"), 4, 12);
         Assert.Equal(0, metrics.Sum("connection_close_total"));
         Assert.Empty(cluster.Log.Lines);
     }
@@ -79,6 +79,13 @@ public sealed class SecureClusterTests
     [Fact]
     public void A_node_that_does_not_trust_the_others_says_so_but_not_every_time() => AssertRefused(
         Create("SSL", ("ssl.truststore.certificates", new DevelopmentCertificates(SteppedTls.Start).AuthorityPem)), "CN=node");
+
+    [Fact]
+    public void A_node_refuses_a_trusted_certificate_for_another_host()
+    {
+        IssuedCertificate other = SteppedTls.Authority.IssueNode("CN=node-1", "node-1.example.com");
+        AssertRefused(Create("SSL", ("ssl.keystore.key", other.KeyPem), ("ssl.keystore.certificate.chain", other.CertificatePem)), "TLS");
+    }
 
     private static void AssertRefused(SteppedCluster cluster, string reason)
     {

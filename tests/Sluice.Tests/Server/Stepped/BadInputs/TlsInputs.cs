@@ -1,8 +1,10 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Sluice.Base.Transports;
 using Sluice.Base.Transports.Tls;
+using Sluice.Storage.Checkpoints;
 using Sluice.Tests.Server.Authentication;
 using Xunit;
 
@@ -29,7 +31,11 @@ internal static class TlsInputs
         Certificate("a certificate for servers only", () => [Issue("CN=alice", Root, ForServers)]),
         Certificate("a certificate of a namesake of the authority", () => [Issue("CN=alice", Issue("CN=root", null, null), ForClients)]),
         Certificate("a chain of 13 certificates", () => Chain(13)),
+        new("a revoked client certificate", Revoked) { Settings = NeedsCertificates },
     ];
+
+    private static (string Name, string Value)[] NeedsCertificates =>
+        SecureNode.Settings(("ssl.client.auth", "required"), ("ssl.truststore.certificates", Root.ExportCertificatePem()));
 
     private static BadInput Bytes(string what, byte[] bytes) => new(what, bench =>
     {
@@ -59,7 +65,20 @@ internal static class TlsInputs
         Assert.False(bench.Node.Connect(bad).IsServed());
         Assert.NotNull(bad.Failure); // The client was told, and not only cut off.
     })
-    { Settings = SecureNode.Settings(("ssl.client.auth", "required"), ("ssl.truststore.certificates", Root.ExportCertificatePem())) };
+    { Settings = NeedsCertificates };
+
+    private static void Revoked(BadInputBench bench)
+    {
+        X509Certificate2 good = Issue("CN=bob", Root, ForClients), revoked = Issue("CN=alice", Root, ForClients);
+        var list = new CertificateRevocationListBuilder();
+        list.AddEntry(revoked, SteppedTls.Start);
+        bench.Node.Disk.CreateDirectory("/keys");
+        AtomicFile.Write(bench.Node.Disk, "/keys/crl",
+            list.Build(Root, 1, SteppedTls.Start.AddDays(1), HashAlgorithmName.SHA256, null, SteppedTls.Start));
+        bench.Client.AlterBroker(1, ("listener.name.ssl.sluice.ssl.crl.location", "/keys/crl"));
+        Assert.True(bench.Node.Connect(Open(bench, [good])).IsServed());
+        Assert.False(bench.Node.Connect(Open(bench, [revoked])).IsServed());
+    }
 
     private static void HalfHello(BadInputBench bench)
     {
@@ -79,7 +98,8 @@ internal static class TlsInputs
     private static X509Certificate2[] Chain(int length)
     {
         X509Certificate2[] chain = [Root];
-        while (chain.Length < length) chain = [Issue($"CN={chain.Length}", chain[0], chain.Length == length - 1 ? ForClients : null), .. chain];
+        while (chain.Length < length)
+            chain = [Issue($"CN={chain.Length}", chain[0], chain.Length == length - 1 ? ForClients : null), .. chain];
         return chain;
     }
 
@@ -91,6 +111,7 @@ internal static class TlsInputs
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(usage is null, false, 0, critical: true));
         if (usage is not null) request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(usage)], critical: false));
         (DateTimeOffset from, DateTimeOffset to) = (SteppedTls.Start.AddDays(-2), SteppedTls.Start.AddDays(days));
-        return issuer is null ? request.CreateSelfSigned(from, to) : request.Create(issuer, from, to, [1]).CopyWithPrivateKey(key);
+        byte[] serial = Encoding.ASCII.GetBytes(subject);
+        return issuer is null ? request.CreateSelfSigned(from, to) : request.Create(issuer, from, to, serial).CopyWithPrivateKey(key);
     }
 }
