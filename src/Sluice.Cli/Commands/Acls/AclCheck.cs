@@ -13,7 +13,7 @@ internal sealed class AclCheck : FriendlyCommand
     public AclCheck()
         : base("check", "Says whether the ACLs allow an operation, and which of them decide.", SharedFlags.Cluster | SharedFlags.Output)
     {
-        _options = new AclOptions(this, ArgumentArity.ExactlyOne, ArgumentArity.ExactlyOne, hasPrefix: false);
+        _options = new AclOptions(this, ArgumentArity.ExactlyOne, ArgumentArity.OneOrMore, hasPrefix: false);
         Remarks = "The exit code is 0 if they allow it, and 4 if not. Those in super.users may do everything, whatever the ACLs say.";
         Examples =
         [

@@ -23,7 +23,7 @@ internal sealed class GroupDeletions(GroupQueries queries, Output output)
         }
         ConsumerGroupsTool.WriteError(output, "Deletion of some consumer groups failed:");
         foreach ((string group, Error? error) in failed)
-            output.Out.WriteLine($"* Group '{group}' could not be deleted due to: {JavaErrorNames.Format(error!)}");
+            output.Out.WriteLine($"* Group '{group}' could not be deleted due to: {JavaErrorNames.FormatForGroup(error!, group)}");
         if (deleted.Length > 0) output.Out.WriteLine($"\nThese consumer groups were deleted successfully: {deleted}");
 
         AdminResult<string>[] Select(bool hasFailed) =>

@@ -63,7 +63,7 @@ internal sealed class GroupQueries(IAdminClient admin, Output output)
         { Value: { } group } => throw new CommandFailedException(
             $"{(isWrapped ? Wrapped : "")}java.lang.IllegalArgumentException: "
             + $"GroupId {group.Id} is not a consumer group ({group.ProtocolType})."),
-        _ => throw new CommandFailedException((isWrapped ? Wrapped : "") + JavaErrorNames.Format(result.Error!)),
+        _ => throw new CommandFailedException((isWrapped ? Wrapped : "") + JavaErrorNames.FormatForGroup(result.Error!, result.Item)),
     };
 
     public async Task<Dictionary<string, IReadOnlyList<TopicPartitionOffset>>> ListCommittedAsync(IEnumerable<string> groups) =>

@@ -13,6 +13,16 @@ internal static class JavaErrorNames
     /// <summary>Returns the full name of the class, a colon and the message, or else the default message of the code.</summary>
     public static string Format(ErrorCode code, string? message = null) => $"{ClassOf(code)}: {message ?? code.Message()}";
 
+    /// <summary>Formats the error of a call about a group.</summary>
+    public static string FormatForGroup(Error error, string group) => IsRefusedLookup(error)
+        ? Format(error.Code,
+            $"FindCoordinator request for groupId `CoordinatorKey(idValue='{group}', type=GROUP)` failed due to authorization failure")
+        : Format(error);
+
+    /// <summary>True if the client may not even ask which broker is responsible. Java's client has messages of its own for that.</summary>
+    public static bool IsRefusedLookup(Error error) =>
+        error.IsAuthorizationFailure && error.Reason.StartsWith("Cannot find the ", StringComparison.Ordinal);
+
     /// <summary>Returns what the broker has said, or else the default message of the code.</summary>
     public static string MessageOf(Error error) => error.BrokerMessage ?? (IsOfTls(error) ? "SSL handshake failed" : error.Code.Message());
 

@@ -52,5 +52,7 @@ internal static class DeleteRecordsTool
 
     private static string Explain(Error error, string partition, string topic) => error.Code == ErrorCode.InvalidTopicException
         ? JavaErrorNames.Format(error.Code, $"Failed to fetch metadata for partition {partition} due to invalid topic `{topic}`")
+        : JavaErrorNames.IsRefusedLookup(error)
+        ? JavaErrorNames.Format(error.Code, $"Failed to fetch metadata for partition {partition} due to topic authorization failure")
         : JavaErrorNames.Format(error);
 }

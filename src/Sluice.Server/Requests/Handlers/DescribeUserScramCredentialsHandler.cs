@@ -26,7 +26,7 @@ internal sealed class DescribeUserScramCredentialsHandler : RequestHandler<Descr
         IEnumerable<string> users = request.Users is { Count: > 0 } named
             ? named.Select(user => user.Name)
             : credentials.Select(user => user.Key).Order(StringComparer.Ordinal);
-        var response = new DescribeUserScramCredentialsResponse { ErrorMessage = null, Results = [] };
+        var response = new DescribeUserScramCredentialsResponse { Results = [] };
         foreach (IGrouping<string, string> user in users.GroupBy(name => name, StringComparer.Ordinal))
             response.Results.Add(Describe(user.Key, isRepeated: user.Skip(1).Any(), [.. credentials[user.Key]]));
         context.Respond(response);
@@ -52,7 +52,7 @@ internal sealed class DescribeUserScramCredentialsHandler : RequestHandler<Descr
         {
             User = user,
             ErrorCode = (short)error.Code,
-            ErrorMessage = error.Text,
+            ErrorMessage = error.Text ?? "",
             CredentialInfos = error.IsFailure ? [] : credentials,
         };
     }
