@@ -43,7 +43,10 @@ internal static class AdminInputs
             (ErrorCode)bench.Node.Connect("bad", SteppedNode.ControllerPort)
                 .Call<FetchSnapshotResponse>(ApiKey.FetchSnapshot, 1, new FetchSnapshotRequest()).ErrorCode)),
         new("PushTelemetry", bench => NotServed(bench, ApiKey.PushTelemetry, 0, new PushTelemetryRequest(), SteppedNode.Port)),
-        new("SCRAM credentials of one iteration", _ => { }) { Pending = "AlterUserScramCredentials is not served yet" },
+        new("SCRAM credentials of one iteration", bench => BadCredential(bench, 1, saltBytes: 16)),
+        new("SCRAM credentials of 2³¹−1 iterations", bench => BadCredential(bench, int.MaxValue, saltBytes: 16)),
+        new("SCRAM credentials without a salt", bench => BadCredential(bench, 4096, saltBytes: 0)),
+        new("SCRAM credentials with a salt of 1 MB", bench => BadCredential(bench, 4096, saltBytes: 1_000_000)),
         new("settings of a broker that cannot be changed", BrokerSettings),
         new("the level of a logger that is none", LoggerLevel),
         new("a heartbeat with a stale broker epoch", StaleHeartbeat),
@@ -139,6 +142,17 @@ internal static class AdminInputs
         client.Settle();
         Assert.True(client.IsClosed);
         Assert.Equal(0, client.BytesWaiting);
+    }
+
+    private static void BadCredential(BadInputBench bench, int iterations, int saltBytes)
+    {
+        var request = new AlterUserScramCredentialsRequest
+        {
+            Upsertions = [new() { Name = "a", Mechanism = 1, Iterations = iterations, Salt = new byte[saltBytes], SaltedPassword = [1] }],
+        };
+        var response = bench.Call<AlterUserScramCredentialsResponse>(ApiKey.AlterUserScramCredentials, 0, request);
+        Assert.Equal(ErrorCode.UnacceptableCredential, (ErrorCode)Assert.Single(response.Results).ErrorCode);
+        Assert.Empty(bench.Node.Node!.Metadata.Image.Security.Scram);
     }
 
     private static void BrokerSettings(BadInputBench bench)

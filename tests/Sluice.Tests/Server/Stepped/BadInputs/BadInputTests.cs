@@ -13,7 +13,7 @@ public sealed class BadInputTests(BadInputTests.SharedNode shared) : IClassFixtu
 
     private static readonly Dictionary<string, BadInput> Inputs = ((IEnumerable<BadInput>)
         [.. FramingInputs.All, .. HeaderInputs.All, .. PrimitiveInputs.All, .. ProduceInputs.All, .. BatchInputs.All,
-            .. FetchInputs.All, .. AdminInputs.All, .. TlsInputs.All, .. LoginInputs.All])
+            .. FetchInputs.All, .. GroupInputs.All, .. TransactionInputs.All, .. AdminInputs.All, .. TlsInputs.All, .. LoginInputs.All])
         .ToDictionary(input => input.What);
 
     public static IEnumerable<ITheoryDataRow> Names => Inputs.Values.Select(input =>

@@ -18,8 +18,6 @@ internal static class ProduceInputs
         new("empty records", bench => bench.ExpectProduce(ErrorCode.InvalidRecord, [])),
         new("a transactional batch without a transactional id", TransactionalWithoutId),
         new("a transactional batch without the right to its id", TransactionalWithoutRight) { Settings = SteppedAcls.Open },
-        new("two producer ids in one transactional request", _ => { }) { Pending = "transactions come later" },
-        new("a transactional batch of a partition outside of the transaction", _ => { }) { Pending = "transactions come later" },
         new("a gap in the sequence", SequenceGap),
         new("a sequence older than five batches", OldSequence),
         new("duplicates within five batches", Duplicates),

@@ -4,7 +4,6 @@ using Xunit;
 
 namespace Sluice.Tests.Server.Stepped.Requests;
 
-/// <summary><c>kafka-configs</c> asks for SCRAM credentials when it describes users, so the node must say that there are none.</summary>
 public sealed class ScramRequestTests
 {
     private readonly SteppedClient _client = SteppedNode.Running().Connect();
@@ -25,6 +24,46 @@ public sealed class ScramRequestTests
             [("eve", ErrorCode.ResourceNotFound), ("bob", ErrorCode.DuplicateResource)],
             response.Results.Select(result => (result.User, (ErrorCode)result.ErrorCode)));
     }
+
+    [Fact]
+    public void A_user_that_is_refused_does_not_affect_the_others_of_the_request()
+    {
+        ErrorCode[] errors = Alter(_client, new()
+        {
+            Deletions = [new() { Name = "nobody", Mechanism = 1 }],
+            Upsertions = [User("twice"), User("twice", mechanism: 2), User(""), User("odd", mechanism: 3), User("good")],
+        });
+        Assert.Equal(
+            [
+                ErrorCode.ResourceNotFound, ErrorCode.DuplicateResource, ErrorCode.UnacceptableCredential,
+                ErrorCode.UnsupportedSaslMechanism, ErrorCode.None,
+            ],
+            errors);
+        Assert.Equal("good", Assert.Single(Describe(null).Results).User);
+    }
+
+    [Fact]
+    public void Metadata_of_a_release_without_SCRAM_takes_no_users() => Assert.Equal(
+        [ErrorCode.UnsupportedVersion],
+        Alter(SteppedNode.Running(1, new SteppedOptions { Release = "3.4-IV0" }).Connect(), new() { Upsertions = [User("a")] }));
+
+    [Fact]
+    public void Users_count_against_the_memory_for_metadata()
+    {
+        SteppedClient client = SteppedNode.Running(1, new SteppedOptions { MemoryBytes = 64 << 20 }).Connect();
+        Assert.Contains(
+            ErrorCode.PolicyViolation,
+            Enumerable.Range(30_000, 100).SelectMany(length => Alter(client, new() { Upsertions = [User(new string('x', length))] })));
+    }
+
+    private static AlterUserScramCredentialsRequestUpsertion User(string name, sbyte mechanism = 1) =>
+        new() { Name = name, Mechanism = mechanism, Iterations = 4096, Salt = [1], SaltedPassword = [2] };
+
+    private static ErrorCode[] Alter(SteppedClient client, AlterUserScramCredentialsRequest request) =>
+    [
+        .. client.Call<AlterUserScramCredentialsResponse>(ApiKey.AlterUserScramCredentials, 0, request).Results
+            .Select(result => (ErrorCode)result.ErrorCode),
+    ];
 
     private DescribeUserScramCredentialsResponse Describe(List<DescribeUserScramCredentialsRequestUser>? users) =>
         _client.Call<DescribeUserScramCredentialsResponse>(
