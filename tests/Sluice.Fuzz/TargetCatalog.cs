@@ -1,3 +1,4 @@
+using Sluice.Fuzz.Acls;
 using Sluice.Fuzz.Batches;
 using Sluice.Fuzz.Compression;
 using Sluice.Fuzz.Engine;
@@ -15,6 +16,7 @@ internal static class TargetCatalog
 {
     private static readonly (string Name, Func<string, FuzzTarget> Make)[] All =
     [
+        ("acls", name => new AclTarget(name)),
         ("frames", name => new FramesTarget(name)),
         ("sasl-session", name => new SaslSessionTarget(name)),
         ("tls", name => new TlsTarget(name)),
