@@ -46,6 +46,7 @@ internal sealed class ClusterClients
         ];
         _admins = [.. _settingAdmins, .. _topicAdmins, _unclean, new DirectoryMover(world, "mover", partitions)];
         if (!plan.IsCompact) _admins.AddRange(partitions.Select((partition, i) => new ClusterDeleter(world, $"deleter-{i}", partition)));
+        if (plan.HasAcls) _admins.Add(new AclAdmin(world, "acl-admin"));
         if (plan.ChangesRules) _admins.Add(new RuleAdmin(world, "rule-admin", plan.HasRetention));
 
         // A move could leave the damaged replica as the only one with all records.
@@ -100,6 +101,7 @@ internal sealed class ClusterClients
     {
         CommitHistory.Check(_world, ClusterGroups.Names);
         foreach (ClusterTopicAdmin admin in _topicAdmins) admin.Check(Image);
+        foreach (AclAdmin admin in _admins.OfType<AclAdmin>()) admin.Check(Image);
         foreach (SettingAdmin admin in _settingAdmins)
         {
             foreach (SteppedMember member in _world.Cluster.Members) admin.Check(member.Metadata!.Image);

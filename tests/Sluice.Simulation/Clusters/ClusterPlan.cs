@@ -15,8 +15,9 @@ internal sealed class ClusterPlan
     private readonly int _controllers; // 0: all nodes are brokers and controllers
     private readonly int _brokers;
 
-    public ClusterPlan(Prng random)
+    public ClusterPlan(Prng random, bool hasAcls)
     {
+        HasAcls = hasAcls;
         bool isFlushing = random.NextInt(2) == 0;
         int minInSync = 1 + random.NextInt(2);
         Losses = minInSync > 1 && random.NextInt(3) == 0 ? LossRule.AnythingOnOne
@@ -35,6 +36,7 @@ internal sealed class ClusterPlan
         Partitions = 1 + random.NextInt(3);
         Members = ClusterGroups.DrawPlan(random, Partitions);
         Settings = [.. DrawSettings(random, isFlushing, minInSync), .. ClusterGroups.DrawSettings(random, Members), .. FindLimits()];
+        if (hasAcls) Settings = [.. Settings, .. AclAdmin.Settings];
         TopicSettings = [.. DrawTopicSettings(random)];
     }
 
@@ -44,6 +46,9 @@ internal sealed class ClusterPlan
     public bool IsDynamic { get; }
 
     public ClusterOptions Options { get; }
+
+    /// <summary>True if nodes check permissions, and log in to the controllers.</summary>
+    public bool HasAcls { get; }
 
     public LossRule Losses { get; }
 

@@ -32,7 +32,7 @@ internal sealed class ClusterSimulation : IDisposable
     private ClusterSimulation(ulong seed, bool isTraced)
     {
         var random = new Prng(seed, "turns");
-        _plan = new ClusterPlan(random);
+        _plan = new ClusterPlan(random, hasAcls: new Prng(seed, "acls").NextInt(6) == 0);
         var cluster = new SteppedCluster(_plan.Nodes, seed, _plan.IsDynamic, _plan.Settings, _plan.Options, _plan.RolesOf);
         _world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running });
         _partitions = [.. Enumerable.Range(0, _plan.Partitions).Select(i => new ClusterPartition(ClusterPlan.Topic, i,

@@ -11,6 +11,8 @@ internal enum Counter
     TopicChanges,
     FeatureChanges,
     VoterChanges,
+    AclChanges,
+    DeniedRequests,
     AcknowledgedRecords,
     ReadRecords,
     DeletedRecords,
