@@ -245,7 +245,8 @@ internal sealed class ClientLogin : IDisposable
 
     private void Log(string reason)
     {
-        if (_logins.LogLimit.Allows(Lane.Now, out string remark))
-            _logins.Log.LoginRefused(_connection.Remote, _connection.Listener.Name, reason, remark);
+        if (!_logins.LogLimit.TryTake(Lane.Now, out long leftOut)) return;
+        if (leftOut > 0) _logins.Log.FailuresLeftOut(leftOut);
+        _logins.Log.LoginRefused(_connection.Remote, _connection.Listener.Name, reason);
     }
 }

@@ -6,11 +6,14 @@ namespace Sluice.Server.Authentication;
 /// <summary>What is logged about logins and certificates: events 210 to 219.</summary>
 internal static partial class LoginLogMessages
 {
-    [LoggerMessage(210, LogLevel.Information, "Failed authentication with {Remote} on listener {Listener}. {Reason}{Remark}")]
-    public static partial void LoginRefused(this ILogger log, EndPoint remote, string listener, string reason, string remark);
+    [LoggerMessage(210, LogLevel.Information, "Failed authentication with {Remote} on listener {Listener}. {Reason}")]
+    public static partial void LoginRefused(this ILogger log, EndPoint remote, string listener, string reason);
 
-    [LoggerMessage(211, LogLevel.Warning, "This node can't log in to {Host}:{Port} (listener {Listener}). {Reason}{Remark}")]
-    public static partial void PeerLoginFailed(this ILogger log, string host, int port, string listener, string reason, string remark);
+    [LoggerMessage(217, LogLevel.Information, "{Count} earlier failures of authentication were not logged.")]
+    public static partial void FailuresLeftOut(this ILogger log, long count);
+
+    [LoggerMessage(211, LogLevel.Warning, "This node can't log in to {Host}:{Port} (listener {Listener}). {Reason}")]
+    public static partial void PeerLoginFailed(this ILogger log, string host, int port, string listener, string reason);
 
     [LoggerMessage(212, LogLevel.Information, "Listener {Listener} uses its changed TLS settings and stores for new connections.")]
     public static partial void TlsReplaced(this ILogger log, string listener);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Sluice.Server.Hosting;
 
 namespace Sluice.Server.Authentication;
 
@@ -13,5 +14,5 @@ internal sealed record LoginServices(LoginLanes Lanes, PendingLogins Pending, IL
 
     public LoginBackoff Backoff { get; } = new();
 
-    public LogLimit LogLimit { get; } = new(maxLines: 20);
+    public LogLimit LogLimit { get; } = new(lines: 20, periodMs: 10_000);
 }

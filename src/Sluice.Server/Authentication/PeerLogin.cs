@@ -82,8 +82,8 @@ internal sealed class PeerLogin(PeerConnection connection, PeerSecurity security
             { IsHandshaking: true } when !isRefused => "It did not complete the TLS handshake. Check that it can be reached and uses TLS.",
             _ => null,
         };
-        if (reason is not null && security.LogLimit.Allows(lane.Now, out string remark))
-            security.Log.PeerLoginFailed(connection.Host, connection.Port, security.Listener, reason, remark);
+        if (reason is not null && security.LogLimit.TryTake(lane.Now, out _))
+            security.Log.PeerLoginFailed(connection.Host, connection.Port, security.Listener, reason);
     }
 
     public void Dispose() => security.Lanes.Cancel(_work, _client);

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Security.Sasl;
+using Sluice.Server.Hosting;
 
 namespace Sluice.Server.Authentication;
 
@@ -11,5 +12,5 @@ namespace Sluice.Server.Authentication;
 /// <param name="Log">Is told why a login has failed.</param>
 internal sealed record PeerSecurity(string Listener, ListenerTls? Tls, ISaslCredential? Credential, LoginLanes Lanes, ILogger Log)
 {
-    public LogLimit LogLimit { get; } = new(maxLines: 3);
+    public LogLimit LogLimit { get; } = new(lines: 3, periodMs: 10_000);
 }

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Sluice.Base;
 using Sluice.Metadata.Acls;
 using Sluice.Protocol;
 using Sluice.Server.Hosting;
@@ -15,15 +14,15 @@ internal sealed partial class AuditLog(NodeLogger log)
 {
     public const int LinesPerSecond = 1_000;
 
-    private readonly LineLimit _denied = new(LinesPerSecond, periodMs: 1_000);
-    private readonly LineLimit _allowed = new(LinesPerSecond, periodMs: 1_000);
-    private readonly LineLimit _quiet = new(LinesPerSecond, periodMs: 1_000);
-    private readonly LineLimit _early = new(lines: 1, periodMs: 60_000);
+    private readonly LogLimit _denied = new(LinesPerSecond, periodMs: 1_000);
+    private readonly LogLimit _allowed = new(LinesPerSecond, periodMs: 1_000);
+    private readonly LogLimit _quiet = new(LinesPerSecond, periodMs: 1_000);
+    private readonly LogLimit _early = new(lines: 1, periodMs: 60_000);
 
     public void OnDecided(in Access access, AclOperation operation, AclResourceType type, string name, AclGrants grants)
     {
         bool isAllowed = grants.Allows(operation);
-        (LogLevel level, LineLimit limit) = access.IsQuiet ? (LogLevel.Trace, _quiet)
+        (LogLevel level, LogLimit limit) = access.IsQuiet ? (LogLevel.Trace, _quiet)
             : isAllowed ? (LogLevel.Debug, _allowed)
             : (LogLevel.Information, _denied);
         if (!log.IsEnabled(level) || !limit.TryTake(access.ReceivedAt, out long leftOut)) return;
@@ -54,22 +53,4 @@ internal sealed partial class AuditLog(NodeLogger log)
         "A {Api} request of {Caller} must be sent again later, because this node has not loaded the ACLs yet. Until then, only "
         + "super.users get in. If that user is a controller, add it to super.users, or the controllers can't elect a leader.")]
     private static partial void TooEarly(ILogger log, ApiKey api, string caller);
-
-    private sealed class LineLimit(int lines, int periodMs)
-    {
-        private readonly Lock _gate = new();
-        private Instant _periodEnd;
-        private long _wanted;
-
-        /// <summary>Counts a line. The first one of a period also learns how many were left out before.</summary>
-        public bool TryTake(Instant now, out long leftOut)
-        {
-            lock (_gate)
-            {
-                leftOut = 0;
-                if (now >= _periodEnd) (leftOut, _wanted, _periodEnd) = (Math.Max(0, _wanted - lines), 0, now.PlusMs(periodMs));
-                return ++_wanted <= lines;
-            }
-        }
-    }
 }

@@ -91,7 +91,7 @@ public sealed class SaslListenerTests
         node.RunFor(41_000);
         Assert.Equal(0, MeasureLogin("guesser"));
         Assert.Equal(60, node.Metrics().Sum("failed_authentication_total"));
-        node.Log.AssertLogged("earlier failures were not logged");
+        node.Log.AssertLogged("earlier failures of authentication were not logged");
         Assert.DoesNotContain(node.Log.Lines, line => line.Contains("guess-", StringComparison.Ordinal));
 
         long MeasureLogin(string from)
