@@ -65,8 +65,8 @@ internal sealed class TopicDescriber(AdminRequests requests)
         return new AdminResult<string, TopicDescription>(name, topic, error);
     }
 
-    private static AdminResult<string, TopicDescription> Read(MetadataResponseTopic topic) =>
-        Result(topic.Name!, topic.TopicId, topic.IsInternal, topic.Partitions.Select(Read), topic.ErrorCode, topic.TopicAuthorizedOperations);
+    private static AdminResult<string, TopicDescription> Read(MetadataResponseTopic topic) => Result(
+        topic.Name!, topic.TopicId, topic.IsInternal, topic.Partitions.Select(Read), topic.ErrorCode, topic.TopicAuthorizedOperations);
 
     private static PartitionDescription Read(MetadataResponsePartition partition) =>
         new(partition.PartitionIndex, Broker(partition.LeaderId), partition.ReplicaNodes, partition.IsrNodes)

@@ -13,6 +13,9 @@ namespace Sluice.Metadata.Controller;
 /// </summary>
 public sealed class TokenDecisions
 {
+    /// <summary>Enough for some hundred renewers. With this limit, the record of a token can always be written.</summary>
+    private const int MaxBytesOfToken = 40_000;
+
     private readonly Controller _controller;
     private TokenIndex? _index; // built when it is first needed, so that a new controller becomes active quickly
 
@@ -49,7 +52,8 @@ public sealed class TokenDecisions
         var token = new DelegationTokenImage(
             owner.ToString(), requester.ToString(), [.. request.Renewers.Select(static one => $"{one.PrincipalType}:{one.PrincipalName}")],
             nowMs, maxMs, Math.Min(maxMs, Add(nowMs, View.Layers.Long("delegation.token.expiry.time.ms"))));
-        if (Security.TokenBytes + MetadataMemory.Of(token) > View.Settings.MaxTokenBytes)
+        long bytes = MetadataMemory.Of(token);
+        if (bytes > MaxBytesOfToken || Security.TokenBytes + bytes > View.Settings.MaxTokenBytes)
             return new([], BeginResponse(owner, requester, ErrorCode.PolicyViolation));
         CreateDelegationTokenResponse response = BeginResponse(owner, requester, ErrorCode.None);
         response.TokenId = RandomIds.Next(random).ToString();

@@ -10,7 +10,4 @@ internal sealed record BadInput(string What, Action<BadInputBench> Play)
 
     /// <summary>True if the node may allocate more than usual for it, because the input is valid and leads to much work.</summary>
     public bool IsExpensive { get; init; }
-
-    /// <summary>Why the test has to be skipped for now, or null.</summary>
-    public string? Pending { get; init; }
 }

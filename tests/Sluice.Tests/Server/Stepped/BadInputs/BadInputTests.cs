@@ -16,8 +16,7 @@ public sealed class BadInputTests(BadInputTests.SharedNode shared) : IClassFixtu
             .. FetchInputs.All, .. GroupInputs.All, .. TransactionInputs.All, .. AdminInputs.All, .. TlsInputs.All, .. LoginInputs.All])
         .ToDictionary(input => input.What);
 
-    public static IEnumerable<ITheoryDataRow> Names => Inputs.Values.Select(input =>
-        (ITheoryDataRow)new TheoryDataRow<string>(input.What) { Skip = input.Pending });
+    public static TheoryData<string> Names => [.. Inputs.Keys];
 
     [Theory]
     [MemberData(nameof(Names))]

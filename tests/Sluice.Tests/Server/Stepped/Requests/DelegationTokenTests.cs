@@ -120,8 +120,9 @@ public sealed class DelegationTokenTests
     public void A_user_who_creates_tokens_without_end_leaves_room_for_topics()
     {
         SteppedClient alice = Start(memoryBytes: 128 << 20);
-        string name = new('x', 30_000);
-        Token[] tokens = [.. Enumerable.Range(0, 50).Select(_ => Create(alice, renewer: name))];
+        Assert.Equal(ErrorCode.PolicyViolation, (ErrorCode)Create(alice, renewer: new('x', short.MaxValue)).ErrorCode);
+        string name = new('x', 9000);
+        Token[] tokens = [.. Enumerable.Range(0, 130).Select(_ => Create(alice, renewer: name))];
         Assert.Equal(ErrorCode.PolicyViolation, (ErrorCode)tokens[^1].ErrorCode);
         As("node").CreateTopic("t", partitions: 30);
         Expire(alice, tokens[0]);
