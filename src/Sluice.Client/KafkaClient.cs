@@ -1,11 +1,9 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Sluice.Administration;
 using Sluice.Configuration;
 using Sluice.Connections;
 using Sluice.Consuming;
-using Sluice.Logins;
 using Sluice.Metadata;
 using Sluice.Producing;
 
@@ -43,14 +41,8 @@ public sealed class KafkaClient : IAsyncDisposable
         _producerDefaults = Config.Combine<ProducerConfig>(config);
         _consumerDefaults = Config.Combine<ConsumerConfig>(config);
         _serdes = options.Serdes;
-        _runtime = new ClientRuntime(
-            config.ToClientSettings(),
-            options.TimeProvider,
-            options.LoggerFactory ?? NullLoggerFactory.Instance,
-            options.Dial is { } dial ? new Dialer(dial) : TcpDialer.DialAsync)
-        { Telemetry = options.Telemetry };
-        _log = _runtime.CreateLogger("Sluice.Client");
-        _runtime = _runtime with { Security = ClientSecurity.Load(config.Values, options, _log) };
+        _runtime = ClientRuntime.Create(config, options);
+        _log = _runtime.CreateLogger(ClientRuntime.LogCategory);
         _warnings = config.Check();
         foreach (ConfigProblem warning in _warnings) _log.SettingIsDoubtful(warning);
         _connections = new BrokerConnections(_runtime);
@@ -100,14 +92,8 @@ public sealed class KafkaClient : IAsyncDisposable
     /// </summary>
     /// <exception cref="KafkaAuthenticationException">A login or a certificate was refused, or the node expects a login.</exception>
     /// <exception cref="KafkaException">The node can't be reached.</exception>
-    public Task<ConnectionDescription> CheckConnectionAsync(string host, int port, CancellationToken cancellationToken = default)
-    {
-        var address = new BrokerAddress(host, port);
-        ClientRuntime runtime = _runtime with { Settings = _runtime.Settings with { BootstrapServers = [address] } };
-        return address.IsPossible
-            ? new ConnectionOpener(runtime).CheckAsync(address, cancellationToken)
-            : throw new ArgumentException("The host or the port is not valid.");
-    }
+    public Task<ConnectionDescription> CheckConnectionAsync(string host, int port, CancellationToken cancellationToken = default) =>
+        ConnectionOpener.CheckAsync(_runtime, host, port, cancellationToken);
 
     /// <summary>Sends a value without a key, and waits until the cluster has it.</summary>
     /// <exception cref="ProduceException">The record was not delivered.</exception>

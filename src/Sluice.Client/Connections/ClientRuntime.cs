@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Sluice.Configuration;
 using Sluice.Logins;
 using Sluice.Telemetry;
@@ -11,6 +12,8 @@ internal delegate ValueTask<Stream> Dialer(string host, int port, CancellationTo
 /// <summary>What all parts of a client share: its settings, its clock, its log, and the way to the network.</summary>
 internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time, ILoggerFactory Loggers, Dialer Dial)
 {
+    public const string LogCategory = "Sluice.Client";
+
     private readonly long _start = Time.GetTimestamp();
 
     private ILoggerFactory Loggers { get; } = Loggers;
@@ -28,4 +31,16 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
 
     /// <summary>Creates a logger that never throws.</summary>
     public ILogger CreateLogger(string category) => new SafeLogger(Loggers.CreateLogger(category));
+
+    /// <summary>Reads the settings of a client, and loads the certificates and credentials that they name.</summary>
+    public static ClientRuntime Create(ClientConfig config, KafkaClientOptions options)
+    {
+        var runtime = new ClientRuntime(
+            config.ToClientSettings(),
+            options.TimeProvider,
+            options.LoggerFactory ?? NullLoggerFactory.Instance,
+            options.Dial is { } dial ? new Dialer(dial) : TcpDialer.DialAsync)
+        { Telemetry = options.Telemetry };
+        return runtime with { Security = ClientSecurity.Load(config.Values, options, runtime.CreateLogger(LogCategory)) };
+    }
 }

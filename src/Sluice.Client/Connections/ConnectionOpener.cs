@@ -25,7 +25,15 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
         (await LogInAsync(address, cancellationToken).ConfigureAwait(false)).Connection;
 
     /// <summary>Opens a connection, describes it, and closes it.</summary>
-    public async Task<ConnectionDescription> CheckAsync(BrokerAddress address, CancellationToken cancellationToken)
+    public static Task<ConnectionDescription> CheckAsync(ClientRuntime runtime, string host, int port, CancellationToken cancellationToken)
+    {
+        var address = new BrokerAddress(host, port);
+        if (!address.IsPossible) throw new ArgumentException("The host or the port is not valid.");
+        var opener = new ConnectionOpener(runtime with { Settings = runtime.Settings with { BootstrapServers = [address] } });
+        return opener.CheckAsync(address, cancellationToken);
+    }
+
+    private async Task<ConnectionDescription> CheckAsync(BrokerAddress address, CancellationToken cancellationToken)
     {
         (BrokerConnection connection, TlsHandshake? tls) = await LogInAsync(address, cancellationToken).ConfigureAwait(false);
         await using ConfiguredAsyncDisposable closing = connection.ConfigureAwait(false);
