@@ -5,7 +5,7 @@ namespace Sluice.CompatibilityTests.Logins;
 
 /// <summary>
 /// Each client logs in by every way that it knows, writes a record to each partition, and reads them in a group. With a wrong credential,
-/// it must find that it was refused. CI runs one node of Sluice without kafkajs and kcat. <c>./campaign logins</c> runs everything.
+/// it must find that it was refused. CI runs one node of Sluice and the clients for .NET. <c>./campaign logins</c> runs everything.
 /// </summary>
 public sealed class LoginMatrixTests(ITestOutputHelper output)
 {
@@ -67,15 +67,12 @@ public sealed class LoginMatrixTests(ITestOutputHelper output)
         await RunAsync("Sluice-with-settings-of-librdkafka", librdkafka, RunSluiceAsync);
         if (Campaign is null) librdkafka = Describe(credentials.ForLibrdkafka, Login.Token, "GSSAPI");
         await RunAsync("librdkafka", librdkafka, new LibrdkafkaLogins(credentials).RunAsync);
-        if (ApacheKafka.IsHere || Campaign is not null)
-        {
-            string jars = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(ApacheKafka.Program)!, "..", "libs", "*"));
-
-            // With a list of hosts, Java would look 127.0.0.1 up, and ask the KDC for a service with the name that it finds.
-            string[] options = [.. credentials.JavaOptions, "-Djdk.net.hosts.file=/dev/null", "-Dlog4j2.level=OFF"];
-            RunProgram("java", java, files, [.. options, "-cp", jars, Source("Logins.java")]);
-        }
         if (Campaign is null) return;
+        string jars = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(ApacheKafka.Program)!, "..", "libs", "*"));
+
+        // With a list of hosts, Java would look 127.0.0.1 up, and ask the KDC for a service with the name that it finds.
+        string[] options = [.. credentials.JavaOptions, "-Djdk.net.hosts.file=/dev/null", "-Dlog4j2.level=OFF"];
+        RunProgram("java", java, files, [.. options, "-cp", jars, Source("Logins.java")]);
         File.Copy(Source("logins.js"), files["logins.js"]);
         Groups.GroupRun.Build("npm", "install", "--prefix", files.Path, "--prefer-offline", "--no-audit", "--no-fund", "kafkajs@2.2.4");
         RunProgram("node", Describe(credentials.ForLibrdkafka, Login.Token, "GSSAPI"), files, [files["logins.js"]]);
