@@ -14,7 +14,6 @@ namespace Sluice.Server.Authorization;
 internal readonly struct Access
 {
     private readonly NodeAuthorizer? _node;
-    private readonly AclRules? _acls;
     private readonly Need[] _needs = [];
 
     /// <summary>Allows everything.</summary>
@@ -22,13 +21,19 @@ internal readonly struct Access
 
     public Access(Caller caller, NodeAuthorizer node, AclRules? acls, ApiKey api, RequestContext context)
     {
-        (Caller, _node, _acls, Api, ReceivedAt) = (caller, node, acls, api, context.ReceivedAt);
+        (Caller, _node, Acls, Api, ReceivedAt) = (caller, node, acls, api, context.ReceivedAt);
         _needs = ApiNeeds.Find(api, context.Listener.Kind)!;
     }
 
     public Caller Caller { get; }
 
     public ApiKey Api { get; }
+
+    /// <summary>Null without an authorizer, and while a controller has not loaded them.</summary>
+    public AclRules? Acls { get; }
+
+    /// <summary>True if the audit log also wants to know what is allowed.</summary>
+    public bool LogsAllowed => _node is { Audit.LogsAllowed: true };
 
     public Instant ReceivedAt { get; }
 
@@ -44,7 +49,7 @@ internal readonly struct Access
     public ErrorCode Admit(string? group)
     {
         if (_node is null || _needs.Length == 0) return ErrorCode.None;
-        if (_acls is null && !_node.Authorizer.IsSuperUser(Caller.Principal))
+        if (Acls is null && !_node.Authorizer.IsSuperUser(Caller.Principal))
         {
             _node.Audit.OnTooEarly(this);
             return ErrorCode.NotController; // the sender asks again, while a refusal would be final
@@ -72,7 +77,7 @@ internal readonly struct Access
 
     /// <summary>True if <see cref="AllowsTopic"/> is true for any name.</summary>
     public bool AllowsAnyTopic() => _node is null || (Find(NeedScope.Each, AclResourceType.Topic) is { } operation
-        && _node.Authorizer.AllowsAny(_acls, Caller.Principal, Caller.Address, operation, AclResourceType.Topic));
+        && _node.Authorizer.AllowsAny(Acls, Caller.Principal, Caller.Address, operation, AclResourceType.Topic));
 
     /// <summary>Returns why the caller may not describe or change the settings of a resource, or no error.</summary>
     public ErrorCode CheckSettings(sbyte resourceType, string name)
@@ -108,7 +113,7 @@ internal readonly struct Access
     }
 
     private AclGrants Decide(AclResourceType type, string name) =>
-        _node?.Authorizer.Decide(_acls, Caller.Principal, Caller.Address, type, name) ?? AclGrants.Everything;
+        _node?.Authorizer.Decide(Acls, Caller.Principal, Caller.Address, type, name) ?? AclGrants.Everything;
 
     /// <summary>What the row doesn't mention is not allowed.</summary>
     private bool Has(NeedScope scope, NeedScope standIn, AclResourceType type, string name)

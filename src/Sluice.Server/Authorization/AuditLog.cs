@@ -19,6 +19,8 @@ internal sealed partial class AuditLog(NodeLogger log)
     private readonly LogLimit _quiet = new(LinesPerSecond, periodMs: 1_000);
     private readonly LogLimit _early = new(lines: 1, periodMs: 60_000);
 
+    public bool LogsAllowed => log.IsEnabled(LogLevel.Debug);
+
     public void OnDecided(in Access access, AclOperation operation, AclResourceType type, string name, AclGrants grants)
     {
         bool isAllowed = grants.Allows(operation);

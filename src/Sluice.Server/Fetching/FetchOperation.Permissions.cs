@@ -28,7 +28,7 @@ internal sealed partial class FetchOperation
         foreach (ref FetchPartition target in Targets)
         {
             if (asksEachTopic && target.Error == ErrorCode.UnknownTopicId) continue;
-            if (asksEachTopic && !ReferenceEquals(topic, target.Topic)) isAllowed = access.AllowsTopic(topic = target.Topic);
+            if (asksEachTopic && !ReferenceEquals(topic, target.Topic)) isAllowed = pool.AllowedTopics.Allows(access, topic = target.Topic);
             if (isAllowed) continue;
             target.Partition = null;
             target.Clear();

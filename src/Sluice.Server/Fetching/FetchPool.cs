@@ -1,3 +1,5 @@
+using Sluice.Server.Authorization;
+
 namespace Sluice.Server.Fetching;
 
 /// <summary>Keeps the fetch operations of one loop, so that requests can use their arrays again. Only that loop may use it.</summary>
@@ -22,6 +24,8 @@ internal sealed class FetchPool(long maxWaitingBytes)
     private readonly Stack<FetchOperation> _spare = new();
     private int _partitions;
     private int _waitingPartitions;
+
+    public AllowedTopics AllowedTopics { get; } = new();
 
     /// <summary>Returns false if a fetch with this many partitions must respond at once, because too many wait already.</summary>
     public bool MayWait(int partitions) => _waitingPartitions + partitions <= _maxWaitingPartitions;

@@ -2,6 +2,7 @@ using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Wire;
+using Sluice.Server.Authorization;
 using Sluice.Server.Network;
 using Sluice.Server.Partitions;
 using Sluice.Server.Requests;
@@ -52,6 +53,8 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
     public Span<ProduceTopic> Topics => _topics.AsSpan(0, _topicCount);
 
     public RequestContext Context => _context!;
+
+    public AllowedTopics AllowedTopics => pool.AllowedTopics;
 
     /// <summary>Returns the partitions of one topic.</summary>
     public Span<ProducePartition> SlotsOf(in ProduceTopic topic) => _slots.AsSpan(topic.FirstSlot, topic.SlotCount);

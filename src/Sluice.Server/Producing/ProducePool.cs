@@ -1,3 +1,4 @@
+using Sluice.Server.Authorization;
 using Sluice.Server.Partitions;
 
 namespace Sluice.Server.Producing;
@@ -9,6 +10,8 @@ internal sealed class ProducePool(Action<Partition> requestFlush)
     private const int MaxKept = 1024;
 
     private readonly Stack<ProduceOperation> _spare = new();
+
+    public AllowedTopics AllowedTopics { get; } = new();
 
     public ProduceOperation Rent() => _spare.Count > 0 ? _spare.Pop() : new ProduceOperation(this);
 

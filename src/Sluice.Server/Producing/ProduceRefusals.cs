@@ -59,7 +59,7 @@ internal static class ProduceRefusals
     private static bool RefuseIfDenied(ProduceOperation operation, BrokerView view, ref ProduceTopic topic, bool byId)
     {
         string? name = topic.Topic?.Name ?? (byId ? null : Encoding.UTF8.GetString(operation.NameOf(topic)));
-        if (name is null || view.AccessOf(operation.Context).AllowsTopic(name)) return false;
+        if (name is null || operation.AllowedTopics.Allows(view.AccessOf(operation.Context), name)) return false;
         topic.Topic = null;
         foreach (ref ProducePartition slot in operation.SlotsOf(topic)) slot.Refuse(ErrorCode.TopicAuthorizationFailed);
         return true;

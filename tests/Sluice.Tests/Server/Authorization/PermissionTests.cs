@@ -33,6 +33,7 @@ public sealed class PermissionTests
     [Fact]
     public void A_refused_batch_is_not_written_and_closes_a_connection_without_acks()
     {
+        Assert.Equal(0, _alice.Fetch("t", 0, 0).ErrorCode);
         Assert.Equal(Denied, _alice.Produce("t", 0, Batches.Of("a")).ErrorCode);
         _alice.Send(ApiKey.Produce, 12, SteppedRequests.ProduceOf("t", 0, Batches.Of("b"), acks: 0));
         _alice.Settle();
@@ -97,6 +98,7 @@ public sealed class PermissionTests
     [Fact]
     public void The_audit_log_says_who_did_what_and_a_name_cannot_forge_a_line()
     {
+        _alice.Fetch("t", 0, 0); // what the node remembers as allowed is logged, too
         _node.Log.Clear();
         _node.Log.Level = LogLevel.Debug;
 
