@@ -53,10 +53,11 @@ public sealed class SessionRenewalTests : SecuredClusterTest
         consumer.Assign(new TopicPartitionOffset(Topic, 0, 0));
         Assert.Equal("a", await ReadAsync(consumer));
         await waitingFetch.Entered;
+        await cluster.AdvanceAsync(Session * 0.7, Token); // the broker lets no fetch wait for a whole session
         waitingFetch.Release();
         int connections = cluster.Faults.Count(ApiKey.ApiVersions);
         consumer.Seek(StartFrom.Beginning);
-        await cluster.AdvanceAsync(Session * 1.1, Token);
+        await cluster.AdvanceAsync(Session * 0.4, Token);
         await WriteAsync(client, "b");
         Assert.Equal("a", await ReadAsync(consumer));
         Assert.Equal(connections, cluster.Faults.Count(ApiKey.ApiVersions));
