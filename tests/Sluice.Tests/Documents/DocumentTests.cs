@@ -27,6 +27,7 @@ public sealed partial class DocumentTests
         IEnumerable<string> broken =
             from page in Pages
             from line in ReadLines(page)
+            where !line.StartsWith("    ", StringComparison.Ordinal) // An indented block is code.
             from link in FileLink().Matches(line)
             let target = Path.Combine(Path.GetDirectoryName(page)!, link.Groups[1].Value)
             where !File.Exists(Repository.PathOf(target)) && !Directory.Exists(Repository.PathOf(target))
