@@ -9,7 +9,6 @@ internal sealed class TestUsers
     public const string Admin = "admin";
 
     private const string Modules = "org.apache.kafka.common.security";
-    private const string OAuthModule = $"{Modules}.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=";
 
     private readonly TestClusterOptions _options;
     private readonly Dictionary<string, string> _passwords;
@@ -59,7 +58,7 @@ internal sealed class TestUsers
             ?? throw new ArgumentException($"The cluster has no user \"{user}\". Add it with TestClusterOptions.User.", nameof(user));
         config.SecurityProtocol = _options.UseTls ? SecurityProtocol.SaslSsl : SecurityProtocol.SaslPlaintext;
         config.SaslMechanism = _options.SaslMechanisms[0];
-        if (config.SaslMechanism == SaslMechanism.OAuthBearer) config.SaslJaasConfig = $"{OAuthModule}{Quote(user)};";
+        if (config.SaslMechanism == SaslMechanism.OAuthBearer) config.SaslJaasConfig = DescribeOAuthLogin(user);
         else (config.SaslUsername, config.SaslPassword) = (user, password);
     }
 
@@ -71,14 +70,13 @@ internal sealed class TestUsers
         return $"{algorithm.Name}=[name={user},salt={Convert.ToBase64String(salt)},saltedpassword={salted}]";
     }
 
-    private static string Quote(string text) =>
-        $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+    private static string DescribeOAuthLogin(string user) =>
+        JaasEntry.Format($"{Modules}.oauthbearer.OAuthBearerLoginModule", ("unsecuredLoginStringClaim_sub", user));
 
     private string DescribeModule(string mechanism) => mechanism switch
     {
-        "PLAIN" => $"{Modules}.plain.PlainLoginModule required "
-            + $"{string.Join(' ', _passwords.Select(static user => $"{Quote($"user_{user.Key}")}={Quote(user.Value)}"))};",
-        "OAUTHBEARER" => $"{OAuthModule}{Admin};",
-        _ => $"{Modules}.scram.ScramLoginModule required;",
+        "PLAIN" => JaasEntry.Format($"{Modules}.plain.PlainLoginModule", _passwords.Select(static one => ($"user_{one.Key}", one.Value))),
+        "OAUTHBEARER" => DescribeOAuthLogin(Admin),
+        _ => JaasEntry.Format($"{Modules}.scram.ScramLoginModule"),
     };
 }

@@ -1,6 +1,5 @@
 using Sluice.Security;
 using Sluice.Security.Sasl;
-using Sluice.Server.Authentication;
 using Sluice.Server.Settings;
 using Sluice.Storage.Properties;
 

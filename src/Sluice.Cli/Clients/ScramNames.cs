@@ -1,10 +1,12 @@
+using Sluice.Security.Sasl;
+
 namespace Sluice.Cli.Clients;
 
 /// <summary>Kafka's names of the two SCRAM mechanisms.</summary>
 internal static class ScramNames
 {
-    private const string Sha256 = "SCRAM-SHA-256";
-    private const string Sha512 = "SCRAM-SHA-512";
+    private static readonly string Sha256 = ScramAlgorithm.Sha256.Name;
+    private static readonly string Sha512 = ScramAlgorithm.Sha512.Name;
 
     public static string[] All => [Sha256, Sha512];
 

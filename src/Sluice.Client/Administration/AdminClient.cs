@@ -21,7 +21,7 @@ internal sealed class AdminClient : IAdminClient
     private readonly QuorumAdmin _quorum;
     private readonly AclAdmin _acls;
     private readonly UserAdmin _users;
-    private readonly TokenAdmin _tokens;
+    private readonly DelegationTokenAdmin _tokens;
 
     public AdminClient(ClientRuntime runtime, ClusterMetadata metadata, BrokerConnections connections)
     {
@@ -42,7 +42,7 @@ internal sealed class AdminClient : IAdminClient
         _quorum = new QuorumAdmin(calls, requests);
         _acls = new AclAdmin(calls, requests);
         _users = new UserAdmin(calls, requests);
-        _tokens = new TokenAdmin(calls, requests);
+        _tokens = new DelegationTokenAdmin(calls, requests);
     }
 
     public Task CreateTopicAsync(

@@ -42,7 +42,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
     public TimeSpan WriteTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The login, or null without SASL.</summary>
-    public SaslSession? Session { get; set; }
+    public BrokerLogin? Login { get; set; }
 
     /// <summary>What it may mean if the connection is lost before it has served, or null.</summary>
     public string? Hint { get; set; }
@@ -86,9 +86,9 @@ internal sealed class BrokerConnection : IAsyncDisposable
         await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (Session is { } session) await session.RenewIfDueAsync(cancellationToken).ConfigureAwait(false);
+            if (Login is { } login) await login.RenewIfDueAsync(cancellationToken).ConfigureAwait(false);
             Task<ResponseFrame> response = await SendInTurnAsync(request, timeout).ConfigureAwait(false);
-            Session?.OnSent(request.Key, response, timeout);
+            Login?.OnSent(request.Key, response, timeout);
             return response;
         }
         finally
@@ -118,11 +118,11 @@ internal sealed class BrokerConnection : IAsyncDisposable
     /// <summary>Logs in again if that is due. Sending does so too, but then a failure doesn't tell that nothing was sent.</summary>
     public async ValueTask RenewSessionAsync(CancellationToken cancellationToken)
     {
-        if (Session is not { } session) return;
+        if (Login is not { } login) return;
         await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            await session.RenewIfDueAsync(cancellationToken).ConfigureAwait(false);
+            await login.RenewIfDueAsync(cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -136,7 +136,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
         await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (Session is { } session) await session.RenewIfDueAsync(cancellationToken).ConfigureAwait(false);
+            if (Login is { } login) await login.RenewIfDueAsync(cancellationToken).ConfigureAwait(false);
             if (!_responses.TryBeginWrite(WriteTimeout)) throw Lost();
             await WriteAsync(request, correlationId: 0).ConfigureAwait(false);
         }

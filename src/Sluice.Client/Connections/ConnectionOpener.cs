@@ -76,8 +76,8 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
                 connection.Hint = Security.Credential is null ? LoginErrors.MayExpectLogin(tls is not null) : null;
                 if (Security.Credential is { } credential)
                 {
-                    connection.Session = new SaslSession(connection, versions, runtime, credential);
-                    await connection.Session.LogInAsync(cancellationToken).ConfigureAwait(false);
+                    connection.Login = new BrokerLogin(connection, versions, runtime, credential);
+                    await connection.Login.LogInAsync(cancellationToken).ConfigureAwait(false);
                 }
                 connection.Versions = versions;
                 return (connection, tls);

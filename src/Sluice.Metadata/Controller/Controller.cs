@@ -25,7 +25,7 @@ public sealed class Controller
         Brokers = new BrokerDecisions(this);
         Topics = new TopicDecisions(this);
         Configs = new ConfigDecisions(this);
-        Tokens = new TokenDecisions(this);
+        Tokens = new DelegationTokenDecisions(this);
     }
 
     /// <summary>The state after all records that were appended, whether they are committed or not.</summary>
@@ -34,7 +34,7 @@ public sealed class Controller
     public BrokerDecisions Brokers { get; }
     public TopicDecisions Topics { get; }
     public ConfigDecisions Configs { get; }
-    public TokenDecisions Tokens { get; }
+    public DelegationTokenDecisions Tokens { get; }
 
     /// <summary>The state and the settings that decisions look at.</summary>
     public ControllerView View { get; private set; }

@@ -21,7 +21,7 @@ internal sealed class KerberosCredential : ISaslCredential
         }
         else if (_settings is not { UsesTicketCache: true, TicketCache: null, Principal: null })
         {
-            throw new SecurityConfigException(KerberosSettings.Jaas,
+            throw new SecurityConfigException(JaasEntry.Setting,
                 "keyTab, principal and ticketCache work only on Linux. Set only useTicketCache=true to log in as the current user.");
         }
     }

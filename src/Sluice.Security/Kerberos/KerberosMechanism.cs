@@ -19,7 +19,7 @@ public sealed class KerberosMechanism : ISaslMechanism
     /// <exception cref="SecurityConfigException">A setting is wrong, or the key tab has no key for the principal.</exception>
     public KerberosMechanism(SecurityConfig config)
     {
-        const string jaas = KerberosSettings.Jaas;
+        const string jaas = JaasEntry.Setting;
         if (new KerberosSettings(config) is not { UsesKeyTab: true, Principal: { } principal } settings)
         {
             throw new SecurityConfigException(jaas, $"GSSAPI needs useKeyTab=true, keyTab and principal in {jaas}. "
@@ -56,8 +56,7 @@ public sealed class KerberosMechanism : ISaslMechanism
         return new NegotiateAuthentication(new NegotiateAuthenticationServerOptions { Package = "Kerberos" });
     }
 
-    private static SaslException Refuse(string reason) =>
-        new("Authentication failed during authentication due to invalid credentials with SASL mechanism GSSAPI") { Detail = reason };
+    private static SaslException Refuse(string reason) => SaslException.InvalidCredentials(KerberosSettings.Mechanism, reason);
 
     private sealed class Login(KerberosMechanism mechanism) : ISaslServer
     {

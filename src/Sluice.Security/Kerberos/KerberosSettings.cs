@@ -6,11 +6,11 @@ namespace Sluice.Security.Kerberos;
 internal sealed class KerberosSettings
 {
     public const string Mechanism = "GSSAPI";
-    public const string Jaas = JaasEntry.Setting;
 
     /// <summary>The bit of RFC 4752 for "no security layer". Kafka uses Kerberos only to log in, and leaves the rest to TLS.</summary>
     public const byte NoLayer = 1;
 
+    private const string Jaas = JaasEntry.Setting;
     private const string ServiceSetting = "sasl.kerberos.service.name";
 
     public KerberosSettings(SecurityConfig config)

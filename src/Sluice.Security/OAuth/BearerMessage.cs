@@ -54,8 +54,5 @@ public static class BearerMessage
         && bare.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_' or '~' or '+' or '/');
 
     private static SaslException Malformed() =>
-        new($"Authentication failed during authentication due to invalid credentials with SASL mechanism {Mechanism}")
-        {
-            Detail = "The message does not have the form of RFC 7628.",
-        };
+        SaslException.InvalidCredentials(Mechanism, "The message does not have the form of RFC 7628.");
 }

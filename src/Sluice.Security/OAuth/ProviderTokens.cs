@@ -20,7 +20,7 @@ internal sealed class ProviderTokens
     private readonly ProviderEndpoint _endpoint;
     private readonly Dictionary<string, string> _form = new() { ["grant_type"] = "client_credentials" };
     private readonly string? _authorization;
-    private readonly (string Field, Assertions Source)? _assertion;
+    private readonly (string Field, JwtAssertions Source)? _assertion;
 
     public ProviderTokens(OAuthSettings settings)
     {
@@ -34,13 +34,13 @@ internal sealed class ProviderTokens
         if (retriever == "JwtBearerJwtRetriever" || settings.Text("sasl.oauthbearer.grant.type") == JwtBearer)
         {
             _form["grant_type"] = JwtBearer;
-            _assertion = ("assertion", new Assertions(settings));
+            _assertion = ("assertion", new JwtAssertions(settings));
         }
-        else if (Assertions.AreConfigured(settings))
+        else if (JwtAssertions.AreConfigured(settings))
         {
             _form["client_assertion_type"] = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";
             if (id is not null) _form["client_id"] = id;
-            _assertion = ("client_assertion", new Assertions(settings));
+            _assertion = ("client_assertion", new JwtAssertions(settings));
         }
         else
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Sluice.Security.Sasl;
 
 namespace Sluice.Security.OAuth;
 
@@ -10,7 +11,7 @@ namespace Sluice.Security.OAuth;
 internal sealed class UnsecuredTokens
 {
     private const string LibrdkafkaSetting = "sasl.oauthbearer.config";
-    private const string JavaSetting = "sasl.jaas.config";
+    private const string JavaSetting = JaasEntry.Setting;
 
     private readonly JsonObject _claims = [];
     private readonly Dictionary<string, string> _extensions = [];

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Sluice.Security.Sasl;
 
 /// <summary>
@@ -24,8 +26,12 @@ public sealed class JaasEntry
 
     /// <summary>Reads a file with sections such as <c>KafkaServer { entries };</c>.</summary>
     /// <exception cref="SecurityConfigException">The text is wrong.</exception>
-    public static IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>> ParseFile(string text) => TryParseFile(text, out string? problem)
-        ?? throw new SecurityConfigException("java.security.auth.login.config", $"The JAAS file can't be read. {problem}");
+    internal static IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>> ParseFile(string text) => TryParseFile(text, out string? problem)
+        ?? throw new SecurityConfigException(JaasFile.Setting, $"The JAAS file can't be read. {problem}");
+
+    /// <summary>Returns the text of an entry. The options may contain any character.</summary>
+    public static string Format(string loginModule, params IEnumerable<(string Name, string Value)> options) =>
+        $"{loginModule} required{string.Concat(options.Select(static option => $" {Quote(option.Name)}={Quote(option.Value)}"))};";
 
     internal static JaasEntry? TryParse(string text, out string? problem)
     {
@@ -52,6 +58,9 @@ public sealed class JaasEntry
         problem = reader.Problem;
         return problem is null ? sections : null;
     }
+
+    private static string Quote(string text) =>
+        $"\"{new StringBuilder(text).Replace("\\", @"\\").Replace("\"", "\\\"").Replace("\n", @"\n").Replace("\r", @"\r")}\"";
 
     private static JaasEntry Read(JaasReader reader)
     {

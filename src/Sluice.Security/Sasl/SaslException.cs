@@ -8,4 +8,8 @@ public sealed class SaslException(string message) : Exception(message)
 
     /// <summary>True if a later attempt may succeed, for example because the provider of tokens could not be reached.</summary>
     public bool IsTemporary { get; init; }
+
+    /// <summary>Returns Kafka's usual refusal, which tells the client nothing about the reason.</summary>
+    internal static SaslException InvalidCredentials(string mechanism, string detail) =>
+        new($"Authentication failed during authentication due to invalid credentials with SASL mechanism {mechanism}") { Detail = detail };
 }

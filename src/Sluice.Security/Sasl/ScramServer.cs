@@ -92,8 +92,7 @@ internal sealed class ScramServer(ScramAlgorithm algorithm, IScramUsers users, I
         return (new SaslIdentity(token.Owner, token.ExpiresAtMs, UsesDelegationToken: true), storedKey, serverKey);
     }
 
-    private SaslException Refuse(string detail) =>
-        new($"Authentication failed during authentication due to invalid credentials with SASL mechanism {algorithm}") { Detail = detail };
+    private SaslException Refuse(string detail) => SaslException.InvalidCredentials(algorithm.Name, detail);
 
     private sealed record Challenge(
         string Name, bool IsToken, string Binding, string ClientNonce, string Nonce, byte[] Salt, byte[] Conversation);

@@ -37,14 +37,6 @@ public sealed class TlsServerSettings
                 $"A listener with TLS needs a certificate. Set {KeyStore.Location}. For development, 'sluice tls dev-certs' makes one.");
     }
 
-    /// <summary>The settings of a node that matter for TLS on a listener.</summary>
-    public static IReadOnlyList<string> SettingNames { get; } =
-    [
-        KeyStore.Location, "ssl.keystore.password", "ssl.key.password", "ssl.keystore.key", "ssl.keystore.certificate.chain",
-        TrustStore.Location, "ssl.truststore.password", "ssl.truststore.certificates", RevocationList.Location,
-        "ssl.enabled.protocols", "ssl.cipher.suites", ClientAuthSetting, PrincipalMappingRules.Setting, AllowDnChanges, AllowSanChanges,
-    ];
-
     /// <summary>The certificate that clients get.</summary>
     public X509Certificate2 Certificate => _certificate.TargetCertificate;
 

@@ -1,6 +1,7 @@
 using Sluice.Base;
 using Sluice.Metadata.Configs;
 using Sluice.Security;
+using Sluice.Security.Sasl;
 using Sluice.Server.Hosting;
 using Sluice.Server.Settings;
 using Sluice.Storage.Checkpoints;
@@ -20,7 +21,6 @@ namespace Sluice.Server.Authentication;
 internal sealed record ListenerConfig(
     string Name, SecurityProtocol Protocol, TypedSettings Settings, NodeSeams Seams, string? Mechanism = null)
 {
-    public const string Jaas = "sasl.jaas.config";
     public const string Enabled = "sasl.enabled.mechanisms";
 
     private const int MaxFileBytes = 16 << 20;
@@ -38,7 +38,7 @@ internal sealed record ListenerConfig(
     public string? Find(string setting)
     {
         string? value = Settings.FindSet(FullNameOf(setting))?.Text;
-        return value is null && setting == Jaas && Mechanism is not null && Find(OwnSettings.JaasFile) is { Length: > 0 } path
+        return value is null && setting == JaasEntry.Setting && Mechanism is not null && Find(OwnSettings.JaasFile) is { Length: > 0 } path
             ? JaasFile.FindEntry(path, ReadFile, Mechanism, $"{Name.ToLowerInvariant()}.KafkaServer", "KafkaServer")
             : value;
     }
@@ -52,7 +52,7 @@ internal sealed record ListenerConfig(
         string ofMechanism = $"{prefix}{Mechanism?.ToLowerInvariant()}.{setting}";
 
         // As in Kafka, a JAAS entry needs both prefixes, and SASL_SSL asks for certificates only if the listener itself says so (KIP-684).
-        if (Mechanism is not null && (setting == Jaas || Settings.IsSet(ofMechanism))) return ofMechanism;
+        if (Mechanism is not null && (setting == JaasEntry.Setting || Settings.IsSet(ofMechanism))) return ofMechanism;
         return Settings.IsSet(prefix + setting) || (UsesSasl && setting == "ssl.client.auth") ? prefix + setting : setting;
     }
 

@@ -33,7 +33,6 @@ internal sealed class NodeSecurity
     private readonly Dictionary<string, ListenerTls> _tls = [];
     private readonly List<(string Name, LoginLanes Owner)> _wantedLanes = [];
     private readonly List<Lane> _lanes = [];
-    private readonly List<object> _loaded = [];
     private readonly List<SettingProblem> _problems = [];
     private LoginServices? _ofClients;
     private LoginServices? _ofControllers;
@@ -63,9 +62,7 @@ internal sealed class NodeSecurity
         }
 
         if (_tls.Count > 0) Certificates = new CertificateWatch(_tls, _layers);
-        if (_problems.Count == 0) return;
-        Stop();
-        throw new SettingsException([.. _problems.Distinct()]);
+        if (_problems.Count > 0) throw new SettingsException([.. _problems.Distinct()]);
     }
 
     /// <summary>How this node gets into other brokers, or null for PLAINTEXT.</summary>
@@ -102,7 +99,6 @@ internal sealed class NodeSecurity
     public void Stop()
     {
         foreach (Lane lane in _lanes) _seams.Scheduler.Stop(lane);
-        foreach (IDisposable loaded in _loaded.OfType<IDisposable>()) loaded.Dispose();
     }
 
     private void LoadListener(ListenerConfig config, bool connects)
@@ -138,7 +134,6 @@ internal sealed class NodeSecurity
 
         if (listener.EnabledMechanisms.Count == 0)
             Report(listener, new(ListenerConfig.Enabled, $"{ListenerConfig.Enabled} is empty. Name a mechanism, such as SCRAM-SHA-512."));
-        _loaded.AddRange(enabled.Select(static one => one.Mechanism));
         return enabled;
     }
 
@@ -147,7 +142,6 @@ internal sealed class NodeSecurity
         var lanes = new LoginLanes();
         _wantedLanes.Add((laneName, lanes));
         ISaslCredential? credential = listener.UsesSasl ? LoadCredential(listener, mechanismSetting) : null;
-        if (credential is not null) _loaded.Add(credential);
         return new PeerSecurity(listener.Name, _tls.GetValueOrDefault(listener.Name), credential, lanes, _seams.Loggers.Network);
     }
 

@@ -15,7 +15,7 @@ internal sealed class SaslMechanisms(IScramUsers users, byte[] decoySecret, OAut
     /// <exception cref="SecurityConfigException">The mechanism is unknown, or its settings can't be used.</exception>
     public ISaslMechanism Create(string name, SecurityConfig config) => name switch
     {
-        "PLAIN" => new PlainMechanism(JaasEntry.Parse(config.Find(ListenerConfig.Jaas) ?? throw MissingEntry(name))),
+        "PLAIN" => new PlainMechanism(JaasEntry.Parse(config.Find(JaasEntry.Setting) ?? throw MissingEntry(name))),
         "OAUTHBEARER" => oauth.Create(config),
         "GSSAPI" => new KerberosMechanism(config),
         _ when ScramAlgorithm.Find(name) is { } algorithm => new ScramMechanism(algorithm, users, config.Random, decoySecret),
@@ -23,6 +23,6 @@ internal sealed class SaslMechanisms(IScramUsers users, byte[] decoySecret, OAut
             $"{ListenerConfig.Enabled} names {name}. Use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or GSSAPI."),
     };
 
-    private static SecurityConfigException MissingEntry(string name) => new(ListenerConfig.Jaas,
+    private static SecurityConfigException MissingEntry(string name) => new(JaasEntry.Setting,
         $"{name} has no JAAS entry. Add this setting, or name a file with a KafkaServer section in sluice.sasl.jaas.file.");
 }

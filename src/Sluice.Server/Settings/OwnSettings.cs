@@ -42,7 +42,7 @@ public static class OwnSettings
     public const string LoginsPerAddress = "sluice.login.max.pending.per.ip";
 
     /// <summary>A JAAS file with a KafkaServer section. Kafka gets its name from <c>-Djava.security.auth.login.config</c>.</summary>
-    public const string JaasFile = "sluice.sasl.jaas.file";
+    public const string JaasFile = Security.Sasl.JaasFile.Setting;
 
     /// <summary>If true, a node doesn't start with the mechanism PLAIN on a listener without TLS.</summary>
     public const string PlainNeedsTls = "sluice.sasl.plain.require.tls";

@@ -25,13 +25,9 @@ internal sealed class JaasTarget(string name) : TextTarget(name,
         }
 
         if (entry is null) return;
-        string options = string.Concat(entry.Options.Select(option => $" {Quote(option.Key)}={Quote(option.Value)}"));
-        JaasEntry again = JaasEntry.Parse($"{Quote(entry.LoginModule)} required{options};");
-        if (again.LoginModule != entry.LoginModule || !again.Options.SequenceEqual(entry.Options)) throw new FuzzFinding("it has changed");
+        JaasEntry again = JaasEntry.Parse(JaasEntry.Format("Module", entry.Options.Select(option => (option.Key, option.Value))));
+        if (!again.Options.SequenceEqual(entry.Options)) throw new FuzzFinding("it has changed");
         meter.NoteSize(entry.Options.Count);
         meter.Accept();
     }
-
-    private static string Quote(string text) =>
-        $"'{text.Replace(@"\", @"\\").Replace("'", @"\'").Replace("\n", @"\n").Replace("\r", @"\015")}'";
 }

@@ -41,10 +41,10 @@ internal sealed class OAuthTarget : TextTarget
             $$"""{"keys":[{"kid":"k","kty":"EC","crv":"P-256","x":"{{Encode(point.X)}}","y":"{{Encode(point.Y)}}"}]}""");
         var values = new Dictionary<string, string>
         {
-            [SigningKeys.UrlSetting] = "file:///keys", [TokenValidator.IssuerSetting] = "us", [TokenValidator.AudienceSetting] = "kafka",
+            [SigningKeys.UrlSetting] = "file:///keys", [JwtValidator.IssuerSetting] = "us", [JwtValidator.AudienceSetting] = "kafka",
         };
         var settings = new OAuthSettings(new SecurityConfig(values.GetValueOrDefault, _ => keys, () => NowSeconds * 1000, new Prng(1)));
-        _mechanism = new OAuthMechanism(new TokenValidator(settings, new SigningKeys(settings, NullLogger.Instance)));
+        _mechanism = new OAuthMechanism(new JwtValidator(settings, new SigningKeys(settings, NullLogger.Instance)));
         _otherSignature = Sign("other");
     }
 

@@ -1,3 +1,5 @@
+using Sluice.Security.Sasl;
+
 namespace Sluice;
 
 /// <summary>What a cluster tells about a stored password. A user can have one for each of the two SCRAM mechanisms.</summary>
@@ -7,8 +9,8 @@ namespace Sluice;
 public sealed record ScramCredential(string User, SaslMechanism Mechanism, int Iterations)
 {
     /// <summary>The fewest iterations that a cluster accepts.</summary>
-    public const int MinIterations = 4096;
+    public const int MinIterations = ScramAlgorithm.MinIterations;
 
     /// <summary>The most iterations that a cluster accepts.</summary>
-    public const int MaxIterations = 16_384;
+    public const int MaxIterations = ScramAlgorithm.MaxIterations;
 }

@@ -23,9 +23,9 @@ internal sealed partial class OAuthListeners(ILogger log)
         if (settings.Text(SigningKeys.UrlSetting) is not null)
         {
             _keys.Add(new SigningKeys(settings, log));
-            if (settings.Text(TokenValidator.IssuerSetting) is null) LogUnchecked(log, TokenValidator.IssuerSetting);
-            if (settings.Text(TokenValidator.AudienceSetting) is null) LogUnchecked(log, TokenValidator.AudienceSetting);
-            return new OAuthMechanism(new TokenValidator(settings, _keys[^1]));
+            if (settings.Text(JwtValidator.IssuerSetting) is null) LogUnchecked(log, JwtValidator.IssuerSetting);
+            if (settings.Text(JwtValidator.AudienceSetting) is null) LogUnchecked(log, JwtValidator.AudienceSetting);
+            return new OAuthMechanism(new JwtValidator(settings, _keys[^1]));
         }
 
         if (handler == SignedHandler || !settings.IsTrue(OwnSettings.UnsecuredTokens))
@@ -36,7 +36,7 @@ internal sealed partial class OAuthListeners(ILogger log)
         }
 
         LogUnsecured(log, OwnSettings.UnsecuredTokens);
-        return new OAuthMechanism(TokenValidator.CreateUnsecured(settings));
+        return new OAuthMechanism(JwtValidator.CreateUnsecured(settings));
     }
 
     /// <summary>Each listener gets a lane, so that one silent provider doesn't delay the keys of another.</summary>

@@ -6,13 +6,13 @@ using Sluice.Security.Sasl;
 namespace Sluice.Server.Authentication.OAuth;
 
 /// <summary>The server's side of OAUTHBEARER. <see cref="BearerMessage"/> describes the exchange.</summary>
-internal sealed class OAuthMechanism(TokenValidator validator) : ISaslMechanism
+internal sealed class OAuthMechanism(JwtValidator validator) : ISaslMechanism
 {
     public string Name => BearerMessage.Mechanism;
 
     public ISaslServer AcceptLogin() => new Login(validator);
 
-    private sealed class Login(TokenValidator validator) : ISaslServer
+    private sealed class Login(JwtValidator validator) : ISaslServer
     {
         private SaslException? _refusal;
 

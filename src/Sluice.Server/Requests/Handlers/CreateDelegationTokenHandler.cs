@@ -9,14 +9,14 @@ namespace Sluice.Server.Requests.Handlers;
 
 /// <summary>38 CreateDelegationToken (KIP-48, KIP-373): creates a token for the caller, or for another user if an ACL allows it.</summary>
 internal sealed class CreateDelegationTokenHandler(MetadataDriver driver)
-    : TokenHandler<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(driver)
+    : DelegationTokenHandler<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(driver)
 {
     public override ApiKey Key => ApiKey.CreateDelegationToken;
 
     protected override CreateDelegationTokenResponse? FindRefusal(Access access, CreateDelegationTokenRequest request)
     {
         KafkaPrincipal requester = access.Caller.Principal;
-        KafkaPrincipal owner = TokenDecisions.OwnerOf(request, requester);
+        KafkaPrincipal owner = DelegationTokenDecisions.OwnerOf(request, requester);
         if (!access.Caller.MayManageTokens) return Refuse(owner, requester, ErrorCode.DelegationTokenRequestNotAllowed);
         if (owner != requester && !access.Allows(AclResourceType.User, owner.ToString()))
             return Refuse(owner, requester, ErrorCode.DelegationTokenAuthorizationFailed);
@@ -33,7 +33,7 @@ internal sealed class CreateDelegationTokenHandler(MetadataDriver driver)
 
     private static CreateDelegationTokenResponse Refuse(KafkaPrincipal owner, KafkaPrincipal requester, ErrorCode error)
     {
-        CreateDelegationTokenResponse response = TokenDecisions.BeginResponse(owner, requester, error);
+        CreateDelegationTokenResponse response = DelegationTokenDecisions.BeginResponse(owner, requester, error);
         response.IssueTimestampMs = response.ExpiryTimestampMs = response.MaxTimestampMs = -1;
         return response;
     }

@@ -8,7 +8,7 @@ namespace Sluice.Server.Requests.Handlers;
 
 /// <summary>40 ExpireDelegationToken (KIP-48): ends a token, at once or after some time.</summary>
 internal sealed class ExpireDelegationTokenHandler(MetadataDriver driver)
-    : TokenHandler<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>(driver)
+    : DelegationTokenHandler<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>(driver)
 {
     public override ApiKey Key => ApiKey.ExpireDelegationToken;
 

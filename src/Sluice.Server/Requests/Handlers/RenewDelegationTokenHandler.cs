@@ -8,7 +8,7 @@ namespace Sluice.Server.Requests.Handlers;
 
 /// <summary>39 RenewDelegationToken (KIP-48): lets a token live longer.</summary>
 internal sealed class RenewDelegationTokenHandler(MetadataDriver driver)
-    : TokenHandler<RenewDelegationTokenRequest, RenewDelegationTokenResponse>(driver)
+    : DelegationTokenHandler<RenewDelegationTokenRequest, RenewDelegationTokenResponse>(driver)
 {
     public override ApiKey Key => ApiKey.RenewDelegationToken;
 

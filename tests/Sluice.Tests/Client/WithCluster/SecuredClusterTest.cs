@@ -7,7 +7,7 @@ namespace Sluice.Tests.Client.WithCluster;
 public abstract class SecuredClusterTest
 {
     protected const string Topic = "orders";
-    protected const string Password = "a \"hard\", \\secret";
+    protected const string Password = "a \"hard\",\n\\secret";
 
     private const int LongMs = 3_600_000;
 

@@ -36,7 +36,7 @@ public sealed partial class SettingsWithoutEffectTests
 
             // SettingConstraints puts the names of these limits together.
             if (LimitOfConsumerGroups().IsMatch(setting.Name)) continue;
-            if (setting.Name.StartsWith("sasl.oauthbearer.assertion.", StringComparison.Ordinal)) continue; // So does Assertions.
+            if (setting.Name.StartsWith("sasl.oauthbearer.assertion.", StringComparison.Ordinal)) continue; // So does JwtAssertions.
             bool isUsed = used.Contains(setting.Name) || ofTopics.Contains(setting.Name);
             bool isListed = SettingsWithoutEffect.IsListed(setting.Name);
             if (isUsed) Assert.False(isListed, $"{setting.Name} is used and must not be listed any more.");

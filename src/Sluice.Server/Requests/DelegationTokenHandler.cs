@@ -11,7 +11,7 @@ namespace Sluice.Server.Requests;
 /// A handler of requests that change delegation tokens. Both the broker and the controller check the caller, because a controller of
 /// Apache Kafka relies on the broker to refuse clients that have not logged in.
 /// </summary>
-internal abstract class TokenHandler<TRequest, TResponse>(MetadataDriver driver) : ControllerHandler<TRequest, TResponse>(driver)
+internal abstract class DelegationTokenHandler<TRequest, TResponse>(MetadataDriver driver) : ControllerHandler<TRequest, TResponse>(driver)
     where TRequest : class, IMessage, new()
     where TResponse : class, IMessage, new()
 {

@@ -1,13 +1,13 @@
 using System.Text;
-using Sluice.Security;
-using Sluice.Security.Sasl;
-using Sluice.Server.Settings;
 
-namespace Sluice.Server.Authentication;
+namespace Sluice.Security.Sasl;
 
 /// <summary>The file in which Kafka looks for the JAAS entries that its settings don't have.</summary>
 public static class JaasFile
 {
+    /// <summary>The setting of a node that names the file.</summary>
+    public const string Setting = "sluice.sasl.jaas.file";
+
     /// <summary>Returns the entry for a mechanism from the first section that exists, as in <c>sasl.jaas.config</c>, or null.</summary>
     /// <exception cref="SecurityConfigException">The file can't be read.</exception>
     public static string? FindEntry(string path, Func<string, byte[]> readFile, string mechanism, params string[] sectionNames)
@@ -19,7 +19,7 @@ public static class JaasFile
         }
         catch (Exception failure) when (failure is IOException or SecurityConfigException)
         {
-            throw new SecurityConfigException(OwnSettings.JaasFile, $"The JAAS file {path} can't be used. {failure.Message}");
+            throw new SecurityConfigException(Setting, $"The JAAS file {path} can't be used. {failure.Message}");
         }
 
         string module = mechanism switch
@@ -31,10 +31,7 @@ public static class JaasFile
         };
         IReadOnlyList<JaasEntry>? section = Array.Find(sectionNames, sections.ContainsKey) is { } name ? sections[name] : null;
         return section?.FirstOrDefault(one => one.LoginModule.EndsWith(module, StringComparison.Ordinal)) is { } entry
-            ? $"{entry.LoginModule} required {string.Join(' ', entry.Options.Select(static o => $"{Quote(o.Key)}={Quote(o.Value)}"))};"
+            ? JaasEntry.Format(entry.LoginModule, entry.Options.Select(static option => (option.Key, option.Value)))
             : null;
     }
-
-    private static string Quote(string text) =>
-        $"\"{new StringBuilder(text).Replace("\\", @"\\").Replace("\"", "\\\"").Replace("\n", @"\n").Replace("\r", @"\r")}\"";
 }

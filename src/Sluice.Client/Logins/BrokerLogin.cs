@@ -10,7 +10,7 @@ namespace Sluice.Logins;
 /// that comes near the end or after it. So idle connections need no timer: brokers only close those that use an expired session.
 /// </summary>
 /// <remarks>Only the caller whose turn it is to send may use it.</remarks>
-internal sealed class SaslSession(BrokerConnection connection, BrokerVersions versions, ClientRuntime runtime, ISaslCredential credential)
+internal sealed class BrokerLogin(BrokerConnection connection, BrokerVersions versions, ClientRuntime runtime, ISaslCredential credential)
 {
     /// <summary>Tokens are replaced a little earlier in their life, so that the next login has a new one.</summary>
     private const double UsedPart = 0.85;

@@ -11,15 +11,15 @@ namespace Sluice.Metadata.Controller;
 /// The controller's decisions about delegation tokens (KIP-48, KIP-373). Callers check the login and the ACLs first. Only the lane that
 /// owns the <see cref="Controller"/> may call it.
 /// </summary>
-public sealed class TokenDecisions
+public sealed class DelegationTokenDecisions
 {
     /// <summary>Enough for some hundred renewers. With this limit, the record of a token can always be written.</summary>
     private const int MaxBytesOfToken = 40_000;
 
     private readonly Controller _controller;
-    private TokenIndex? _index; // built when it is first needed, so that a new controller becomes active quickly
+    private DelegationTokenIndex? _index; // built when it is first needed, so that a new controller becomes active quickly
 
-    internal TokenDecisions(Controller controller) => _controller = controller;
+    internal DelegationTokenDecisions(Controller controller) => _controller = controller;
 
     private ControllerView View => _controller.View;
 
@@ -112,7 +112,7 @@ public sealed class TokenDecisions
 
     private (string Id, DelegationTokenImage Token)? Find(byte[] hmac)
     {
-        _index ??= new TokenIndex(Security.DelegationTokens.Keys, View.Settings.ComputeTokenHmac!);
+        _index ??= new DelegationTokenIndex(Security.DelegationTokens.Keys, View.Settings.ComputeTokenHmac!);
         return _index.Find(hmac) is { } id ? (id, Security.DelegationTokens[id]) : null;
     }
 }

@@ -7,12 +7,12 @@ namespace Sluice.Metadata.Controller;
 /// Finds a delegation token by its HMAC, without computing those of all tokens. The table has only hashes of the HMACs, so the time that
 /// a search takes tells nothing about them.
 /// </summary>
-internal sealed class TokenIndex
+internal sealed class DelegationTokenIndex
 {
     private readonly Dictionary<UInt128, string> _ids = [];
     private readonly Func<string, byte[]> _computeHmac;
 
-    public TokenIndex(IEnumerable<string> ids, Func<string, byte[]> computeHmac)
+    public DelegationTokenIndex(IEnumerable<string> ids, Func<string, byte[]> computeHmac)
     {
         _computeHmac = computeHmac;
         foreach (string id in ids) Add(id);

@@ -10,7 +10,7 @@ namespace Sluice.Server.Authentication.OAuth;
 /// Decides whether a JSON Web Token lets somebody in. The library reads the token and checks the signature. Its handler is not used for the
 /// claims, because it needs tasks and the system's clock. Any thread may use this class.
 /// </summary>
-internal sealed class TokenValidator
+internal sealed class JwtValidator
 {
     public const string IssuerSetting = "sasl.oauthbearer.expected.issuer";
     public const string AudienceSetting = "sasl.oauthbearer.expected.audience";
@@ -27,7 +27,7 @@ internal sealed class TokenValidator
     private readonly string[] _requiredScopes = [];
 
     /// <summary>Accepts tokens that one of the keys has signed.</summary>
-    public TokenValidator(OAuthSettings settings, SigningKeys keys)
+    public JwtValidator(OAuthSettings settings, SigningKeys keys)
     {
         (_keys, _nowMs) = (keys, settings.Config.NowMs);
         _userClaim = settings.Text("sasl.oauthbearer.sub.claim.name") ?? "sub";
@@ -36,7 +36,7 @@ internal sealed class TokenValidator
         (_issuer, _audiences) = (settings.Text(IssuerSetting), settings.Text(AudienceSetting)?.Split(',', Items) ?? []);
     }
 
-    private TokenValidator(OAuthSettings settings)
+    private JwtValidator(OAuthSettings settings)
     {
         _nowMs = settings.Config.NowMs;
         _userClaim = settings.Option("unsecuredValidatorPrincipalClaimName") ?? "sub";
@@ -46,7 +46,7 @@ internal sealed class TokenValidator
     }
 
     /// <summary>Accepts Kafka's tokens for development, which anybody can make.</summary>
-    public static TokenValidator CreateUnsecured(OAuthSettings settings) => new(settings);
+    public static JwtValidator CreateUnsecured(OAuthSettings settings) => new(settings);
 
     /// <summary>Throws a <see cref="SaslException"/> with the JSON of RFC 7628 if the token is refused.</summary>
     public SaslIdentity Validate(string text)

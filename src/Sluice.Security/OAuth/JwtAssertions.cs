@@ -9,7 +9,7 @@ namespace Sluice.Security.OAuth;
 /// <summary>
 /// Makes the signed statements with which a client asks for a token (RFC 7523). Files are read each time, so they can be replaced.
 /// </summary>
-internal sealed class Assertions
+internal sealed class JwtAssertions
 {
     private const string Prefix = "sasl.oauthbearer.assertion.";
     private const string File = Prefix + "file";
@@ -20,7 +20,7 @@ internal sealed class Assertions
 
     private readonly OAuthSettings _settings;
 
-    public Assertions(OAuthSettings settings)
+    public JwtAssertions(OAuthSettings settings)
     {
         _settings = settings;
         Create(); // Mistakes are found now, not at the first login.

@@ -3,7 +3,7 @@ using Sluice.Protocol.Messages;
 namespace Sluice.Administration;
 
 /// <summary>Delegation tokens.</summary>
-internal sealed class TokenAdmin(AdminCalls calls, AdminRequests requests)
+internal sealed class DelegationTokenAdmin(AdminCalls calls, AdminRequests requests)
 {
     public Task<DelegationToken> CreateDelegationTokenAsync(
         KafkaPrincipal? owner, KafkaPrincipal[] renewers, TimeSpan? maxLifetime, CancellationToken cancellationToken)
