@@ -23,9 +23,17 @@ public sealed record MetadataImage
     public SecurityImage Security { get; init; } = SecurityImage.Empty;
 
     /// <summary>An estimate of the memory that a node needs for all that clients have added.</summary>
-    public long HeldBytes =>
-        MetadataMemory.Of(Topics) + SettingBytes + Security.Rules.HeldBytes + Security.ScramBytes + Security.TokenBytes;
+    public long HeldBytes => MetadataMemory.Of(Topics) + SettingBytes + AclAndUserBytes + Security.TokenBytes;
 
     /// <summary>The part of <see cref="HeldBytes"/> for settings and quotas.</summary>
     internal long SettingBytes { get; init; }
+
+    private long AclAndUserBytes => Security.Rules.HeldBytes + Security.ScramBytes;
+
+    /// <summary>
+    /// True if this image needs more memory than the one before, and more than the limit. ACLs and users may exceed the limit by a
+    /// sixteenth, so that whoever has filled the metadata can still be locked out.
+    /// </summary>
+    public bool HasGrownBeyond(long maxBytes, MetadataImage before) =>
+        HeldBytes > before.HeldBytes && HeldBytes - maxBytes > (AclAndUserBytes > before.AclAndUserBytes ? maxBytes / 16 : 0);
 }

@@ -30,7 +30,7 @@ internal readonly struct Access
     public ApiKey Api { get; }
 
     /// <summary>Null without an authorizer, and while a controller has not loaded them.</summary>
-    public AclRules? Acls { get; }
+    public AclRules? Acls { get; init; }
 
     /// <summary>True if the audit log also wants to know what is allowed.</summary>
     public bool LogsAllowed => _node is { Audit.LogsAllowed: true };

@@ -304,8 +304,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
         if (turn.TryChangeVoters(_raft, () => work.Finish(ErrorCode.None, lane, _services.Log), lane)) return;
 
         // Without a limit, clients could fill the memory, and a restart would not free it.
-        long heldBytes = prepared.Next.Image.HeldBytes;
-        if (heldBytes > _services.MaxImageBytes && heldBytes > active.Controller.Image.HeldBytes)
+        if (prepared.Next.Image.HasGrownBeyond(_services.MaxImageBytes, active.Controller.Image))
         {
             _services.Log.MetadataTooLarge(_services.MaxImageBytes);
             work.Finish(ErrorCode.PolicyViolation, lane, _services.Log);

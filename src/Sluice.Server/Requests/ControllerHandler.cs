@@ -70,9 +70,19 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
         else if (!driver.TrySubmit(work)) forwarded.Refuse(ErrorCode.RequestTimedOut);
     }
 
+    /// <summary>
+    /// Checks the permissions again if the controller has other ACLs than those that have admitted the request. The request may have
+    /// waited, and so may the view of its broker, for example for a disk.
+    /// </summary>
     private ControllerResult<TResponse> Decide(
-        ControllerTurn turn, Access access, TRequest request, short version, MutationCharge? mutations)
+        ControllerTurn turn, Access access, TRequest request, short version, MutationCharge? mutations, ref Action<TResponse>? complete)
     {
+        if (access.IsChecked && turn.Controller.Image.Security.Rules is var acls && !ReferenceEquals(acls, access.Acls))
+        {
+            access = access with { Acls = acls };
+            if (access.Admit(group: null) is not ErrorCode.None and var error) return new([], Refuse(request, error));
+            complete += TakeDenied(access, request);
+        }
         turn.Access = access;
         if (mutations is not null) turn.PartitionQuota = mutations.TryAdd;
         return Decide(turn, request, version);
@@ -100,7 +110,7 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
 
         public override ControllerResult<TResponse> Decide(ControllerTurn turn) => turn.Now >= deadline
             ? new([], handler.Refuse(request, ErrorCode.RequestTimedOut))
-            : handler.Decide(turn, access, request, context.ApiVersion, _mutations);
+            : handler.Decide(turn, access, request, context.ApiVersion, _mutations, ref complete);
 
         public override void OnResponse(TResponse response, Lane lane) => Send(() => response);
 
@@ -139,7 +149,7 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
         : ControllerWork<TResponse>
     {
         public override ControllerResult<TResponse> Decide(ControllerTurn turn) =>
-            handler.Decide(turn, forwarded.Access, request, forwarded.Version, forwarded.Mutations);
+            handler.Decide(turn, forwarded.Access, request, forwarded.Version, forwarded.Mutations, ref complete);
 
         public override void OnResponse(TResponse response, Lane lane)
         {
