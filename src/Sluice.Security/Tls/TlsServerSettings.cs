@@ -37,6 +37,10 @@ public sealed class TlsServerSettings
                 $"A listener with TLS needs a certificate. Set {KeyStore.Location}. For development, 'sluice tls dev-certs' makes one.");
     }
 
+    /// <summary>The settings that say which certificates of clients are accepted.</summary>
+    public static IReadOnlyList<string> TrustSettingNames { get; } =
+        [TrustStore.Location, "ssl.truststore.certificates", RevocationList.Location, ClientAuthSetting];
+
     /// <summary>The certificate that clients get.</summary>
     public X509Certificate2 Certificate => _certificate.TargetCertificate;
 

@@ -23,6 +23,7 @@ internal sealed class ClientLogin : IDisposable
     private readonly ListenerSecurity _security;
     private readonly LoginServices _logins;
     private readonly SaslSession? _sasl;
+    private readonly bool _isLockedOut;
     private ClientConnection _connection;
     private TlsServerSettings? _certificates; // Only until the handshake is over.
     private PendingLogin? _pending;           // Only until the first login is complete.
@@ -38,6 +39,7 @@ internal sealed class ClientLogin : IDisposable
     {
         (_connection, _security, _logins) = (connection, security, security.Logins);
         if (security.Mechanisms is { } mechanisms) _sasl = new SaslSession(mechanisms);
+        _isLockedOut = security.Tls is { IsLocked: true }; // It is read first, because a lock ends after its stores were replaced.
         _certificates = security.Tls?.Server;
         if (_certificates is { } certificates) Tls = TlsConnection.ForServer(socket, connection.Loop.Buffers, certificates.CreateOptions);
     }
@@ -133,6 +135,7 @@ internal sealed class ClientLogin : IDisposable
     /// <summary>Runs on a login lane, because the rules are regular expressions. No request reads the caller meanwhile.</summary>
     private string? TakePrincipal(TlsConnection tls)
     {
+        if (_isLockedOut) return "The listener could not load its changed TLS settings.";
         if (_sasl is not null) return null;
         if (_certificates!.ToPrincipal(tls.RemoteCertificate) is not { } principal)
             return "No rule of ssl.principal.mapping.rules applies to the client's certificate.";

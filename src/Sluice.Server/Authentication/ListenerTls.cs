@@ -14,6 +14,7 @@ internal sealed class ListenerTls
     private readonly bool _accepts;
     private readonly bool _connects;
     private volatile Loaded _current;
+    private volatile bool _isLocked;
     private string? _lastProblem;
 
     /// <exception cref="SecurityConfigException">The settings can't be used.</exception>
@@ -27,6 +28,15 @@ internal sealed class ListenerTls
 
     public TlsClientSettings Client => _current.Client!;
 
+    /// <summary>True for controllers. They stay open with their former stores, because no setting can be corrected without them.</summary>
+    public bool StaysOpen { get; init; }
+
+    /// <summary>
+    /// True while the settings trust other clients than the loaded stores do, and can't be loaded. Nobody may get in then. Otherwise a
+    /// restart would bring back the authorities of the node's file, which an operator has replaced.
+    /// </summary>
+    public bool IsLocked => _isLocked;
+
     /// <summary>Returns why the listener could not go on with these settings, or null. It reads files.</summary>
     public string? Check(TypedSettings settings) => LoadIfChanged(settings, checksPeers: true, out _);
 
@@ -37,13 +47,20 @@ internal sealed class ListenerTls
     public void Follow(TypedSettings settings)
     {
         // Settings were checked when they were set. After a restart, they may be several authorities ahead of the node's file.
-        bool checksPeers = _current.Sources.HaveSettingsOf(_config with { Settings = settings });
+        ListenerConfig wanted = _config with { Settings = settings };
+        bool checksPeers = _current.Sources.HaveSettingsOf(wanted);
         string? problem = LoadIfChanged(settings, checksPeers, out Loaded? next);
-        if (problem is not null && problem != _lastProblem) _config.Seams.Loggers.Network.TlsKept(_config.Name, problem);
+        bool checksClients = wanted.Find("ssl.client.auth")?.Trim().ToUpperInvariant() is not (null or "NONE");
+        bool locks = problem is not null && checksClients && !StaysOpen && !_current.Sources.HaveTrustOf(wanted);
+        if (problem is not null && (problem, locks) != (_lastProblem, _isLocked))
+        {
+            if (locks) _config.Seams.Loggers.Network.TlsLocked(_config.Name, problem);
+            else _config.Seams.Loggers.Network.TlsKept(_config.Name, problem);
+        }
+        _current = next ?? _current;
         _lastProblem = problem;
-        if (next is null) return;
-        _current = next;
-        _config.Seams.Loggers.Network.TlsReplaced(_config.Name);
+        _isLocked = locks;
+        if (next is not null) _config.Seams.Loggers.Network.TlsReplaced(_config.Name);
     }
 
     private string? LoadIfChanged(TypedSettings settings, bool checksPeers, out Loaded? next)

@@ -21,6 +21,10 @@ internal static partial class LoginLogMessages
     [LoggerMessage(213, LogLevel.Warning, "Listener {Listener} keeps its former TLS settings and stores. {Reason}")]
     public static partial void TlsKept(this ILogger log, string listener, string reason);
 
+    [LoggerMessage(219, LogLevel.Error, "Listener {Listener} refuses new connections. The TLS settings that were set at run time trust "
+        + "other clients than before, and can't be used. Repair the file or the setting. {Reason}")]
+    public static partial void TlsLocked(this ILogger log, string listener, string reason);
+
     [LoggerMessage(214, LogLevel.Warning, "This node won't be able to log in to listener {Listener} of other nodes. {Reason}")]
     public static partial void NoCredential(this ILogger log, string listener, string reason);
 

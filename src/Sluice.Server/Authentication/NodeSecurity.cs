@@ -36,7 +36,7 @@ internal sealed class NodeSecurity
     private readonly List<SettingProblem> _problems = [];
     private LoginServices? _ofClients;
     private LoginServices? _ofControllers;
-    private Func<SecurityImage> _users = static () => SecurityImage.Empty;
+    private Func<ListenerConfig, SecurityImage> _usersOf = static _ => SecurityImage.Empty;
 
     /// <exception cref="SettingsException">Settings, or the files that they name, can't be used.</exception>
     public NodeSecurity(BrokerSettings settings, NodeSeams seams, string clusterId)
@@ -80,9 +80,11 @@ internal sealed class NodeSecurity
     /// <summary>Creates the lanes. Must be called before the metadata driver starts.</summary>
     public void Start(MetadataDriver metadata, Action<Lane, Exception> fault)
     {
-        // A broker accepts connections only when it has the metadata. Controllers must let one another in to commit any.
+        // A broker accepts connections only when it has the metadata. Controllers must let one another in to commit any. Until they
+        // have caught up, their image is a snapshot or a part of the log, with passwords that may have been replaced since.
         SecurityImage stored = _ofControllers is null ? SecurityImage.Empty : metadata.ReadStoredUsers();
-        _users = () => metadata.Image is { Features.MetadataVersion: >= 0 } image ? image.Security : stored;
+        _usersOf = listener => (metadata.HasCaughtUp || !_settings.Listeners.IsController(listener.Name))
+            && metadata.Image is { Features.MetadataVersion: >= 0 } image ? image.Security : stored;
         foreach ((string name, LoginLanes owner) in _wantedLanes) owner.Add(CreateLane(name, owner));
         _oauth.Start(name => CreateLane(name, PassiveLaneOwner.Instance));
         if (Certificates is null) return;
@@ -116,12 +118,13 @@ internal sealed class NodeSecurity
 
     private void LoadTls(ListenerConfig config, bool accepts, bool connects)
     {
-        if (config.UsesTls) Try(config, () => _tls[config.Name] = new ListenerTls(config, accepts, connects));
+        bool staysOpen = _settings.Listeners.IsController(config.Name);
+        if (config.UsesTls) Try(config, () => _tls[config.Name] = new ListenerTls(config, accepts, connects) { StaysOpen = staysOpen });
     }
 
     private List<EnabledMechanism> LoadMechanisms(ListenerConfig listener)
     {
-        var users = new MetadataUsers(() => _users(), _settings.TokenKey, () => Clock.NowMs(_seams.Scheduler.Time));
+        var users = new MetadataUsers(() => _usersOf(listener), _settings.TokenKey, () => Clock.NowMs(_seams.Scheduler.Time));
         var mechanisms = new SaslMechanisms(users, Encoding.UTF8.GetBytes(_clusterId), _oauth);
         List<EnabledMechanism> enabled = [];
         foreach (string name in listener.EnabledMechanisms)

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Sluice.Security.Tls;
 
 namespace Sluice.Server.Authentication;
 
@@ -19,6 +20,9 @@ internal sealed class TlsSources(ListenerConfig config)
     }
 
     public bool HaveSettingsOf(ListenerConfig now) => _settings.All(setting => now.Find(setting.Key) == setting.Value);
+
+    /// <summary>True if the settings that say which certificates are accepted are still the same.</summary>
+    public bool HaveTrustOf(ListenerConfig now) => TlsServerSettings.TrustSettingNames.All(name => now.Find(name) == config.Find(name));
 
     /// <summary>Compares the content of the files, because their times say little where links are swapped, as in Kubernetes.</summary>
     public bool DifferFrom(ListenerConfig now) =>

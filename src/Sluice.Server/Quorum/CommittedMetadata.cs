@@ -87,8 +87,8 @@ internal sealed class CommittedMetadata(MetadataLog log)
     }
 
     /// <summary>
-    /// Returns the SCRAM users as they will be if the log is committed up to an offset. The bootstrap records count only if no controller
-    /// has written them yet, because their users may have been deleted since.
+    /// Returns the users and tokens as they will be if the log is committed up to an offset. The bootstrap records count only if no
+    /// controller has written them yet, because their users may have been deleted since.
     /// </summary>
     public SecurityImage ReadUsersAhead(long endOffset, Func<IReadOnlyList<MetadataRecord>> readBootstrap)
     {
@@ -107,7 +107,8 @@ internal sealed class CommittedMetadata(MetadataLog log)
         {
             foreach (MetadataRecord record in records)
             {
-                if (record.Message is FeatureLevelRecord or UserScramCredentialRecord or RemoveUserScramCredentialRecord)
+                if (record.Message is FeatureLevelRecord or UserScramCredentialRecord or RemoveUserScramCredentialRecord
+                    or DelegationTokenRecord or RemoveDelegationTokenRecord)
                     ahead.Replay(record.Message);
             }
         }
