@@ -17,6 +17,9 @@ internal sealed class JwtValidator
 
     private const StringSplitOptions Items = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
 
+    /// <summary>Other white space belongs to a name. For a provider, "admin" with a no-break space is not the user "admin".</summary>
+    private static readonly char[] Spaces = [' ', '\t', '\r', '\n'];
+
     private readonly SigningKeys? _keys;
     private readonly Func<long> _nowMs;
     private readonly string _userClaim;
@@ -59,7 +62,7 @@ internal sealed class JwtValidator
             else if (token.Alg != "none" || !text.EndsWith('.'))
                 throw Refuse($"The token is signed, but {SigningKeys.UrlSetting} is not set.");
             long endMs = CheckTimes(token);
-            if (!token.TryGetPayloadValue(_userClaim, out object claim) || (claim as string)?.Trim() is not { Length: > 0 } user)
+            if (!token.TryGetPayloadValue(_userClaim, out object claim) || (claim as string)?.Trim(Spaces) is not { Length: > 0 } user)
                 throw Refuse($"The token has no text in the claim {_userClaim}, which names the user.");
             CheckScopes(token);
             return new SaslIdentity(KafkaPrincipal.User(user), endMs);

@@ -62,6 +62,13 @@ public sealed class OAuthMechanismTests
         Assert.All(_provider.Requests, request => Assert.Equal("provider", request.Url.Host));
     }
 
+    [Theory]
+    [InlineData(" admin ", "admin")]
+    [InlineData("admin\u00a0", "admin\u00a0")]
+    [InlineData("\u3000admin", "\u3000admin")]
+    public void Only_spaces_of_ASCII_are_removed_from_the_name_of_the_user(string subject, string user) =>
+        Assert.Equal(new(KafkaPrincipal.User(user), 1_010_000_000), LogIn(Create(), FakeProvider.Issue("", $"'sub':'{subject}'")));
+
     [Fact]
     public void Foreign_keys_and_short_keys_do_not_count()
     {
