@@ -78,7 +78,7 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
         certificates.Check([.. accepted.Records.Select(static one => one.Message).OfType<ConfigRecord>()], context.Loop.Lane, problem =>
         {
             if (problem is not null && resources.Remove(accepted.Resource))
-                results.Add(refuse(accepted.Resource, ErrorCode.InvalidRequest, problem));
+                results.Add(refuse(accepted.Resource, ErrorCode.InvalidRequest, new ApiError(ErrorCode.InvalidRequest, problem).Text));
             context.CloseIfFails(submit, results);
         });
     }
