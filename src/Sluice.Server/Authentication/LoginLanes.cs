@@ -1,4 +1,4 @@
-using System.Net;
+using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 
@@ -6,15 +6,18 @@ namespace Sluice.Server.Authentication;
 
 /// <summary>
 /// The lanes that compute handshakes and logins, so that no loop does. Addresses take turns, so one with thousands of connections delays
-/// another by one login only. A connection has at most one piece of work here, and takes it back when it is closed. Any lane may use it.
+/// another by a few steps. A connection has at most one piece of work here, and takes it back when it is closed. Any lane may use it.
 /// </summary>
 internal sealed class LoginLanes : ILaneOwner
 {
+    /// <summary>After urgent work for this long, another login may begin. Strangers can save up urgent steps, and make them slow.</summary>
+    private const int MaxUrgentMs = 20;
+
     private readonly Lock _lock = new();
-    private readonly LinkedList<LinkedList<LoginWork>> _turns = new();
-    private readonly Dictionary<IPAddress, LinkedListNode<LinkedList<LoginWork>>> _byAddress = [];
-    private readonly LinkedList<LoginWork> _urgent = new();
+    private readonly AddressTurns _ordinary = new();
+    private readonly AddressTurns _urgent = new();
     private readonly List<Lane> _idle = [];
+    private Instant _ordinaryDue = Instant.Never;
 
     /// <summary>Adds a lane whose owner this is.</summary>
     public void Add(Lane lane)
@@ -31,7 +34,7 @@ internal sealed class LoginLanes : ILaneOwner
         Lane? idle;
         lock (_lock)
         {
-            work.Place = (isUrgent ? _urgent : QueueOf(work.Address)).AddLast(work);
+            (isUrgent ? _urgent : _ordinary).Add(work);
             idle = _idle.LastOrDefault();
             if (idle is not null) _idle.Remove(idle);
         }
@@ -45,12 +48,11 @@ internal sealed class LoginLanes : ILaneOwner
     {
         lock (_lock)
         {
-            if (work is { Place: null })
+            if (work is not null && !_urgent.Remove(work) && !_ordinary.Remove(work))
             {
                 work.DropResult(used);
                 return;
             }
-            if (work is not null) Remove(work);
         }
 
         used?.Dispose();
@@ -62,45 +64,21 @@ internal sealed class LoginLanes : ILaneOwner
 
     bool ILaneOwner.EndOfStep(Lane lane)
     {
-        LoginWork work;
+        LoginWork? work;
         lock (_lock)
         {
-            if ((_urgent.First ?? TakeTurn()?.First) is not { } next)
-            {
-                MarkIdle(lane);
-                return false;
-            }
-
-            Remove(work = next.Value);
+            bool takesUrgent = !_urgent.IsEmpty && (_ordinary.IsEmpty || lane.Now < _ordinaryDue);
+            _ordinaryDue = takesUrgent ? Instant.Min(_ordinaryDue, lane.Now.PlusMs(MaxUrgentMs)) : Instant.Never;
+            work = (takesUrgent ? _urgent : _ordinary).Take();
+            if (work is null) MarkIdle(lane);
         }
 
-        work.Compute(lane);
-        return true;
-    }
-
-    private LinkedList<LoginWork> QueueOf(IPAddress address) =>
-        (_byAddress.GetValueOrDefault(address) ?? (_byAddress[address] = _turns.AddLast(new LinkedList<LoginWork>()))).Value;
-
-    private LinkedList<LoginWork>? TakeTurn()
-    {
-        if (_turns.First is not { } turn) return null;
-        _turns.Remove(turn);
-        _turns.AddLast(turn);
-        return turn.Value;
+        work?.Compute(lane);
+        return work is not null;
     }
 
     private void MarkIdle(Lane lane)
     {
         if (!_idle.Contains(lane)) _idle.Add(lane);
-    }
-
-    private void Remove(LoginWork work)
-    {
-        LinkedList<LoginWork> queue = work.Place!.List!;
-        queue.Remove(work.Place);
-        work.Place = null;
-        if (queue == _urgent || queue.Count > 0) return;
-        _turns.Remove(_byAddress[work.Address]);
-        _byAddress.Remove(work.Address);
     }
 }

@@ -7,7 +7,13 @@ namespace Sluice.Base.Transports.Tls;
 /// <summary>The handshake. The owner of the connection sends and receives, and another lane computes.</summary>
 public sealed partial class TlsConnection
 {
-    private const int MaxHandshakeBytes = 128 * 1024;
+    /// <summary>
+    /// Enough for the 32 KiB of certificates that Java accepts. OpenSSL compares each name in a chain with each constraint before the chain
+    /// can be refused, so the work that a stranger can cause grows with the square of this size.
+    /// </summary>
+    private const int MaxHandshakeBytesOfClient = 36 * 1024;
+
+    private const int MaxHandshakeBytesOfServer = 128 * 1024;
 
     /// <summary>About what OpenSSL and SslStream hold during a handshake, besides the messages of the peer.</summary>
     private const int EngineBytes = 64 * 1024;
@@ -28,6 +34,8 @@ public sealed partial class TlsConnection
 
     /// <summary>The certificate that the peer has shown in a successful handshake, or null.</summary>
     public X509Certificate2? RemoteCertificate => IsEstablished ? _engine!.RemoteCertificate : null;
+
+    private int HandshakeBytesLeft => (_isClient ? MaxHandshakeBytesOfServer : MaxHandshakeBytesOfClient) - _handshakeBytes;
 
     /// <summary>Encrypts a connection that a listener has accepted.</summary>
     /// <param name="socket">The connection, which the result then owns.</param>
@@ -63,7 +71,7 @@ public sealed partial class TlsConnection
                 _engine = new TlsEngine(_output);
                 _engine.Begin(ssl => _authenticate(ssl, reason => _refusal = reason));
             }
-            while (!IsEstablished && _handshakeBytes <= MaxHandshakeBytes && PeekRecord() is > 0 and int size)
+            while (!IsEstablished && PeekRecord() is > 0 and int size && size <= HandshakeBytesLeft)
             {
                 _handshakeBytes += size;
                 TakeRecord(size);
@@ -91,7 +99,7 @@ public sealed partial class TlsConnection
                 if (IsEstablished) return HandshakeStatus.Done;
                 int size = PeekRecord();
                 if (size < 0) Refuse("The peer does not use TLS. Check its security protocol.", UnexpectedMessage);
-                else if (_handshakeBytes > MaxHandshakeBytes) Refuse("The handshake is too large.", UnexpectedMessage);
+                else if (size > HandshakeBytesLeft) Refuse("The handshake is too large.", UnexpectedMessage);
                 else if (size > 0) return HandshakeStatus.MustCompute;
                 else status = ReceiveInput();
             }

@@ -24,4 +24,21 @@ public sealed class LoginLanesTests
         LoginWork Run(string name, bool isUrgent = false) =>
             lanes.Run(new LoginWork(lane, new IPAddress(name[0]), _ => done.Add(name), Assert.Null), isUrgent);
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Many_slow_urgent_steps_of_one_address_delay_another_address_by_one_of_them(bool isUrgent)
+    {
+        var time = new ManualTimeProvider();
+        var scheduler = new SteppingScheduler(time, new Prng(1, "lanes"));
+        var lanes = new LoginLanes();
+        Lane lane = scheduler.Create(new LaneSettings("login"), lanes, transport: null, static (_, failure) => throw failure);
+        lanes.Add(lane);
+        (Instant start, long waitedMs) = (time.Now, -1);
+        for (int i = 0; i < 40; i++) lanes.Run(new LoginWork(lane, new IPAddress(1), _ => time.AdvanceMs(500), Assert.Null), true);
+        lanes.Run(new LoginWork(lane, new IPAddress(2), _ => waitedMs = time.Now.MsSince(start), Assert.Null), isUrgent);
+        scheduler.RunUntilIdle(1000);
+        Assert.Equal(500, waitedMs);
+    }
 }
