@@ -193,7 +193,19 @@ internal sealed class RaftDriver
     {
         if (!_callers.Remove(caller, out RaftCaller? waiting)) return;
         byte[] records = reply is RaftMessage.FetchReply fetch ? _log.ReadBatches(fetch.ReadFrom, fetch.ReadTo, waiting.MaxBytes) : [];
-        waiting.Respond(reply, records, Node.Membership.Voters.Find(reply.LeaderId));
+        waiting.Respond(reply, records, FindLeader(reply.LeaderId, waiting.Listener));
+    }
+
+    /// <summary>Returns the leader with only its address for this listener, because another one may have another protocol.</summary>
+    private Voter? FindLeader(int id, string? listener)
+    {
+        if (Node.Membership.Voters.Find(id) is not { } leader) return null;
+        IReadOnlyList<VoterEndpoint> own = Node.Settings.Endpoints;
+        if (leader.Endpoints.Count <= 1 && own.Count <= 1) return leader; // The only listener may have been renamed.
+
+        // controller.quorum.voters has only one address of each voter.
+        IEnumerable<VoterEndpoint> known = id == Node.Settings.Local.Id ? leader.Endpoints.Concat(own) : leader.Endpoints;
+        return leader with { Endpoints = [.. known.Where(one => one.Name == listener).Take(1)] };
     }
 
     private void Install(StoredSnapshot snapshot, long sizeBytes, Lane lane)

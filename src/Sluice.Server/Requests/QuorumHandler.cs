@@ -46,7 +46,8 @@ internal abstract class QuorumHandler<TRequest, TResponse>(MetadataDriver driver
         }
         var caller = new RaftCaller(
             MaxBytes(request),
-            (reply, records, leader) => context.CloseIfFails(known => context.Respond(Create(request, reply, records, known)), leader));
+            (reply, records, leader) => context.CloseIfFails(known => context.Respond(Create(request, reply, records, known)), leader),
+            context.Listener.Name);
         if (!driver.TryReceive(asked.Message, asked.From, caller)) context.Respond(Refuse(ErrorCode.BrokerNotAvailable));
     }
 }
