@@ -5,6 +5,9 @@ public static class ListenerPrefix
 {
     private const string Start = "listener.name.";
 
+    /// <summary>Returns the prefix of a listener.</summary>
+    public static string Of(string listener) => $"{Start}{listener.ToLowerInvariant()}.";
+
     /// <summary>True if a name has the prefix. <paramref name="baseName"/> is the name without listener and mechanism.</summary>
     public static bool TryStrip(string name, out string baseName)
     {

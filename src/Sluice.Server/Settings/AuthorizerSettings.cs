@@ -19,8 +19,9 @@ internal sealed record AuthorizerSettings(Authorizer Authorizer, LogLevel? Audit
     {
         if (settings.String(ClassName) is not { Length: > 0 } name)
         {
-            if (settings.IsSet(OwnSettings.Audit))
-                settings.Warn(OwnSettings.Audit, $"{OwnSettings.Audit} is ignored, because {ClassName} is not set.");
+            string[] dependent = [OwnSettings.Audit, SuperUsers, AllowEveryone];
+            if (Array.Find(dependent, one => properties.TryGet(one, out string? value) && value.Length > 0) is { } ignored)
+                settings.Warn(ignored, $"{ignored} is ignored, because {ClassName} is not set. Every user may do everything.");
             return null;
         }
         if (name != StandardClass)

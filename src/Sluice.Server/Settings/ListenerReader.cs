@@ -30,6 +30,9 @@ internal sealed class ListenerReader(SettingReader settings, ProcessRoles roles,
         if (_areAllUsable) CheckRoles(opened);
         List<ListenerEndpoint> told = ReadAdvertised(opened);
         string interBroker = ReadInterBroker(told);
+
+        // Brokers and controllers often share settings, so a listener counts even if only the map has it.
+        settings.CheckPrefixes(_map.Keys.Concat(_controllers).Concat(opened.Select(static one => one.Name)));
         return new ListenerSettings(opened, told, _controllers, interBroker) { ControllerProtocol = ReadControllerProtocol() };
     }
 

@@ -10,6 +10,8 @@ namespace Sluice.Server.Settings;
 /// </summary>
 internal sealed class SettingReader : TypedSettings
 {
+    private static readonly string[] UsualPlaceholders = ["${env:", "${file:", "${dir:", "${directory:"];
+
     private readonly ServerProperties _properties;
     private readonly BrokerConfigLayers _layers;
     private readonly List<SettingProblem> _problems = [];
@@ -48,11 +50,29 @@ internal sealed class SettingReader : TypedSettings
     /// <summary>Adds a warning.</summary>
     public void Warn(string name, string message) => _warnings.Add(new SettingProblem(name, message, _properties.OriginOf(name)));
 
+    /// <summary>Warns about settings that none of these listeners reads. A typing error there can leave a listener unprotected.</summary>
+    public void CheckPrefixes(IEnumerable<string> listeners)
+    {
+        foreach (RawSetting setting in _properties.All)
+        {
+            string name = setting.Name;
+            if (!ListenerPrefix.TryStrip(name, out string baseName)) continue;
+            if (!listeners.Any(one => name.StartsWith(ListenerPrefix.Of(one), StringComparison.OrdinalIgnoreCase)))
+                Warn(name, $"{name} is ignored, because there is no such listener.");
+            else if (name.AsSpan(..^baseName.Length).ContainsAnyInRange('A', 'Z'))
+                Warn(name, $"{name} is ignored. Write it in lower case.");
+            else if (SettingCatalog.Instance.FindBroker(name) is null && Nearest(baseName) is { } meant)
+                Warn(name, $"Unknown setting {name} is ignored. Did you mean {name[..^baseName.Length]}{meant}?");
+        }
+    }
+
     private void Check(RawSetting setting)
     {
         string name = setting.Name;
         if (SettingCatalog.Instance.FindBroker(name) is { } definition)
         {
+            if (Array.Exists(UsualPlaceholders, start => setting.Value.Contains(start, StringComparison.Ordinal)))
+                Warn(name, $"A placeholder in {name} is used as it is written. To have it replaced, add its provider to config.providers.");
             if (definition.IsDynamicOnly) Warn(name, $"{name} can only be set while the node runs and is ignored here.");
             else if (definition.Check(setting.Value) is { } refused)
                 Report(name, setting.IsProvided ? $"The value from config.providers is not valid for {name}. It is not shown." : refused);

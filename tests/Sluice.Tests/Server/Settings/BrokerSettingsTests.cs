@@ -211,6 +211,11 @@ public sealed class BrokerSettingsTests
     [InlineData("log.retention.hour=1", "Unknown setting log.retention.hour is ignored. Did you mean log.retention.hours?")]
     [InlineData("retention.ms=1", "Setting retention.ms belongs to topics and is ignored here.")]
     [InlineData("some.thing.quite.different=1", "Unknown setting some.thing.quite.different is ignored.")]
+    [InlineData("super.users=User:a", "super.users is ignored, because authorizer.class.name is not set.")]
+    [InlineData("listener.name.x.ssl.client.auth=required", "listener.name.x.ssl.client.auth is ignored, because there is no such")]
+    [InlineData("listener.name.SSL.ssl.client.auth=required", "listener.name.SSL.ssl.client.auth is ignored. Write it in lower case.")]
+    [InlineData("listener.name.ssl.ssl.client.aut=required", "Unknown setting listener.name.ssl.ssl.client.aut is ignored. Did you mean")]
+    [InlineData("delegation.token.secret.key=${env:KEY}", "A placeholder in delegation.token.secret.key is used as it is written.")]
     public void Unknown_and_removed_settings_are_warned_about(string line, string warning)
     {
         SettingProblem only = Assert.Single(Read(line).Warnings);
@@ -218,7 +223,8 @@ public sealed class BrokerSettingsTests
     }
 
     [Theory]
-    [InlineData("super.users=User:a")]
+    [InlineData("listener.name.controller.scram-sha-256.sasl.jaas.config=x")]
+    [InlineData("listener.name.plaintext.option.of.a.plugin=x")]
     [InlineData("listener.name.plaintext.ssl.keystore.location=/x")]
     [InlineData("rsm.config.bucket=x")]
     public void Settings_of_plug_ins_cause_no_warning(string line) => Assert.Empty(Read(line).Warnings);
