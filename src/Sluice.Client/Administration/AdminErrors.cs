@@ -118,7 +118,8 @@ internal static class AdminErrors
     private static Error Refused(string action, ErrorCode code, string? message, bool isRetriable)
     {
         string reason = string.IsNullOrEmpty(message) || message == code.Message() ? Explain(code) : message;
-        return new Error(code, "SLU4001", $"Cannot {action}: {reason}{Advice(code)}", isRetriable) { BrokerMessage = message };
+        if (Advice(code) is { Length: > 0 } advice) reason = $"{reason.TrimEnd('.')}.{advice}";
+        return new Error(code, "SLU4001", $"Cannot {action}: {reason}", isRetriable) { BrokerMessage = message };
     }
 
     private static string Explain(ErrorCode code) => code switch

@@ -39,7 +39,10 @@ public sealed class HttpProviderNetwork : IProviderNetwork
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             // The target of a redirect can cause exceptions of many types.
-            throw new IOException(refusal ?? $"The reason is {PeerText.Quote(e.GetBaseException().Message)}.");
+            string advice = e is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
+                ? " If the provider has its own authority, add the option ssl.truststore.location to sasl.jaas.config."
+                : "";
+            throw new IOException(refusal ?? $"The reason is {PeerText.Quote(e.GetBaseException().Message)}.{advice}");
         }
     }
 

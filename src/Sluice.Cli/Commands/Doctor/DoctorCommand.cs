@@ -65,6 +65,7 @@ internal sealed class DoctorCommand : FriendlyCommand
         foreach (Finding finding in settings) yield return finding;
         if (settings[^1].Verdict == Verdict.Problem) yield break;
         if (OperatingSystem.IsLinux()) yield return CheckOpenFiles(ProcessCalls.DescriptorLimit().Value);
+        chosen.ShortenTokenRetries();
 
         // The client has checked the form of the addresses.
         var probe = new LoginProbe(chosen.Properties, limit);

@@ -14,16 +14,35 @@ internal sealed class LoginProbe(ClientProperties properties, TimeSpan limit)
     public async Task<ProbedPort> ProbeAsync(string host, int port)
     {
         SecurityProtocol protocol = properties.CreateConfig<ClientConfig>().Config.SecurityProtocol ?? SecurityProtocol.Plaintext;
-        bool usesTls = protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl;
+        if (protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl) return await ProbeTlsAsync(host, port, protocol);
         ProbedPort found = await PortProbe.ProbeAsync(host, port, limit);
-        if (usesTls && found.Kind == PortKind.Broker) return found with { Kind = PortKind.NoTls };
-        if (!usesTls && found.Kind == PortKind.Closed && await SpeaksTlsAsync(host, port)) return found with { Kind = PortKind.Tls };
-        if (usesTls ? found.Kind is not (PortKind.Tls or PortKind.Closed or PortKind.Silent) : found.Kind != PortKind.Broker) return found;
+        if (found.Kind == PortKind.Closed && await SpeaksTlsAsync(host, port)) return found with { Kind = PortKind.Tls };
+        return found.Kind == PortKind.Broker ? await LogInAsync(found, protocol) : found;
+    }
+
+    /// <summary>The question without TLS comes last, because a broker logs it as a failed login, which misleads the user.</summary>
+    private async Task<ProbedPort> ProbeTlsAsync(string host, int port, SecurityProtocol protocol)
+    {
+        ProbedPort open = await PortProbe.ConnectAsync(host, port, limit);
+        if (open.Kind != PortKind.Silent) return open;
+        ProbedPort tried = await LogInAsync(open, protocol);
+        if (tried is { Connection: not null } or { Failure: { IsAuthenticationFailure: true } or { Id: "SLU8005" } }) return tried;
+        ProbedPort found = await PortProbe.ProbeAsync(host, port, limit);
+        return found.Kind switch
+        {
+            PortKind.Broker => found with { Kind = PortKind.NoTls },
+            PortKind.Tls or PortKind.Closed or PortKind.Silent => tried,
+            _ => found,
+        };
+    }
+
+    private async Task<ProbedPort> LogInAsync(ProbedPort found, SecurityProtocol protocol)
+    {
         await using KafkaClient client = properties.CreateClient<ClientConfig>(Output.Nowhere);
         using var deadline = new CancellationTokenSource(protocol == SecurityProtocol.Plaintext ? limit : limit * Steps);
         try
         {
-            ConnectionDescription connection = await client.CheckConnectionAsync(host, port, deadline.Token);
+            ConnectionDescription connection = await client.CheckConnectionAsync(found.Host, found.Port, deadline.Token);
             var versions = connection.ApiVersions.ToDictionary(static api => (ApiKey)api.Key, static api => (api.Lowest, api.Highest));
             PortKind kind = versions.ContainsKey(ApiKey.Metadata) ? PortKind.Broker : PortKind.Controller;
             return found with { Kind = kind, Versions = versions, Connection = connection };

@@ -25,7 +25,15 @@ internal static class PortProbe
     private static readonly byte[] TlsHello = [0x16, 3, 1, 0, 4, 1, 0, 0, 0];
 
     /// <summary>Never takes longer than the limit, and never throws for what the network or the other side does.</summary>
-    public static async Task<ProbedPort> ProbeAsync(string host, int port, TimeSpan limit)
+    public static Task<ProbedPort> ProbeAsync(string host, int port, TimeSpan limit) =>
+        TryAddressesAsync(host, port, limit, ProbeAsync, PortKind.Broker);
+
+    /// <summary>Sends nothing, so an open port is <see cref="PortKind.Silent"/>.</summary>
+    public static Task<ProbedPort> ConnectAsync(string host, int port, TimeSpan limit) =>
+        TryAddressesAsync(host, port, limit, static (target, ip, deadline) => AskAsync(target, ip, [], deadline), PortKind.Silent);
+
+    private static async Task<ProbedPort> TryAddressesAsync(
+        string host, int port, TimeSpan limit, Func<ProbedPort, IPAddress, CancellationToken, Task<ProbedPort>> probe, PortKind best)
     {
         using var deadline = new CancellationTokenSource(limit);
         var found = new ProbedPort(host, port, PortKind.UnknownHost);
@@ -43,10 +51,10 @@ internal static class PortProbe
 
         // A name often has an address on which nothing listens, such as ::1 of localhost.
         List<ProbedPort> results = [];
-        await foreach (Task<ProbedPort> next in Task.WhenEach(found.Resolved.Select(ip => ProbeAsync(found, ip, deadline.Token))))
+        await foreach (Task<ProbedPort> next in Task.WhenEach(found.Resolved.Select(ip => probe(found, ip, deadline.Token))))
         {
             results.Add(await next);
-            if (results[^1].Kind == PortKind.Broker) await deadline.CancelAsync();
+            if (results[^1].Kind == best) await deadline.CancelAsync();
         }
         return results.MaxBy(static result => result.Kind)!;
     }
@@ -66,6 +74,7 @@ internal static class PortProbe
             long start = Stopwatch.GetTimestamp();
             await socket.ConnectAsync(ip, target.Port, deadline);
             target = target with { ConnectTime = Stopwatch.GetElapsedTime(start) };
+            if (question.Length == 0) return target with { Kind = PortKind.Silent };
             await using var stream = new NetworkStream(socket);
             await stream.WriteAsync(question, deadline);
             return await ReadAnswerAsync(target, stream, deadline);

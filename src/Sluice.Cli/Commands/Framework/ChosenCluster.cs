@@ -54,6 +54,7 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
 
         // A silent address must leave time for the next one.
         if (Address.Contains(',')) Properties.SetDefault("socket.connection.setup.timeout.ms", "2000");
+        ShortenTokenRetries();
         var warnings = new ClientWarnings(output);
         KafkaClient client = Properties.CreateClient<TConfig>(output, warnings);
         try
@@ -71,6 +72,13 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
                 throw Unreachable("Nothing has answered in time. Is it the port of a broker?");
             throw;
         }
+    }
+
+    /// <summary>A client would ask a provider of tokens for ten seconds, so a command would give up before it knows the reason.</summary>
+    public void ShortenTokenRetries()
+    {
+        if (Properties.Values.ContainsKey("sasl.oauthbearer.token.endpoint.url"))
+            Properties.SetDefault("sasl.login.retry.backoff.max.ms", "300");
     }
 
     /// <summary>Returns the address, and where it comes from.</summary>
