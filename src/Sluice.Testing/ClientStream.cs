@@ -7,23 +7,9 @@ namespace Sluice.Testing;
 /// The client's end of a connection in memory. It works like the stream of a socket: one thread can read while another writes, and any
 /// thread can dispose it meanwhile. <see cref="RelayedConnection"/> is the other end.
 /// </summary>
-internal sealed class ClientStream(RequestQueue requests, PipeReader responses, Action wake) : Stream
+internal sealed class ClientStream(RequestQueue requests, PipeReader responses, Action wake) : ConnectionStream
 {
     private volatile bool _isClosed;
-
-    public override bool CanRead => true;
-
-    public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -37,21 +23,12 @@ internal sealed class ClientStream(RequestQueue requests, PipeReader responses, 
         return count;
     }
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override int Read(byte[] buffer, int offset, int count) =>
-        ReadAsync(buffer.AsMemory(offset, count)).AsTask().GetAwaiter().GetResult();
-
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
         await requests.WaitForRoomAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         Write(buffer.Span);
     }
-
-    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
@@ -61,14 +38,6 @@ internal sealed class ClientStream(RequestQueue requests, PipeReader responses, 
         if (!requests.TryAdd(buffer)) throw new IOException("The broker has closed the connection.");
         wake();
     }
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

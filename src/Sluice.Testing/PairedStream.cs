@@ -3,25 +3,11 @@ using System.Threading.Channels;
 namespace Sluice.Testing;
 
 /// <summary>One of two streams in memory, each of which reads what the other has written. Any thread can dispose it at any time.</summary>
-internal sealed class PairedStream(Channel<byte[]> incoming, Channel<byte[]> outgoing) : Stream
+internal sealed class PairedStream(Channel<byte[]> incoming, Channel<byte[]> outgoing) : ConnectionStream
 {
     private const int MaxUnreadWrites = 64;
 
     private ReadOnlyMemory<byte> _rest;
-
-    public override bool CanRead => true;
-
-    public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public static (PairedStream One, PairedStream Other) CreatePair()
     {
@@ -48,19 +34,8 @@ internal sealed class PairedStream(Channel<byte[]> incoming, Channel<byte[]> out
         if (!isOpen || !outgoing.Writer.TryWrite(buffer.ToArray())) throw new IOException("The connection is closed.");
     }
 
-    public override int Read(byte[] buffer, int offset, int count) =>
-        ReadAsync(buffer.AsMemory(offset, count)).AsTask().GetAwaiter().GetResult();
-
     public override void Write(byte[] buffer, int offset, int count) =>
         WriteAsync(buffer.AsMemory(offset, count)).AsTask().GetAwaiter().GetResult();
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

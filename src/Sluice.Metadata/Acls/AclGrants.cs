@@ -17,20 +17,26 @@ public readonly record struct AclGrants(int Allowed, int Denied)
     private const int DescribeConfigs = 1 << (int)AclOperation.DescribeConfigs;
     private const int AlterConfigs = 1 << (int)AclOperation.AlterConfigs;
     private const int IdempotentWrite = 1 << (int)AclOperation.IdempotentWrite;
+    private const int CreateTokens = 1 << (int)AclOperation.CreateTokens;
+    private const int DescribeTokens = 1 << (int)AclOperation.DescribeTokens;
+    private const int TwoPhaseCommit = 1 << (int)AclOperation.TwoPhaseCommit;
 
     /// <summary>True if an ACL allows the operation and none denies it.</summary>
     public bool Allows(AclOperation operation) => (Allowed & ~Denied & (1 << (int)operation)) != 0;
 
     public bool Denies(AclOperation operation) => (Denied & (1 << (int)operation)) != 0;
 
-    /// <summary>Returns the "authorized operations" of a response about a topic, a group or the cluster.</summary>
-    public int OperationsOn(AclResourceType type) => Allowed & ~Denied & (Describe | DescribeConfigs | AlterConfigs | type switch
+    /// <summary>Returns the "authorized operations" on a resource: those that are allowed, and that its type has.</summary>
+    public int OperationsOn(AclResourceType type) => Allowed & ~Denied & type switch
     {
-        AclResourceType.Topic => Read | Write | Create | Delete | Alter,
-        AclResourceType.Group => Read | Delete,
-        AclResourceType.Cluster => Create | Alter | ClusterAction | IdempotentWrite,
-        _ => throw new ArgumentOutOfRangeException(nameof(type)),
-    });
+        AclResourceType.Topic => Read | Write | Create | Delete | Alter | Describe | DescribeConfigs | AlterConfigs,
+        AclResourceType.Group => Read | Delete | Describe | DescribeConfigs | AlterConfigs,
+        AclResourceType.Cluster => Create | Alter | Describe | ClusterAction | DescribeConfigs | AlterConfigs | IdempotentWrite,
+        AclResourceType.TransactionalId => Write | Describe | TwoPhaseCommit,
+        AclResourceType.DelegationToken => Describe,
+        AclResourceType.User => CreateTokens | DescribeTokens,
+        _ => 0,
+    };
 
     /// <summary>Whoever may use or change something may also describe it. Denying an operation denies nothing else.</summary>
     public static AclGrants Of(AclImage acl)
