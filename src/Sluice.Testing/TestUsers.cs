@@ -40,6 +40,7 @@ internal sealed class TestUsers
     public IEnumerable<(string Name, string Value)> ListBrokerSettings()
     {
         if (!MustLogIn) yield break;
+        yield return ("sluice.login.timeout.ms", "86400000"); // a test may skip time, or stop at a breakpoint, during a login
         yield return ("sasl.enabled.mechanisms", string.Join(',', Mechanisms));
         foreach (string mechanism in Mechanisms)
             yield return ($"listener.name.sasl_plaintext.{mechanism.ToLowerInvariant()}.sasl.jaas.config", DescribeModule(mechanism));

@@ -52,6 +52,5 @@ public sealed class FailedLoginTests
     {
         options.User("alice", "hunter2").SaslMechanisms = [SaslMechanism.Plain];
         (options.UseTcp, options.UseTls, options.UseAuthorizer) = (true, true, true);
-        options.BrokerConfig["sluice.login.timeout.ms"] = "600000";
     }
 }

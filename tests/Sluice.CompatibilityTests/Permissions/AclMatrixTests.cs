@@ -26,7 +26,7 @@ public sealed class AclMatrixTests
         // Nothing may expire on a slow machine.
         "log.initial.task.delay.ms=86400000", "producer.id.expiration.check.interval.ms=86400000", "broker.session.timeout.ms=3600000",
         "controller.quorum.fetch.timeout.ms=600000", "controller.quorum.request.timeout.ms=600000",
-        "group.consumer.session.timeout.ms=3600000", "group.consumer.max.session.timeout.ms=3600000",
+        "group.consumer.session.timeout.ms=3600000", "group.consumer.max.session.timeout.ms=3600000", "sluice.login.timeout.ms=600000",
     ];
 
     [Fact]

@@ -16,10 +16,11 @@ public sealed class ApplicationTokenTests
         [
             $"listeners={listeners}", $"advertised.listeners={listeners}", "sasl.enabled.mechanisms=OAUTHBEARER",
             "listener.security.protocol.map=IN:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT", "sluice.login.timeout.ms=600000",
-            "sasl.login.read.timeout.ms=600000", .. provider.NodeSettings("in"),
+            .. provider.NodeSettings("in"),
         ]);
         ClientConfig config = Config.Parse<ClientConfig>(
-            $"bootstrap.servers=127.0.0.1:{port}\nsecurity.protocol=SASL_PLAINTEXT\ndefault.api.timeout.ms=600000");
+            $"bootstrap.servers=127.0.0.1:{port}\nsecurity.protocol=SASL_PLAINTEXT\ndefault.api.timeout.ms=600000\n"
+            + "request.timeout.ms=600000\nsocket.connection.setup.timeout.ms=600000");
         var options = new KafkaClientOptions
         {
             GetOAuthToken = async _ =>

@@ -99,7 +99,9 @@ public sealed class MarkedSecretsTests : IDisposable
     private string WriteClient(string password)
     {
         string jaas = $"sasl.jaas.config={Plain} username=alice password=\"{password}\";";
-        File.WriteAllLines(_directory["client"], ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=PLAIN", jaas, .. Common]);
+        string[] patience = ["default.api.timeout.ms=600000", "request.timeout.ms=600000", "socket.connection.setup.timeout.ms=600000"];
+        File.WriteAllLines(
+            _directory["client"], ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=PLAIN", jaas, .. patience, .. Common]);
         return _directory["client"];
     }
 }

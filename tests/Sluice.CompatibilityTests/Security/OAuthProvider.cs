@@ -15,6 +15,8 @@ internal sealed class OAuthProvider : IDisposable
 
     private const string Package = "org.apache.kafka.common.security.oauthbearer";
 
+    private static readonly string[] Patience = ["sasl.login.connect.timeout.ms=600000", "sasl.login.read.timeout.ms=600000"];
+
     private readonly HttpListener _listener = new();
     private readonly RSA _key = RSA.Create(2048);
     private readonly string _url = $"http://127.0.0.1:{ServerProperties.FreePort()}/";
@@ -40,7 +42,7 @@ internal sealed class OAuthProvider : IDisposable
         $"listener.name.{listener}.oauthbearer.sasl.server.callback.handler.class={Package}.OAuthBearerValidatorCallbackHandler",
         $"sasl.oauthbearer.jwks.endpoint.url={KeysUrl}",
         $"sasl.oauthbearer.expected.issuer={Issuer}",
-        $"sasl.oauthbearer.expected.audience={Audience}",
+        $"sasl.oauthbearer.expected.audience={Audience}", .. Patience,
     ];
 
     /// <summary>The settings for Java's client and Sluice's.</summary>
@@ -52,6 +54,7 @@ internal sealed class OAuthProvider : IDisposable
         $"sasl.oauthbearer.token.endpoint.url={TokenUrl}",
         $"sasl.oauthbearer.client.credentials.client.id={user}",
         $"sasl.oauthbearer.client.credentials.client.secret={Secret}",
+        .. Patience,
     ];
 
     public string Issue(string user, int lifeSeconds = 3600)

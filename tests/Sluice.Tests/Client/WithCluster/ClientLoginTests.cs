@@ -25,6 +25,22 @@ public sealed class ClientLoginTests : SecuredClusterTest
     }
 
     [Fact]
+    public async Task A_login_outlasts_the_time_that_a_test_skips()
+    {
+        await using TestCluster cluster = await StartAsync();
+        await using KafkaClient client = Connect(cluster);
+        FaultGate login = cluster.Faults.On(ApiKey.SaslAuthenticate).Hold();
+        Task ping = client.PingAsync(Token).AsTask();
+        await login.Entered;
+
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(11), Token);
+        login.Release();
+
+        await ping;
+        Assert.Equal(1, cluster.Faults.Count(ApiKey.SaslHandshake));
+    }
+
+    [Fact]
     public async Task A_delegation_token_is_a_login_at_a_cluster_of_three()
     {
         await using TestCluster cluster = await StartAsync(o => (o.Brokers, o.UseDelegationTokens, o.UseAuthorizer) = (3, true, true));

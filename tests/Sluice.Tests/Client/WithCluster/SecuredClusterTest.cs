@@ -20,14 +20,15 @@ public abstract class SecuredClusterTest
         {
             options.Topic(Topic).User("alice", Password);
             options.BrokerConfig["connection.failed.authentication.delay.ms"] = "0";
-            options.BrokerConfig["connections.max.idle.ms"] = options.BrokerConfig["sluice.login.timeout.ms"] = $"{LongMs}";
+            options.BrokerConfig["connections.max.idle.ms"] = $"{LongMs}";
             configure?.Invoke(options);
         },
         Token);
 
     protected static KafkaClient Connect(TestCluster cluster, params string[] settings) => cluster.CreateClientFor("alice", config =>
     {
-        (config.RequestTimeoutMs, config.SocketConnectionSetupTimeoutMs) = (LongMs, LongMs);
+        config.DefaultApiTimeoutMs = config.RequestTimeoutMs = LongMs;
+        config.SocketConnectionSetupTimeoutMs = LongMs;
         (config.RetryBackoffMs, config.RetryBackoffMaxMs, config.ReconnectBackoffMs, config.ReconnectBackoffMaxMs) = (10, 10, 10, 10);
         config.Set("auto.offset.reset", "earliest");
         foreach (string[] pair in settings.Select(static one => one.Split('=', 2))) config.Set(pair[0], pair.ElementAtOrDefault(1));
