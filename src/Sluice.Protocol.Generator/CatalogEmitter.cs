@@ -6,7 +6,10 @@ internal static class CatalogEmitter
     /// <summary>Returns the line for one schema.</summary>
     public static string EmitEntry(MessageSchema message) =>
         $"new(MessageKind.{SchemaKinds.EnumName(message.Kind)}, \"{message.Body.ClassName}\", {message.Number}, " +
-        $"{message.Versions.Lowest}, {message.Versions.Highest}, {message.FirstFlexible}, static () => new {message.Body.ClassName}()),";
+        $"{message.Versions.Lowest}, {message.Versions.Highest}, {message.FirstFlexible}, static () => new {message.Body.ClassName}())" +
+        (message.Kind == "response" && ErrorEmitter.EmitFailure(message.Body) is { } failure
+            ? $" {{ CreateFailure = static (error, version) => new {message.Body.ClassName} {failure} }},"
+            : ",");
 
     /// <summary>Returns the code of the table.</summary>
     public static string Emit(IEnumerable<string> entries, IEnumerable<string> unstable)

@@ -1,6 +1,6 @@
 namespace Sluice.Protocol.Generator;
 
-/// <summary>Generates the method <c>CountErrors</c>, which visits all error codes in a response.</summary>
+/// <summary>Generates the code that counts or sets the error codes in a response.</summary>
 internal static class ErrorEmitter
 {
     private const string ErrorCode = "ErrorCode";
@@ -20,6 +20,21 @@ internal static class ErrorEmitter
             else code.Line($"if ({value} is not null) foreach (var item in {value}) item.CountErrors(ref errors);");
         }
         code.Close();
+    }
+
+    /// <summary>Returns an initializer that puts <c>error</c> into the outermost error code of <c>version</c>, or null.</summary>
+    public static string? EmitFailure(StructSchema schema)
+    {
+        FieldSchema? own = schema.Fields.FirstOrDefault(field => IsErrorCode(field) || field.Name == "PartitionErrorCode");
+        List<string> parts = own is null ? [] : [$"{own.Name} = error"];
+        string hasOwn = own is null ? "false" : Exists(own);
+        foreach (FieldSchema field in schema.Fields.Where(field => hasOwn != "true" && field is { IsArray: true, Struct: not null }))
+        {
+            if (EmitFailure(field.Struct!) is { } entry) parts.Add($"{field.Name} = !({hasOwn}) && {Exists(field)} ? [new() {entry}] : []");
+        }
+        return parts.Count == 0 ? null : $"{{ {string.Join(", ", parts)} }}";
+
+        static string Exists(FieldSchema field) => field.Versions.Condition(SchemaVersions.All) ?? "true";
     }
 
     private static bool HasErrors(StructSchema schema) =>

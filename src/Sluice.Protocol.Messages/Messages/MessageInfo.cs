@@ -12,6 +12,12 @@ public sealed record MessageInfo(
     short FirstFlexibleVersion,
     Func<IMessage> Create)
 {
+    /// <summary>
+    /// Creates a response from an error code and a version, without its request. If the version has error codes only for entries, it gets
+    /// one entry without a name. It is null for schemas that are no responses.
+    /// </summary>
+    public Func<short, short, IMessage>? CreateFailure { get; init; }
+
     /// <summary>Returns true if the schema has this version.</summary>
     public bool Has(short version) => version >= LowestVersion && version <= HighestVersion;
 }

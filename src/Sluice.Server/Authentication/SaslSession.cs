@@ -124,13 +124,9 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
                 CanRenew |= version > 0;
                 return Keep(request.AuthBytes);
             case (Stage.Token, _):
-                return Refuse($"The client sent {key} in the middle of its login.", key switch
-                {
-                    ApiKey.SaslHandshake => new SaslHandshakeResponse { ErrorCode = (short)ErrorCode.IllegalSaslState },
-                    ApiKey.ApiVersions => new ApiVersionsResponse { ErrorCode = (short)ErrorCode.IllegalSaslState },
-                    ApiKey.Metadata when _server is not null && frame.Length <= MaxMetadataBytes => RefuseTopics(ref reader, version),
-                    _ => null,
-                });
+                IMessage? failure = key == ApiKey.Metadata && frame.Length <= MaxMetadataBytes ? RefuseTopics(ref reader, version)
+                    : api!.Response.CreateFailure?.Invoke((short)ErrorCode.IllegalSaslState, version);
+                return Refuse($"The client sent {key} in the middle of its login.", failure);
             default:
                 return Refuse($"The client sent {key} before it had logged in. Check its security protocol.");
         }
@@ -141,7 +137,7 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
     {
         var request = new MetadataRequest();
         request.Read(ref reader, version);
-        var response = new MetadataResponse();
+        var response = new MetadataResponse { ErrorCode = (short)ErrorCode.IllegalSaslState };
         foreach (MetadataRequestTopic topic in request.Topics ?? [])
             response.Topics.Add(new MetadataResponseTopic { Name = topic.Name ?? "", ErrorCode = (short)ErrorCode.IllegalSaslState });
         return response;

@@ -24,7 +24,7 @@ internal static class LoginInputs
         Sasl("ApiVersions twice before the login", bench => bench.ExpectResponse(),
             bench => ExpectIgnored(bench, ApiKey.ApiVersions, 0, new ApiVersionsRequest())),
         Sasl("the SASL handshake twice", Choose("PLAIN"), HandshakeIsIllegal, bench => bench.ExpectClosed()),
-        Sasl("Produce in the middle of a login", Choose("PLAIN"), ProduceIsIgnored),
+        Sasl("Produce in the middle of a login", Choose("PLAIN"), ProduceIsIllegal),
         Sasl("SASL requests after the login", bench => bench.Client.LogIn("alice"), SaslIsIllegal),
         new("SASL requests on a PLAINTEXT listener", SaslIsIllegal),
         Token("PLAIN", "a wrong password", "\0alice\0wrong"),
@@ -47,7 +47,7 @@ internal static class LoginInputs
         Session("a second login as another user", Choose("PLAIN"), bench => ExpectRefused(bench, "\0bob\0bob-secret")),
         Session("a second login with another mechanism", Choose(Scram),
             bench => ExpectIgnored(bench, ApiKey.SaslAuthenticate, 2, new SaslAuthenticateRequest())),
-        Session("Produce in the middle of a second login", Choose("PLAIN"), ProduceIsIgnored),
+        Session("Produce in the middle of a second login", Choose("PLAIN"), ProduceIsIllegal),
         Session("a request after the end of the session", bench => bench.Node.RunFor(5000), bench => Assert.False(bench.Client.IsServed())),
         new("more than 200 unauthenticated connections", TooManyStrangers)
         {
@@ -109,6 +109,15 @@ internal static class LoginInputs
     private static void ProduceIsIgnored(BadInputBench bench)
     {
         ExpectIgnored(bench, ApiKey.Produce, 12, SteppedRequests.ProduceOf("t", 0, Batches.Of("x")));
+        Assert.Empty(bench.Node.Connect().ReadAll("t"));
+    }
+
+    private static void ProduceIsIllegal(BadInputBench bench)
+    {
+        SendAndAwaitDelay(bench, bench.Client.Frame(ApiKey.Produce, 12, SteppedRequests.ProduceOf("t", 0, Batches.Of("x"))));
+        ProduceResponse response = bench.Client.Receive<ProduceResponse>(ApiKey.Produce, 12);
+        Assert.Equal(ErrorCode.IllegalSaslState, (ErrorCode)response.Responses[0].PartitionResponses[0].ErrorCode);
+        bench.ExpectClosed();
         Assert.Empty(bench.Node.Connect().ReadAll("t"));
     }
 
