@@ -2,8 +2,8 @@ using Sluice.Base.Linux.Kerberos;
 using Sluice.Cli;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools;
-using Sluice.Server.Settings;
+using Sluice.Security;
 
-if (OperatingSystem.IsLinux() && JavaOptions.FindKerberosFile(Environment.GetEnvironmentVariable(JavaOptions.Variable)) is { } path)
+if (OperatingSystem.IsLinux() && new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable)).KerberosFile is { } path)
     KerberosCalls.UseConfigFile(path);
 return CommandLine.Run(MultiCall.ToolName() is { } tool ? [tool, .. args] : args, Terminal.OfProcess());

@@ -20,7 +20,7 @@ internal static class SettingsLoader
     /// <summary>Loads settings that start from <paramref name="file"/>, which is changed. Throws if they cannot be used.</summary>
     public static BrokerSettings Load(ServerProperties file, IEnumerable<RawSetting> flags, Output output)
     {
-        Merge(file, Variables(), flags);
+        Merge(file, ImageSecrets.Resolve(Variables(), InputFile.ReadAllBytes), flags);
         ReplacePlaceholders(file);
         try
         {

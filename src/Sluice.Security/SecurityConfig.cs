@@ -12,4 +12,7 @@ public sealed record SecurityConfig(Func<string, string?> Find, Func<string, byt
 {
     /// <summary>The way to OAuth providers.</summary>
     public IProviderNetwork Providers { get; init; } = new HttpProviderNetwork();
+
+    /// <summary>What <c>KAFKA_OPTS</c> says.</summary>
+    public JavaOptions Java { get; init; } = JavaOptions.None;
 }

@@ -1,6 +1,5 @@
 using Sluice.Security;
 using Sluice.Security.Sasl;
-using Sluice.Server.Settings;
 using Sluice.Storage.Properties;
 
 namespace Sluice.Cli.Clients;
@@ -101,20 +100,30 @@ internal sealed class ClientProperties
                     : $"{problem.Message} It is ignored. {problem.Suggestion}".TrimEnd());
             }
         }
-        AddJaasEntry(config);
+        var java = new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable));
+        AddTrustStore(config, java);
+        AddJaasEntry(config, java);
         return (config, warnings);
     }
 
-    /// <summary>If the settings have no login, Kafka's tools take it from the JAAS file of KAFKA_OPTS.</summary>
-    private static void AddJaasEntry(Config config)
+    internal static void AddTrustStore(Config config, JavaOptions java)
     {
-        if (JavaOptions.FindJaasFile(Environment.GetEnvironmentVariable(JavaOptions.Variable)) is not { } path
+        string[] own = ["ssl.truststore.location", "ssl.truststore.certificates", "ssl.ca.location"];
+        if (java.TrustStore is null || config.Get("security.protocol") is not ("SSL" or "SASL_SSL") || own.Any(config.IsSet)) return;
+        config.Set("ssl.truststore.location", java.TrustStore);
+        config.Set("ssl.truststore.password", java.TrustStorePassword);
+    }
+
+    /// <summary>If the settings have no login, Kafka's tools take it from the JAAS file of KAFKA_OPTS.</summary>
+    private static void AddJaasEntry(Config config, JavaOptions java)
+    {
+        if (java.JaasFile is not { } path
             || config.Get("security.protocol")?.StartsWith("SASL", StringComparison.OrdinalIgnoreCase) != true
             || config.IsSet(JaasEntry.Setting)) return;
         try
         {
             string mechanism = config.Get("sasl.mechanism") ?? "GSSAPI";
-            config.Set(JaasEntry.Setting, JaasFile.FindEntry(path, InputFile.ReadAllBytes, mechanism, "KafkaClient"));
+            config.Set(JaasEntry.Setting, JaasFile.FindEntry(path, InputFile.ReadAllBytes, java, mechanism, "KafkaClient"));
         }
         catch (SecurityConfigException e)
         {

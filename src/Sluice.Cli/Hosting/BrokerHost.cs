@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Cli.Http;
+using Sluice.Security;
 using Sluice.Server.Hosting;
 using Sluice.Server.Settings;
 using Sluice.Server.Telemetry;
@@ -27,6 +28,7 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
         {
             Descriptors = Machine.Descriptors(settings),
             Heap = new ProcessHeap(),
+            Java = new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable)),
         };
         INode node = INode.Open(settings, seams);
         OpenListeners.Report(settings.Listeners, node.Endpoints, seams.Log);

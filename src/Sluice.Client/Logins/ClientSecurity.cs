@@ -20,7 +20,10 @@ internal sealed record ClientSecurity(ClientCertificates? Certificates, ISaslCre
         TimeProvider time = options.TimeProvider;
         (bool usesTls, bool usesSasl) = (SecurityChecks.UsesTls(values), SecurityChecks.UsesSasl(values));
         if (!usesTls && !usesSasl) return None;
-        Dictionary<string, string> texts = values.Entries.ToDictionary(static one => one.Key, static one => one.Value.Text);
+
+        // Java ignores spaces and line breaks around all values, even passwords. librdkafka keeps them in its own password.
+        Dictionary<string, string> texts = values.Entries.ToDictionary(
+            static one => one.Key, static one => one.Key is "sasl.username" or "sasl.password" ? one.Value.Text : one.Value.Text.Trim());
         var config = new SecurityConfig(
             name => texts.GetValueOrDefault(name), ReadFile, () => time.GetUtcNow().ToUnixTimeMilliseconds(), new SystemRandom());
         try

@@ -105,6 +105,7 @@ public sealed class ProviderEndpoint
         var values = settings.Options.Where(static option => option.Key.StartsWith("ssl.", StringComparison.Ordinal)).ToDictionary();
         if (settings.Text("https.ca.location") is { } path and not "probe")
             (values["ssl.truststore.type"], values["ssl.truststore.location"]) = ("PEM", path);
-        return values.Count == 0 ? null : TlsClientSettings.Load(settings.Config with { Find = values.GetValueOrDefault });
+        return values.Count == 0 && settings.Config.Java.TrustStore is null ? null
+            : TlsClientSettings.Load(settings.Config with { Find = values.GetValueOrDefault });
     }
 }

@@ -14,6 +14,7 @@ internal sealed class TrustStore
     public const string Location = "ssl.truststore.location";
 
     private const int MaxChainLength = 10;
+    private const int MaxNamesakes = 3;
     private const int MaxNamedAuthoritiesBytes = 24 << 10; // Java refuses messages of a handshake above 32 KiB.
     private const X509ChainStatusFlags Untrusted = X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
 
@@ -29,6 +30,8 @@ internal sealed class TrustStore
         string[] settings = [Location, "ssl.truststore.certificates", "ssl.ca.pem", "ssl.ca.location"];
         StoreSource? source = StoreSource.Find(config, config.Find(settings[^1]) == "probe" ? settings[..^1] : settings);
         string? password = config.Find("ssl.truststore.password") is { Length: > 0 } text ? text : null;
+        if (source is null && config.Java.TrustStore is { } path)
+            (source, password) = (StoreSource.Find(config with { Find = _ => path }, Location), config.Java.TrustStorePassword);
         _anchors = source?.Parse(content => StoreFormats.ReadTrusted(content, password)) ?? [];
         if (source is not null && _anchors.Length == 0) throw source.Problem("It contains no certificate.");
         _anchorsBelowRoots = source?.Parse(_ => Array.FindAll(_anchors, anchor => anchor.Subject != anchor.Issuer)) ?? [];
@@ -75,7 +78,8 @@ internal sealed class TrustStore
             return $"The chain of the {peer.Name} has more than {MaxChainLength} certificates.";
         try
         {
-            return CertificateRules.CheckOwn(chain.ChainElements[0].Certificate, peer, _nowMs()) ?? CheckPath(chain);
+            return CertificateRules.CheckOwn(chain.ChainElements[0].Certificate, peer, _nowMs())
+                ?? (CheckPath(chain) is { } problem && !LeadsToNamesake(chain) ? problem : null);
         }
         catch (Exception e) when (e is CryptographicException or AsnContentException)
         {
@@ -85,6 +89,25 @@ internal sealed class TrustStore
 
     private static X509ChainStatusFlags Combine(X509ChainStatus[] statuses) =>
         statuses.Aggregate(X509ChainStatusFlags.NoError, (all, each) => all | each.Status);
+
+    /// <summary>
+    /// An authority that gets a new key often keeps its name. If a certificate doesn't say which key has signed it, OpenSSL tries only one
+    /// root of that name. Java tries all.
+    /// </summary>
+    private bool LeadsToNamesake(X509Chain failed)
+    {
+        X509Certificate2 tried = failed.ChainElements[^1].Certificate;
+        if (!Combine(failed.ChainStatus).HasFlag(X509ChainStatusFlags.NotSignatureValid)) return false;
+        return _anchors.Where(root => root.Subject == tried.Subject && CertificateRules.CheckAuthority(root) is null
+            && !root.RawDataMemory.Span.SequenceEqual(tried.RawDataMemory.Span)).Take(MaxNamesakes).Any(root =>
+        {
+            using var chain = new X509Chain { ChainPolicy = failed.ChainPolicy.Clone() };
+            chain.ChainPolicy.CustomTrustStore.Clear();
+            chain.ChainPolicy.CustomTrustStore.Add(root);
+            chain.Build(failed.ChainElements[0].Certificate);
+            return chain.ChainElements.Count is > 0 and <= MaxChainLength && CheckPath(chain) is null;
+        });
+    }
 
     private string? CheckPath(X509Chain chain)
     {

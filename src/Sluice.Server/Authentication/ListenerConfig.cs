@@ -32,14 +32,14 @@ internal sealed record ListenerConfig(
     public IReadOnlyList<string> EnabledMechanisms => Settings.List(FullNameOf(Enabled));
 
     public SecurityConfig ToSecurityConfig() =>
-        new(Find, ReadFile, () => Clock.NowMs(Seams.Scheduler.Time), Seams.Random) { Providers = Seams.Providers };
+        new(Find, ReadFile, () => Clock.NowMs(Seams.Scheduler.Time), Seams.Random) { Providers = Seams.Providers, Java = Seams.Java };
 
     /// <summary>Returns the value that somebody has set, or null.</summary>
     public string? Find(string setting)
     {
         string? value = Settings.FindSet(FullNameOf(setting))?.Text;
         return value is null && setting == JaasEntry.Setting && Mechanism is not null && Find(OwnSettings.JaasFile) is { Length: > 0 } path
-            ? JaasFile.FindEntry(path, ReadFile, Mechanism, $"{Name.ToLowerInvariant()}.KafkaServer", "KafkaServer")
+            ? JaasFile.FindEntry(path, ReadFile, Seams.Java, Mechanism, $"{Name.ToLowerInvariant()}.KafkaServer", "KafkaServer")
             : value;
     }
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
+using Sluice.Security;
 using Sluice.Security.OAuth;
 using Sluice.Storage.Disks;
 
@@ -31,6 +32,9 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
 
     /// <summary>The way to OAuth providers. Only a node with OAUTHBEARER uses it.</summary>
     public IProviderNetwork Providers { get; init; } = new HttpProviderNetwork();
+
+    /// <summary>What <c>KAFKA_OPTS</c> says.</summary>
+    public JavaOptions Java { get; init; } = JavaOptions.None;
 
     internal MemoryShares Memory => new(MemoryBytes);
 

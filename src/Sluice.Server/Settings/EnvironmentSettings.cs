@@ -1,4 +1,5 @@
 using System.Text;
+using Sluice.Security;
 
 namespace Sluice.Server.Settings;
 
@@ -53,7 +54,7 @@ public static class EnvironmentSettings
         foreach ((string variable, string value) in variables)
         {
             if (SettingName(variable) is { } name) settings.Add(new RawSetting(name, value, variable));
-            if (variable == JavaOptions.Variable && JavaOptions.FindJaasFile(value) is { } path)
+            if (variable == JavaOptions.Variable && new JavaOptions(value).JaasFile is { } path)
                 properties.SetDefault(OwnSettings.JaasFile, path, variable);
         }
         settings.Sort(static (left, right) => string.CompareOrdinal(left.Origin, right.Origin));

@@ -29,6 +29,18 @@ public sealed class CertificateTrustTests
     }
 
     [Fact]
+    public async Task The_old_and_the_new_authority_may_have_the_same_name()
+    {
+        MadeCertificate next = new("root", null, [Authority]), forged = new("root", null, [Authority]), bob = next.Issue("bob");
+        string both = Root.Trusted + next.Certificate.ExportCertificatePem();
+        await ExpectAsync("User:CN=alice", Alice.Shown, both);
+        await ExpectAsync("User:CN=bob", bob.Shown, both);
+        await ExpectAsync("User:CN=bob", bob.ShownAlone, both);
+        await ExpectAsync("revoked", bob.Shown, both, next.Revoke(bob));
+        await ExpectAsync("is not", forged.Issue("eve").Shown, both);
+    }
+
+    [Fact]
     public async Task An_anchor_lends_no_trust_to_its_issuer_or_its_siblings()
     {
         await ExpectAsync("is not trusted", Root.Issue("bob").Shown, Middle.Trusted);
