@@ -20,15 +20,18 @@ internal sealed class HostileCrowd(int port)
     private const int Addresses = 250;
     private const int PauseMs = 1000;
 
+    private static readonly byte[] Hello = RecordHello();
     private static readonly byte[] HalfHello = [0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3, .. new byte[250]];
     private static readonly byte[] UnfinishedFrame = [0, 0, 0xff, 0, 0, 18, .. new byte[60_000]];
     private static readonly byte[] HugeFrame = [6, 0, 0, 0, .. new byte[60_000]];
 
-    // Most hold their place. If more did handshakes, this process would be too busy to keep the connections open.
+    // A whole handshake costs this process more than the node, and with many of them it could not keep its connections open. A replayed
+    // ClientHello costs the node nearly as much, and this process nothing.
     private static readonly Kind[] Mix =
     [
-        .. Enumerable.Repeat(Kind.Silent, 6), .. Enumerable.Repeat(Kind.HalfHello, 6), .. Enumerable.Repeat(Kind.Drip, 5),
-        Kind.Garbage, Kind.UnfinishedFrame, Kind.HugeFrame, Kind.WrongPassword,
+        .. Enumerable.Repeat(Kind.Silent, 84), .. Enumerable.Repeat(Kind.HalfHello, 84), .. Enumerable.Repeat(Kind.Drip, 72),
+        .. Enumerable.Repeat(Kind.ReplayedHello, 43), .. Enumerable.Repeat(Kind.Garbage, 15),
+        Kind.UnfinishedFrame, Kind.HugeFrame, Kind.WrongPassword,
     ];
 
     private readonly byte[] _ignored = new byte[4096];
@@ -41,6 +44,7 @@ internal sealed class HostileCrowd(int port)
     {
         Silent,
         HalfHello,
+        ReplayedHello,
         Garbage,
         Drip,
         UnfinishedFrame,
@@ -52,9 +56,10 @@ internal sealed class HostileCrowd(int port)
     public static Process Start(int port, int connections)
     {
         string program = Path.Combine(AppContext.BaseDirectory, "Sluice.Load");
-        return Process.Start(new ProcessStartInfo("nice", ["-n", "19", program, Argument, $"{port}", $"{connections}"])
+        return Process.Start(new ProcessStartInfo("chrt", ["--idle", "0", program, Argument, $"{port}", $"{connections}"])
         {
             RedirectStandardInput = true, RedirectStandardOutput = true,
+            Environment = { ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0", ["DOTNET_TieredCompilation"] = "0" },
         })!;
     }
 
@@ -67,6 +72,14 @@ internal sealed class HostileCrowd(int port)
         Console.Write(failure?.Message
             ?? $"{_connects} connections, {_open} open at the end, {_handshakes} handshakes, {_refusals} refused passwords");
         return failure is null ? 0 : 1;
+    }
+
+    private static byte[] RecordHello()
+    {
+        var sent = new MemoryStream();
+        using var tls = new SslStream(sent);
+        _ = tls.AuthenticateAsClientAsync(SecureListener.CreateClientOptions()); // It fails at once, because nothing can be read.
+        return sent.Length > 0 ? sent.ToArray() : throw new InvalidOperationException("no ClientHello was written");
     }
 
     private async Task RunAsync(int number)
@@ -117,6 +130,7 @@ internal sealed class HostileCrowd(int port)
         switch (kind)
         {
             case Kind.HalfHello: await stream.WriteAsync(HalfHello); break;
+            case Kind.ReplayedHello: await stream.WriteAsync(Hello); break;
             case Kind.UnfinishedFrame: await stream.WriteAsync(UnfinishedFrame); break;
             case Kind.HugeFrame: await stream.WriteAsync(HugeFrame); break;
             case Kind.Garbage:
