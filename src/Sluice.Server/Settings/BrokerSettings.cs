@@ -23,7 +23,7 @@ public sealed class BrokerSettings
         Rack = _reader.String("broker.rack");
         Roles = ReadRoles();
         Listeners = new ListenerReader(_reader, Roles, machineName).Read();
-        Network = NetworkSettings.Read(_reader);
+        Network = NetworkSettings.Read(_reader, Listeners);
         ConnectionLimits.CheckOverrides(_reader);
         Fetch = FetchSettings.Read(_reader);
         Quotas = QuotaSettings.Read(_reader);

@@ -33,10 +33,13 @@ public sealed record NetworkSettings
     /// <summary><c>sluice.network.transport</c>: <see cref="OwnSettings.Epoll"/> or <see cref="OwnSettings.Sockets"/>.</summary>
     public required string Transport { get; init; }
 
-    /// <summary><c>sluice.network.spin.us</c>.</summary>
+    /// <summary>
+    /// <c>sluice.network.spin.us</c>. With TLS its default is 0, because a client then needs so long for its next request that sleeping is
+    /// cheaper.
+    /// </summary>
     public required long SpinUs { get; init; }
 
-    internal static NetworkSettings Read(SettingReader settings) => new()
+    internal static NetworkSettings Read(SettingReader settings, ListenerSettings listeners) => new()
     {
         NetworkThreads = settings.Int("num.network.threads"),
         IoThreads = settings.Int("num.io.threads"),
@@ -48,6 +51,7 @@ public sealed record NetworkSettings
         ConnectionsMaxIdleMs = settings.Long("connections.max.idle.ms"),
         FrameIdleMs = settings.Long(OwnSettings.FrameIdleMs),
         Transport = OwnSettings.Choose(settings, OwnSettings.Transport, OwnSettings.Epoll, OwnSettings.Sockets),
-        SpinUs = settings.Long(OwnSettings.SpinUs),
+        SpinUs = listeners.BrokerListeners.Any(static one => one.Protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl)
+            && !settings.IsSet(OwnSettings.SpinUs) ? 0 : settings.Long(OwnSettings.SpinUs),
     };
 }

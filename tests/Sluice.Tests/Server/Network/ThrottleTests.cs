@@ -32,7 +32,7 @@ public sealed class ThrottleTests : IRequestDispatcher, IColdReader
         _scheduler = new SteppingScheduler(_time, new Prng(1));
         MemoryTransport transport = new MemoryNetwork().Host("node");
         var settings = new SettingReader(new ServerProperties());
-        var limits = new NetworkLimits(NetworkSettings.Read(settings));
+        var limits = new NetworkLimits(NetworkSettings.Read(settings, new ListenerSettings([], [], [], "PLAINTEXT")));
         var quota = new ConnectionAdmission(descriptors: 100);
         var log = new NetworkLog(new ListLogger());
         var loop = new ProcessorLoop("processor", limits, this, quota, new MemoryBudget(1 << 20), log) { ColdReader = this };
