@@ -168,9 +168,9 @@ internal sealed class SteppedNode : ISteppedHost
     }
 
     /// <summary>Connects a client.</summary>
-    public SteppedClient Connect(string clientId = "test", int port = Port)
+    public SteppedClient Connect(string clientId = "test", int port = Port, string from = SteppedMember.ClientHost)
     {
-        IConnection connection = Network.Host(SteppedMember.ClientHost).Connect(HostName, port);
+        IConnection connection = Network.Host(from).Connect(HostName, port);
         return new SteppedClient(this, connection, clientId);
     }
 

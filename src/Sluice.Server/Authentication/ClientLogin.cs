@@ -183,6 +183,7 @@ internal sealed class ClientLogin : IDisposable
             _connection.Caller = new Caller(user.Principal, _connection.ClientAddress, user.UsesDelegationToken);
         Count(_pending is null ? LoginOutcome.Renewed : LoginOutcome.Accepted);
         if (_sasl is not { CanRenew: true }) Count(LoginOutcome.AcceptedWithoutRenewal);
+        _logins.Pending.OnLoggedIn(_connection.ClientAddress);
         EndPending();
     }
 
@@ -246,10 +247,5 @@ internal sealed class ClientLogin : IDisposable
 
     private void Count(LoginOutcome outcome) => _connection.Loop.Counters.OnLogin(_connection.Listener.Name, outcome);
 
-    private void Log(string reason)
-    {
-        if (!_logins.LogLimit.TryTake(Lane.Now, out long leftOut)) return;
-        if (leftOut > 0) _logins.Log.FailuresLeftOut(leftOut);
-        _logins.Log.LoginRefused(_connection.Remote, _connection.Listener.Name, reason);
-    }
+    private void Log(string reason) => _logins.LogRefusal(_connection.Remote, _connection.Listener.Name, reason, Lane.Now);
 }

@@ -1,4 +1,6 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
+using Sluice.Base;
 using Sluice.Server.Hosting;
 
 namespace Sluice.Server.Authentication;
@@ -6,6 +8,8 @@ namespace Sluice.Server.Authentication;
 /// <summary>What listeners share for their logins. Those for controllers have their own, so that clients can't use it up.</summary>
 internal sealed record LoginServices(LoginLanes Lanes, PendingLogins Pending, ILogger Log)
 {
+    private readonly LogLimit _logLimit = new(lines: 20, periodMs: 10_000);
+
     /// <summary><c>sluice.login.timeout.ms</c>.</summary>
     public required long TimeoutMs { get; init; }
 
@@ -14,5 +18,10 @@ internal sealed record LoginServices(LoginLanes Lanes, PendingLogins Pending, IL
 
     public LoginBackoff Backoff { get; } = new();
 
-    public LogLimit LogLimit { get; } = new(lines: 20, periodMs: 10_000);
+    public void LogRefusal(EndPoint remote, string listener, string reason, Instant now)
+    {
+        if (!_logLimit.TryTake(now, out long leftOut)) return;
+        if (leftOut > 0) Log.FailuresLeftOut(leftOut);
+        Log.LoginRefused(remote, listener, reason);
+    }
 }

@@ -26,6 +26,7 @@ internal sealed class Acceptor : ILaneOwner
     private readonly ConnectionRate _rate = new();
     private readonly List<OpenListener> _listeners = [];
     private readonly HashSet<ClosingConnection> _closing = [];
+    private readonly WaitingRoom _room;
     private ConnectionLimits _limits;
 
     public Acceptor(IReadOnlyList<ProcessorLoop> loops, ConnectionAdmission counter, INetworkLog log, Func<TypedSettings> settings)
@@ -34,6 +35,12 @@ internal sealed class Acceptor : ILaneOwner
         _settings = settings;
         _counter = counter;
         _log = log;
+        _room = new WaitingRoom(guest => LeastLoadedLoop().Assign(guest.Socket, guest.Listener), guest =>
+        {
+            _counter.Remove(guest.Address);
+            Close(guest.Socket, guest.Listener, CloseReason.LoginFailed);
+            guest.Logins.LogRefusal(guest.Socket.Remote, guest.Listener.Name, "Too many connections have not logged in.", guest.Since);
+        });
         FollowSettings();
     }
 
@@ -66,6 +73,7 @@ internal sealed class Acceptor : ILaneOwner
         _listeners.Clear();
         foreach (ClosingConnection connection in _closing) connection.Socket.Dispose();
         _closing.Clear();
+        while (_room.TryCloseOldest()) continue;
     }
 
     void ILaneOwner.OnReady(Lane lane, in ReadyEvent ready) => Accept(lane, (OpenListener)ready.Token);
@@ -79,6 +87,7 @@ internal sealed class Acceptor : ILaneOwner
         while (true)
         {
             bool isFull = _counter.IsFull(_limits, listener.Binding.Kind, out bool outOfDescriptors);
+            if (isFull && _room.TryCloseOldest()) continue;
             if (isFull || !IsWithinRate(listener, lane.Now))
             {
                 Pause(lane, listener, isFull && outOfDescriptors);
@@ -93,7 +102,7 @@ internal sealed class Acceptor : ILaneOwner
             IPAddress address = (socket.Remote as IPEndPoint)?.Address ?? IPAddress.None;
             if (!_counter.TryAdd(_limits, address)) Close(socket, listener.Binding, CloseReason.TooManyFromAddress);
             else if (AddressRates?.AddAndGetThrottleMs(address, lane.Now) is not (> 0 and int throttleMs))
-                LeastLoadedLoop().Assign(socket, listener.Binding);
+                _room.Enter(new WaitingRoom.Guest(socket, address, listener.Binding, lane.Now), lane);
             else CloseLater(lane, new ClosingConnection(this, socket, address, listener.Binding), throttleMs);
         }
     }

@@ -1,0 +1,93 @@
+using System.Net;
+using Sluice.Base;
+using Sluice.Base.Lanes;
+using Sluice.Base.Transports;
+using Sluice.Server.Authentication;
+
+namespace Sluice.Server.Network;
+
+/// <summary>
+/// Keeps a flood of strangers away from the loops. On a loop, each would get buffers, objects and a handshake, and the garbage collector
+/// would pause all clients for them. Here a connection is only a socket that nobody reads. Owned by the lane of the acceptor.
+/// </summary>
+/// <param name="admit">Passes a connection to a loop.</param>
+/// <param name="close">Closes a connection.</param>
+internal sealed class WaitingRoom(Action<WaitingRoom.Guest> admit, Action<WaitingRoom.Guest> close) : LaneTimer
+{
+    private const int TurnMs = 100;
+    private const int GuestsPerTurn = 5;
+    private const int MaxGuests = 16_384;
+
+    private readonly LinkedList<Guest> _oldestFirst = new();
+    private readonly Dictionary<IPAddress, LinkedList<LinkedListNode<Guest>>> _byAddress = [];
+    private readonly Queue<IPAddress> _turns = new(); // It has each key of the dictionary once.
+
+    /// <summary>Admits a new connection at once, unless it is part of a flood.</summary>
+    public void Enter(Guest guest, Lane lane)
+    {
+        if (guest.Listener.Security is null || !guest.Logins.Pending.IsFlooding(guest.Address))
+        {
+            admit(guest);
+            return;
+        }
+
+        if (_oldestFirst.Count == MaxGuests) TryCloseOldest();
+        if (!_byAddress.TryGetValue(guest.Address, out LinkedList<LinkedListNode<Guest>>? same))
+        {
+            _byAddress[guest.Address] = same = new();
+            _turns.Enqueue(guest.Address);
+        }
+
+        same.AddLast(_oldestFirst.AddLast(guest));
+        if (!IsArmed) lane.Arm(this, lane.Now.PlusMs(TurnMs));
+    }
+
+    /// <summary>Makes room for another connection. Returns false if nobody waits.</summary>
+    public bool TryCloseOldest()
+    {
+        if (_oldestFirst.First is not { } oldest) return false;
+        close(Take(_byAddress[oldest.Value.Address].First!));
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public override void Fire(Lane lane)
+    {
+        while (_oldestFirst.First?.Value is { } oldest && lane.Now.MsSince(oldest.Since) >= oldest.Logins.TimeoutMs) TryCloseOldest();
+        for (int left = _turns.Count; left > 0; left--)
+        {
+            IPAddress address = _turns.Dequeue();
+            LinkedList<LinkedListNode<Guest>> same = _byAddress[address];
+            while (same.First is { } first && first.Value.Value.Logins.Pending.HasLoggedIn(address)) admit(Take(first));
+            RequeueOrForget(address);
+        }
+
+        // The newest goes first, so that a client isn't stuck behind thousands of silent connections of its own address.
+        for (int i = 0; i < GuestsPerTurn && _turns.TryDequeue(out IPAddress? address); i++)
+        {
+            admit(Take(_byAddress[address].Last!));
+            RequeueOrForget(address);
+        }
+
+        if (_turns.Count > 0) lane.Arm(this, lane.Now.PlusMs(TurnMs));
+    }
+
+    private void RequeueOrForget(IPAddress address)
+    {
+        if (_byAddress[address].Count > 0) _turns.Enqueue(address);
+        else _byAddress.Remove(address);
+    }
+
+    private Guest Take(LinkedListNode<LinkedListNode<Guest>> place)
+    {
+        place.List!.Remove(place);
+        _oldestFirst.Remove(place.Value);
+        return place.Value.Value;
+    }
+
+    /// <summary>A connection that was accepted and counted.</summary>
+    internal readonly record struct Guest(IConnection Socket, IPAddress Address, ListenerBinding Listener, Instant Since)
+    {
+        public LoginServices Logins => Listener.Security!.Logins;
+    }
+}
