@@ -46,6 +46,9 @@ public sealed class TlsServerSettings
 
     public TlsClientAuth ClientAuth { get; }
 
+    /// <summary>True if clients can log in with a certificate of any authority that the operating system trusts.</summary>
+    public bool TrustsPublicClients => ClientAuth != TlsClientAuth.None && _trust.UsesSystemRoots;
+
     /// <summary>Reads the settings and their files. It may block.</summary>
     /// <exception cref="SecurityConfigException">A setting or a file is wrong.</exception>
     public static TlsServerSettings Load(SecurityConfig config) => new(config);
@@ -111,7 +114,7 @@ public sealed class TlsServerSettings
             throw new SecurityConfigException(TrustStore.Location, "A running listener can't get its first trust store. Restart the node.");
 
         // Otherwise, everybody with a certificate of a public authority would suddenly be let in.
-        if (!previous._trust.UsesSystemRoots && _trust.UsesSystemRoots && ClientAuth != TlsClientAuth.None)
+        if (!previous._trust.UsesSystemRoots && TrustsPublicClients)
             throw new SecurityConfigException(TrustStore.Location, "A listener that checks clients must keep a trust store.");
     }
 

@@ -28,6 +28,10 @@ internal static partial class LoginLogMessages
     [LoggerMessage(214, LogLevel.Warning, "This node won't be able to log in to listener {Listener} of other nodes. {Reason}")]
     public static partial void NoCredential(this ILogger log, string listener, string reason);
 
+    [LoggerMessage(218, LogLevel.Warning, "Listener {Listener} has ssl.client.auth but no trust store, so it accepts the certificates of "
+        + "all public authorities. Set ssl.truststore.location.")]
+    public static partial void NoTrustStore(this ILogger log, string listener);
+
     [LoggerMessage(215, LogLevel.Warning, "Clients of listener {Listener} send their passwords without encryption (PLAIN on "
         + "SASL_PLAINTEXT). Use SASL_SSL, unless nobody else can read the network.")]
     public static partial void PasswordsReadable(this ILogger log, string listener);

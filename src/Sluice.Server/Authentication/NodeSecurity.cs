@@ -106,6 +106,7 @@ internal sealed class NodeSecurity
     private void LoadListener(ListenerConfig config, bool connects)
     {
         LoadTls(config, accepts: true, connects);
+        if (_tls.GetValueOrDefault(config.Name) is { Server.TrustsPublicClients: true }) _seams.Loggers.Network.NoTrustStore(config.Name);
         DescriptorShares shares = _seams.Descriptors;
         int forControllers = _settings.Roles == ProcessRoles.Controller ? shares.Connections : shares.ForControllers;
         LoginServices logins = _settings.Listeners.IsController(config.Name)

@@ -41,4 +41,13 @@ public sealed class ReplacedTrustTests
 
         bool Trusts(DevelopmentCertificates authority) => node.ConnectTls(own: SteppedTls.IssueNode(by: authority)).IsServed();
     }
+
+    [Fact]
+    public void A_listener_that_checks_clients_without_a_trust_store_is_warned_about()
+    {
+        var node = SteppedNode.Running(1, SteppedOptions.With(
+            [.. SecureNode.Settings(("ssl.client.auth", "required")).Where(static one => one.Name != "ssl.truststore.certificates")]));
+
+        node.Log.AssertLogged("Listener SSL has ssl.client.auth but no trust store");
+    }
 }
