@@ -2,6 +2,7 @@ using BenchmarkDotNet.Attributes;
 using Sluice.Base;
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
+using Sluice.Coordination.Transactions;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
 
@@ -32,6 +33,8 @@ public class OffsetBenchmarks : IClusterView
     public bool IsScattered { get; set; }
 
     public long Version => 1;
+
+    public TransactionSettings Transactions { get; set; } = new();
 
     public IEnumerable<string> TopicNames => [_topic.Name];
 

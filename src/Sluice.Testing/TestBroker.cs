@@ -215,6 +215,9 @@ public sealed class TestBroker
             ("log.dirs", "/data"),
             ("offsets.topic.num.partitions", "1"),
             ("offsets.topic.replication.factor", replicas),
+            ("transaction.state.log.num.partitions", "1"),
+            ("transaction.state.log.replication.factor", replicas),
+            ("transaction.state.log.min.isr", "1"), // like all other topics here, so that a test can stop brokers
             ("default.replication.factor", replicas),
             ("group.initial.rebalance.delay.ms", "0"),
             ("group.consumer.assignment.interval.ms", "0"), // otherwise a member that joins soon after another waits for a heartbeat

@@ -12,7 +12,6 @@ internal static class MissingTools
         ["kafka-share-consumer-perf-test"] = "share groups",
         ["kafka-share-groups"] = "share groups",
         ["kafka-streams-groups"] = "streams groups",
-        ["kafka-transactions"] = "transactions",
         ["kafka-verifiable-share-consumer"] = "share groups",
     };
 

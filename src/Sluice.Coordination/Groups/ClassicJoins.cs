@@ -21,11 +21,6 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
     /// <summary>Clients have a few protocols. They are compared with those of the other members.</summary>
     private const int MaxProtocols = 100;
 
-    /// <summary>
-    /// What a member says to the leader is kept until it leaves. By default, the log can store a quarter of this for a whole group.
-    /// </summary>
-    private const int MaxMetadataBytes = 4 << 20;
-
     public void Join(PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
     {
         ErrorCode error = CheckRequest(request, decision);
@@ -77,8 +72,9 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
     {
         if (request.GroupId.Length == 0) return ErrorCode.InvalidGroupId;
         int metadataBytes = request.Protocols.Sum(static protocol => protocol.Metadata.Length);
-        if (request.Protocols.Count > MaxProtocols || metadataBytes > MaxMetadataBytes) return ErrorCode.InconsistentGroupProtocol;
         GroupSettings settings = decision.Cluster.SettingsOf(request.GroupId);
+        if (request.Protocols.Count > MaxProtocols || metadataBytes > settings.MaxMemberMetadataBytes)
+            return ErrorCode.InconsistentGroupProtocol;
         return request.SessionTimeoutMs < settings.MinSessionTimeoutMs || request.SessionTimeoutMs > settings.MaxSessionTimeoutMs
             ? ErrorCode.InvalidSessionTimeout
             : ErrorCode.None;

@@ -12,6 +12,12 @@ public sealed record GroupSettings
     /// <summary><c>group.max.size</c>: the most members of a classic group.</summary>
     public int MaxSize { get; init; } = int.MaxValue;
 
+    /// <summary>
+    /// <c>sluice.group.member.metadata.max.bytes</c>. What a member says to the leader is kept until it leaves. By default, the log can
+    /// store a quarter of this for a whole group.
+    /// </summary>
+    public int MaxMemberMetadataBytes { get; init; } = 4 << 20;
+
     /// <summary><c>group.initial.rebalance.delay.ms</c>: how long a new classic group waits for more members.</summary>
     public int InitialRebalanceDelayMs { get; init; } = 3_000;
 

@@ -56,7 +56,8 @@ internal sealed class OffsetCommit(
     }
 
     private bool NeedsMemory(string topic, int partition, string? metadata) =>
-        _offsets is null || !_offsets.TryFind(topic, partition, out CommittedOffset old) || metadata?.Length > old.Metadata.Length;
+        _offsets is null || !_offsets.TryFind(topic, partition, out CommittedOffset old) || metadata?.Length > old.Metadata.Length
+        || (decision.Producer is { } producer && shard.Offsets.Pending.HasOfOthers(producer.Id, groupId, topic, partition));
 
     private ErrorCode CheckGroup()
     {

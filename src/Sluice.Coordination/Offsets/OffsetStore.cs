@@ -20,6 +20,7 @@ public sealed class OffsetStore
     public OffsetStore(GroupShard shard)
     {
         _shard = shard;
+        Pending = new PendingOffsets(shard);
         _cleaner = new OffsetCleaner(shard, this);
     }
 
@@ -33,7 +34,7 @@ public sealed class OffsetStore
     internal HashSet<string> Topics { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The offsets of open transactions.</summary>
-    internal PendingOffsets Pending { get; } = new();
+    internal PendingOffsets Pending { get; }
 
     public bool TryFind(string group, [NotNullWhen(true)] out GroupOffsets? offsets) => _groups.TryGetValue(group, out offsets);
 

@@ -1,11 +1,16 @@
+using Sluice.Base;
+using Sluice.Coordination.Groups;
+
 namespace Sluice.Coordination.Offsets;
 
 /// <summary>
 /// The offsets that are part of open transactions. An offset takes effect when its transaction is committed, unless a newer record for the
 /// same partition took effect before. So the newest record in the log counts, as it does after compaction.
 /// </summary>
-internal sealed class PendingOffsets
+internal sealed class PendingOffsets(GroupShard shard)
 {
+    private const int BytesOfOffset = 500;
+
     /// <summary>What producers have written for each group and partition, in the order of the log.</summary>
     private readonly Dictionary<string, Dictionary<(string Topic, int Partition), List<PendingOffset>>> _groups = [];
 
@@ -17,6 +22,9 @@ internal sealed class PendingOffsets
 
     public bool Has(string group, string topic, int partition) => Find(group, topic, partition) is not null;
 
+    public bool HasOfOthers(long producerId, string group, string topic, int partition) =>
+        Find(group, topic, partition)?.Exists(pending => pending.ProducerId != producerId) == true;
+
     /// <summary>Returns the partitions of a group that have pending offsets, sorted.</summary>
     public IEnumerable<(string Topic, int Partition)> PartitionsOf(string group) => _groups.TryGetValue(group, out var partitions)
         ? partitions.Keys.OrderBy(static key => key.Topic, StringComparer.Ordinal).ThenBy(static key => key.Partition)
@@ -27,12 +35,16 @@ internal sealed class PendingOffsets
         if (!_groups.TryGetValue(key.Group, out var partitions)) _groups.Add(key.Group, partitions = []);
         if (!partitions.TryGetValue((key.Topic, key.Partition), out List<PendingOffset>? pending))
             partitions.Add((key.Topic, key.Partition), pending = []);
-        if (pending.RemoveAll(other => other.ProducerId == producerId) == 0)
+        int index = pending.FindIndex(other => other.ProducerId == producerId);
+        if (index >= 0) RemoveAt(pending, index);
+        else
         {
             if (!_producers.TryGetValue(producerId, out HashSet<OffsetKey>? keys)) _producers.Add(producerId, keys = []);
             keys.Add(key);
         }
-        pending.Add(new PendingOffset(producerId, offset));
+        long bytes = BytesOfOffset + GroupMemory.Of(key.Group) + GroupMemory.Of(key.Topic) + GroupMemory.Of(offset?.Metadata);
+        shard.HeldBytes += bytes;
+        pending.Add(new PendingOffset(producerId, offset, bytes));
     }
 
     /// <summary>
@@ -48,6 +60,7 @@ internal sealed class PendingOffsets
     {
         if (Find(key.Group, key.Topic, key.Partition) is not { } pending) return;
         foreach (PendingOffset offset in pending) _producers[offset.ProducerId].Remove(key);
+        shard.HeldBytes -= pending.Sum(static offset => offset.Bytes);
         Remove(key);
     }
 
@@ -65,9 +78,10 @@ internal sealed class PendingOffsets
                 effective.Add((key, offset));
                 Supersede(pending, index);
             }
-            pending.RemoveAt(index);
+            RemoveAt(pending, index);
             if (pending.Count == 0) Remove(key);
         }
+        _producers.TrimIfSparse();
         return effective;
     }
 
@@ -79,10 +93,17 @@ internal sealed class PendingOffsets
     private List<PendingOffset>? Find(string group, string topic, int partition) =>
         _groups.TryGetValue(group, out var partitions) ? partitions.GetValueOrDefault((topic, partition)) : null;
 
+    private void RemoveAt(List<PendingOffset> pending, int index)
+    {
+        shard.HeldBytes -= pending[index].Bytes;
+        pending.RemoveAt(index);
+    }
+
     private void Remove(OffsetKey key)
     {
         Dictionary<(string Topic, int Partition), List<PendingOffset>> partitions = _groups[key.Group];
         partitions.Remove((key.Topic, key.Partition));
-        if (partitions.Count == 0) _groups.Remove(key.Group);
+        partitions.TrimIfSparse();
+        if (partitions.Count == 0 && _groups.Remove(key.Group)) _groups.TrimIfSparse();
     }
 }

@@ -16,6 +16,9 @@ public sealed class CoordinatorRecordCodec(MessageKind keys, MessageKind values)
     /// <summary>The records of <c>__consumer_offsets</c>.</summary>
     public static CoordinatorRecordCodec Groups { get; } = new(MessageKind.GroupKey, MessageKind.GroupValue);
 
+    /// <summary>The records of <c>__transaction_state</c>.</summary>
+    public static CoordinatorRecordCodec Transactions { get; } = new(MessageKind.TransactionKey, MessageKind.TransactionValue);
+
     public static void WriteKey(WireWriter writer, in CoordinatorRecord record)
     {
         writer.WriteInt16(record.Type);

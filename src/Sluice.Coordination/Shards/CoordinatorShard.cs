@@ -17,14 +17,23 @@ public abstract class CoordinatorShard
     public abstract void Apply(in CoordinatorRecord record, long producerId);
 
     /// <summary>The end of a transaction of a producer is in the log.</summary>
-    public abstract void OnTransactionEnded(long producerId, bool isCommitted);
+    public virtual void OnTransactionEnded(long producerId, bool isCommitted)
+    {
+    }
 
     /// <summary>The whole log was applied, and the first requests follow. Members get a new session here.</summary>
     public abstract void OnLoaded(Decision decision);
 
     /// <summary>Topics were created, changed or deleted.</summary>
-    public abstract void OnClusterChanged(Decision decision);
+    public virtual void OnClusterChanged(Decision decision)
+    {
+    }
 
     /// <summary>This node stops being the coordinator. Returns the requests that still wait for a response; they must be refused.</summary>
-    public abstract IEnumerable<PendingRequest> TakeWaiting();
+    public virtual IEnumerable<PendingRequest> TakeWaiting() => [];
+
+    /// <summary>The shard is not used any more. It gives back what it shares with others.</summary>
+    public virtual void OnClosed()
+    {
+    }
 }

@@ -42,6 +42,12 @@ public sealed class Decision
     /// </summary>
     public Action<ErrorCode, Decision>? IfNotWritten { get; set; }
 
+    /// <summary>The producer to whose transaction the records belong, or null if they count at once.</summary>
+    public ProducerIdentity? Producer { get; set; }
+
+    /// <summary>A marker to write instead of records. It ends a transaction that has written to this shard.</summary>
+    public TransactionMarker? Marker { get; set; }
+
     public void Write(CoordinatorRecord record) =>
         (_records ??= new List<CoordinatorRecord>(1)).Add(record with { WrittenMs = NowMs });
 

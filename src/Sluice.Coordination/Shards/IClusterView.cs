@@ -1,4 +1,5 @@
 using Sluice.Coordination.Groups;
+using Sluice.Coordination.Transactions;
 
 namespace Sluice.Coordination.Shards;
 
@@ -7,6 +8,8 @@ public interface IClusterView
 {
     /// <summary>The offset in the metadata log up to which the view has everything.</summary>
     long Version { get; }
+
+    TransactionSettings Transactions { get; }
 
     /// <summary>The names of all topics, in ordinal order.</summary>
     IEnumerable<string> TopicNames { get; }

@@ -14,4 +14,10 @@ public enum NoteKind
 
     /// <summary>The group keeps its assignment, because there is no memory for a larger one.</summary>
     AssignmentPostponed,
+
+    /// <summary>A transaction was aborted, because its time was over.</summary>
+    TransactionTimedOut,
+
+    /// <summary>There is no memory for a transactional id or for its partitions. The member of the note is the user.</summary>
+    TransactionRefused,
 }

@@ -70,6 +70,8 @@ internal readonly struct Access
 
     public bool AllowsGroup(string id) => Allows(AclResourceType.Group, id);
 
+    public bool AllowsTransaction(string id) => Allows(AclResourceType.TransactionalId, id);
+
     public bool AllowsCluster() => Allows(AclResourceType.Cluster, AclNames.Cluster);
 
     /// <summary>True if the caller has the permission of the scope <see cref="NeedScope.Extra"/> for a topic.</summary>

@@ -11,7 +11,8 @@ namespace Sluice.Server.Authorization;
 /// </summary>
 internal static class ApiNeeds
 {
-    private static readonly Need[]?[] OfBrokers = Index(static key => OfTopics(key) ?? OfGroups(key) ?? OfCluster(key));
+    private static readonly Need[]?[] OfBrokers =
+        Index(static key => OfTopics(key) ?? OfGroups(key) ?? OfTransactions(key) ?? OfCluster(key));
 
     private static readonly Need[]?[] OfControllers = Index(static key => key switch
     {
@@ -59,6 +60,19 @@ internal static class ApiNeeds
         ApiKey.DescribeGroups => [Each(Describe, Group)],
         ApiKey.ListGroups => [Each(Describe, Group), Instead(Describe)],
         ApiKey.DeleteGroups => [Each(Delete, Group)],
+        _ => null,
+    };
+
+    private static Need[]? OfTransactions(ApiKey key) => key switch
+    {
+        // Producers need the first two, and brokers the third.
+        ApiKey.AddPartitionsToTxn => [Each(Write, TransactionalId), Each(Write, Topic), Each(ClusterAction, Cluster)],
+        ApiKey.AddOffsetsToTxn => [Each(Write, TransactionalId), Each(Read, Group)],
+        ApiKey.TxnOffsetCommit => [Each(Write, TransactionalId), Each(Read, Group), Each(Read, Topic)],
+        ApiKey.EndTxn => [Each(Write, TransactionalId)],
+        ApiKey.WriteTxnMarkers => [Each(ClusterAction, Cluster), Instead(Alter)],
+        ApiKey.DescribeTransactions => [Each(Describe, TransactionalId), Each(Describe, Topic)],
+        ApiKey.ListTransactions => [Each(Describe, TransactionalId)],
         _ => null,
     };
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Sluice.Server.Background;
 
-/// <summary>What is logged about retention: events 76 to 78.</summary>
+/// <summary>What is logged about retention: events 76 to 78, and 139.</summary>
 internal static partial class RetentionLogMessages
 {
     [LoggerMessage(76, LogLevel.Information,
@@ -21,4 +21,9 @@ internal static partial class RetentionLogMessages
         "The file of the segment at offset {BaseOffset} of {Partition} is missing in {Path}, so consumers cannot go on there. Put it back. "
         + "If it is lost, restart the node: then consumers pass over its records.")]
     public static partial void SegmentMissing(this ILogger log, long baseOffset, TopicPartition partition, string path);
+
+    [LoggerMessage(139, LogLevel.Warning,
+        "The logs remember so many producers that they forget the longest idle ones before producer.id.expiration.ms is over. If such a "
+        + "producer repeats a batch, it is written twice. Look for applications that create many producers, or add memory.")]
+    public static partial void ProducersForgotten(this ILogger log);
 }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Server.Hosting;
 using Sluice.Server.Partitions;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Producers;
@@ -18,6 +19,7 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
     private const long ShortestIdleMs = 5 * 60 * 1000; // producers repeat a batch for two minutes by default
 
     private readonly Dictionary<LogDirectory, StrongBox<int>> _unfinished = []; // the number of logs that are still to be visited
+    private readonly LogLimit _warnings = new(lines: 1, periodMs: 3_600_000);
     private (Instant Now, long NowMs)? _lastRound;
     private long _maxIdleMs = MaxIdleMs;
 
@@ -51,6 +53,7 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
             _maxIdleMs = MaxIdleMs;
             return;
         }
+        if (_warnings.TryTake(lane.Now, out _)) logger.ProducersForgotten();
         _maxIdleMs = Math.Max(ShortestIdleMs, _maxIdleMs / 2);
         ExpireProducers(partitions, lane, _maxIdleMs);
     }

@@ -1,10 +1,13 @@
 using System.Collections.Concurrent;
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
+using Sluice.Coordination.Transactions;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
 using Sluice.Server.Requests;
+using Sluice.Server.Settings;
+using Sluice.Server.Transactions;
 
 namespace Sluice.Server.Coordinators;
 
@@ -18,6 +21,8 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
     private GroupSettings? _settings;
 
     public BrokerView Source => view;
+
+    public TransactionSettings Transactions => field ??= ReadTransactions();
 
     public long Version => view.Image.Provenance.Offset;
 
@@ -58,6 +63,20 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
             .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal),
     ];
 
+    private TransactionSettings ReadTransactions()
+    {
+        BrokerConfigLayers layers = view.TopicSettings.Layers;
+        IReadOnlyDictionary<string, string> ofTopic = view.Image.Configs.Of(ConfigResource.Topic(TransactionCoordinator.Topic));
+        return new TransactionSettings
+        {
+            Version = view.Image.Features.Level(FeatureCatalog.TransactionVersion),
+            AbortIntervalMs = layers.Int("transaction.abort.timed.out.transaction.cleanup.interval.ms"),
+            ExpirationMs = layers.Int("transactional.id.expiration.ms"),
+            ExpirationIntervalMs = layers.Int("transaction.remove.expired.transaction.cleanup.interval.ms"),
+            MaxMessageBytes = new TopicOrGroupConfig(SettingScope.Topic, ofTopic, layers).Int("max.message.bytes"),
+        };
+    }
+
     private GroupSettings Read()
     {
         BrokerConfigLayers layers = view.TopicSettings.Layers;
@@ -68,6 +87,7 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
             MinSessionTimeoutMs = layers.Int("group.min.session.timeout.ms"),
             MaxSessionTimeoutMs = layers.Int("group.max.session.timeout.ms"),
             MaxSize = layers.Int("group.max.size"),
+            MaxMemberMetadataBytes = layers.Int(OwnSettings.MemberMetadataBytes),
             InitialRebalanceDelayMs = layers.Int("group.initial.rebalance.delay.ms"),
             IsConsumerProtocolEnabled =
                 features.Level(FeatureCatalog.GroupVersion) > 0

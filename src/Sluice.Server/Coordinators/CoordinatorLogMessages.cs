@@ -2,21 +2,22 @@ using Microsoft.Extensions.Logging;
 
 namespace Sluice.Server.Coordinators;
 
-/// <summary>What is logged about coordinators: events 85 to 88, and 130 to 135.</summary>
+/// <summary>What is logged about coordinators: events 85 to 88, and 130 to 138.</summary>
 internal static partial class CoordinatorLogMessages
 {
     [LoggerMessage(85, LogLevel.Error, "A request or timer of the coordinator of {Partition} failed. Nothing was changed.")]
     public static partial void DecisionFailed(this ILogger log, TopicPartition partition, Exception fault);
 
     [LoggerMessage(86, LogLevel.Warning,
-        "Records of {Partition} at or after offset {Offset} cannot be read. They were skipped, so groups or offsets may be missing.")]
+        "Records of {Partition} at or after offset {Offset} cannot be read. They were skipped, so groups, offsets or transactions may "
+        + "be missing.")]
     public static partial void RecordsSkipped(this ILogger log, TopicPartition partition, long offset, Exception? fault);
 
     [LoggerMessage(87, LogLevel.Error,
-        "The groups of {Partition} could not be loaded. Clients of these groups are refused until this node restarts.")]
+        "The groups or transactions of {Partition} could not be loaded. Their clients are refused until this node restarts.")]
     public static partial void LoadFailed(this ILogger log, TopicPartition partition, Exception fault);
 
-    [LoggerMessage(88, LogLevel.Error, "The groups of {Partition} are loaded again, because a change could not be applied.")]
+    [LoggerMessage(88, LogLevel.Error, "The contents of {Partition} are loaded again, because a change could not be applied.")]
     public static partial void ApplyFailed(this ILogger log, TopicPartition partition, Exception fault);
 
     [LoggerMessage(130, LogLevel.Information, "Group {Group} rebalances, because {Reason}.")]
@@ -39,4 +40,17 @@ internal static partial class CoordinatorLogMessages
 
     [LoggerMessage(135, LogLevel.Information, "{Count} lines about the groups of {Partition} were left out, because there were too many.")]
     public static partial void NotesLeftOut(this ILogger log, long count, TopicPartition partition);
+
+    [LoggerMessage(136, LogLevel.Information, "The transaction of {Id} is aborted, because its transaction.timeout.ms is over.")]
+    public static partial void TransactionTimedOut(this ILogger log, string id);
+
+    [LoggerMessage(137, LogLevel.Warning,
+        "The transactional id {Id} must wait, because user {User} has used up its share of the memory for transactions. If the id is new, "
+        + "ids of this user that were idle for an hour expire now. Use fewer ids, lower transactional.id.expiration.ms, or add memory.")]
+    public static partial void TransactionRefused(this ILogger log, string id, string user);
+
+    [LoggerMessage(138, LogLevel.Warning,
+        "The transaction of {Id} can't end, because its marker is not written to {Partition}: {Error}. Consumers with read_committed wait "
+        + "meanwhile. The partition needs a leader that lets this node in, and enough in-sync replicas. This node goes on trying.")]
+    public static partial void MarkerDelayed(this ILogger log, string id, TopicPartition partition, ErrorCode error);
 }

@@ -28,8 +28,5 @@ internal sealed record CoordinatorServices
     /// <summary>The most memory that all groups may take. If they take more, only what is smaller than before is accepted.</summary>
     public long MaxGroupBytes { get; init; } = long.MaxValue;
 
-    /// <summary>The most memory for requests that wait for their groups.</summary>
-    public long MaxRequestBytes { get; init; } = long.MaxValue;
-
     public required ILogger Log { get; init; }
 }

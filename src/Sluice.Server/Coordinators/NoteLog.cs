@@ -24,17 +24,19 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
 
     public void Write(in GroupNote note, Instant now)
     {
-        if (note.Kind == NoteKind.AssignmentPostponed) Warn(note.Group, now);
+        if (note.Kind is NoteKind.AssignmentPostponed or NoteKind.TransactionRefused) Warn(in note, now);
         else if (log.IsEnabled(LogLevel.Information)) Inform(in note, now);
     }
 
     /// <summary>The warning has a limit of its own, because it comes when very many groups change.</summary>
-    private void Warn(string group, Instant now)
+    private void Warn(in GroupNote note, Instant now)
     {
         if (now < _nextWarningAt) return;
         _nextWarningAt = now.PlusMs(MsPerWarning);
-        string quoted = LogMessageText.Quote(group);
-        log.AssignmentPostponed(quoted);
+        string quoted = LogMessageText.Quote(note.Group);
+        string user = LogMessageText.Quote(note.Member ?? "");
+        if (note.Kind == NoteKind.TransactionRefused) log.TransactionRefused(quoted, user);
+        else log.AssignmentPostponed(quoted);
     }
 
     private void Inform(in GroupNote note, Instant now)
@@ -56,6 +58,7 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
             case NoteKind.Rebalance: log.GroupRebalancesForMember(group, member, note.Reason); break;
             case NoteKind.MemberRemoved: log.MemberRemoved(member, group, note.Reason); break;
             case NoteKind.OffsetsExpired: log.OffsetsExpired(note.Count, group); break;
+            case NoteKind.TransactionTimedOut: log.TransactionTimedOut(group); break;
         }
     }
 }

@@ -64,6 +64,7 @@ internal sealed class ResponseQueue(Partition partition, PartitionLeader leaders
             }
             if (waiter.Error != ErrorCode.None)
             {
+                OnAcknowledged(waiter);
                 Refuse(responses, WriteErrors.ToCoordinatorError(waiter.Error));
                 return;
             }
@@ -99,8 +100,10 @@ internal sealed class ResponseQueue(Partition partition, PartitionLeader leaders
 
     private void OnAcknowledged(CommitWaiter waiter)
     {
-        if (waiter.Error == ErrorCode.None) SendUpTo(waiter.EndOffset);
-        else RefuseAll(WriteErrors.ToCoordinatorError(waiter.Error));
+        if (waiter.Error != ErrorCode.None) RefuseAll(WriteErrors.ToCoordinatorError(waiter.Error));
+
+        // With this error the records are committed, too. Later responses must not wait for another write, which may never come.
+        if (waiter.Error is ErrorCode.None or ErrorCode.NotEnoughReplicasAfterAppend) SendUpTo(waiter.EndOffset);
     }
 
     private void SendUpTo(long committedEnd)

@@ -96,6 +96,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
         while (_waiting.TryDequeue(out IShardWork<TShard>? work)) work.Refuse(reason);
         if (_shard is null) return;
         foreach (PendingRequest waiting in _shard.TakeWaiting()) waiting.Refuse(reason);
+        _shard.OnClosed();
         _shard = null;
         _background.Clear();
     }
@@ -148,10 +149,10 @@ internal sealed class ShardHost<TShard> : LaneTimer
             work.Refuse(ErrorCode.UnknownServerError);
             return;
         }
-        if (decision.Records.Count > 0)
+        if (decision.Records.Count > 0 || decision.Marker is not null)
         {
             _appending = (work, decision);
-            if (_writer.BeginAppend(decision.Records, decision.NowMs)) FinishAppend();
+            if (_writer.BeginAppend(decision.Records, decision.Producer, decision.Marker)) FinishAppend();
         }
         else if (TryApply(shard, work, decision))
         {
@@ -195,7 +196,8 @@ internal sealed class ShardHost<TShard> : LaneTimer
     {
         try
         {
-            foreach (CoordinatorRecord record in decision.Records) shard.Apply(in record, producerId: -1);
+            foreach (CoordinatorRecord record in decision.Records) shard.Apply(in record, decision.Producer?.Id ?? -1);
+            if (decision.Marker is { } marker) shard.OnTransactionEnded(marker.Producer.Id, marker.IsCommit);
             decision.RunChanges();
             for (int i = 0; i < decision.Notes.Count; i++) _notes.Write(decision.Notes[i], decision.Now);
             return _hasApplied = true;

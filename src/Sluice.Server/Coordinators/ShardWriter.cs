@@ -40,13 +40,18 @@ internal sealed class ShardWriter(
     public AppendOutcome Outcome => _outcome;
 
     /// <summary>Begins to append. Returns true if the append has already ended, with or without an <see cref="Error"/>.</summary>
-    public bool BeginAppend(IReadOnlyList<CoordinatorRecord> records, long nowMs)
+    /// <param name="records">The records.</param>
+    /// <param name="producer">The producer to whose transaction they belong, or null.</param>
+    /// <param name="marker">A marker to write instead of the records, or null.</param>
+    public bool BeginAppend(IReadOnlyList<CoordinatorRecord> records, ProducerIdentity? producer, TransactionMarker? marker)
     {
         _append = new BatchAppend { Error = partition.HasEnoughInSync ? partition.CheckLeader() : ErrorCode.NotEnoughReplicas };
         if (Error != ErrorCode.None) return true;
         try
         {
-            _buffer = encoder.Encode(records, nowMs, partition.Rules.Log.MaxMessageBytes);
+            _buffer = marker is { } end
+                ? encoder.Encode(end, lane.NowMs)
+                : encoder.Encode(records, producer, lane.NowMs, partition.Rules.Log.MaxMessageBytes);
         }
         catch (Exception fault)
         {
@@ -58,7 +63,7 @@ internal sealed class ShardWriter(
             return true;
         }
         Check.That(RecordBatchHeader.TryRead(_buffer.Span, out RecordBatchHeader header));
-        _append = new BatchAppend { Bytes = _buffer.Whole, Header = header };
+        _append = new BatchAppend { Bytes = _buffer.Whole, Header = header, TransactionVersion = marker?.Version ?? 0 };
         SubmitResult result = partition.Submit(this, lane);
         if (result == SubmitResult.Queued) return false;
         if (result == SubmitResult.NoLog) _append.Error = ErrorCode.KafkaStorageError;

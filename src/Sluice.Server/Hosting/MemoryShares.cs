@@ -32,7 +32,10 @@ internal readonly record struct MemoryShares(long MachineBytes)
     public long Segments => MachineBytes / 16;
 
     /// <summary>Producers that logs remember.</summary>
-    public long Producers => MachineBytes / 16;
+    public long Producers => MachineBytes / 32;
+
+    /// <summary>Transactional ids and the partitions of their transactions.</summary>
+    public long Transactions => MachineBytes / 32;
 
     /// <summary>The partitions of fetch sessions. 256 MiB are enough for a million partitions.</summary>
     public long FetchSessions => Math.Min(256 << 20, MachineBytes / 16);
@@ -43,7 +46,7 @@ internal readonly record struct MemoryShares(long MachineBytes)
     /// <summary>Requests that wait for the controller.</summary>
     public long ControllerRequests => MachineBytes / 16;
 
-    /// <summary>Requests that wait for a group.</summary>
+    /// <summary>Requests that wait for a group or a transaction.</summary>
     public long GroupRequests => MachineBytes / 32;
 
     /// <summary>Requests that wait for the lanes that do long work.</summary>

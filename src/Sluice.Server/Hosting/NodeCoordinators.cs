@@ -5,13 +5,14 @@ using Sluice.Server.Coordinators;
 using Sluice.Server.Partitions;
 using Sluice.Server.Requests;
 using Sluice.Server.Settings;
+using Sluice.Server.Transactions;
 
 namespace Sluice.Server.Hosting;
 
 /// <summary>Creates the coordinators of a node.</summary>
 internal static class NodeCoordinators
 {
-    public static GroupCoordinator Create(
+    public static GroupCoordinator CreateGroups(
         BrokerSettings settings, NodeSeams seams, PublishedView published, Action<Partition> requestFlush, Action<Lane, Exception> fault)
     {
         var view = new ClusterView(published.Current);
@@ -30,10 +31,24 @@ internal static class NodeCoordinators
             Clock = () => Clock.Now(seams.Scheduler.Time),
             CommitTimeoutMs = settings.Int("offsets.commit.timeout.ms"),
             MaxGroupBytes = seams.Memory.Groups,
-            MaxRequestBytes = seams.Memory.GroupRequests,
             Log = seams.Loggers.Groups,
         };
         int lanes = Math.Min(settings.Int("group.coordinator.background.threads"), seams.LoopLimit);
-        return new GroupCoordinator(seams.Scheduler, lanes, services, fault);
+        return new GroupCoordinator(new CoordinatorLanes(seams.Scheduler, lanes, seams.Memory.GroupRequests, fault), services);
     }
+
+    public static TransactionCoordinator CreateTransactions(BrokerSettings settings, NodeSeams seams, NodeParts parts) => new(new()
+    {
+        View = parts.View,
+        Groups = parts.Groups,
+        ProducerIds = new ProducerIdAllocator(parts.Metadata, parts.View, settings.NodeId),
+        Transport = seams.Transport,
+        Peers = new()
+        {
+            ClientId = $"broker-{settings.NodeId}-transactions",
+            RequestTimeoutMs = settings.Int("request.timeout.ms"),
+            Security = parts.Security.ToBrokers,
+        },
+        MaxBytes = seams.Memory.Transactions,
+    });
 }

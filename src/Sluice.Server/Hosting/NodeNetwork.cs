@@ -41,7 +41,7 @@ internal sealed class NodeNetwork
         if (settings.HasClientTelemetry)
             ClientTelemetry = new ClientTelemetry(settings.Int("telemetry.max.bytes"), seams.Scheduler.Time, seams.Random);
         ApiTable table = ServedApis.Table(
-            parts.View, parts.Metadata, parts.Groups, FetchSessions,
+            parts.View, parts.Metadata, parts.Transactions, FetchSessions,
             [.. ReplicaApis.All(directories, parts.Mover, Pool), .. TelemetryApis.All(ClientTelemetry, Pool)], Pool);
         Quotas = new QuotaMeters(settings.Quotas, seams.Scheduler.Time);
         var heap = new HeapGuard(seams);

@@ -14,6 +14,7 @@ using Sluice.Server.Registration;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
 using Sluice.Server.Settings;
+using Sluice.Server.Transactions;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Hosting;
@@ -56,7 +57,7 @@ internal sealed class NodeParts
             Delete = Housekeeping.Delete,
             Log = seams.Loggers.Logs,
         }, events.OnLaneFailed);
-        Groups = NodeCoordinators.Create(settings, seams, View, RequestFlush, events.OnLaneFailed);
+        Groups = NodeCoordinators.CreateGroups(settings, seams, View, RequestFlush, events.OnLaneFailed);
         Partitions = NodeReplicas.CreateServices(settings, seams, this);
         Fetchers = NodeReplicas.CreateFetchers(settings, seams, this);
         Replicas = NodeReplicas.Create(settings, seams, directories, events, this);
@@ -65,6 +66,7 @@ internal sealed class NodeParts
             Metadata, settings, directories.ClusterId, directories.All, seams.Random, () => View.Current.TopicSettings.Layers, seams.Log);
         DirectoryReports = new DirectoryReports(Metadata, Lifecycle, settings.NodeId);
         IsrProposals = new IsrProposals(Metadata, Lifecycle, settings.NodeId, seams.Scheduler.Time);
+        Transactions = NodeCoordinators.CreateTransactions(settings, seams, this);
         Network = new NodeNetwork(settings, seams, this, directories.Data, events.OnLaneFailed);
         Fetchers.UseLoops(Network.Loops);
         if (settings.IsController)
@@ -73,6 +75,7 @@ internal sealed class NodeParts
                 settings, seams, View, Metadata, Network.Quotas, seams.Descriptors.ForControllers, events.OnLaneFailed);
         }
         Groups.UseLoops(Network.Loops);
+        Transactions.UseLoops(Network.Loops);
     }
 
     /// <summary>What request handlers know about the node.</summary>
@@ -88,6 +91,8 @@ internal sealed class NodeParts
     public ReplicaFetchers Fetchers { get; }
 
     public GroupCoordinator Groups { get; }
+
+    public TransactionCoordinator Transactions { get; }
 
     public DirectoryLanes DirectoryLanes { get; }
 

@@ -14,7 +14,11 @@ internal static class NodeReplicas
     public static PartitionServices CreateServices(BrokerSettings settings, NodeSeams seams, NodeParts parts) =>
         new(parts.DirectoryLanes, settings.Disk.FlushBeforeAck)
         {
-            OnLeadershipChanged = parts.Groups.OnLeadershipChanged,
+            OnLeadershipChanged = partition =>
+            {
+                parts.Groups.OnLeadershipChanged(partition);
+                parts.Transactions.OnLeadershipChanged(partition);
+            },
             LagMaxMs = settings.Replication.LagMaxMs,
             LeaderThrottle = CreateThrottle(settings.Replication, seams.Scheduler.Time),
             FollowerThrottle = CreateThrottle(settings.Replication, seams.Scheduler.Time),
@@ -55,6 +59,7 @@ internal static class NodeReplicas
                 OnImageApplied = image =>
                 {
                     parts.Groups.OnImageApplied(image);
+                    parts.Transactions.OnImageApplied(image);
                     events.OnImageApplied(image);
                 },
             },

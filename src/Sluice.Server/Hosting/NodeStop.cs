@@ -91,6 +91,7 @@ internal sealed class NodeStop(
         parts.Replicas.Lane.Post(_ =>
         {
             parts.Fetchers.Close();
+            foreach (ProcessorLoop loop in parts.Network.Loops) loop.Lane.Post(_ => parts.Transactions.Of(loop).Close());
             CloseLoops();
         });
     }
@@ -125,7 +126,9 @@ internal sealed class NodeStop(
         parts.Network.Pool.Stop(seams.Scheduler);
         parts.Network.ColdReads.Stop(seams.Scheduler);
         parts.DirectoryLanes.Stop(seams.Scheduler);
-        parts.Groups.Stop(seams.Scheduler);
+        parts.Groups.Lanes.Stop(seams.Scheduler);
+        parts.Groups.Stop();
+        parts.Transactions.Stop();
         parts.Cleaner.Stop(seams.Scheduler);
         parts.Mover.Stop(seams.Scheduler);
         foreach (LogFlusher flusher in parts.LogFlushers) flusher.Stop(seams.Scheduler);

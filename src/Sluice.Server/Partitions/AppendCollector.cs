@@ -21,7 +21,7 @@ internal sealed class AppendCollector(TimeProvider time)
     public bool HasWork => _order.Count > 0;
 
     /// <summary>Adds a checked batch. Its memory must not be reused before <paramref name="owner"/> is notified.</summary>
-    public void Add(Partition partition, NativeSlice bytes, in RecordBatchHeader header, IStagedBatchOwner owner, int slot)
+    public void Add(Partition partition, NativeSlice bytes, in RecordBatchHeader header, IStagedBatchOwner owner, int slot, long guard = 0)
     {
         if (!_byPartition.TryGetValue(partition, out StagedBatches? staged))
         {
@@ -30,7 +30,7 @@ internal sealed class AppendCollector(TimeProvider time)
             _byPartition.Add(partition, staged);
             _order.Add(staged);
         }
-        staged.Add(new BatchAppend { Bytes = bytes, Header = header }, owner, slot);
+        staged.Add(new BatchAppend { Bytes = bytes, Header = header, VerificationGuard = guard }, owner, slot);
     }
 
     /// <summary>

@@ -137,7 +137,9 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         result.LogStartOffset = outcome.LogStartOffset;
         if (batch.Error != ErrorCode.None)
         {
-            result.Refuse(batch.Error);
+            // The guard has ended since the coordinator responded. When the producer tries again, the coordinator is asked again.
+            bool hasLostGuard = batch.Error == ErrorCode.InvalidTxnState && batch.VerificationGuard != 0;
+            result.Refuse(hasLostGuard ? ErrorCode.NotEnoughReplicas : batch.Error);
         }
         else
         {

@@ -25,6 +25,9 @@ internal struct ProducePartition
     /// <summary>The replica on this broker, or null if there is none.</summary>
     public Partition? Partition;
 
+    /// <summary>What the log needs if the batch opens a transaction, or 0.</summary>
+    public long VerificationGuard;
+
     /// <summary>The error that the response reports.</summary>
     public ErrorCode Error;
 

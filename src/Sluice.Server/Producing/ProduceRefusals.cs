@@ -18,13 +18,6 @@ internal static class ProduceRefusals
     private const int ComparedSlots = 16;
 
     /// <summary>
-    /// The message of Kafka 4.3.1 while there is no transaction coordinator. Kafka sends it with
-    /// <see cref="ErrorCode.NotEnoughReplicas"/>, although no replica is missing (KIP-890).
-    /// </summary>
-    private const string NoTransactions = "Unable to verify the partition has been added to the transaction. "
-        + "Underlying error: COORDINATOR_NOT_AVAILABLE";
-
-    /// <summary>
     /// Finds the partitions of the request and sets the errors of those that are refused. Returns false if the request fails as a whole.
     /// </summary>
     public static bool Check(ProduceOperation operation, BrokerView view)
@@ -150,7 +143,7 @@ internal static class ProduceRefusals
     {
         if (!operation.IsTransactional || view.Authorizer is null) return operation.IsTransactional;
         ReadOnlySpan<byte> id = operation.Context.Frame.Span.Slice(operation.TransactionalId.Start, operation.TransactionalId.Length);
-        return view.AccessOf(operation.Context).Allows(AclResourceType.TransactionalId, Encoding.UTF8.GetString(id));
+        return view.AccessOf(operation.Context).AllowsTransaction(Encoding.UTF8.GetString(id));
     }
 
     private static string? UnknownMagic(ReadOnlySpan<byte> records) =>
@@ -167,8 +160,7 @@ internal static class ProduceRefusals
         foreach (ref ProducePartition slot in operation.Slots)
         {
             if (slot.Error != ErrorCode.None) continue;
-            if (slot.Header.IsTransactional) slot.Refuse(ErrorCode.NotEnoughReplicas, NoTransactions);
-            else if (slot.Partition!.IsInternal) slot.Refuse(ErrorCode.InvalidTopicException);
+            if (slot.Partition!.IsInternal) slot.Refuse(ErrorCode.InvalidTopicException);
             else if (slot.Partition.CheckLeader() is var error && error != ErrorCode.None) slot.Refuse(error);
             else if (operation.Acks == -1 && !slot.Partition.HasEnoughInSync) slot.Refuse(ErrorCode.NotEnoughReplicas);
         }

@@ -140,7 +140,6 @@ internal sealed class ReplicaLoader(
                 var log = PartitionLog.Open(directory, partition, ofTopic, opening, lane.NowMs);
                 foreach (RecoveryLoss loss in log.RecoveryLosses) services.Log.RecordsLost(partition, directory.Path, loss);
                 if (opening.CanBeCopied) RemoveDamagedEnd(log, lane);
-                if (log.FirstOpenOffset is { } open) services.Log.TransactionOpen(partition, open);
                 if (services.Partitions.FlushBeforeAck) Flush(log);
                 Uuid? assigned = AssignedDirectory(partition);
                 if (services.Directories.FirstOrDefault(other => other != directory && other.Id == assigned) is { } origin)

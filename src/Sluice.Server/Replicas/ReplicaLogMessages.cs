@@ -28,11 +28,6 @@ internal static partial class ReplicaLogMessages
         + "begin again with the topic id {TopicId}, and reset the offsets of its groups, as the operations guide says.")]
     public static partial void ReplicaOffline(this ILogger log, TopicPartition partition, Uuid topicId);
 
-    [LoggerMessage(89, LogLevel.Warning,
-        "{Partition} has an open transaction, which Sluice cannot end. Until then, consumers with isolation.level=read_committed, the "
-        + "default of librdkafka, get no records from offset {Offset} on. Run Apache Kafka until it has ended the transaction.")]
-    public static partial void TransactionOpen(this ILogger log, TopicPartition partition, long offset);
-
     [LoggerMessage(74, LogLevel.Warning,
         "The folder of {Partition} is missing in {Directory}. The replica copies all records of its leader again.")]
     public static partial void ReplicaCopiedAgain(this ILogger log, TopicPartition partition, string directory);

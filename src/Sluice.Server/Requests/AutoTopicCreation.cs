@@ -9,6 +9,7 @@ using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum;
 using Sluice.Server.Settings;
+using Sluice.Server.Transactions;
 
 namespace Sluice.Server.Requests;
 
@@ -52,6 +53,9 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
             ? null : result.ErrorMessage ?? error.Message();
         if (error == ErrorCode.InvalidReplicationFactor && result.Name == GroupCoordinator.Topic)
             reason += " If the cluster has fewer brokers, set offsets.topic.replication.factor to their number in the file of each broker.";
+        if (error == ErrorCode.InvalidReplicationFactor && result.Name == TransactionCoordinator.Topic)
+            reason += " If the cluster has fewer brokers, lower transaction.state.log.replication.factor "
+                + "and transaction.state.log.min.isr.";
         if (error == ErrorCode.TopicAuthorizationFailed && reason is not null)
             reason += " Add the user of this node to super.users on the controllers, or allow it Create on the topic.";
         lock (_gate)

@@ -12,9 +12,6 @@ internal abstract class GroupHandler<TRequest, TResponse>(GroupCoordinator coord
     where TRequest : class, IMessage, new()
     where TResponse : class, IMessage
 {
-    /// <summary>Smaller requests are not counted: a connection has only one of them at a time.</summary>
-    private const int LargeBytes = 4 * 1024;
-
     /// <summary>Estimates the memory of a response. Null if responses are never much larger than their requests.</summary>
     protected virtual Func<TResponse, long>? BytesOf => null;
 
@@ -26,25 +23,14 @@ internal abstract class GroupHandler<TRequest, TResponse>(GroupCoordinator coord
             context.Respond(Refuse(request, ErrorCode.TopicAuthorizationFailed));
             return;
         }
-        if (BytesOf is not null) context.Held = new HeldMemory(coordinator.Requests, requestBytes: 0);
-        var call = new GroupCall<TResponse>(
+        if (BytesOf is not null) context.Held = new HeldMemory(coordinator.Lanes.Requests, requestBytes: 0);
+        var call = new ShardCall<GroupShard, TResponse>(
             context, (shard, to, decision) => Decide(shard, to, request, decision), error => Refuse(request, error), context.Respond)
         {
             BytesOf = BytesOf,
             AllowsTopic = access.IsChecked ? TopicCheckOf(access) : null,
         };
-        if (context.Frame.Length > LargeBytes)
-        {
-            long heldBytes = context.HeldBytes;
-            if (!coordinator.Requests.TryHold(heldBytes))
-            {
-                call.Refuse(ErrorCode.CoordinatorNotAvailable);
-                return;
-            }
-            call.OnWaitEnded = () => coordinator.Requests.Release(heldBytes);
-        }
-        if (coordinator.Submit(GroupOf(request), view.Image, call) is { } loop) context.Connection.OnPassedTo(loop);
-        context.ReleaseFrame(); // a member may wait for others for hours; a large request would hold memory that all clients share
+        coordinator.Submit(context, GroupOf(request), view.Image, call);
     }
 
     /// <summary>Returns false if the whole request fails for lack of a permission on a topic.</summary>

@@ -67,6 +67,7 @@ internal sealed partial class HeapGuard(NodeSeams seams)
         or ApiKey.InitProducerId or ApiKey.AllocateProducerIds or ApiKey.BrokerRegistration or ApiKey.Envelope
         or ApiKey.FindCoordinator or ApiKey.Heartbeat or ApiKey.ConsumerGroupHeartbeat or ApiKey.OffsetCommit or ApiKey.OffsetFetch
         or ApiKey.JoinGroup or ApiKey.SyncGroup or ApiKey.GetTelemetrySubscriptions or ApiKey.PushTelemetry
+        or ApiKey.AddPartitionsToTxn or ApiKey.AddOffsetsToTxn or ApiKey.TxnOffsetCommit or ApiKey.EndTxn or ApiKey.WriteTxnMarkers
         or ApiKey.LeaveGroup or ApiKey.DeleteTopics or ApiKey.DeleteRecords or ApiKey.DeleteGroups or ApiKey.OffsetDelete;
 
     /// <summary>

@@ -53,6 +53,19 @@ internal sealed class ProducerIdAllocator(MetadataDriver driver, PublishedView v
         else if (startsAllocation) RequestBlock();
     }
 
+    /// <summary>Returns an id, for a caller that can't wait. If there is none, returns null and asks for the next block.</summary>
+    public long? TryTake()
+    {
+        lock (_gate)
+        {
+            if (TakeNext() is { } id) return id;
+            if (_isAllocating) return null;
+            _isAllocating = true;
+        }
+        RequestBlock();
+        return null;
+    }
+
     private long? TakeNext()
     {
         while (_next < _end)

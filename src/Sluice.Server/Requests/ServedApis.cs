@@ -1,10 +1,10 @@
 using Sluice.Server.Background;
-using Sluice.Server.Coordinators;
 using Sluice.Server.Fetching;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum;
 using Sluice.Server.Requests.Handlers;
 using Sluice.Server.Settings;
+using Sluice.Server.Transactions;
 
 namespace Sluice.Server.Requests;
 
@@ -13,12 +13,12 @@ internal static class ServedApis
 {
     /// <param name="view">The newest view of the cluster.</param>
     /// <param name="metadata">Takes changes of the metadata.</param>
-    /// <param name="groups">The coordinators of groups.</param>
+    /// <param name="transactions">The coordinators of transactions, which know those of groups.</param>
     /// <param name="sessions">The fetch sessions.</param>
     /// <param name="others">The handlers from the other lists.</param>
     /// <param name="pool">Runs what takes long.</param>
     public static ApiTable Table(
-        PublishedView view, MetadataDriver metadata, GroupCoordinator groups, FetchSessionCache sessions,
+        PublishedView view, MetadataDriver metadata, TransactionCoordinator transactions, FetchSessionCache sessions,
         IEnumerable<RequestHandler> others, BlockingPool pool)
     {
         BrokerSettings settings = view.Current.Settings;
@@ -26,16 +26,16 @@ internal static class ServedApis
         ApiTable? table = null;
         table = new ApiTable(ListenerKind.Client,
         [
-            .. GroupApis.All(groups, autoCreation),
+            .. GroupApis.All(transactions.Node.Groups, autoCreation),
+            .. TransactionApis.All(transactions, autoCreation),
             .. AdminApis.All(metadata),
             .. others,
-            new ProduceHandler(view, pool),
+            new ProduceHandler(view, pool, transactions),
             new FetchHandler(view, sessions),
             new ListOffsetsHandler(pool),
             new MetadataHandler(autoCreation),
             new ApiVersionsHandler(() => table!, () => metadata.KRaftVersion),
             new DeleteRecordsHandler(view),
-            new InitProducerIdHandler(new ProducerIdAllocator(metadata, view, settings.NodeId)),
             new OffsetForLeaderEpochHandler(),
             new DescribeClientQuotasHandler(),
             new DescribeDelegationTokenHandler(pool),

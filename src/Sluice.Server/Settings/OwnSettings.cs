@@ -18,6 +18,15 @@ public static class OwnSettings
     /// <summary>Which decisions of the authorizer are logged: <c>all</c>, <c>denied</c> or <c>none</c>.</summary>
     public const string Audit = "sluice.authorizer.audit";
 
+    /// <summary>How many bytes a member of a classic group may say to the others when it joins.</summary>
+    public const string MemberMetadataBytes = "sluice.group.member.metadata.max.bytes";
+
+    /// <summary>How many keys a FindCoordinator request may have.</summary>
+    public const string CoordinatorKeys = "sluice.find.coordinator.max.keys";
+
+    /// <summary>If true, only the listener for brokers accepts the markers that end transactions.</summary>
+    public const string MarkersOfBrokersOnly = "sluice.transaction.markers.brokers.only";
+
     /// <summary>How many bytes of index pages a node keeps in memory.</summary>
     public const string IndexCacheBytes = "sluice.log.index.cache.bytes";
 

@@ -13,12 +13,11 @@ internal static class SettingsWithoutEffect
         "controller.performance.", "group.share.", "group.streams.", "internal.metadata.",
         "kafka.metrics.", "log.local.retention.", "metrics.",
         "remote.", "replica.socket.receive.", "socket.connection.setup.",
-        "transaction.abort.", "transaction.remove.",
     ];
 
     private static readonly string[] Names =
     [
-        "add.partitions.to.txn.retry.backoff.max.ms", "add.partitions.to.txn.retry.backoff.ms", "background.threads",
+        "background.threads",
         "controller.quorum.append.linger.ms", "controller.quorum.fetch.max.bytes",
         "controller.quorum.fetch.snapshot.max.bytes", "controller.socket.timeout.ms",
         "delete.records.purgatory.purge.interval.requests", "fetch.purgatory.purge.interval.requests",
@@ -28,15 +27,14 @@ internal static class SettingsWithoutEffect
         "metric.reporters", "num.replica.alter.log.dirs.threads", "num.replica.fetchers",
         "offsets.load.buffer.size", "offsets.topic.compression.codec",
         "producer.purgatory.purge.interval.requests", "queued.max.requests",
-        "request.timeout.ms", "security.providers", "server.max.startup.time.ms", "share.coordinator.append.linger.ms",
+        "security.providers", "server.max.startup.time.ms", "share.coordinator.append.linger.ms",
         "share.coordinator.cached.buffer.max.bytes", "share.coordinator.cold.partition.snapshot.interval.ms",
         "share.coordinator.load.buffer.size", "share.coordinator.snapshot.update.records.per.snapshot",
         "share.coordinator.state.topic.compression.codec", "share.coordinator.state.topic.prune.interval.ms",
         "share.coordinator.threads", "share.coordinator.write.timeout.ms", "share.fetch.purgatory.purge.interval.requests",
         "sasl.kerberos.kinit.cmd", "ssl.keymanager.algorithm", "ssl.provider", "ssl.secure.random.implementation",
         "ssl.trustmanager.algorithm",
-        "transaction.max.timeout.ms", "transaction.state.log.load.buffer.size",
-        "transaction.two.phase.commit.enable", "transactional.id.expiration.ms",
+        "transaction.state.log.load.buffer.size", "transaction.two.phase.commit.enable",
     ];
 
     /// <summary>The beginnings of the settings that a listener can have for itself.</summary>

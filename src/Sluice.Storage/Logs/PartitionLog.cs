@@ -112,10 +112,6 @@ public sealed class PartitionLog : IDisposable
     private bool CanBeCompacted =>
         _state.Settings.IsCompact && !_state.IsClosed && !_state.Directory.IsOffline && _state.Future is null;
 
-    /// <summary>The first offset of the oldest transaction that has not ended, or null. Looks at all producers.</summary>
-    public long? FirstOpenOffset =>
-        _state.Producers.Entries.Min(static entry => entry.Data.InTransaction ? entry.Data.TransactionFirstOffset : (long?)null);
-
     /// <summary>The producers with state here.</summary>
     public IEnumerable<ProducerEntrySummary> Producers
     {
@@ -333,10 +329,10 @@ public sealed class PartitionLog : IDisposable
     /// <summary>True if the producer's transaction is open here, so that its appends need no verification (KIP-890).</summary>
     public bool IsInTransaction(long producerId, short producerEpoch) => _state.Producers.IsInTransaction(producerId, producerEpoch);
 
-    /// <summary>
-    /// Returns the guard for the producer's next transactional append, before its coordinator is asked (KIP-890). The server does not call
-    /// this yet, because it has no transaction coordinator.
-    /// </summary>
+    /// <summary>True if no marker of the producer was written since it got the guard.</summary>
+    public bool HasGuard(long producerId, long guard) => _state.Producers.Verifications.Accepts(producerId, guard);
+
+    /// <summary>Returns the guard for the producer's next transactional append, before its coordinator is asked (KIP-890).</summary>
     public long StartVerification(long producerId, short producerEpoch, int sequence, bool supportsEpochBump, long nowMs) =>
         _state.Producers.Verifications.Start(producerId, producerEpoch, sequence, supportsEpochBump, nowMs);
 

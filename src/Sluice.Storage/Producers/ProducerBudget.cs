@@ -12,6 +12,7 @@ public sealed class ProducerBudget(long limitBytes)
 
     private const int BytesPerProducer = 256;
     private long _count;
+    private long _lastGuard;
 
     /// <summary>A budget without a limit.</summary>
     public static ProducerBudget Unlimited => new(long.MaxValue);
@@ -22,4 +23,7 @@ public sealed class ProducerBudget(long limitBytes)
     internal bool IsExceeded => Interlocked.Read(ref _count) > limitBytes / BytesPerProducer;
 
     internal void Add(int count) => Interlocked.Add(ref _count, count);
+
+    /// <summary>Guards are numbered here, because a log replaces all that it knows of producers when it is truncated.</summary>
+    internal long NextGuard() => Interlocked.Increment(ref _lastGuard);
 }

@@ -24,7 +24,7 @@ internal sealed class ProducerStates(ProducerBudget budget)
 
     public OpenTransactions Transactions { get; } = new();
 
-    public TransactionVerifications Verifications { get; } = new();
+    public TransactionVerifications Verifications { get; } = new(budget);
 
     public IReadOnlyCollection<ProducerEntry> Entries => _entries.Values;
 
@@ -134,12 +134,14 @@ internal sealed class ProducerStates(ProducerBudget budget)
         Rollback();
         _entries.Clear();
         Transactions.Clear();
+        Verifications.Clear();
         Count();
     }
 
     /// <summary>Must be called when this object is not used any more, so that it no longer counts against the budget.</summary>
     public void Release()
     {
+        Verifications.Clear();
         budget.Add(-_counted);
         _counted = 0;
     }
@@ -214,11 +216,7 @@ internal sealed class ProducerStates(ProducerBudget budget)
 
     private void StageMarker(ref ProducerData data, in ProducerBatch batch)
     {
-        if (data.InTransaction)
-        {
-            AddStep(new TransactionStep(
-                batch.ProducerId, data.TransactionFirstOffset, batch.LastOffset, batch.Marker == MarkerKind.Abort));
-        }
+        AddStep(new TransactionStep(batch.ProducerId, data.TransactionFirstOffset, batch.LastOffset, batch.Marker == MarkerKind.Abort));
 
         data.EnterEpoch(batch.Epoch);
         data.TransactionFirstOffset = ProducerData.NoTransaction;
@@ -235,6 +233,7 @@ internal sealed class ProducerStates(ProducerBudget budget)
     private void Apply(in TransactionStep step, TransactionIndexTarget aborted)
     {
         Verifications.End(step.ProducerId);
+        if (step.FirstOffset == ProducerData.NoTransaction) return; // a marker without records
         if (step.IsBegin)
         {
             Transactions.Begin(step.ProducerId, step.FirstOffset);

@@ -38,9 +38,7 @@ internal static class SequenceAndEpochChecks
 
     private static bool IsInSequence(in ProducerData data, in ProducerBatch batch, TransactionVerifications verifications)
     {
-        bool isUnknown = data.Epoch < 0;
-        if (batch.IsTransactional && !verifications.AllowsFirstSequence(batch.ProducerId, batch.FirstSequence, isUnknown)) return false;
-        if (isUnknown) return true;
+        if (data.Epoch < 0) return !batch.IsTransactional || verifications.AllowsFirstSequence(batch.ProducerId, batch.FirstSequence);
         return batch.Epoch != data.Epoch ? batch.FirstSequence == 0 : Sequences.Follows(data.LastSequence, batch.FirstSequence);
     }
 }

@@ -1,36 +1,41 @@
+using Sluice.Base;
+using Sluice.Protocol;
+
 namespace Sluice.Storage.Producers;
 
 /// <summary>
 /// Makes sure that a transaction only opens here after its coordinator has confirmed the partition (KIP-890). Before the coordinator is
-/// asked, the producer gets a guard; only an append with this guard may open the transaction. Safe from any lane.
-/// Nothing uses it before there is a transaction coordinator.
+/// asked, the producer gets a guard; only an append with this guard may open the transaction. A marker ends the guard, because the
+/// confirmation may be about the transaction that it has ended. A producer that has lost its guard must try again. Safe from any lane.
 /// </summary>
-internal sealed class TransactionVerifications
+internal sealed class TransactionVerifications(ProducerBudget budget)
 {
-    private struct Verification
-    {
-        public long Guard;
-        public long StartedMs;
-        public int LowestSequence;
-        public short Epoch;
-        public bool SupportsEpochBump;
-    }
+    /// <summary>How many guards a log may always have. Those of refused batches stay, and clients choose their producer ids.</summary>
+    private const int MinPerLog = 64;
+
+    private const long KeptMs = 5 * 60 * 1000;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<long, Verification> _open = [];
-    private long _lastGuard;
+    private readonly Dictionary<long, Verification> _open = new(SeededNumbers.Comparer);
 
-    /// <summary>Returns the guard for a producer's first transactional append. It stays the same within an epoch.</summary>
+    /// <summary>
+    /// Returns the guard for a producer's first transactional append. A fenced producer can't take it from the current one.
+    /// </summary>
     public long Start(long producerId, short epoch, int sequence, bool supportsEpochBump, long nowMs)
     {
         using var held = _lock.EnterScope();
-        if (!_open.TryGetValue(producerId, out var open) || open.Epoch != epoch)
+        if (!_open.TryGetValue(producerId, out var open))
         {
-            open = new Verification { Guard = ++_lastGuard, LowestSequence = sequence, Epoch = epoch };
+            if (_open.Count >= MinPerLog && budget.IsExceeded) Clear();
+            budget.Add(1);
+            open = new Verification { Guard = budget.NextGuard(), LowestSequence = sequence, Epoch = epoch };
         }
-
-        open.LowestSequence = Math.Min(open.LowestSequence, sequence);
-        open.SupportsEpochBump = supportsEpochBump;
+        if (epoch >= open.Epoch)
+        {
+            open.LowestSequence = epoch > open.Epoch ? sequence : Math.Min(open.LowestSequence, sequence);
+            open.SupportsEpochBump = supportsEpochBump;
+            open.Epoch = epoch;
+        }
         open.StartedMs = nowMs;
         _open[producerId] = open;
         return open.Guard;
@@ -38,23 +43,24 @@ internal sealed class TransactionVerifications
 
     public bool Accepts(long producerId, long guard)
     {
-        lock (_lock) return guard != 0 && _open.TryGetValue(producerId, out var open) && open.Guard == guard;
+        lock (_lock) return _open.TryGetValue(producerId, out var open) && open.Guard == guard;
     }
 
     /// <summary>
-    /// Returns false if a lower sequence was tried before, or if a client that raises its epoch does not begin with 0: then a batch in
-    /// between is missing.
+    /// Checks the first batch of a producer that the log doesn't know. Returns false if a lower sequence was tried before, or if a client
+    /// that raises its epoch does not begin with 0: then a batch in between is missing.
     /// </summary>
-    public bool AllowsFirstSequence(long producerId, int sequence, bool isUnknownProducer)
+    public bool AllowsFirstSequence(long producerId, int sequence)
     {
         using var held = _lock.EnterScope();
-        return !_open.TryGetValue(producerId, out var open)
-            || (sequence <= open.LowestSequence && !(isUnknownProducer && open.SupportsEpochBump && sequence != 0));
+        return sequence == 0 || !_open.TryGetValue(producerId, out var open)
+            || (sequence <= open.LowestSequence && !open.SupportsEpochBump);
     }
 
     public void End(long producerId)
     {
-        lock (_lock) _open.Remove(producerId);
+        using var held = _lock.EnterScope();
+        if (_open.Remove(producerId)) budget.Add(-1);
     }
 
     public void Expire(long nowMs, long expirationMs)
@@ -62,7 +68,25 @@ internal sealed class TransactionVerifications
         using var held = _lock.EnterScope();
         foreach (var (producerId, open) in _open)
         {
-            if (nowMs - open.StartedMs >= expirationMs) _open.Remove(producerId);
+            if (nowMs - open.StartedMs >= Math.Min(expirationMs, KeptMs)) End(producerId);
         }
+        _open.TrimIfSparse();
+    }
+
+    public void Clear()
+    {
+        using var held = _lock.EnterScope();
+        budget.Add(-_open.Count);
+        _open.Clear();
+        _open.TrimIfSparse();
+    }
+
+    private struct Verification
+    {
+        public long Guard;
+        public long StartedMs;
+        public int LowestSequence;
+        public short Epoch;
+        public bool SupportsEpochBump;
     }
 }

@@ -22,7 +22,8 @@ public sealed class AclMatrixTests
         $"listener.name.plaintext.plain.sasl.jaas.config={Logins}", $"listener.name.controller.plain.sasl.jaas.config={Logins}",
         "delegation.token.secret.key=the key of the matrix", "sluice.client.telemetry=true", "sluice.authorizer.audit=none",
         "offsets.topic.replication.factor=1", "offsets.topic.num.partitions=1",
-        "transaction.state.log.replication.factor=3", // so that Kafka has no coordinator of transactions, either
+        "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1", "transaction.state.log.num.partitions=1",
+        "transaction.max.timeout.ms=86400000",
         // Nothing may expire on a slow machine.
         "log.initial.task.delay.ms=86400000", "producer.id.expiration.check.interval.ms=86400000", "broker.session.timeout.ms=3600000",
         "controller.quorum.fetch.timeout.ms=600000", "controller.quorum.request.timeout.ms=600000",

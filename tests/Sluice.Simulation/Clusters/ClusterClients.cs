@@ -20,6 +20,7 @@ internal sealed class ClusterClients
     private readonly VoterChanger? _voterChanger; // null if the settings name the voters
     private readonly List<ClusterClient> _repairers = []; // begin when the faults have ended
     private readonly ClusterGroups _groups;
+    private readonly ClusterTransactions? _transactions;
     private ClusterConsumer[] _replicaReaders = [];
     private bool _areAdminsGone;
 
@@ -36,6 +37,7 @@ internal sealed class ClusterClients
         _unclean = new UncleanTopicClient(world, "unclean", writer: 100);
         if (plan.BytesPerSecond > 0) _repairers.Add(new QuotaAdmin(world, "quota-admin"));
         if (plan.Losses == LossRule.AnythingOnOne) _repairers.Add(new ElectionAdmin(world, "election-admin"));
+        if (plan.HasTransactions) _transactions = new ClusterTransactions(world);
         _rude = new RudeClient(world);
         _settingAdmins =
         [
@@ -57,7 +59,7 @@ internal sealed class ClusterClients
 
     /// <summary>True if everything that was begun is done, all records are read, and the groups are stable.</summary>
     public bool AreDone => _producers.All(static one => one.IsDone) && _committers.All(static one => one.IsDone) && _groups.AreStable
-        && _consumers.All(static one => one.HasReadAll);
+        && _consumers.All(static one => one.HasReadAll) && _transactions is not { AreDone: false };
 
     /// <summary>A follower that gets one batch with each fetch may never catch up with producers that don't pause.</summary>
     public bool AreProducersPaused { get; set; }
@@ -75,10 +77,16 @@ internal sealed class ClusterClients
         foreach (ClusterConsumer reader in _replicaReaders) reader.Turn();
         foreach (ClusterCommitter committer in _committers) committer.Turn();
         _groups.Turn();
+        TurnTransactions();
         foreach (ClusterClient admin in _areAdminsGone ? _repairers : _admins) admin.Turn();
         if (_areAdminsGone) return;
         _rude.Turn();
         _voterChanger?.Turn();
+    }
+
+    public void TurnTransactions()
+    {
+        if (!AreProducersPaused) _transactions?.Turn();
     }
 
     /// <summary>Only producers, consumers and groups go on.</summary>
@@ -94,12 +102,14 @@ internal sealed class ClusterClients
         foreach (ClusterProducer producer in _producers) producer.BeginLast();
         foreach (ClusterCommitter committer in _committers) committer.BeginLast();
         _groups.BeginLast();
+        _transactions?.BeginLast();
     }
 
     /// <summary>Checks what holds when <see cref="AreDone"/> is true.</summary>
     public void Check()
     {
         CommitHistory.Check(_world, ClusterGroups.Names);
+        _transactions?.Check();
         foreach (ClusterTopicAdmin admin in _topicAdmins) admin.Check(Image);
         foreach (AclAdmin admin in _admins.OfType<AclAdmin>()) admin.Check(Image);
         foreach (SettingAdmin admin in _settingAdmins)

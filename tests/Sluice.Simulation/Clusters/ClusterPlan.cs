@@ -15,9 +15,10 @@ internal sealed class ClusterPlan
     private readonly int _controllers; // 0: all nodes are brokers and controllers
     private readonly int _brokers;
 
-    public ClusterPlan(Prng random, bool hasAcls)
+    public ClusterPlan(Prng random, bool hasAcls, bool hasTransactions)
     {
         HasAcls = hasAcls;
+        HasTransactions = hasTransactions;
         bool isFlushing = random.NextInt(2) == 0;
         int minInSync = 1 + random.NextInt(2);
         Losses = minInSync > 1 && random.NextInt(3) == 0 ? LossRule.AnythingOnOne
@@ -37,6 +38,7 @@ internal sealed class ClusterPlan
         Members = ClusterGroups.DrawPlan(random, Partitions);
         Settings = [.. DrawSettings(random, isFlushing, minInSync), .. ClusterGroups.DrawSettings(random, Members), .. FindLimits()];
         if (hasAcls) Settings = [.. Settings, .. AclAdmin.Settings];
+        if (hasTransactions) Settings = [.. Settings, .. ClusterTransactions.DrawSettings(random, minInSync)];
         TopicSettings = [.. DrawTopicSettings(random)];
     }
 
@@ -49,6 +51,8 @@ internal sealed class ClusterPlan
 
     /// <summary>True if nodes check permissions, and log in to the controllers.</summary>
     public bool HasAcls { get; }
+
+    public bool HasTransactions { get; }
 
     public LossRule Losses { get; }
 

@@ -18,6 +18,7 @@ internal sealed class ClusterSimulation : IDisposable
     private const int LateChangesMs = 4000; // for so long, brokers may still pass the last requests on to the controller
     private const int StepsPerTurn = 10;
     private const int LongestStepMs = 40;
+    private const int TransactionStepMs = 6; // a transaction needs many requests, so its producer has more turns
     private const int FewestOperations = 500;
 
     private readonly ClusterPlan _plan;
@@ -32,7 +33,8 @@ internal sealed class ClusterSimulation : IDisposable
     private ClusterSimulation(ulong seed, bool isTraced)
     {
         var random = new Prng(seed, "turns");
-        _plan = new ClusterPlan(random, hasAcls: new Prng(seed, "acls").NextInt(6) == 0);
+        _plan = new ClusterPlan(
+            random, hasAcls: new Prng(seed, "acls").NextInt(6) == 0, hasTransactions: new Prng(seed, "transactions").NextInt(3) > 0);
         var cluster = new SteppedCluster(_plan.Nodes, seed, _plan.IsDynamic, _plan.Settings, _plan.Options, _plan.RolesOf);
         _world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running });
         _partitions = [.. Enumerable.Range(0, _plan.Partitions).Select(i => new ClusterPartition(ClusterPlan.Topic, i,
@@ -106,6 +108,7 @@ internal sealed class ClusterSimulation : IDisposable
         SteppedClient admin = _world.Brokers[0].Connect();
         Uuid topicId = admin.CreateTopic(ClusterPlan.Topic, _plan.Partitions, replicas: 3, _plan.TopicSettings);
         UncleanTopicClient.CreateTopic(admin);
+        if (_plan.HasTransactions) admin.CreateTopic(ClusterTransactions.Topic, ClusterTransactions.Partitions, replicas: 3);
         if (_plan.BytesPerSecond > 0) QuotaAdmin.Limit(admin, _plan.BytesPerSecond);
         return new ClusterClients(_world, _plan, topicId, _partitions);
     }
@@ -152,7 +155,13 @@ internal sealed class ClusterSimulation : IDisposable
 
     private void Step()
     {
-        _world.Cluster.Scheduler.RunFor(1 + _world.Random.NextInt(LongestStepMs), int.MaxValue);
+        int leftMs = 1 + _world.Random.NextInt(LongestStepMs);
+        for (; _plan.HasTransactions && leftMs > TransactionStepMs; leftMs -= TransactionStepMs)
+        {
+            _world.Cluster.Scheduler.RunFor(TransactionStepMs, int.MaxValue);
+            _clients!.TurnTransactions();
+        }
+        _world.Cluster.Scheduler.RunFor(leftMs, int.MaxValue);
         _history.Update();
         _checker.Check();
         _metadata.Check();

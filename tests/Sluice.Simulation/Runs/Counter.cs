@@ -18,6 +18,8 @@ internal enum Counter
     DeletedRecords,
     LostRecords,
     CommittedOffsets,
+    CommittedTransactions,
+    AbortedTransactions,
     Assignments,
     CompactedLogs,
     MovedReplicas,

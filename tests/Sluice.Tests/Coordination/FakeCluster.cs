@@ -1,5 +1,6 @@
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
+using Sluice.Coordination.Transactions;
 
 namespace Sluice.Tests.Coordination;
 
@@ -15,6 +16,8 @@ internal sealed class FakeCluster : IClusterView
     public int LeaderEpoch { get; set; } = int.MaxValue;
 
     public long Version { get; private set; }
+
+    public TransactionSettings Transactions { get; set; } = new();
 
     public IEnumerable<string> TopicNames => _topics.Keys;
 

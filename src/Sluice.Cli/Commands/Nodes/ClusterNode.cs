@@ -59,6 +59,8 @@ internal sealed record ClusterNode(int Id, string Folder, int FirstPort)
             Line("default.replication.factor", $"{replicas}"),
             Line("min.insync.replicas", $"{Math.Max(1, replicas - 1)}"),
             Line("offsets.topic.replication.factor", $"{replicas}"),
+            Line("transaction.state.log.replication.factor", $"{replicas}"),
+            Line("transaction.state.log.min.isr", $"{Math.Max(1, replicas - 1)}"),
             "group.initial.rebalance.delay.ms=0",
             Line(OwnSettings.HttpListeners, $"http://localhost:{HttpPort}"),
             .. overrides.Select(static one => $"{one.Name}={one.Value.Replace(@"\", @"\\", StringComparison.Ordinal)}"),

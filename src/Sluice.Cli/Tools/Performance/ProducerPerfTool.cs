@@ -116,7 +116,7 @@ internal static class ProducerPerfTool
         if (wantsTransactions || properties.Values.ContainsKey("transactional.id"))
         {
             throw new CommandFailedException(
-                "Sluice has no transactions yet. Leave out --transactional-id, --transaction-duration-ms and transactional.id.");
+                "Sluice's client has no transactions yet. Leave out --transactional-id, --transaction-duration-ms and transactional.id.");
         }
         return properties.Values.ContainsKey("bootstrap.servers")
             ? properties

@@ -1,3 +1,4 @@
+using Sluice.Coordination.Groups;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -18,8 +19,8 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator coordinator)
     {
         Access access = view.AccessOf(context);
         coordinator.SubmitAll<string, ConsumerGroupDescribeResponseGroup>(
-            context, [.. request.GroupIds.Distinct(StringComparer.Ordinal)], id => GroupCoordinator.PartitionOf(id, view.Image),
-            (id, onDescribed) => new GroupCall<ConsumerGroupDescribeResponseGroup>(
+            context, [.. request.GroupIds.Distinct(StringComparer.Ordinal)], id => coordinator.PartitionOf(id, view.Image),
+            (id, onDescribed) => new ShardCall<GroupShard, ConsumerGroupDescribeResponseGroup>(
                 context,
                 (shard, to, decision) => decision.Respond(to, shard.Administration.DescribeConsumerGroup(id, decision)),
                 error => new ConsumerGroupDescribeResponseGroup

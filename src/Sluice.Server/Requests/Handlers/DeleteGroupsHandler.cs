@@ -1,3 +1,4 @@
+using Sluice.Coordination.Groups;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Coordinators;
@@ -12,8 +13,8 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : Reques
 
     protected override void Handle(RequestContext context, BrokerView view, DeleteGroupsRequest request) =>
         coordinator.SubmitAll<string, DeleteGroupsResponseResult>(
-            context, [.. request.GroupsNames.Distinct(StringComparer.Ordinal)], id => GroupCoordinator.PartitionOf(id, view.Image),
-            (id, onDeleted) => new GroupCall<DeleteGroupsResponseResult>(
+            context, [.. request.GroupsNames.Distinct(StringComparer.Ordinal)], id => coordinator.PartitionOf(id, view.Image),
+            (id, onDeleted) => new ShardCall<GroupShard, DeleteGroupsResponseResult>(
                 context,
                 (shard, to, decision) => shard.Administration.Delete(to, id, decision),
                 error => new DeleteGroupsResponseResult { GroupId = id, ErrorCode = (short)error },

@@ -1,3 +1,4 @@
+using Sluice.Coordination.Groups;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Authorization;
@@ -17,8 +18,8 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator coordinator) : Requ
     {
         Access access = view.AccessOf(context);
         coordinator.SubmitAll<string, DescribeGroupsResponseGroup>(
-            context, [.. request.Groups.Distinct(StringComparer.Ordinal)], id => GroupCoordinator.PartitionOf(id, view.Image),
-            (id, onDescribed) => new GroupCall<DescribeGroupsResponseGroup>(
+            context, [.. request.Groups.Distinct(StringComparer.Ordinal)], id => coordinator.PartitionOf(id, view.Image),
+            (id, onDescribed) => new ShardCall<GroupShard, DescribeGroupsResponseGroup>(
                 context,
                 (shard, to, decision) => decision.Respond(to, shard.Administration.Describe(id, to.Version)),
                 error => new DescribeGroupsResponseGroup

@@ -5,11 +5,13 @@ using Sluice.Protocol.Messages;
 using Sluice.Server.Authorization;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
+using Sluice.Server.Settings;
+using Sluice.Server.Transactions;
 
 namespace Sluice.Server.Requests.Handlers;
 
 /// <summary>
-/// 10 FindCoordinator (KIP-699): says which broker coordinates a group. Creates the topic of the groups if it doesn't exist.
+/// 10 FindCoordinator (KIP-699): says which broker coordinates a group or a transactional id. Creates their topic if it doesn't exist.
 /// </summary>
 internal sealed class FindCoordinatorHandler(AutoTopicCreation creation) : RequestHandler<FindCoordinatorRequest>
 {
@@ -24,9 +26,11 @@ internal sealed class FindCoordinatorHandler(AutoTopicCreation creation) : Reque
     {
         if (context.ApiVersion >= FirstBatchVersion)
         {
+            bool hasTooMany = request.CoordinatorKeys.Count > view.Settings.Int(OwnSettings.CoordinatorKeys);
             context.Respond(new FindCoordinatorResponse
             {
-                Coordinators = [.. request.CoordinatorKeys.Select(key => Find(context, view, request.KeyType, key))],
+                Coordinators = request.CoordinatorKeys.ConvertAll(
+                    key => hasTooMany ? Refuse(key, ErrorCode.InvalidRequest) : Find(context, view, request.KeyType, key)),
             });
             return;
         }
@@ -45,19 +49,19 @@ internal sealed class FindCoordinatorHandler(AutoTopicCreation creation) : Reque
     {
         Access access = view.AccessOf(context);
         if (keyType == GroupKeys && !access.AllowsGroup(key)) return Refuse(key, ErrorCode.GroupAuthorizationFailed);
-        if (keyType == TransactionKeys && !access.Allows(AclResourceType.TransactionalId, key))
+        if (keyType == TransactionKeys && !access.AllowsTransaction(key))
             return Refuse(key, ErrorCode.TransactionalIdAuthorizationFailed);
         if (keyType == ShareKeys && !access.AllowsCluster()) return Refuse(key, ErrorCode.ClusterAuthorizationFailed);
 
-        // Transactions and share groups have no coordinators yet.
-        if (keyType == TransactionKeys) return Refuse(key, ErrorCode.CoordinatorNotAvailable);
-        if (keyType != GroupKeys) return Refuse(key, ErrorCode.InvalidRequest);
-        if (view.Image.Topics.Find(GroupCoordinator.Topic) is not { } topic)
+        // Share groups have no coordinators yet.
+        if (keyType is not (GroupKeys or TransactionKeys)) return Refuse(key, ErrorCode.InvalidRequest);
+        string name = keyType == GroupKeys ? GroupCoordinator.Topic : TransactionCoordinator.Topic;
+        if (view.Image.Topics.Find(name) is not { } topic)
         {
-            creation.Create(GroupCoordinator.Topic);
+            creation.Create(name);
             return Refuse(key, ErrorCode.CoordinatorNotAvailable);
         }
-        PartitionImage partition = topic.Partitions[GroupCoordinator.PartitionOf(key, topic.Partitions.Length)];
+        PartitionImage partition = topic.Partitions[CoordinatorKeys.PartitionOf(key, topic.Partitions.Length)];
         if (!partition.HasLeader || view.Image.Cluster.Broker(partition.Leader) is not { Fenced: false } leader
             || leader.Endpoint(context.Listener.Name) is not { } endpoint)
             return Refuse(key, ErrorCode.CoordinatorNotAvailable);

@@ -1,32 +1,53 @@
+using Sluice.Coordination.Shards;
+using Sluice.Coordination.Transactions;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Authorization;
+using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
+using Sluice.Server.Transactions;
 
 namespace Sluice.Server.Requests.Handlers;
 
-/// <summary>
-/// 22 InitProducerId (KIP-98, KIP-360): gives an idempotent producer a new id. Transactional producers are refused, as by a Kafka node that
-/// has no transaction coordinator.
-/// </summary>
-internal sealed class InitProducerIdHandler(ProducerIdAllocator ids) : RequestHandler<InitProducerIdRequest>
+/// <summary>22 InitProducerId (KIP-98, KIP-360): gives an idempotent producer a new id, and a transactional one a new epoch.</summary>
+internal sealed class InitProducerIdHandler(TransactionCoordinator coordinator) : RequestHandler<InitProducerIdRequest>
 {
+    private const short FirstVersionWithFenced = 4;
+
     public override ApiKey Key => ApiKey.InitProducerId;
 
     protected override void Handle(RequestContext context, BrokerView view, InitProducerIdRequest request)
     {
         Access access = view.AccessOf(context);
-        if (request.TransactionalId is not null && !access.Allows(AclResourceType.TransactionalId, request.TransactionalId))
+        if (request.TransactionalId is not null && !access.AllowsTransaction(request.TransactionalId))
             context.Respond(Refuse(ErrorCode.TransactionalIdAuthorizationFailed));
         else if (request.TransactionalId is null && !access.AllowsAnyTopic() && !access.AllowsCluster())
             context.Respond(Refuse(ErrorCode.ClusterAuthorizationFailed));
-        else if ((request.ProducerId < 0) != (request.ProducerEpoch < 0))
+        else if ((request.ProducerId < 0) != (request.ProducerEpoch < 0) || request.TransactionalId is "")
             context.Respond(Refuse(ErrorCode.InvalidRequest));
-        else if (request.TransactionalId is { } transactionalId)
-            context.Respond(Refuse(transactionalId.Length == 0 ? ErrorCode.InvalidRequest : ErrorCode.NotCoordinator));
+        else if (request.TransactionalId is not null)
+            AskCoordinator(context, view, request);
         else
-            ids.Allocate(id => context.CloseIfFails(given => context.Respond(Respond(given)), id));
+            coordinator.Node.ProducerIds.Allocate(id => context.CloseIfFails(given => context.Respond(Respond(given)), id));
+    }
+
+    private void AskCoordinator(RequestContext context, BrokerView view, InitProducerIdRequest request)
+    {
+        if (request.TransactionTimeoutMs <= 0 || request.TransactionTimeoutMs > view.Settings.Int("transaction.max.timeout.ms"))
+        {
+            context.Respond(Refuse(ErrorCode.InvalidTransactionTimeout));
+            return;
+        }
+        string user = context.Principal.ToString();
+        coordinator.Submit(context, request.TransactionalId!, view.Image, new ShardCall<TransactionShard, ProducerResult>(
+            context, (shard, to, decision) => decision.Respond(to, shard.Init(request, user, decision)), static error => new(error),
+            result => context.Respond(new InitProducerIdResponse
+            {
+                ErrorCode = result.Error.InVersion(context.ApiVersion, FirstVersionWithFenced),
+                ProducerId = result.Producer.Id,
+                ProducerEpoch = result.Producer.Epoch,
+            })));
     }
 
     private static InitProducerIdResponse Respond(long? id) => id is { } given

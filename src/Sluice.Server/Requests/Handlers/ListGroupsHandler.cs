@@ -1,3 +1,4 @@
+using Sluice.Coordination.Groups;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -26,8 +27,8 @@ internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestH
         }
         Access access = view.AccessOf(context).Quietly;
         coordinator.SubmitAll<int, (ErrorCode Error, List<ListGroupsResponseGroup> Groups)>(
-            context, [.. GroupCoordinator.HostedPartitions(view)], static partition => partition,
-            (_, onListed) => new GroupCall<(ErrorCode Error, List<ListGroupsResponseGroup> Groups)>(
+            context, [.. coordinator.HostedPartitions(view)], static partition => partition,
+            (_, onListed) => new ShardCall<GroupShard, (ErrorCode Error, List<ListGroupsResponseGroup> Groups)>(
                 context,
                 (shard, to, decision) => decision.Respond(
                     to, (ErrorCode.None, [.. shard.Administration.List(request).Where(group => access.AllowsGroup(group.GroupId))])),

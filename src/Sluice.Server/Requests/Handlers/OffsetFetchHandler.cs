@@ -1,3 +1,4 @@
+using Sluice.Coordination.Groups;
 using Sluice.Coordination.Offsets;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
@@ -24,12 +25,12 @@ internal sealed class OffsetFetchHandler(GroupCoordinator coordinator) : Request
         Access access = view.AccessOf(context);
         coordinator.SubmitAll<OffsetFetchRequestGroup, OffsetFetchResponseGroup>(
             context, hasGroups ? request.Groups : [OffsetFetchVersions.ToGroup(request)],
-            group => GroupCoordinator.PartitionOf(group.GroupId, view.Image),
+            group => coordinator.PartitionOf(group.GroupId, view.Image),
             (group, onFetched) =>
             {
                 // Otherwise a small request could get all offsets of a large group very often.
                 bool isFirst = named.Add(group.GroupId);
-                return new GroupCall<OffsetFetchResponseGroup>(
+                return new ShardCall<GroupShard, OffsetFetchResponseGroup>(
                     context,
                     (shard, to, decision) =>
                     {

@@ -6,6 +6,7 @@ using Sluice.Server.Background;
 using Sluice.Server.Network;
 using Sluice.Server.Partitions;
 using Sluice.Server.Producing;
+using Sluice.Server.Transactions;
 
 namespace Sluice.Server.Requests.Handlers;
 
@@ -13,7 +14,7 @@ namespace Sluice.Server.Requests.Handlers;
 /// 0 Produce (KIP-98, KIP-516, KIP-951): checks the batch of each partition and stages it on the loop, which writes all batches of a step
 /// together. What is refused is decided in <see cref="ProduceRefusals"/> and <see cref="BatchPreparer"/>.
 /// </summary>
-internal sealed class ProduceHandler(PublishedView published, BlockingPool pool) : RequestHandler
+internal sealed class ProduceHandler(PublishedView published, BlockingPool pool, TransactionCoordinator transactions) : RequestHandler
 {
     public override ApiKey Key => ApiKey.Produce;
 
@@ -35,7 +36,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool)
             operation.Discard();
             throw;
         }
-        StageAll(operation, loop);
+        OnChecked(operation, loop);
     }
 
     /// <summary>Checks the batches. Returns false if the pool does it, because it would keep the loop busy for too long.</summary>
@@ -46,9 +47,19 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool)
             && BatchPreparer.TryCheckRest(operation, nowMs, loop.Scratch, BatchPreparer.LoopWorkLimit, finishesBatch: false);
         if (isQuick) return true;
         operation.Context.Mute(); // so that a later request can't overtake this one
-        pool.Run(new PooledCheck(operation, loop, pool, nowMs));
+        pool.Run(new PooledCheck(this, operation, loop, pool, nowMs));
         return false;
     }
+
+    private void OnChecked(ProduceOperation operation, LoopState loop)
+    {
+        if (operation.IsTransactional) VerifyAndStage(operation, loop);
+        else StageAll(operation, loop);
+    }
+
+    /// <summary>This is a method of its own, so that other requests don't allocate its closure.</summary>
+    private void VerifyAndStage(ProduceOperation operation, LoopState loop) =>
+        ProduceVerification.Run(operation, transactions, () => StageAll(operation, loop));
 
     /// <summary>Stages the batches that passed all checks. On the loop; the operation must not be used after it.</summary>
     private static void StageAll(ProduceOperation operation, LoopState loop)
@@ -57,13 +68,14 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool)
         {
             ref ProducePartition slot = ref operation.Slots[i];
             if (slot.Error != ErrorCode.None) continue;
-            loop.Appends.Add(slot.Partition!, operation.Stage(slot), slot.Header, operation, i);
+            loop.Appends.Add(slot.Partition!, operation.Stage(slot), slot.Header, operation, i, slot.VerificationGuard);
         }
         operation.EndStaging();
     }
 
     /// <summary>Checks the batches on workers of the pool, in turns with other requests. Then it stages them on the loop.</summary>
-    private sealed class PooledCheck(ProduceOperation operation, LoopState loop, BlockingPool pool, long nowMs) : IPoolWork, ILaneWork
+    private sealed class PooledCheck(ProduceHandler owner, ProduceOperation operation, LoopState loop, BlockingPool pool, long nowMs)
+        : IPoolWork, ILaneWork
     {
         private bool _isSlow;
         private bool _lacksMemory;
@@ -101,7 +113,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool)
             operation.Context.Unmute();
             if (!_lacksMemory)
             {
-                StageAll(operation, loop);
+                owner.OnChecked(operation, loop);
                 return;
             }
             operation.Context.Close(CloseReason.OutOfMemory); // with an error, later batches of the producer could overtake these

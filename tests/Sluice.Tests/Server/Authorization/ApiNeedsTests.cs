@@ -51,7 +51,7 @@ public sealed class ApiNeedsTests
     });
 
     [Theory]
-    [InlineData(ApiKey.WriteTxnMarkers, "has no row")]
+    [InlineData(ApiKey.ShareFetch, "has no row")]
     [InlineData(ApiKey.CreateAcls, "without permission")]
     public void A_handler_that_nothing_would_protect_cannot_be_served(ApiKey api, string reason)
     {

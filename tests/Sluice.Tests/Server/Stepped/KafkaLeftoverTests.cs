@@ -1,6 +1,4 @@
-using Sluice.Protocol.Records;
 using Sluice.Storage.Checkpoints;
-using Sluice.Storage.Disks;
 using Xunit;
 
 namespace Sluice.Tests.Server.Stepped;
@@ -31,20 +29,6 @@ public sealed class KafkaLeftoverTests
         _node.Start();
 
         Assert.Single(_node.Connect().ReadAll("t", from: 1));
-    }
-
-    [Fact]
-    public void The_start_warns_of_an_open_transaction()
-    {
-        _node.Connect().CreateTopic("t");
-        _node.Kill();
-        var settings = new RecordBatchSettings { ProducerId = 5, ProducerEpoch = 0, BaseSequence = 0, IsTransactional = true };
-        using (IDiskFile file = _node.Disk.Open("/data/t-0/00000000000000000000.log", DiskOpenMode.ReadWrite))
-            file.WriteAt(0, Batches.Of(settings, 1, "x"));
-
-        _node.Start();
-
-        Assert.Contains(_node.Log.Lines, static line => line.Contains("t-0 has an open transaction", StringComparison.Ordinal));
     }
 
     private OffsetCheckpointFile LeaveCheckpointBeforeFirstSegment()

@@ -156,7 +156,7 @@ public sealed class LogCompactionTests
             log.Compact(KeyedLog.Now + round);
         }
 
-        Assert.Null(log.Fixture.Recover(logStart: 1).FirstOpenOffset);
+        Assert.DoesNotContain(log.Fixture.Recover(logStart: 1).Producers, producer => producer.CurrentTransactionStartOffset >= 0);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Settings;
 using Xunit;
 
 namespace Sluice.Tests.Server.Stepped.BadInputs;
@@ -18,6 +19,7 @@ internal static class GroupInputs
         BadJoin("an unknown member id", ErrorCode.UnknownMemberId, join => join.MemberId = "nobody"),
         BadJoin("no member id", ErrorCode.MemberIdRequired, _ => { }),
         BadJoin("10 MB of metadata", ErrorCode.InconsistentGroupProtocol, join => join.Protocols[0].Metadata = new byte[10_000_000]),
+        Input("more metadata than the setting allows", TooMuchMetadata, (OwnSettings.MemberMetadataBytes, "262144")),
         Input("more members than group.max.size", TooManyMembers, ("group.max.size", "1")),
         Input("a heartbeat and a commit of another generation", WrongGeneration),
         Input("a commit and a heartbeat with another member epoch", WrongEpoch),
@@ -35,6 +37,7 @@ internal static class GroupInputs
             (short)ErrorCode.InvalidRequest,
             bench.Call<FindCoordinatorResponse>(ApiKey.FindCoordinator, 3, new FindCoordinatorRequest { KeyType = 77 }).ErrorCode)),
         new("FindCoordinator for a million keys", MillionKeys),
+        Input("FindCoordinator for more keys than the setting allows", TooManyKeys, (OwnSettings.CoordinatorKeys, "10")),
     ];
 
     private static BadInput Input(string what, Action<BadInputBench> play, params (string, string)[] settings) => new(what, bench =>
@@ -130,6 +133,21 @@ internal static class GroupInputs
         bench.Node.RunFor(15_000);
         ConsumerGroupHeartbeatResponse response = Heartbeat(bench, again => again.SubscribedTopicRegex = "(a+)+$");
         Assert.Equal(bench.Client.Metadata(name + "a").TopicId, Assert.Single(response.Assignment!.TopicPartitions).TopicId);
+    }
+
+    private static void TooMuchMetadata(BadInputBench bench)
+    {
+        JoinGroupRequest request = Join(bench);
+        request.Protocols[0].Metadata = new byte[262_145];
+        Assert.Equal(ErrorCode.InconsistentGroupProtocol, (ErrorCode)bench.Call<JoinGroupResponse>(ApiKey.JoinGroup, 3, request).ErrorCode);
+    }
+
+    private static void TooManyKeys(BadInputBench bench)
+    {
+        var request = new FindCoordinatorRequest { CoordinatorKeys = [.. Enumerable.Repeat("g", 11)] };
+        Assert.Equal(
+            Enumerable.Repeat(ErrorCode.InvalidRequest, 11),
+            bench.Call<FindCoordinatorResponse>(ApiKey.FindCoordinator, 4, request).Coordinators.Select(one => (ErrorCode)one.ErrorCode));
     }
 
     private static void MillionKeys(BadInputBench bench)

@@ -1,86 +1,172 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
-using Sluice.Protocol.Records;
-using Sluice.Protocol.Wire;
+using Sluice.Server.Settings;
 using Xunit;
 
 namespace Sluice.Tests.Server.Stepped.BadInputs;
 
-/// <summary>
-/// Invalid requests about transactions. The node has no coordinator for them, so it refuses most with another error than Kafka. None may
-/// write a record or create a topic.
-/// </summary>
+/// <summary>Invalid requests about transactions. None may write a record that consumers would read.</summary>
 internal static class TransactionInputs
 {
     public static IEnumerable<BadInput> All =>
     [
-        Input("two producer ids in one transactional request", bench => Produce(bench, 5, 6)),
-        Input("a transactional batch of a partition outside of the transaction", bench => Produce(bench, 5)),
+        Input("two producer ids in one transactional request", TwoProducers),
+        Input("a transactional batch of a partition outside of the transaction", (bench, producer) =>
+        {
+            bench.Client.Ask(producer.Add("t", 1));
+            Assert.Equal([ErrorCode.InvalidTxnState], Produce(bench, producer.Produce("t", 0, 0, "x"), 10));
+            Assert.Equal([ErrorCode.TransactionAbortable], Produce(bench, producer.Produce("t", 0, 0, "x"), 11));
+        }),
         BadInit("an empty transactional id", ErrorCode.InvalidRequest, new() { TransactionalId = "" }),
         BadInit("a producer id but no epoch", ErrorCode.InvalidRequest, new() { TransactionalId = null, ProducerId = 5 }),
         BadInit("an epoch but no producer id", ErrorCode.InvalidRequest, new() { TransactionalId = "x", ProducerEpoch = 0 }),
-        .. ((int[])[0, -1, 900_001]).Select(ms =>
-            BadInit($"a timeout of {ms} ms", ErrorCode.NotCoordinator, new() { TransactionalId = "x", TransactionTimeoutMs = ms })),
-        Closes("AddPartitionsToTxn of an unknown producer", ApiKey.AddPartitionsToTxn, 3, new AddPartitionsToTxnRequest()),
-        Closes("EndTxn without a transaction", ApiKey.EndTxn, 3, new EndTxnRequest { TransactionalId = "x", Committed = true }),
-        Closes("EndTxn with an old epoch", ApiKey.EndTxn, 5, new EndTxnRequest { TransactionalId = "x", ProducerId = 5 }),
-        Closes("WriteTxnMarkers from a client", ApiKey.WriteTxnMarkers, 1, new WriteTxnMarkersRequest
+        .. ((int[])[0, -1, 900_001]).Select(ms => BadInit(
+            $"a timeout of {ms} ms", ErrorCode.InvalidTransactionTimeout, new() { TransactionalId = "x", TransactionTimeoutMs = ms })),
+        Input("AddPartitionsToTxn with another producer id or epoch", (bench, producer) =>
         {
-            Markers = [new() { ProducerId = 5, Topics = [new() { Name = "t", PartitionIndexes = [0] }] }],
+            Assert.Equal([ErrorCode.InvalidProducerIdMapping], Add(bench, Stranger(bench, producer).Add("t", 0)));
+            Assert.Equal([ErrorCode.ProducerFenced], Add(bench, producer.WithNextEpoch().Add("t", 0)));
+            Assert.Equal([ErrorCode.InvalidProducerEpoch], Add(bench, producer.WithNextEpoch().Add("t", 0), version: 1));
         }),
-        Closes("TxnOffsetCommit of an unknown producer", ApiKey.TxnOffsetCommit, 3, new TxnOffsetCommitRequest
+        Input("AddPartitionsToTxn and EndTxn while the transaction ends", WhileEnding),
+        Input("AddPartitionsToTxn with a topic that is denied or missing", PartlyDenied, [.. SteppedAcls.Open]),
+        Input("EndTxn without a transaction, with the other result, and once more", (bench, producer) =>
         {
-            TransactionalId = "x", GroupId = "g", Topics = [new() { Name = "t", Partitions = [new() { CommittedOffset = 5 }] }],
+            Assert.Equal(ErrorCode.InvalidTxnState, End(bench, producer.End(isCommit: true)));
+            bench.Client.Ask(producer.Add("t", 0));
+            Assert.Equal(ErrorCode.None, End(bench, producer.End(isCommit: true)));
+            Assert.Equal(ErrorCode.InvalidTxnState, End(bench, producer.End(isCommit: false)));
+            Assert.Equal(ErrorCode.None, End(bench, producer.End(isCommit: true)));
         }),
-        Input("1,000 transactional ids", ManyIds) with { IsExpensive = true },
+        Input("a late EndTxn of the transaction before", (bench, producer) =>
+        {
+            bench.Client.Ask(producer.Add("t", 0));
+            bench.Client.Ask(producer.End(isCommit: true));
+            Assert.Equal(ErrorCode.None, bench.Client.Ask(producer.WithNextEpoch().Produce("t", 0, 0, "open")));
+            Assert.Equal(ErrorCode.ProducerFenced, End(bench, producer.End(isCommit: true), version: 5));
+        }),
+        Input("WriteTxnMarkers without permission", MarkerWithoutRight, [.. SteppedAcls.Open]),
+        Input(
+            "WriteTxnMarkers on a listener for clients", MarkerOfClient, (OwnSettings.MarkersOfBrokersOnly, "true"),
+            ("listeners", "PLAINTEXT://node-1:9092,CONTROLLER://node-1:9093,BROKERS://node-1:9094"),
+            ("advertised.listeners", "PLAINTEXT://node-1:9092,CONTROLLER://node-1:9093,BROKERS://node-1:9094"),
+            ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,BROKERS:PLAINTEXT"),
+            ("inter.broker.listener.name", "BROKERS")),
+        Input("TxnOffsetCommit of another generation, of another producer, and outside of the transaction", (bench, producer) =>
+        {
+            bench.Client.FindCoordinator("g");
+            bench.Node.RunUntilIdle();
+            Assert.Equal(ErrorCode.InvalidTxnState, Commit(bench, producer.CommitOffset("g", "t", 5), version: 3));
+            Assert.Equal(ErrorCode.IllegalGeneration, Commit(bench, producer.CommitOffset("g", "t", 5, generation: 9)));
+            Assert.Equal(ErrorCode.InvalidProducerIdMapping, Commit(bench, Stranger(bench, producer).CommitOffset("g", "t", 5)));
+        }),
+        new("more transactional ids and producer ids than fit into the memory", ManyIds),
     ];
 
-    private static BadInput Input(string what, Action<BadInputBench> play) => new(what, bench =>
-    {
-        long[] before = Measure(bench.Node);
-        play(bench);
-        Assert.Equal(before, Measure(bench.Node));
-    });
+    private static BadInput Input(string what, Action<BadInputBench, TransactionRequests> play, params (string, string)[] settings) =>
+        new(what, bench =>
+        {
+            play(bench, bench.Client.InitTransactions($"id-{bench.Turn}"));
+            Assert.Empty(bench.Node.Connect().ReadCommitted("t"));
+        })
+        {
+            Settings = [.. SteppedTransactions.Settings(), .. settings],
+        };
 
-    /// <summary>Returns the number of topics, and the ends of the logs that the inputs name.</summary>
-    private static long[] Measure(SteppedNode node)
+    private static BadInput BadInit(string what, ErrorCode error, InitProducerIdRequest request) => new(
+        $"InitProducerId with {what}",
+        bench => Assert.Equal(error, (ErrorCode)bench.Call<InitProducerIdResponse>(ApiKey.InitProducerId, 4, request).ErrorCode));
+
+    private static TransactionRequests Stranger(BadInputBench bench, TransactionRequests producer) =>
+        producer with { Producer = bench.Client.InitTransactions("stranger").Producer };
+
+    private static IEnumerable<ErrorCode> Produce(BadInputBench bench, ProduceRequest request, short version) =>
+        bench.Call<ProduceResponse>(ApiKey.Produce, version, request).Responses[0].PartitionResponses.Select(p => (ErrorCode)p.ErrorCode);
+
+    private static IEnumerable<ErrorCode> Add(BadInputBench bench, AddPartitionsToTxnRequest request, short version = 3) =>
+        bench.Call<AddPartitionsToTxnResponse>(ApiKey.AddPartitionsToTxn, version, request).ResultsByTopicV3AndBelow
+            .SelectMany(topic => topic.ResultsByPartition, (_, one) => (ErrorCode)one.PartitionErrorCode);
+
+    private static ErrorCode End(BadInputBench bench, EndTxnRequest request, short version = 4) =>
+        (ErrorCode)bench.Call<EndTxnResponse>(ApiKey.EndTxn, version, request).ErrorCode;
+
+    private static ErrorCode Commit(BadInputBench bench, TxnOffsetCommitRequest request, short version = 5) =>
+        (ErrorCode)bench.Call<TxnOffsetCommitResponse>(ApiKey.TxnOffsetCommit, version, request).Topics[0].Partitions[0].ErrorCode;
+
+    private static WriteTxnMarkersRequest MarkerOf(TransactionRequests producer) => new()
     {
-        SteppedClient client = node.Connect();
-        return [node.Node!.Metadata.Image.Topics.Count, client.Fetch("t", 0, 0).HighWatermark, client.Fetch("t", 1, 0).HighWatermark];
+        Markers =
+        [
+            new()
+            {
+                ProducerId = producer.Producer.Id, TransactionResult = true, CoordinatorEpoch = 99,
+                Topics = [new() { Name = "t", PartitionIndexes = [0] }],
+            },
+        ],
+    };
+
+    private static void TwoProducers(BadInputBench bench, TransactionRequests producer)
+    {
+        ProduceRequest request = producer.Produce("t", 0, 0, "x");
+        request.TopicData[0].PartitionData.AddRange(Stranger(bench, producer).Produce("t", 1, 0, "y").TopicData[0].PartitionData);
+        Assert.Equal([ErrorCode.InvalidProducerIdMapping, ErrorCode.InvalidProducerIdMapping], Produce(bench, request, 12));
     }
 
-    private static BadInput BadInit(string what, ErrorCode error, InitProducerIdRequest request) =>
-        Input($"InitProducerId with {what}", bench => Init(bench, request, error));
-
-    private static BadInput Closes(string what, ApiKey key, short version, IMessage request) => Input(what, bench =>
+    /// <summary>The marker of a later coordinator keeps this one from writing its own.</summary>
+    private static void WhileEnding(BadInputBench bench, TransactionRequests producer)
     {
-        bench.Send(bench.Client.Frame(key, version, request));
+        bench.Client.Call<WriteTxnMarkersResponse>(ApiKey.WriteTxnMarkers, 1, MarkerOf(producer));
+        bench.Client.Ask(producer.Add("t", 0));
+        Assert.Equal(ErrorCode.None, End(bench, producer.End(isCommit: true)));
+        Assert.Equal([ErrorCode.ConcurrentTransactions], Add(bench, producer.Add("t", 1)));
+        Assert.Equal(ErrorCode.ConcurrentTransactions, End(bench, producer.End(isCommit: true)));
+    }
+
+    private static void PartlyDenied(BadInputBench bench, TransactionRequests producer)
+    {
+        bench.Client.CreateAcls(SteppedAcls.Of("alice", AclOperation.Write, "big", AclResourceType.Topic));
+        AddPartitionsToTxnRequest request = producer.Add("big", 0);
+        request.V3AndBelowTopics.Add(new() { Name = "t", Partitions = [0] });
+        Assert.Equal([ErrorCode.TopicAuthorizationFailed, ErrorCode.OperationNotAttempted], Add(bench, request));
+        Assert.Equal([ErrorCode.OperationNotAttempted, ErrorCode.UnknownTopicOrPartition], Add(bench, producer.Add("t", 0, -1)));
+    }
+
+    private static void MarkerWithoutRight(BadInputBench bench, TransactionRequests producer)
+    {
+        bench.Client.Ask(producer.Produce("t", 0, 0, "open"));
+        if (bench.Turn == 0) bench.Client.CreateAcls(SteppedAcls.Of("alice", AclOperation.All, "kafka-cluster", AclResourceType.Cluster));
+        bench.Node.RunUntilIdle();
+        WriteTxnMarkersResponse response = bench.Call<WriteTxnMarkersResponse>(ApiKey.WriteTxnMarkers, 1, MarkerOf(producer));
+        Assert.Equal(ErrorCode.ClusterAuthorizationFailed, (ErrorCode)response.Markers[0].Topics[0].Partitions[0].ErrorCode);
+    }
+
+    private static void MarkerOfClient(BadInputBench bench, TransactionRequests producer)
+    {
+        bench.Client.Ask(producer.Produce("t", 0, 0, "open"));
+        bench.Send(bench.Client.Frame(ApiKey.WriteTxnMarkers, 1, MarkerOf(producer)));
         bench.ExpectClosed();
-    });
-
-    private static void Init(BadInputBench bench, InitProducerIdRequest request, ErrorCode error)
-    {
-        InitProducerIdResponse response = bench.Call<InitProducerIdResponse>(ApiKey.InitProducerId, 4, request);
-        Assert.Equal((error, -1), ((ErrorCode)response.ErrorCode, response.ProducerId));
     }
 
+    /// <summary>Uses a node of its own with little memory, so that thousands of ids do what millions would.</summary>
     private static void ManyIds(BadInputBench bench)
     {
-        for (int i = 0; i < 1000; i++)
-            Init(bench, new() { TransactionalId = $"id-{i}", TransactionTimeoutMs = 1000 }, ErrorCode.NotCoordinator);
-    }
-
-    private static void Produce(BadInputBench bench, params long[] producers)
-    {
-        var topic = new ProduceRequestTopicData { Name = "t" };
-        foreach ((int partition, long producer) in producers.Index())
+        if (bench.Turn > 0) return;
+        SteppedNode node = SteppedNode.Running(options: new() { Properties = SteppedTransactions.Settings(), MemoryBytes = 16 << 20 });
+        SteppedClient client = node.Connect();
+        client.CreateTopic("t");
+        TransactionRequests running = client.InitTransactions();
+        short last = 0;
+        for (int i = 0; i < 500; i++)
         {
-            var settings = new RecordBatchSettings { ProducerId = producer, ProducerEpoch = 0, BaseSequence = 0, IsTransactional = true };
-            topic.PartitionData.Add(new() { Index = partition, Records = Batches.Of(settings, Batches.NowMs, "x") });
+            var request = new InitProducerIdRequest { TransactionalId = $"id-{i}", TransactionTimeoutMs = 1000 };
+            last = client.Call<InitProducerIdResponse>(ApiKey.InitProducerId, 4, request).ErrorCode;
         }
-        var request = new ProduceRequest { TransactionalId = "x", Acks = -1, TimeoutMs = 1000, TopicData = [topic] };
-        Assert.Equal(
-            producers.Select(_ => ErrorCode.NotEnoughReplicas),
-            bench.Call<ProduceResponse>(ApiKey.Produce, 11, request).Responses[0].PartitionResponses.Select(p => (ErrorCode)p.ErrorCode));
+        for (int i = 0; i < 2100; i++) client.Produce("t", 0, Batches.Idempotent(10_000 + i, 0, 0, "x"));
+        node.RunFor(120_000);
+
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (ErrorCode)last);
+        Assert.Equal(ErrorCode.None, client.Ask(running.Produce("t", 0, 0, "x")));
+        Assert.Single(node.Log.Lines, line => line.Contains("share of the memory for transactions", StringComparison.Ordinal));
+        Assert.Single(node.Log.Lines, line => line.Contains("remember so many producers", StringComparison.Ordinal));
     }
 }

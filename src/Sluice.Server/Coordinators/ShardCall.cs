@@ -1,18 +1,18 @@
-using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
 using Sluice.Server.Network;
 
 namespace Sluice.Server.Coordinators;
 
-/// <summary>A request to one group, or the part of a request that concerns one group.</summary>
+/// <summary>A request to one shard, or the part of a request that concerns one shard.</summary>
 /// <param name="context">The request.</param>
-/// <param name="decide">Lets the shard of the group decide.</param>
+/// <param name="decide">Lets the shard decide.</param>
 /// <param name="refuse">Creates the response for an error of the coordinator.</param>
 /// <param name="respond">Receives the response, on any lane.</param>
-internal sealed class GroupCall<TResponse>(
-    RequestContext context, Action<GroupShard, PendingRequest<TResponse>, Decision> decide, Func<ErrorCode, TResponse> refuse,
+internal sealed class ShardCall<TShard, TResponse>(
+    RequestContext context, Action<TShard, PendingRequest<TResponse>, Decision> decide, Func<ErrorCode, TResponse> refuse,
     Action<TResponse> respond) : PendingRequest<TResponse>(context.ClientId, $"/{context.Connection.ClientAddress}", context.ApiVersion),
-    IShardWork<GroupShard>
+    IShardWork<TShard>
+    where TShard : CoordinatorShard
 {
     private readonly HeldMemory? _held = context.Held;
     private bool _hasResponded;
@@ -20,13 +20,13 @@ internal sealed class GroupCall<TResponse>(
     /// <summary>Estimates the memory of a part of a response, if it can be much larger than its request.</summary>
     public Func<TResponse, long>? BytesOf { get; init; }
 
-    /// <summary>True if the client has no permission for the group. The shard is not asked then.</summary>
+    /// <summary>True if the client has no permission for the group or the transactional id. The shard is not asked then.</summary>
     public bool IsDenied { get; init; }
 
     /// <summary>Called when the request does not wait for its shard any more.</summary>
     public Action? OnWaitEnded { get; set; }
 
-    public void Decide(GroupShard shard, Decision decision)
+    public void Decide(TShard shard, Decision decision)
     {
         EndWait();
         if (_held is { HasRoom: false }) Refuse(ErrorCode.CoordinatorNotAvailable);

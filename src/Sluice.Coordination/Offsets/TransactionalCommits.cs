@@ -1,0 +1,50 @@
+using Sluice.Coordination.Groups;
+using Sluice.Coordination.Shards;
+using Sluice.Protocol.Messages;
+
+namespace Sluice.Coordination.Offsets;
+
+/// <summary>Decides on TxnOffsetCommit (KIP-447). The offsets are pending until a marker ends their transaction.</summary>
+public static class TransactionalCommits
+{
+    /// <summary>Writes the offsets. The caller has made sure that the shard's partition is part of the transaction.</summary>
+    public static void Commit(
+        GroupShard shard, PendingRequest<TxnOffsetCommitResponse> to, TxnOffsetCommitRequest request, Decision decision)
+    {
+        decision.Producer = new ProducerIdentity(request.ProducerId, request.ProducerEpoch);
+        var committer = new Committer(request.MemberId, request.GroupInstanceId, request.GenerationId, to.Version, IsTransactional: true);
+        var commit = new OffsetCommit(shard, request.GroupId, committer, expireTimestampMs: -1, decision);
+        foreach (TxnOffsetCommitRequestTopic topic in request.Topics.Where(topic => to.AllowsTopic?.Invoke(topic.Name) != false))
+        {
+            TopicInfo? info = decision.Cluster.FindTopic(topic.Name);
+            foreach (TxnOffsetCommitRequestPartition partition in topic.Partitions) commit.Check(info, partition.PartitionIndex);
+        }
+        decision.Respond(to, Respond(request, topic =>
+        {
+            if (to.AllowsTopic?.Invoke(topic) == false) return static _ => ErrorCode.TopicAuthorizationFailed;
+            TopicInfo? info = decision.Cluster.FindTopic(topic);
+            return at => commit.Write(info, at.PartitionIndex, at.CommittedOffset, at.CommittedLeaderEpoch, at.CommittedMetadata) switch
+            {
+                ErrorCode.StaleMemberEpoch => ErrorCode.IllegalGeneration, // producers know only this one
+                var error => error,
+            };
+        }));
+    }
+
+    /// <summary>
+    /// Creates a response. <paramref name="ofTopic"/> gets the name of a topic, and returns what decides on its partitions.
+    /// </summary>
+    public static TxnOffsetCommitResponse Respond(
+        TxnOffsetCommitRequest request, Func<string, Func<TxnOffsetCommitRequestPartition, ErrorCode>> ofTopic)
+    {
+        var response = new TxnOffsetCommitResponse();
+        foreach (TxnOffsetCommitRequestTopic topic in request.Topics)
+        {
+            Func<TxnOffsetCommitRequestPartition, ErrorCode> errorOf = ofTopic(topic.Name);
+            List<TxnOffsetCommitResponsePartition> partitions = topic.Partitions.ConvertAll(
+                one => new TxnOffsetCommitResponsePartition { PartitionIndex = one.PartitionIndex, ErrorCode = (short)errorOf(one) });
+            response.Topics.Add(new() { Name = topic.Name, Partitions = partitions });
+        }
+        return response;
+    }
+}

@@ -1,0 +1,36 @@
+using Sluice.Base.Lanes;
+using Sluice.Server.Background;
+using Sluice.Server.Network;
+
+namespace Sluice.Server.Coordinators;
+
+/// <summary>The background lanes that all coordinators of a node share, and the memory for the requests that wait for them.</summary>
+internal sealed class CoordinatorLanes
+{
+    public CoordinatorLanes(IScheduler scheduler, int loaders, long maxRequestBytes, Action<Lane, Exception> fault)
+    {
+        Requests = new WaitingRequests(maxRequestBytes / 2);
+        RequestsToMany = new WaitingRequests(maxRequestBytes / 2);
+        Loaders = [.. Enumerable.Range(0, loaders).Select(i => Create($"group-loader-{i}"))];
+        Background = Create("coordinator-lookups");
+
+        Lane Create(string name) => scheduler.Create(new LaneSettings(name), PassiveLaneOwner.Instance, transport: null, fault);
+    }
+
+    public IReadOnlyList<Lane> Loaders { get; }
+
+    /// <summary>Computes what would keep a loop busy for too long, such as the matches of a regular expression.</summary>
+    public Lane Background { get; }
+
+    /// <summary>Requests that wait for a single shard, and their responses. Small ones don't count.</summary>
+    public WaitingRequests Requests { get; }
+
+    /// <summary>These are separate, so that a tool which reads all groups does not disturb their members.</summary>
+    public WaitingRequests RequestsToMany { get; }
+
+    /// <summary>Stops the lanes, when the processor loops have stopped.</summary>
+    public void Stop(IScheduler scheduler)
+    {
+        foreach (Lane lane in Loaders.Append(Background)) scheduler.Stop(lane);
+    }
+}

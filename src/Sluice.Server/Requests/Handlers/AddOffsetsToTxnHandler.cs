@@ -1,0 +1,41 @@
+using Sluice.Coordination.Shards;
+using Sluice.Coordination.Transactions;
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
+using Sluice.Server.Coordinators;
+using Sluice.Server.Network;
+using Sluice.Server.Transactions;
+
+namespace Sluice.Server.Requests.Handlers;
+
+/// <summary>25 AddOffsetsToTxn (KIP-98): adds the partition that has the offsets of a group to a transaction.</summary>
+internal sealed class AddOffsetsToTxnHandler(TransactionCoordinator coordinator, AutoTopicCreation creation)
+    : RequestHandler<AddOffsetsToTxnRequest>
+{
+    public override ApiKey Key => ApiKey.AddOffsetsToTxn;
+
+    protected override void Handle(RequestContext context, BrokerView view, AddOffsetsToTxnRequest request)
+    {
+        Access access = view.AccessOf(context);
+        string id = request.TransactionalId;
+        if (!access.AllowsTransaction(id)) Respond(ErrorCode.TransactionalIdAuthorizationFailed);
+        else if (!access.AllowsGroup(request.GroupId)) Respond(ErrorCode.GroupAuthorizationFailed);
+        else if (coordinator.Node.Groups.PartitionOf(request.GroupId, view.Image) is not { } index)
+        {
+            // A partition that this node doesn't know would count as deleted, and get no marker.
+            creation.Create(GroupCoordinator.Topic);
+            Respond(ErrorCode.CoordinatorLoadInProgress);
+        }
+        else
+        {
+            var producer = new ProducerIdentity(request.ProducerId, request.ProducerEpoch);
+            TopicPartition[] partitions = [new(GroupCoordinator.Topic, index)];
+            coordinator.Submit(context, id, view.Image, new ShardCall<TransactionShard, ErrorCode>(
+                context, (shard, to, decision) => decision.Respond(to, shard.Add(id, producer, partitions, version: 0, decision)),
+                static error => error, Respond));
+        }
+
+        void Respond(ErrorCode error) => context.Respond(new AddOffsetsToTxnResponse { ErrorCode = error.InVersion(context.ApiVersion) });
+    }
+}

@@ -1,0 +1,30 @@
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Sluice.Server.Authorization;
+using Sluice.Server.Network;
+using Sluice.Server.Transactions;
+
+namespace Sluice.Server.Requests.Handlers;
+
+/// <summary>65 DescribeTransactions (KIP-664): describes the current or last transaction of each id.</summary>
+internal sealed class DescribeTransactionsHandler(TransactionCoordinator coordinator) : RequestHandler<DescribeTransactionsRequest>
+{
+    private const long BytesOfTopic = 100;
+
+    public override ApiKey Key => ApiKey.DescribeTransactions;
+
+    protected override void Handle(RequestContext context, BrokerView view, DescribeTransactionsRequest request)
+    {
+        Access access = view.AccessOf(context);
+        coordinator.SubmitAll<string, DescribeTransactionsResponseTransactionState>(
+            context, [.. request.TransactionalIds.Distinct(StringComparer.Ordinal)], id => coordinator.PartitionOf(id, view.Image),
+            (id, onDescribed) => new(
+                context, (shard, to, decision) => decision.Respond(to, shard.Describe(id, access.Quietly.AllowsTopic)),
+                error => new() { TransactionalId = id, ErrorCode = (short)error }, onDescribed)
+            {
+                IsDenied = !access.AllowsTransaction(id),
+                BytesOf = static state => state.Topics.Sum(static topic => BytesOfTopic + (sizeof(int) * topic.Partitions.Count)),
+            },
+            states => context.Respond(new DescribeTransactionsResponse { TransactionStates = [.. states] }));
+    }
+}

@@ -1,0 +1,44 @@
+using Sluice.Coordination.Shards;
+using Sluice.Coordination.Transactions;
+using Sluice.Metadata.Images;
+using Sluice.Server.Coordinators;
+using Sluice.Server.Network;
+
+namespace Sluice.Server.Transactions;
+
+/// <summary>Hosts the transactional ids of this node, and what each processor loop does for transactions.</summary>
+internal sealed class TransactionCoordinator(TransactionServices node) : Coordinator<TransactionShard>(
+    Topic, CoordinatorRecordCodec.Transactions, ErrorCode.TransactionalIdAuthorizationFailed, node.Groups.Lanes, node.Groups.Services)
+{
+    public const string Topic = "__transaction_state";
+
+    private Dictionary<ProcessorLoop, TransactionLoop> _byLoop = [];
+    private ClusterImage? _brokers;
+
+    public TransactionServices Node => node;
+
+    public override void UseLoops(IReadOnlyList<ProcessorLoop> loops)
+    {
+        base.UseLoops(loops);
+        _byLoop = Loops.ToDictionary(static shards => shards.Loop, shards => new TransactionLoop(
+            new MarkerWriter(node.Groups, shards.Encoder, shards.Lane), new MarkerRequests(node, shards.Loop),
+            new VerificationRequests(node, shards.Loop), new TransactionMemory(node.MaxBytes / loops.Count)));
+    }
+
+    /// <summary>Returns the parts that belong to a loop. Only its lane may use them.</summary>
+    public TransactionLoop Of(ProcessorLoop loop) => _byLoop[loop];
+
+    /// <summary>Ends the waits for brokers that are gone. Called on the replica lane, after requests can see the image.</summary>
+    public void OnImageApplied(MetadataImage image)
+    {
+        if (ReferenceEquals(_brokers, image.Cluster) || image.Topics.Find(Topic) is null) return;
+        _brokers = image.Cluster;
+        foreach (LoopShards shards in Loops) shards.Lane.Post(_ => Of(shards.Loop).OnBrokersChanged());
+    }
+
+    protected override TransactionShard CreateShard(ShardHost<TransactionShard> host, LoopShards shards) =>
+        new(node.ProducerIds.TryTake, end => shards.Lane.Post(new MarkerDelivery(end, host, Of(shards.Loop), node).Fire))
+        {
+            Memory = Of(shards.Loop).Memory,
+        };
+}

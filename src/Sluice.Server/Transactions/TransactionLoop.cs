@@ -1,0 +1,27 @@
+using Sluice.Coordination.Transactions;
+using Sluice.Server.Hosting;
+
+namespace Sluice.Server.Transactions;
+
+/// <summary>
+/// What one processor loop has for transactions. Markers and verifications have separate connections, because a response that waits for
+/// replicas holds up those behind it.
+/// </summary>
+internal sealed record TransactionLoop(
+    MarkerWriter Writer, MarkerRequests Markers, VerificationRequests Verifications, TransactionMemory Memory)
+{
+    public LogLimit Warnings { get; } = new(lines: 1, periodMs: 60_000);
+
+    public void OnBrokersChanged()
+    {
+        Markers.DropStaleLinks();
+        Verifications.DropStaleLinks();
+    }
+
+    /// <summary>Closes the connections, because the node stops.</summary>
+    public void Close()
+    {
+        Markers.Close();
+        Verifications.Close();
+    }
+}

@@ -1,0 +1,41 @@
+using Sluice.Server.Transactions;
+using Xunit;
+
+namespace Sluice.Tests.Server.Cluster;
+
+public sealed class TransactionFailoverTests
+{
+    private readonly SteppedCluster _cluster = ClusterFixture.Run(settings: SteppedTransactions.Settings(replicas: 3));
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void A_transaction_is_committed_everywhere_although_a_broker_dies(bool isCoordinator, bool isBeforeCommit)
+    {
+        SteppedClient admin = _cluster.Members[0].Connect();
+        admin.CreateTopic("t", 3, replicas: 3);
+        admin.CreateTransactionTopic();
+        Pass(1000);
+        SteppedMember coordinator = LeaderOf(TransactionCoordinator.Topic, 0);
+        SteppedMember victim = isCoordinator ? coordinator : _cluster.Members.First(one => one != coordinator);
+        TransactionRequests producer = coordinator.Connect().InitTransactions();
+        for (int i = 0; i < 3; i++) Assert.Equal(ErrorCode.None, LeaderOf("t", i).Connect().Ask(producer.Produce("t", i, 0, "a")));
+
+        if (!isBeforeCommit) Commit();
+        victim.Kill();
+        Pass(30_000);
+        Commit();
+        Pass(1000);
+
+        for (int i = 0; i < 3; i++) Assert.Equal(["a"], LeaderOf("t", i).Connect().ReadCommitted("t", i));
+
+        void Commit() => Assert.Equal(ErrorCode.None, LeaderOf(TransactionCoordinator.Topic, 0).Connect().Ask(producer.End(true)));
+    }
+
+    private void Pass(int ms) => _cluster.Scheduler.RunFor(ms, int.MaxValue);
+
+    private SteppedMember LeaderOf(string topic, int index) =>
+        _cluster.Members[_cluster.Leader!.Metadata!.Image.Topics.Find(topic)!.Partitions[index].Leader - 1];
+}

@@ -1,0 +1,137 @@
+using Microsoft.Extensions.Logging;
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Sluice.Server.Transactions;
+using Xunit;
+
+namespace Sluice.Tests.Server.Stepped.Requests;
+
+public sealed class TransactionRequestTests
+{
+    private readonly SteppedNode _node = SteppedNode.Running(options: SteppedOptions.With(SteppedTransactions.Settings()));
+    private readonly TransactionRequests _producer;
+    private SteppedClient _client;
+
+    public TransactionRequestTests()
+    {
+        _client = _node.Connect();
+        _client.CreateTopic("t", partitions: 2);
+        _client.FindCoordinator("g");
+        _producer = _client.InitTransactions();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Records_and_offsets_count_only_after_a_commit_even_if_the_node_restarts(bool isCommit)
+    {
+        Assert.Equal(ErrorCode.None, _client.Ask(_producer.Produce("t", 0, 0, "inside")));
+        Assert.Equal(ErrorCode.None, _client.Ask(_producer.CommitOffset("g", "t", 7)));
+        _client.Produce("t", 0, Batches.Of("after"));
+        Restart();
+        Assert.Empty(_client.ReadCommitted("t"));
+        Assert.Equal((ErrorCode.UnstableOffsetCommit, -1), FetchStableOffset());
+
+        Assert.Equal(ErrorCode.None, _client.Ask(_producer.End(isCommit)));
+
+        for (int life = 0; life < 2; life++, Restart())
+        {
+            Assert.Equal(isCommit ? ["inside", "after"] : ["after"], _client.ReadCommitted("t"));
+            Assert.Equal((ErrorCode.None, isCommit ? 7 : -1), FetchStableOffset());
+        }
+    }
+
+    [Fact]
+    public void A_request_does_not_overtake_one_that_waits_for_the_coordinator()
+    {
+        ProduceRequest[] requests =
+            [_producer.Produce("t", 0, 0, "a"), SteppedRequests.ProduceOf("t", 0, Batches.Of("b")), _producer.Produce("t", 0, 1, "c")];
+        _client.SendRaw([.. requests.SelectMany(request => _client.Frame(ApiKey.Produce, 12, request))]);
+        _client.Settle();
+
+        Assert.Equal(["a", "b", "c"], _node.Connect().ReadAll("t").Select(record => record.Value));
+    }
+
+    [Fact]
+    public void A_batch_is_refused_if_the_one_before_could_not_be_verified()
+    {
+        Assert.Equal(ErrorCode.TransactionAbortable, _client.Ask(_producer.Produce("t", 0, 0, "a"), version: 11));
+        _client.Ask(_producer.Add("t", 0));
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, _client.Ask(_producer.Produce("t", 0, 1, "b"), version: 11));
+        Assert.Equal(ErrorCode.None, _client.Ask(_producer.Produce("t", 0, 0, "a"), version: 11));
+    }
+
+    [Fact]
+    public void A_confirmation_from_before_a_marker_opens_no_transaction()
+    {
+        var write = new TransactionalWrite(_node.Node!.View.Topics.Find("t")![0]!, _producer.Producer, 0, addsPartition: false);
+        _client.Ask(_producer.Add("t", 0));
+        write.TakeGuard(_node.NowMs);
+        Assert.True(write.IsAllowed);
+
+        _client.Ask(_producer.End(isCommit: false), version: 4);
+        _node.RunUntilIdle();
+
+        Assert.False(write.IsAllowed);
+    }
+
+    [Fact]
+    public void A_transaction_ends_although_one_of_its_topics_was_deleted()
+    {
+        _client.CreateTopic("gone");
+        _client.Ask(_producer.Produce("gone", 0, 0, "a"));
+        _client.Ask(_producer.Produce("t", 0, 0, "a"));
+        _client.DeleteTopic("gone");
+
+        _client.Ask(_producer.End(isCommit: true));
+
+        Assert.Equal(["a"], _client.ReadCommitted("t"));
+        Assert.Equal(["x"], List(new() { StateFilters = ["CompleteCommit"] }));
+    }
+
+    [Fact]
+    public void A_transaction_that_takes_too_long_is_aborted_and_its_producer_fenced()
+    {
+        _client.Ask(_producer.Produce("t", 0, 0, "inside"));
+        _client.Produce("t", 0, Batches.Of("after"));
+
+        _node.Log.Level = LogLevel.Information;
+        _node.RunFor(70_001);
+
+        Assert.Equal(["after"], _client.ReadCommitted("t"));
+        Assert.Equal(ErrorCode.InvalidProducerEpoch, _client.Ask(_producer.Produce("t", 1, 0, "late")));
+        Assert.Contains(_node.Log.Lines, line => line.Contains("transaction.timeout.ms is over", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Transactions_are_listed_by_producer_age_and_pattern()
+    {
+        _client.Ask(_producer.Add("t", 0));
+        _node.RunFor(1000);
+        _client.Ask(_client.InitTransactions("young").Add("t", 0));
+
+        Assert.Equal(["x"], List(new() { ProducerIdFilters = [_producer.Producer.Id] }));
+        Assert.Equal(["x"], List(new() { DurationFilter = 500 }));
+        Assert.Equal(["young"], List(new() { TransactionalIdPattern = "y.*" }));
+        Assert.Empty(List(new() { StateFilters = ["Nonsense"] }));
+    }
+
+    private IEnumerable<string> List(ListTransactionsRequest request) =>
+        _client.Call<ListTransactionsResponse>(ApiKey.ListTransactions, 2, request).TransactionStates.Select(one => one.TransactionalId);
+
+    private (ErrorCode, long) FetchStableOffset()
+    {
+        OffsetFetchResponse response = _client.Call<OffsetFetchResponse>(ApiKey.OffsetFetch, 9, CommittedReads.FetchOffset("g", "t"));
+        OffsetFetchResponseGroupTopicPartition found = response.Groups[0].Topics[0].Partitions[0];
+        return ((ErrorCode)found.ErrorCode, found.CommittedOffset);
+    }
+
+    private void Restart()
+    {
+        _node.Kill();
+        _node.Start();
+        _node.RunUntilIdle();
+        _client = _node.Connect();
+    }
+}
