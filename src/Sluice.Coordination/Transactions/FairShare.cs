@@ -12,8 +12,10 @@ internal sealed class FairShare(long limitBytes)
 
     public long UsedBytes { get; private set; }
 
+    public bool IsFull(long bytes) => UsedBytes + bytes > limitBytes;
+
     public bool HasRoom(string user, long bytes) => UsedBytes + bytes <= limitBytes / 2
-        || (UsedBytes + bytes <= limitBytes && _byUser.GetValueOrDefault(user) + bytes <= limitBytes / 16);
+        || (!IsFull(bytes) && _byUser.GetValueOrDefault(user) + bytes <= limitBytes / 16);
 
     public void Add(string user, long bytes)
     {

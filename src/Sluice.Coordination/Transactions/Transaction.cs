@@ -21,6 +21,9 @@ internal sealed class Transaction
     /// <summary>What the current producer was before its epoch was raised, because it may have missed that (KIP-360).</summary>
     public ProducerIdentity? Former { get; set; }
 
+    /// <summary>True if a new producer has aborted the last transaction. The old one must not learn the epoch that has fenced it.</summary>
+    public bool AwaitsSuccessor { get; set; }
+
     /// <summary>The user for whom the memory is counted. It is empty until somebody has used the id at this coordinator.</summary>
     public string Owner { get; set; } = "";
 

@@ -18,6 +18,9 @@ public sealed class TransactionMemory(long limitBytes)
 
     internal bool HasRoomForId(string user, string id) => _ids.HasRoom(user, BytesOf(id));
 
+    /// <summary>True if no user would have room for the id.</summary>
+    internal bool IsFullFor(string id) => _ids.IsFull(BytesOf(id));
+
     internal bool HasRoomForPartitions(string user, int count) => _partitions.HasRoom(user, (long)count * BytesOfPartition);
 
     internal void Add(Transaction transaction) => Count(transaction, 1);

@@ -25,6 +25,9 @@ public sealed partial class TransactionShard
         else if (!Memory.HasRoomForId(user, id))
         {
             ExpireIdleIds(user, decision);
+
+            // Ids from the log may be anybody's. One user alone must not be able to make them expire.
+            if (Memory.IsFullFor(id)) ExpireIdleIds(user: "", decision);
             return new(RefuseForMemory(id, user, decision));
         }
 
@@ -72,6 +75,7 @@ public sealed partial class TransactionShard
             return new(ErrorCode.InvalidProducerIdMapping);
         TransactionState state = transaction.State;
         var producer = new ProducerIdentity(request.ProducerId, request.ProducerEpoch);
+        if (transaction.AwaitsSuccessor) return new(ErrorCode.ProducerFenced);
         if (HasEnded(state, producer, raisesEpoch)) return RepeatEnd(state, request.Committed);
         if (CheckWriter(transaction.Id, producer) is var error and not ErrorCode.None) return new(error);
 

@@ -38,6 +38,7 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
             TransactionState state = TransactionState.Read(value);
             if (transaction is null) _transactions.Add(id, transaction = new Transaction(id, state, OnDue));
             transaction.State = state;
+            if (state.Status is TransactionStatus.Empty or TransactionStatus.Ongoing) transaction.AwaitsSuccessor = false;
             transaction.End = state.IsEnding ? new(id, new(state.Producer, state.IsCommit, state.Version), state.Partitions) : null;
             _counted?.Add(transaction);
         }
@@ -140,10 +141,11 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
         {
             Status = TransactionStatus.PrepareAbort,
             Producer = canRaise ? Raise(state.Producer) : state.Producer,
-            NextId = -1,
+            NextId = former?.Epoch == TransactionState.LastEpoch ? takeProducerId() ?? -1 : -1,
             Version = canRaise ? decision.Cluster.Transactions.Version : default,
         };
         Write(transaction.Id, aborted, former, decision);
+        decision.Then(() => transaction.AwaitsSuccessor = former is null);
     }
 
     /// <summary>Some applications use each id only once. They must not have to wait for days until there is room again.</summary>

@@ -25,7 +25,7 @@ internal abstract class Coordinator<TShard>(
     private const int BytesOfCall = 1_200;
 
     /// <summary>Smaller requests are not counted: a connection has only one of them at a time.</summary>
-    private const int LargeBytes = 4 * 1024;
+    public const int LargeBytes = 4 * 1024;
 
     public CoordinatorLanes Lanes => lanes;
 

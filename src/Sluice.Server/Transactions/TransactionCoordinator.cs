@@ -17,12 +17,15 @@ internal sealed class TransactionCoordinator(TransactionServices node) : Coordin
 
     public TransactionServices Node => node;
 
+    /// <summary>The markers and verifications of other brokers. They have their own memory, so that no client can hold them up.</summary>
+    public WaitingRequests RequestsOfBrokers { get; } = new(node.MaxBytes / 8);
+
     public override void UseLoops(IReadOnlyList<ProcessorLoop> loops)
     {
         base.UseLoops(loops);
         _byLoop = Loops.ToDictionary(static shards => shards.Loop, shards => new TransactionLoop(
             new MarkerWriter(node.Groups, shards.Encoder, shards.Lane), new MarkerRequests(node, shards.Loop),
-            new VerificationRequests(node, shards.Loop), new TransactionMemory(node.MaxBytes / loops.Count)));
+            new VerificationRequests(node, shards.Loop), new TransactionMemory(node.MaxBytes / 8 * 7 / loops.Count)));
     }
 
     /// <summary>Returns the parts that belong to a loop. Only its lane may use them.</summary>

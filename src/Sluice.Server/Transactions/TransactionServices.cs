@@ -20,6 +20,6 @@ internal sealed record TransactionServices
     /// <summary>The settings of the connections to other brokers.</summary>
     public required PeerSettings Peers { get; init; }
 
-    /// <summary>The most memory that all transactional ids may take.</summary>
+    /// <summary>The most memory that all transactional ids and the requests of other brokers may take.</summary>
     public required long MaxBytes { get; init; }
 }

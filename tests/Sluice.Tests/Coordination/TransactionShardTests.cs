@@ -68,6 +68,7 @@ public sealed class TransactionShardTests
 
         Assert.Equal(ErrorCode.ConcurrentTransactions, Init().Error);
         Assert.Equal(new TransactionMarker(new(1, 1), IsCommit: false, Version: 2), WriteMarkers().Marker);
+        Assert.Equal(ErrorCode.ProducerFenced, End(old, isCommit: false).Error);
         Assert.Equal(new(1, 2), Init().Producer);
         Assert.All([Add(old), End(old).Error, Init(claimed: old).Error], error => Assert.Equal(ErrorCode.ProducerFenced, error));
     }
@@ -112,11 +113,23 @@ public sealed class TransactionShardTests
     public void Nobody_gets_the_epoch_that_has_fenced_the_last_one()
     {
         ProducerIdentity last = BeginWithLastEpoch();
-        Pass(70_000);
+        Init();
         ProducerIdentity fence = WriteMarkers().Marker.Producer;
+        Load();
 
         Assert.Equal(ErrorCode.ProducerFenced, End(last, isCommit: false).Error);
         Assert.Equal(ErrorCode.ProducerFenced, Add(fence));
+        Assert.Equal(new(1, 0), Init().Producer);
+    }
+
+    [Fact]
+    public void A_producer_goes_on_after_a_timeout_in_its_last_epoch()
+    {
+        ProducerIdentity last = BeginWithLastEpoch();
+        Pass(70_000);
+        WriteMarkers();
+
+        Assert.Equal(new(1, 0), End(last, isCommit: false).Producer);
         Assert.Equal(new(1, 0), Init(claimed: last).Producer);
     }
 
@@ -148,6 +161,17 @@ public sealed class TransactionShardTests
         Pass(1);
         Assert.Equal(ErrorCode.None, Init("more", "greedy").Error);
         Assert.Equal(ErrorCode.None, Add(quiet));
+    }
+
+    [Fact]
+    public void Idle_ids_from_the_log_make_room_if_they_fill_the_memory()
+    {
+        for (int i = 0; i < 200; i++) Append(new(0, new TransactionLogKey { TransactionalId = $"{i}" }, 1, new TransactionLogValue()));
+        Pass(3_600_000);
+
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, Init().Error);
+        Pass(1);
+        Assert.Equal(ErrorCode.None, Init().Error);
     }
 
     [Fact]

@@ -90,6 +90,6 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
                         TopicResults = ResultsOf(transaction, errorOf, context.ApiVersion),
                     }),
                 ],
-            }), coordinator.Lanes.Requests);
+            }), coordinator.RequestsOfBrokers);
     }
 }

@@ -47,16 +47,17 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
         short version = context.ApiVersion;
         var producer = new ProducerIdentity(request.ProducerId, request.ProducerEpoch);
         view.Topics.FindPartition(GroupCoordinator.Topic, groups.PartitionOf(request.GroupId, view.Image) ?? -1, out Partition? partition);
+        long bytes = context.Frame.Length > GroupCoordinator.LargeBytes ? context.HeldBytes : 0;
         ErrorCode refusal = partition is not { Role: PartitionRole.Leader } ? ErrorCode.NotCoordinator
             : producer.Id < 0 || producer.Epoch < 0 ? ErrorCode.InvalidProducerIdMapping
-            : groups.Lanes.Requests.TryHold(context.HeldBytes) ? ErrorCode.None
+            : groups.Lanes.Requests.TryHold(bytes) ? ErrorCode.None
             : ErrorCode.CoordinatorNotAvailable;
         if (refusal != ErrorCode.None)
         {
             context.Respond(RefuseValid(refusal));
             return;
         }
-        context.Held = new HeldMemory(groups.Lanes.Requests, context.HeldBytes);
+        context.Held = new HeldMemory(groups.Lanes.Requests, bytes);
 
         var write = new TransactionalWrite(partition!, producer, sequence: 0, addsPartition: version >= FirstVersionThatAdds);
         var call = new ShardCall<GroupShard, TxnOffsetCommitResponse>(context, Decide, RefuseValid, context.Respond)

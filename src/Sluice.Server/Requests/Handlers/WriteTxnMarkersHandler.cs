@@ -33,10 +33,10 @@ internal sealed class WriteTxnMarkersHandler(TransactionCoordinator coordinator)
         if (!view.AccessOf(context).AllowsCluster()) context.Respond(Refuse(request, ErrorCode.ClusterAuthorizationFailed));
         else if (request.Markers.Exists(static marker => marker.ProducerId < 0 || marker.ProducerEpoch < 0))
             context.Respond(Refuse(request, ErrorCode.InvalidRequest));
-        else if (!coordinator.Lanes.Requests.TryHold(bytes)) context.Respond(Refuse(request, ErrorCode.RequestTimedOut));
+        else if (!coordinator.RequestsOfBrokers.TryHold(bytes)) context.Respond(Refuse(request, ErrorCode.RequestTimedOut));
         else
         {
-            context.Held = new HeldMemory(coordinator.Lanes.Requests, bytes);
+            context.Held = new HeldMemory(coordinator.RequestsOfBrokers, bytes);
             context.Quota = null;
             Write(context, view, request);
         }

@@ -64,7 +64,7 @@ public sealed class RequestMemoryTests
     public void Idle_producers_are_forgotten_early_if_there_are_very_many()
     {
         const int most = 1 << 14;
-        SteppedNode node = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 2 * 16 * 256 * most });
+        SteppedNode node = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 2 * 32 * 256 * most });
         SteppedClient client = node.Connect();
         client.CreateTopic("t");
         for (int i = 0; i <= most; i++) client.Produce("t", 0, Batches.Idempotent(i, 0, 0, "x"));
