@@ -21,6 +21,9 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
     /// <summary>How long the ids may be compared with a pattern, including the wait for the lane that does it.</summary>
     private const int MatchMs = 5_000;
 
+    /// <summary>After this time, others have their turn on that lane.</summary>
+    private const int TurnMs = 20;
+
     public override ApiKey Key => ApiKey.ListTransactions;
 
     protected override void Handle(RequestContext context, BrokerView view, ListTransactionsRequest request)
@@ -35,6 +38,7 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
         Access access = view.AccessOf(context).Quietly;
         var states = new HashSet<string>(request.StateFilters, StringComparer.Ordinal);
         var producers = new HashSet<long>(request.ProducerIdFilters, SeededNumbers.Comparer);
+        var response = new ListTransactionsResponse { UnknownStateFilters = [.. states.Except(Enum.GetNames<TransactionStatus>())] };
         long beforeMs = request.DurationFilter < 0 ? long.MaxValue : context.Loop.Lane.NowMs - request.DurationFilter;
         coordinator.SubmitAll<int, ListTransactionsResponse>(
             context, [.. coordinator.HostedPartitions(view)], static partition => partition,
@@ -49,23 +53,24 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator coordinator
             },
             parts =>
             {
-                Instant end = coordinator.Services.Clock().PlusMs(MatchMs);
                 if (Array.Find(parts, static part => part.ErrorCode != 0) is { } failed) context.Respond(failed);
-                else if (!coordinator.Lanes.Background.TryPost(_ => context.CloseIfFails(all => context.Respond(Filter(all, end)), parts)))
-                    context.Respond(Refuse(request, ErrorCode.CoordinatorNotAvailable));
+                else Filter(new(parts.SelectMany(static part => part.TransactionStates)), coordinator.Services.Clock().PlusMs(MatchMs));
             });
 
-        ListTransactionsResponse Filter(ListTransactionsResponse[] parts, Instant end)
-        {
-            var response = new ListTransactionsResponse { UnknownStateFilters = [.. states.Except(Enum.GetNames<TransactionStatus>())] };
-            foreach (ListTransactionsResponseTransactionState one in parts.SelectMany(static part => part.TransactionStates))
+        void Filter(Queue<ListTransactionsResponseTransactionState> left, Instant end) =>
+            coordinator.Lanes.Background.Post(lane => context.CloseIfFails(_ =>
             {
-                if (!access.AllowsTransaction(one.TransactionalId)) continue;
-                if (pattern is not null && coordinator.Services.Clock() > end) return Refuse(request, ErrorCode.RequestTimedOut);
-                if (pattern?.IsMatch(one.TransactionalId) != false) response.TransactionStates.Add(one);
-            }
-            return response;
-        }
+                Instant now = coordinator.Services.Clock();
+                bool isLate = pattern is not null && now > end;
+                while (!isLate && coordinator.Services.Clock().MsSince(now) < TurnMs && left.TryDequeue(out var one))
+                {
+                    if (access.AllowsTransaction(one.TransactionalId) && pattern?.IsMatch(one.TransactionalId) != false)
+                        response.TransactionStates.Add(one);
+                }
+                if (left.Count == 0) context.Respond(response);
+                else if (isLate) context.Respond(Refuse(request, ErrorCode.RequestTimedOut));
+                else Filter(left, end);
+            }, lane));
     }
 
     protected override ListTransactionsResponse Refuse(ListTransactionsRequest request, ErrorCode error) =>
