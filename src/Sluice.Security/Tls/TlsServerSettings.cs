@@ -47,7 +47,7 @@ public sealed class TlsServerSettings
     public TlsClientAuth ClientAuth { get; }
 
     /// <summary>True if clients can log in with a certificate of any authority that the operating system trusts.</summary>
-    public bool TrustsPublicClients => ClientAuth != TlsClientAuth.None && _trust.UsesSystemRoots;
+    public bool TrustsPublicClients => ClientAuth != TlsClientAuth.None && _trust.IsDefault;
 
     /// <summary>Reads the settings and their files. It may block.</summary>
     /// <exception cref="SecurityConfigException">A setting or a file is wrong.</exception>
@@ -110,11 +110,11 @@ public sealed class TlsServerSettings
                 + $"the one that is in use. Keep all names, or start the node with {AllowSanChanges}=true.");
         }
 
-        if (previous._trust.UsesSystemRoots && !_trust.UsesSystemRoots)
+        if (previous._trust.IsDefault && !_trust.IsDefault)
             throw new SecurityConfigException(TrustStore.Location, "A running listener can't get its first trust store. Restart the node.");
 
         // Otherwise, everybody with a certificate of a public authority would suddenly be let in.
-        if (!previous._trust.UsesSystemRoots && TrustsPublicClients)
+        if (!previous._trust.IsDefault && TrustsPublicClients)
             throw new SecurityConfigException(TrustStore.Location, "A listener that checks clients must keep a trust store.");
     }
 

@@ -30,7 +30,8 @@ internal sealed class TrustStore
         string[] settings = [Location, "ssl.truststore.certificates", "ssl.ca.pem", "ssl.ca.location"];
         StoreSource? source = StoreSource.Find(config, config.Find(settings[^1]) == "probe" ? settings[..^1] : settings);
         string? password = config.Find("ssl.truststore.password") is { Length: > 0 } text ? text : null;
-        if (source is null && config.Java.TrustStore is { } path)
+        IsDefault = source is null;
+        if (IsDefault && config.Java.TrustStore is { } path)
             (source, password) = (StoreSource.Find(config with { Find = _ => path }, Location), config.Java.TrustStorePassword);
         _anchors = source?.Parse(content => StoreFormats.ReadTrusted(content, password)) ?? [];
         if (source is not null && _anchors.Length == 0) throw source.Problem("It contains no certificate.");
@@ -38,6 +39,9 @@ internal sealed class TrustStore
         _revoked = StoreSource.Find(config, RevocationList.Location, "ssl.crl.location")?.Parse(content => new RevocationList(content));
         _nowMs = config.NowMs;
     }
+
+    /// <summary>True if no setting names a store. That of the system or of Java counts then, which has the public authorities.</summary>
+    public bool IsDefault { get; }
 
     public bool UsesSystemRoots => _anchors.Length == 0;
 

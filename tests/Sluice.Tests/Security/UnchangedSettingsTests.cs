@@ -42,6 +42,19 @@ public sealed class UnchangedSettingsTests
         Assert.Throws<SecurityConfigException>(() => withOwn.CheckTrusts(node));
     }
 
+    [Fact]
+    public void A_running_listener_does_not_fall_back_to_the_trust_store_of_Java()
+    {
+        MadeCertificate own = new("node", null, []), other = new("other", null, []);
+        string file = TlsPair.AsFile(Encoding.UTF8.GetBytes(other.Certificate.ExportCertificatePem()));
+        var without = TlsPair.Config([.. own.Shown, "ssl.client.auth=required"]);
+        var before = TlsServerSettings.Load(TlsPair.Config([.. own.Shown, own.Trusted]));
+
+        var after = TlsServerSettings.Load(without with { Java = new JavaOptions($"-Djavax.net.ssl.trustStore={file}") });
+
+        Assert.Contains("must keep a trust store", Assert.Throws<SecurityConfigException>(() => after.CheckReplaces(before)).Message);
+    }
+
     [Theory]
     [InlineData("client.id", "java.jks")]
     [InlineData("ssl.ca.pem", null)]
