@@ -6,4 +6,8 @@ namespace Sluice.Server.Authentication;
 /// <param name="MaxFrameBytes">The size of the largest frame during a login.</param>
 /// <param name="Logins">What it shares with other listeners.</param>
 internal sealed record ListenerSecurity(
-    ListenerTls? Tls, IReadOnlyList<EnabledMechanism>? Mechanisms, int MaxFrameBytes, LoginServices Logins);
+    ListenerTls? Tls, IReadOnlyList<EnabledMechanism>? Mechanisms, int MaxFrameBytes, LoginServices Logins)
+{
+    /// <summary>Listeners don't share these, because another one may let everybody in.</summary>
+    public KnownAddresses Known { get; } = new();
+}

@@ -12,10 +12,8 @@ namespace Sluice.Server.Authentication;
 internal sealed class PendingLogins(int maxCount, int maxPerAddress, long maxBytes)
 {
     private const int FloodCount = 256;
-    private const int MaxKnownAddresses = 10_000;
 
     private readonly Lock _lock = new();
-    private readonly HashSet<IPAddress> _known = [];
     private readonly Dictionary<IPAddress, LinkedList<PendingLogin>> _byAddress = [];
 
     // A list is taken out while it is changed, because its place depends on its content.
@@ -26,24 +24,10 @@ internal sealed class PendingLogins(int maxCount, int maxPerAddress, long maxByt
     private int _count;
     private long _bytes;
 
-    /// <summary>True if many logins are pending, one of them is from this address, and none from there has succeeded yet.</summary>
-    public bool IsFlooding(IPAddress address)
+    /// <summary>True if many logins are pending, and one of them is from this address.</summary>
+    public bool IsCrowdedBy(IPAddress address)
     {
-        lock (_lock) return _count >= FloodCount && _byAddress.ContainsKey(address) && !_known.Contains(address);
-    }
-
-    public bool HasLoggedIn(IPAddress address)
-    {
-        lock (_lock) return _known.Contains(address);
-    }
-
-    public void OnLoggedIn(IPAddress address)
-    {
-        lock (_lock)
-        {
-            if (_known.Count == MaxKnownAddresses) _known.Clear(); // The next login of an address makes it known again.
-            _known.Add(address);
-        }
+        lock (_lock) return _count >= FloodCount && _byAddress.ContainsKey(address);
     }
 
     public void Add(PendingLogin login)

@@ -16,6 +16,9 @@ internal sealed class Acceptor : ILaneOwner
 {
     private const long RetryMs = 100;
 
+    /// <summary>After so many connections of one listener, other listeners and the timers have their turn.</summary>
+    private const int MaxPerTurn = 256;
+
     /// <summary>The most connections that wait to be closed. Further ones are closed at once.</summary>
     private const int MaxClosing = 1000;
 
@@ -84,7 +87,7 @@ internal sealed class Acceptor : ILaneOwner
     {
         if (!_listeners.Contains(listener)) return;
         if (!ReferenceEquals(_limits.Settings, _settings())) FollowSettings();
-        while (true)
+        for (int i = 0; i < MaxPerTurn; i++)
         {
             bool isFull = _counter.IsFull(_limits, listener.Binding.Kind, out bool outOfDescriptors);
             if (isFull && _room.TryCloseOldest()) continue;
@@ -97,15 +100,20 @@ internal sealed class Acceptor : ILaneOwner
             IConnection? socket = listener.Socket.Accept(out AcceptStatus status);
             if (status == AcceptStatus.Aborted) continue;
             if (status == AcceptStatus.OutOfDescriptors) Pause(lane, listener, outOfDescriptors: true);
-            if (socket is null) break;
+            if (socket is null) return;
             CountConnection(listener, lane.Now);
             IPAddress address = (socket.Remote as IPEndPoint)?.Address ?? IPAddress.None;
-            if (!_counter.TryAdd(_limits, address)) Close(socket, listener.Binding, CloseReason.TooManyFromAddress);
+            if (!TryCount(address, listener.Binding)) Close(socket, listener.Binding, CloseReason.TooManyFromAddress);
             else if (AddressRates?.AddAndGetThrottleMs(address, lane.Now) is not (> 0 and int throttleMs))
                 _room.Enter(new WaitingRoom.Guest(socket, address, listener.Binding, lane.Now), lane);
             else CloseLater(lane, new ClosingConnection(this, socket, address, listener.Binding), throttleMs);
         }
+
+        lane.Arm(listener.RetryTimer, lane.Now);
     }
+
+    private bool TryCount(IPAddress address, ListenerBinding listener) =>
+        _counter.TryAdd(_limits, address) || (_room.TryCloseOldestOf((address, listener.Name)) && _counter.TryAdd(_limits, address));
 
     [MemberNotNull(nameof(_limits))]
     private void FollowSettings()

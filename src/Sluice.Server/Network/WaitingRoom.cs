@@ -3,6 +3,7 @@ using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Server.Authentication;
+using Origin = (System.Net.IPAddress Address, string Listener);
 
 namespace Sluice.Server.Network;
 
@@ -16,26 +17,27 @@ internal sealed class WaitingRoom(Action<WaitingRoom.Guest> admit, Action<Waitin
 {
     private const int TurnMs = 100;
     private const int GuestsPerTurn = 5;
+    private const int KnownGuestsPerTurn = 256;
     private const int MaxGuests = 16_384;
 
     private readonly LinkedList<Guest> _oldestFirst = new();
-    private readonly Dictionary<IPAddress, LinkedList<LinkedListNode<Guest>>> _byAddress = [];
-    private readonly Queue<IPAddress> _turns = new(); // It has each key of the dictionary once.
+    private readonly Dictionary<Origin, LinkedList<LinkedListNode<Guest>>> _byOrigin = [];
+    private readonly Queue<Origin> _turns = new(); // It has each key of the dictionary once.
 
     /// <summary>Admits a new connection at once, unless it is part of a flood.</summary>
     public void Enter(Guest guest, Lane lane)
     {
-        if (guest.Listener.Security is null || !guest.Logins.Pending.IsFlooding(guest.Address))
+        if (guest.Listener.Security is null || !guest.Logins.Pending.IsCrowdedBy(guest.Address) || guest.IsKnown)
         {
             admit(guest);
             return;
         }
 
         if (_oldestFirst.Count == MaxGuests) TryCloseOldest();
-        if (!_byAddress.TryGetValue(guest.Address, out LinkedList<LinkedListNode<Guest>>? same))
+        if (!_byOrigin.TryGetValue(guest.Origin, out LinkedList<LinkedListNode<Guest>>? same))
         {
-            _byAddress[guest.Address] = same = new();
-            _turns.Enqueue(guest.Address);
+            _byOrigin[guest.Origin] = same = new();
+            _turns.Enqueue(guest.Origin);
         }
 
         same.AddLast(_oldestFirst.AddLast(guest));
@@ -43,10 +45,13 @@ internal sealed class WaitingRoom(Action<WaitingRoom.Guest> admit, Action<Waitin
     }
 
     /// <summary>Makes room for another connection. Returns false if nobody waits.</summary>
-    public bool TryCloseOldest()
+    public bool TryCloseOldest() => _oldestFirst.First is { } oldest && TryCloseOldestOf(oldest.Value.Origin);
+
+    /// <inheritdoc cref="TryCloseOldest"/>
+    public bool TryCloseOldestOf(Origin origin)
     {
-        if (_oldestFirst.First is not { } oldest) return false;
-        close(Take(_byAddress[oldest.Value.Address].First!));
+        if (_byOrigin.GetValueOrDefault(origin)?.First is not { } oldest) return false;
+        close(Take(oldest));
         return true;
     }
 
@@ -54,28 +59,29 @@ internal sealed class WaitingRoom(Action<WaitingRoom.Guest> admit, Action<Waitin
     public override void Fire(Lane lane)
     {
         while (_oldestFirst.First?.Value is { } oldest && lane.Now.MsSince(oldest.Since) >= oldest.Logins.TimeoutMs) TryCloseOldest();
+        int known = 0;
         for (int left = _turns.Count; left > 0; left--)
         {
-            IPAddress address = _turns.Dequeue();
-            LinkedList<LinkedListNode<Guest>> same = _byAddress[address];
-            while (same.First is { } first && first.Value.Value.Logins.Pending.HasLoggedIn(address)) admit(Take(first));
-            RequeueOrForget(address);
+            Origin origin = _turns.Dequeue();
+            LinkedList<LinkedListNode<Guest>> same = _byOrigin[origin];
+            while (same.Last is { Value.Value.IsKnown: true } last && known++ < KnownGuestsPerTurn) admit(Take(last));
+            RequeueOrForget(origin);
         }
 
         // The newest goes first, so that a client isn't stuck behind thousands of silent connections of its own address.
-        for (int i = 0; i < GuestsPerTurn && _turns.TryDequeue(out IPAddress? address); i++)
+        for (int i = 0; i < GuestsPerTurn && _turns.TryDequeue(out Origin origin); i++)
         {
-            admit(Take(_byAddress[address].Last!));
-            RequeueOrForget(address);
+            admit(Take(_byOrigin[origin].Last!));
+            RequeueOrForget(origin);
         }
 
         if (_turns.Count > 0) lane.Arm(this, lane.Now.PlusMs(TurnMs));
     }
 
-    private void RequeueOrForget(IPAddress address)
+    private void RequeueOrForget(Origin origin)
     {
-        if (_byAddress[address].Count > 0) _turns.Enqueue(address);
-        else _byAddress.Remove(address);
+        if (_byOrigin[origin].Count > 0) _turns.Enqueue(origin);
+        else _byOrigin.Remove(origin);
     }
 
     private Guest Take(LinkedListNode<LinkedListNode<Guest>> place)
@@ -88,6 +94,10 @@ internal sealed class WaitingRoom(Action<WaitingRoom.Guest> admit, Action<Waitin
     /// <summary>A connection that was accepted and counted.</summary>
     internal readonly record struct Guest(IConnection Socket, IPAddress Address, ListenerBinding Listener, Instant Since)
     {
+        public Origin Origin => (Address, Listener.Name);
+
+        public bool IsKnown => Listener.Security!.Known.Contains(Address);
+
         public LoginServices Logins => Listener.Security!.Logins;
     }
 }

@@ -10,7 +10,7 @@ public sealed class FloodTests
 
     private readonly SteppedNode _node = SteppedNode.Running(options: new SteppedOptions
     {
-        Properties = [.. SteppedLogins.Plain("alice"), ("max.connections", "600")],
+        Properties = [.. SteppedLogins.Plain("alice"), ("max.connections", "600"), ("max.connections.per.ip", "550")],
     });
 
     [Fact]
@@ -27,7 +27,8 @@ public sealed class FloodTests
     [Fact]
     public void A_client_with_another_address_does_not_wait_even_if_the_flood_has_taken_all_connections()
     {
-        Flood(2 * Strangers);
+        Flood(Strangers);
+        Flood(Strangers, "second-crowd");
         long before = _node.NowMs;
 
         _node.Connect().LogIn("alice");
@@ -49,15 +50,23 @@ public sealed class FloodTests
         Assert.Equal(10, CountServed(Flood(10)));
     }
 
+    [Fact]
+    public void Those_who_wait_do_not_use_up_the_connections_of_their_address()
+    {
+        Flood(2 * Strangers);
+
+        Assert.False(_node.Connect(from: "crowd").LogIn("alice").IsClosed);
+    }
+
     private static int CountServed(SteppedClient[] flood)
     {
         foreach (SteppedClient stranger in flood) stranger.Pump();
         return flood.Count(stranger => stranger.BytesWaiting > 0);
     }
 
-    private SteppedClient[] Flood(int count) => [.. Enumerable.Range(0, count).Select(_ =>
+    private SteppedClient[] Flood(int count, string host = "crowd") => [.. Enumerable.Range(0, count).Select(_ =>
     {
-        SteppedClient stranger = _node.Connect(from: "crowd");
+        SteppedClient stranger = _node.Connect(from: host);
         stranger.Send(ApiKey.ApiVersions, 0, new ApiVersionsRequest());
         stranger.Pump();
         _node.RunUntilIdle();
