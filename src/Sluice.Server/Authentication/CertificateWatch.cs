@@ -20,6 +20,9 @@ internal sealed class CertificateWatch(IReadOnlyDictionary<string, ListenerTls> 
         lane.Post(new ActionTimer(Follow, periodMs).Begin);
     }
 
+    /// <summary>Runs an action on the lane, once the listeners have followed all settings that were published so far.</summary>
+    public void RunWhenCurrent(Action action) => _lane!.Post(_ => action());
+
     /// <summary>Finds out whether the listeners could go on after a change of this node's settings.</summary>
     /// <param name="changes">The change. The value null removes a setting.</param>
     /// <param name="caller">The lane of the caller.</param>

@@ -147,7 +147,12 @@ public sealed class Node : INode
         _parts.Housekeeping.OnLogsOpen(found.Missing.Values);
 
         // If the node is killed soon, the next start must not judge again what this one has recovered.
-        _parts.Housekeeping.WriteCheckpoints(_parts.Lifecycle.OnLogsOpen);
+        _parts.Housekeeping.WriteCheckpoints(() =>
+        {
+            // No client may get in by the trust store of the node's file, if the metadata names another.
+            if (_parts.Security.Certificates is { } certificates) certificates.RunWhenCurrent(_parts.Lifecycle.OnLogsOpen);
+            else _parts.Lifecycle.OnLogsOpen();
+        });
     }
 
     private void Run(MetadataImage image)
