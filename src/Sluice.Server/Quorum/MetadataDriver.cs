@@ -45,7 +45,10 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
         StoredSnapshot? latest = log.Snapshots.Latest is { } id ? log.Snapshots.Read(id) : null;
         if (latest is not null) _committed.Load(latest);
         RaftNode node = RaftNodeFactory.Create(services, log, latest);
-        _raft = new RaftDriver(log, node, _writer, this, services.Log);
+        _raft = new RaftDriver(log, node, _writer, this, services.Log)
+        {
+            HasSeveralListeners = services.Settings.Listeners.ControllerNames.Count > 1,
+        };
         _snapshotSchedule = new SnapshotSchedule(services, log, _committed, OnLogStartAdvanced);
         Lane = services.Scheduler.Create(new LaneSettings("metadata"), this, services.Transport, OnFault);
         _tasks = new ControllerTasks(this, services);

@@ -46,6 +46,9 @@ internal sealed class RaftDriver
     /// <summary>The raft node, which decides and does no I/O.</summary>
     public RaftNode Node { get; }
 
+    /// <summary>True if <c>controller.listener.names</c> has several names, also if not all of them are advertised.</summary>
+    public bool HasSeveralListeners { get; init; }
+
     /// <summary>Lets the raft node reach the other members of the quorum.</summary>
     public void Connect(RaftPeers peers)
     {
@@ -201,7 +204,7 @@ internal sealed class RaftDriver
     {
         if (Node.Membership.Voters.Find(id) is not { } leader) return null;
         IReadOnlyList<VoterEndpoint> own = Node.Settings.Endpoints;
-        if (leader.Endpoints.Count <= 1 && own.Count <= 1) return leader; // The only listener may have been renamed.
+        if (leader.Endpoints.Count <= 1 && !HasSeveralListeners) return leader; // The only listener may have been renamed.
 
         // controller.quorum.voters has only one address of each voter.
         IEnumerable<VoterEndpoint> known = id == Node.Settings.Local.Id ? leader.Endpoints.Concat(own) : leader.Endpoints;
