@@ -8,8 +8,6 @@ internal sealed class AddressTurns
     private readonly LinkedList<LinkedList<LoginWork>> _turns = new();
     private readonly Dictionary<IPAddress, LinkedListNode<LinkedList<LoginWork>>> _byAddress = [];
 
-    public bool IsEmpty => _turns.Count == 0;
-
     public void Add(LoginWork work)
     {
         if (!_byAddress.TryGetValue(work.Address, out LinkedListNode<LinkedList<LoginWork>>? turn))
@@ -17,10 +15,12 @@ internal sealed class AddressTurns
         work.Place = turn.Value.AddLast(work);
     }
 
-    /// <summary>Removes the oldest work of the next address. Returns null if there is none.</summary>
-    public LoginWork? Take()
+    /// <summary>Removes the oldest work of the next address that is not skipped. Returns null if there is none.</summary>
+    public LoginWork? Take(ICollection<IPAddress>? skipped)
     {
-        if (_turns.First is not { } turn) return null;
+        LinkedListNode<LinkedList<LoginWork>>? turn = _turns.First;
+        while (turn is not null && skipped?.Contains(turn.Value.First!.Value.Address) == true) turn = turn.Next;
+        if (turn is null) return null;
         _turns.Remove(turn);
         _turns.AddLast(turn);
         LoginWork work = turn.Value.First!.Value;

@@ -1,3 +1,4 @@
+using System.Net;
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
@@ -13,10 +14,21 @@ internal sealed class LoginLanes : ILaneOwner
     /// <summary>After urgent work for this long, another login may begin. Strangers can save up urgent steps, and make them slow.</summary>
     private const int MaxUrgentMs = 20;
 
+    /// <summary>
+    /// After a step this slow, an address yields to all others for a multiple of the time. A crafted chain of certificates takes hundreds
+    /// of times as long as a usual one, and SslStream has no way to refuse it earlier.
+    /// </summary>
+    private const int SlowStepMs = 50;
+
+    private const int YieldFactor = 10;
+    private const int MaxYieldMs = 5000;
+
     private readonly Lock _lock = new();
     private readonly AddressTurns _ordinary = new();
     private readonly AddressTurns _urgent = new();
     private readonly List<Lane> _idle = [];
+    private readonly Dictionary<Lane, (IPAddress Address, Instant Start)> _running = [];
+    private readonly Dictionary<IPAddress, Instant> _yieldsUntil = []; // At most MaxYieldMs / SlowStepMs for each lane.
     private Instant _ordinaryDue = Instant.Never;
 
     /// <summary>Adds a lane whose owner this is.</summary>
@@ -67,14 +79,38 @@ internal sealed class LoginLanes : ILaneOwner
         LoginWork? work;
         lock (_lock)
         {
-            bool takesUrgent = !_urgent.IsEmpty && (_ordinary.IsEmpty || lane.Now < _ordinaryDue);
-            _ordinaryDue = takesUrgent ? Instant.Min(_ordinaryDue, lane.Now.PlusMs(MaxUrgentMs)) : Instant.Never;
-            work = (takesUrgent ? _urgent : _ordinary).Take();
+            ChargeLastStep(lane);
+            work = Take(lane.Now, _yieldsUntil.Keys) ?? Take(lane.Now, skipped: null);
             if (work is null) MarkIdle(lane);
+            else _running[lane] = (work.Address, lane.Now);
         }
 
         work?.Compute(lane);
         return work is not null;
+    }
+
+    private void ChargeLastStep(Lane lane)
+    {
+        if (_running.Remove(lane, out (IPAddress Address, Instant Start) last) && lane.Now.MsSince(last.Start) is >= SlowStepMs and long ms)
+            _yieldsUntil[last.Address] = lane.Now.PlusMs(Math.Min(ms * YieldFactor, MaxYieldMs));
+        foreach ((IPAddress address, Instant until) in _yieldsUntil)
+        {
+            if (until <= lane.Now) _yieldsUntil.Remove(address);
+        }
+    }
+
+    private LoginWork? Take(Instant now, ICollection<IPAddress>? skipped)
+    {
+        LoginWork? ordinary = now < _ordinaryDue ? null : _ordinary.Take(skipped);
+        if (ordinary is null && _urgent.Take(skipped) is { } urgent)
+        {
+            _ordinaryDue = Instant.Min(_ordinaryDue, now.PlusMs(MaxUrgentMs));
+            return urgent;
+        }
+
+        ordinary ??= _ordinary.Take(skipped);
+        if (ordinary is not null || skipped is null) _ordinaryDue = Instant.Never;
+        return ordinary;
     }
 
     private void MarkIdle(Lane lane)

@@ -28,6 +28,29 @@ public sealed class LoginLanesTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    public void An_address_yields_for_ten_times_as_long_as_its_slow_step_took_but_only_while_others_wait(bool isUrgent)
+    {
+        var time = new ManualTimeProvider();
+        var scheduler = new SteppingScheduler(time, new Prng(1, "lanes"));
+        var lanes = new LoginLanes();
+        Lane lane = scheduler.Create(new LaneSettings("login"), lanes, transport: null, static (_, failure) => throw failure);
+        lanes.Add(lane);
+        List<char> done = [];
+        for (int i = 0; i < 3; i++) lanes.Run(Work('S', ms: 100), isUrgent);
+        for (int i = 0; i < 30; i++) lanes.Run(Work('q', ms: 40));
+        scheduler.RunUntilIdle(1000);
+        Assert.Matches("^Sq{25}Sq{5}S$", string.Concat(done));
+
+        LoginWork Work(char address, int ms) => new(lane, new IPAddress(address), _ =>
+        {
+            done.Add(address);
+            time.AdvanceMs(ms);
+        }, Assert.Null);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     public void Many_slow_urgent_steps_of_one_address_delay_another_address_by_one_of_them(bool isUrgent)
     {
         var time = new ManualTimeProvider();
