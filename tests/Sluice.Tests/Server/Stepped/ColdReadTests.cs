@@ -3,6 +3,7 @@ using Sluice.Protocol.Messages;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Logs;
+using Sluice.Tests.Server.Authentication;
 using Xunit;
 
 namespace Sluice.Tests.Server.Stepped;
@@ -22,7 +23,7 @@ public sealed class ColdReadTests
         {
             Loops = 1,
             Faults = _watch,
-            Properties = [("log.dirs", "/data/a,/data/b"), ("metadata.log.dir", "/meta")],
+            Properties = [.. SecureNode.Settings(("log.dirs", "/data/a,/data/b"), ("metadata.log.dir", "/meta"))],
         });
         _watch.Node = _node;
         _node.Start();
@@ -47,6 +48,19 @@ public sealed class ColdReadTests
         _node.Scheduler.Held = null;
         FetchResponse response = consumer.Receive<FetchResponse>(ApiKey.Fetch, SteppedRequests.FetchVersion);
         Assert.Equal(61, Batches.Read(response.Responses[0].Partitions[0].Records).Count);
+        Assert.True(_watch.ColdReads > 0);
+    }
+
+    [Fact]
+    public void Records_that_are_encrypted_for_TLS_are_not_read_from_the_disk_by_the_processor_loop()
+    {
+        Produced("t", batches: 50, bytes: 100_000);
+        MakeCold();
+
+        FetchResponse response = _node.ConnectTls().Fetch(Large(4 << 20));
+
+        Assert.Equal(Enumerable.Range(0, 41).Select(i => ((long)i, new string('x', 100_000))),
+            Batches.Read(response.Responses[0].Partitions[0].Records));
         Assert.True(_watch.ColdReads > 0);
     }
 
