@@ -7,6 +7,8 @@ public sealed partial class JavaOptions(string? options)
 {
     public const string Variable = "KAFKA_OPTS";
 
+    internal const string TrustStoreProperty = "javax.net.ssl.trustStore";
+
     public static JavaOptions None { get; } = new(null);
 
     public string? JaasFile => FindPath("java.security.auth.login.config");
@@ -14,7 +16,7 @@ public sealed partial class JavaOptions(string? options)
     public string? KerberosFile => FindPath("java.security.krb5.conf");
 
     /// <summary>The store that takes the place of the public authorities.</summary>
-    public string? TrustStore => Find("javax.net.ssl.trustStore");
+    public string? TrustStore => Find(TrustStoreProperty);
 
     public string? TrustStorePassword => Find("javax.net.ssl.trustStorePassword");
 

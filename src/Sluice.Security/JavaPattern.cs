@@ -22,8 +22,17 @@ public sealed partial class JavaPattern
     {
         _hasDotAllFlag = DotAllFlag().IsMatch(pattern);
         string translated = PatternToken().Replace(JavaRegex.Translate(pattern), Translate);
-        _part = new Regex(translated, RegexOptions.CultureInvariant, Timeout);
-        _whole = new Regex($@"\A(?:{translated})\z", RegexOptions.CultureInvariant, Timeout);
+        try
+        {
+            _part = new Regex(translated, RegexOptions.CultureInvariant, Timeout);
+            _whole = new Regex($@"\A(?:{translated})\z", RegexOptions.CultureInvariant, Timeout);
+        }
+        catch (RegexParseException e)
+        {
+            // Its message quotes the translation, which the user has never seen.
+            string reason = string.Concat(e.Error.ToString().Select(c => char.IsUpper(c) ? $" {char.ToLowerInvariant(c)}" : $"{c}"));
+            throw new ArgumentException($"'{pattern}' is not a valid regular expression:{reason}.", e);
+        }
     }
 
     /// <summary>Returns true if the pattern matches the whole text.</summary>

@@ -10,14 +10,14 @@ internal sealed class ClientCertificates
     private readonly SecurityConfig _config;
     private readonly ILogger _log;
     private readonly Lock _lock = new(); // for everything below
-    private Dictionary<string, byte[]> _files = [];
+    private TlsSources _sources;
     private TlsClientSettings _settings;
 
     /// <exception cref="SecurityConfigException">A setting or a file can't be used.</exception>
     public ClientCertificates(SecurityConfig config, ILogger log)
     {
         (_config, _log) = (config, log);
-        _settings = Load();
+        (_settings, _sources) = Load();
     }
 
     /// <summary>Returns the settings for a new connection. It reads files, and so it may block.</summary>
@@ -27,7 +27,7 @@ internal sealed class ClientCertificates
         {
             lock (_lock)
             {
-                if (_files.Any(file => !_config.ReadFile(file.Key).AsSpan().SequenceEqual(file.Value))) _settings = Load();
+                if (_sources.DifferFrom(_config)) (_settings, _sources) = Load();
                 return _settings;
             }
         }
@@ -39,11 +39,9 @@ internal sealed class ClientCertificates
         }
     }
 
-    private TlsClientSettings Load()
+    private (TlsClientSettings, TlsSources) Load()
     {
-        Dictionary<string, byte[]> files = [];
-        var loaded = TlsClientSettings.Load(_config with { ReadFile = path => files[path] = _config.ReadFile(path) });
-        _files = files;
-        return loaded;
+        var sources = new TlsSources(_config);
+        return (TlsClientSettings.Load(sources.Watch()), sources);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class StoreSource
     private StoreSource(SecurityConfig config, string setting)
     {
         string value = config.Find(setting)!;
-        bool isFile = setting.EndsWith(".location", StringComparison.Ordinal);
+        bool isFile = setting.EndsWith(".location", StringComparison.Ordinal) || setting == JavaOptions.TrustStoreProperty;
         _setting = _description = setting;
 
         // The value could be a private key, so it must not be shown as the name of a file.

@@ -7,7 +7,8 @@ namespace Sluice.Security.Tls;
 /// <summary>How a listener uses TLS. It never changes, and any thread may use it.</summary>
 public sealed class TlsServerSettings
 {
-    private const string ClientAuthSetting = "ssl.client.auth";
+    public const string ClientAuthSetting = "ssl.client.auth";
+
     private const string AllowDnChanges = "ssl.allow.dn.changes";
     private const string AllowSanChanges = "ssl.allow.san.changes";
 
@@ -20,13 +21,8 @@ public sealed class TlsServerSettings
 
     private TlsServerSettings(SecurityConfig config)
     {
-        ClientAuth = config.Find(ClientAuthSetting)?.Trim().ToUpperInvariant() switch
-        {
-            null or "NONE" => TlsClientAuth.None,
-            "REQUESTED" => TlsClientAuth.Requested,
-            "REQUIRED" => TlsClientAuth.Required,
-            _ => throw new SecurityConfigException(ClientAuthSetting, $"{ClientAuthSetting} must be required, requested or none."),
-        };
+        ClientAuth = ParseClientAuth(config.Find(ClientAuthSetting))
+            ?? throw new SecurityConfigException(ClientAuthSetting, $"{ClientAuthSetting} must be required, requested or none.");
         _rules = new PrincipalMappingRules(config.Find(PrincipalMappingRules.Setting) ?? "DEFAULT");
         _allowsDnChanges = bool.TryParse(config.Find(AllowDnChanges), out bool allows) && allows;
         _allowsSanChanges = bool.TryParse(config.Find(AllowSanChanges), out allows) && allows;
@@ -52,6 +48,15 @@ public sealed class TlsServerSettings
     /// <summary>Reads the settings and their files. It may block.</summary>
     /// <exception cref="SecurityConfigException">A setting or a file is wrong.</exception>
     public static TlsServerSettings Load(SecurityConfig config) => new(config);
+
+    /// <summary>Returns null if the text is not a value of <c>ssl.client.auth</c>. A stricter value is greater.</summary>
+    public static TlsClientAuth? ParseClientAuth(string? text) => text?.Trim().ToUpperInvariant() switch
+    {
+        null or "NONE" => TlsClientAuth.None,
+        "REQUESTED" => TlsClientAuth.Requested,
+        "REQUIRED" => TlsClientAuth.Required,
+        _ => null,
+    };
 
     /// <summary>Returns the options for one handshake.</summary>
     /// <param name="onRefused">Gets the reason if the certificate of the client is refused.</param>
@@ -114,16 +119,19 @@ public sealed class TlsServerSettings
             throw new SecurityConfigException(TrustStore.Location, "A running listener can't get its first trust store. Restart the node.");
 
         // Otherwise, everybody with a certificate of a public authority would suddenly be let in.
-        if (!previous._trust.IsDefault && TrustsPublicClients)
-            throw new SecurityConfigException(TrustStore.Location, "A listener that checks clients must keep a trust store.");
+        if (!previous.TrustsPublicClients && TrustsPublicClients)
+            throw new SecurityConfigException(TrustStore.Location, "A listener that checks clients must have a trust store.");
     }
 
     /// <summary>Checks that a node with these settings accepts a node with the other settings, whatever its host name is.</summary>
     /// <exception cref="SecurityConfigException">It doesn't.</exception>
     public void CheckTrusts(TlsServerSettings other)
     {
-        string? problem = _trust.Check(other._certificate, TlsRole.Server)
-            ?? (ClientAuth == TlsClientAuth.None ? null : _trust.Check(other._certificate, TlsRole.Client));
-        if (problem is not null) throw new SecurityConfigException(TrustStore.Location, $"The nodes would refuse one another. {problem}");
+        if (FindRefusal(other) is { } problem)
+            throw new SecurityConfigException(TrustStore.Location, $"The nodes would refuse one another. {problem}");
     }
+
+    /// <summary>Like <see cref="CheckTrusts"/>, but returns the reason, or null.</summary>
+    public string? FindRefusal(TlsServerSettings other) => _trust.Check(other._certificate, TlsRole.Server)
+        ?? (ClientAuth == TlsClientAuth.None ? null : _trust.Check(other._certificate, TlsRole.Client));
 }

@@ -32,7 +32,11 @@ internal sealed class TrustStore
         string? password = config.Find("ssl.truststore.password") is { Length: > 0 } text ? text : null;
         IsDefault = source is null;
         if (IsDefault && config.Java.TrustStore is { } path)
-            (source, password) = (StoreSource.Find(config with { Find = _ => path }, Location), config.Java.TrustStorePassword);
+        {
+            source = StoreSource.Find(config with { Find = _ => path }, JavaOptions.TrustStoreProperty);
+            password = config.Java.TrustStorePassword is { Length: > 0 } ofJava ? ofJava : null;
+        }
+
         _anchors = source?.Parse(content => StoreFormats.ReadTrusted(content, password)) ?? [];
         if (source is not null && _anchors.Length == 0) throw source.Problem("It contains no certificate.");
         _anchorsBelowRoots = source?.Parse(_ => Array.FindAll(_anchors, anchor => anchor.Subject != anchor.Issuer)) ?? [];
@@ -82,8 +86,9 @@ internal sealed class TrustStore
             return $"The chain of the {peer.Name} has more than {MaxChainLength} certificates.";
         try
         {
-            return CertificateRules.CheckOwn(chain.ChainElements[0].Certificate, peer, _nowMs())
-                ?? (CheckPath(chain) is { } problem && !LeadsToNamesake(chain) ? problem : null);
+            X509Certificate2 own = chain.ChainElements[0].Certificate;
+            return CertificateRules.CheckOwn(own, peer, _nowMs())
+                ?? (CheckPath(chain) is { } problem && !LeadsToNamesake(chain) ? CheckNamedAsAuthority(own, problem) : null);
         }
         catch (Exception e) when (e is CryptographicException or AsnContentException)
         {
@@ -113,6 +118,21 @@ internal sealed class TrustStore
         });
     }
 
+    /// <summary>Judges a refused certificate anew if it has the name of a trusted authority. For others, it returns the problem.</summary>
+    private string? CheckNamedAsAuthority(X509Certificate2 own, string problem)
+    {
+        if (own.Subject != own.Issuer || IsAnchor(own)) return problem;
+        X509Certificate2[] named = [.. _anchors.Where(one => one.Subject == own.Issuer && CertificateRules.CheckAuthority(one) is null)];
+        if (named.Length == 0) return problem;
+        return named.Take(MaxNamesakes).FirstOrDefault(one => NamesakeIssuer.HasIssued(one, own)) is { } authority
+            ? CheckRevoked(own) ?? CheckRevoked(authority) ?? CertificateRules.CheckStrength(own)
+            : $"{CertificateRules.Describe(own)} is not trusted. It has the same name as an authority in the trust store. "
+                + "If that authority has issued it, issue it again with another name.";
+    }
+
+    private string? CheckRevoked(X509Certificate2 certificate) =>
+        _revoked?.Contains(certificate) == true ? $"{CertificateRules.Describe(certificate)} has been revoked." : null;
+
     private string? CheckPath(X509Chain chain)
     {
         X509ChainElement[] path = [.. chain.ChainElements];
@@ -131,7 +151,7 @@ internal sealed class TrustStore
     private string? CheckElement(X509ChainElement element, bool isIssuer, bool isAnchor)
     {
         X509Certificate2 certificate = element.Certificate;
-        if (_revoked?.Contains(certificate) == true) return $"{CertificateRules.Describe(certificate)} has been revoked.";
+        if (CheckRevoked(certificate) is { } revoked) return revoked;
         if (isIssuer && CertificateRules.CheckAuthority(certificate) is { } noAuthority) return noAuthority;
         if (!isAnchor && (CertificateRules.CheckDates(certificate, _nowMs()) ?? CertificateRules.CheckStrength(certificate)) is { } problem)
             return problem;

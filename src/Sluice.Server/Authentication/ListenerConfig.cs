@@ -64,6 +64,7 @@ internal sealed record ListenerConfig(
     {
         try
         {
+            if (Seams.Disk.DirectoryExists(path)) throw new IOException("It is a directory. Name a file in it.");
             return AtomicFile.Read(Seams.Disk, path, MaxFileBytes) ?? throw new FileNotFoundException("The file does not exist.");
         }
         catch (Exception failure) when (failure is DiskException or CheckpointFormatException or ArgumentException)

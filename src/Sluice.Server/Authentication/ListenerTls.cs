@@ -10,18 +10,21 @@ namespace Sluice.Server.Authentication;
 /// </summary>
 internal sealed class ListenerTls
 {
+    private const string ClientAuth = TlsServerSettings.ClientAuthSetting;
+
     private readonly ListenerConfig _config;
     private readonly bool _accepts;
     private readonly bool _connects;
     private volatile Loaded _current;
     private volatile bool _isLocked;
     private string? _lastProblem;
+    private bool _ignoresClientAuth;
 
     /// <exception cref="SecurityConfigException">The settings can't be used.</exception>
     public ListenerTls(ListenerConfig config, bool accepts, bool connects)
     {
         (_config, _accepts, _connects) = (config, accepts, connects);
-        _current = Load(config);
+        _current = Load(config.ToSecurityConfig());
     }
 
     public TlsServerSettings Server => _current.Server!;
@@ -46,11 +49,15 @@ internal sealed class ListenerTls
     /// </summary>
     public void Follow(TypedSettings settings)
     {
+        bool ignores = WeakensClientAuth(settings);
+        if (ignores && !_ignoresClientAuth) _config.Seams.Loggers.Network.ClientAuthKept(_config.Name);
+        _ignoresClientAuth = ignores;
+
         // Settings were checked when they were set. After a restart, they may be several authorities ahead of the node's file.
-        ListenerConfig wanted = _config with { Settings = settings };
+        SecurityConfig wanted = ToSecurityConfig(settings);
         bool checksPeers = _current.Sources.HaveSettingsOf(wanted);
         string? problem = LoadIfChanged(settings, checksPeers, out Loaded? next);
-        bool checksClients = wanted.Find("ssl.client.auth")?.Trim().ToUpperInvariant() is not (null or "NONE");
+        bool checksClients = TlsServerSettings.ParseClientAuth(wanted.Find(ClientAuth)) != TlsClientAuth.None;
         bool locks = problem is not null && checksClients && !StaysOpen && !_current.Sources.HaveTrustOf(wanted);
         if (problem is not null && (problem, locks) != (_lastProblem, _isLocked))
         {
@@ -66,13 +73,15 @@ internal sealed class ListenerTls
     private string? LoadIfChanged(TypedSettings settings, bool checksPeers, out Loaded? next)
     {
         next = null;
-        ListenerConfig config = _config with { Settings = settings };
+        SecurityConfig config = ToSecurityConfig(settings);
         try
         {
             if (!_current.Sources.DifferFrom(config)) return null;
             Loaded loaded = Load(config);
             loaded.Server?.CheckReplaces(Server);
-            if (checksPeers && _accepts && _connects && TrustsItself())
+
+            // If the node refuses its own certificate, for example because that has expired, a replacement can't make things worse.
+            if (checksPeers && _accepts && _connects && Server.FindRefusal(Server) is null)
             {
                 // Other nodes probably have the stores that this one had so far.
                 loaded.Server!.CheckTrusts(Server);
@@ -83,28 +92,26 @@ internal sealed class ListenerTls
         }
         catch (Exception failure)
         {
-            return failure is SecurityConfigException problem ? config.Describe(problem) : failure.Message;
+            return failure is SecurityConfigException problem ? (_config with { Settings = settings }).Describe(problem) : failure.Message;
         }
     }
 
-    /// <summary>If it doesn't, for example because its certificate has expired, a replacement can't make things worse.</summary>
-    private bool TrustsItself()
+    /// <summary>Whoever may change settings at run time must not be able to open a listener that the node's file protects.</summary>
+    private bool WeakensClientAuth(TypedSettings settings) =>
+        TlsServerSettings.ParseClientAuth((_config with { Settings = settings }).Find(ClientAuth))
+        < TlsServerSettings.ParseClientAuth(_config.Find(ClientAuth));
+
+    private SecurityConfig ToSecurityConfig(TypedSettings settings)
     {
-        try
-        {
-            Server.CheckTrusts(Server);
-            return true;
-        }
-        catch (SecurityConfigException)
-        {
-            return false;
-        }
+        SecurityConfig wanted = (_config with { Settings = settings }).ToSecurityConfig();
+        return WeakensClientAuth(settings) ? wanted with { Find = name => name == ClientAuth ? _config.Find(name) : wanted.Find(name) }
+            : wanted;
     }
 
-    private Loaded Load(ListenerConfig config)
+    private Loaded Load(SecurityConfig config)
     {
         var sources = new TlsSources(config);
-        SecurityConfig watched = config.ToSecurityConfig() with { Find = sources.Find, ReadFile = sources.ReadFile };
+        SecurityConfig watched = sources.Watch();
         return new Loaded(_accepts ? TlsServerSettings.Load(watched) : null, _connects ? TlsClientSettings.Load(watched) : null, sources);
     }
 

@@ -25,6 +25,10 @@ internal static partial class LoginLogMessages
         + "other clients than before, and can't be used. Repair the file or the setting. {Reason}")]
     public static partial void TlsLocked(this ILogger log, string listener, string reason);
 
+    [LoggerMessage(216, LogLevel.Warning, "Listener {Listener} ignores the ssl.client.auth that was set at run time, because it is weaker "
+        + "than the one that the node was started with. Change it in the node's file, and restart the node.")]
+    public static partial void ClientAuthKept(this ILogger log, string listener);
+
     [LoggerMessage(214, LogLevel.Warning, "This node won't be able to log in to listener {Listener} of other nodes. {Reason}")]
     public static partial void NoCredential(this ILogger log, string listener, string reason);
 

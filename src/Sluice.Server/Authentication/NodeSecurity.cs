@@ -107,6 +107,8 @@ internal sealed class NodeSecurity
     {
         LoadTls(config, accepts: true, connects);
         if (_tls.GetValueOrDefault(config.Name) is { Server.TrustsPublicClients: true }) _seams.Loggers.Network.NoTrustStore(config.Name);
+        if (connects && _tls.GetValueOrDefault(config.Name)?.Server is { } own && own.FindRefusal(own) is { } refusal)
+            _seams.Loggers.Network.NoCredential(config.Name, $"If they have its trust store, they refuse its certificate. {refusal}");
         DescriptorShares shares = _seams.Descriptors;
         int forControllers = _settings.Roles == ProcessRoles.Controller ? shares.Connections : shares.ForControllers;
         LoginServices logins = _settings.Listeners.IsController(config.Name)

@@ -29,6 +29,22 @@ public sealed class CertificateTrustTests
     }
 
     [Fact]
+    public async Task A_certificate_may_have_the_name_of_its_authority()
+    {
+        const string refused = "has the same name as an authority";
+        MadeCertificate twin = Root.Issue("root", Hosts("localhost"));
+        await ExpectAsync("User:CN=root", twin.Shown, twin.Shown);
+        await ExpectAsync("User:CN=root", twin.ShownAlone);
+        await ExpectAsync("revoked", twin.Shown, Root.Revoke(twin));
+        await ExpectAsync("has expired", new MadeCertificate("root", Root, [], toYear: -1).Shown);
+        await ExpectAsync(refused, new MadeCertificate("root", null, []).Shown);
+        await ExpectAsync(refused, new MadeCertificate("root", null, [Authority]).Issue("root").Shown);
+        await ExpectAsync(refused, twin.Issue("root").Shown);
+        await ExpectAsync(refused, Root.Issue("root", new X509Extension("1.2.3.4", [5, 0], critical: true)).Shown);
+        await ExpectAsync("is not", Alice.Issue("alice").Shown, Alice.Trusted);
+    }
+
+    [Fact]
     public async Task The_old_and_the_new_authority_may_have_the_same_name()
     {
         MadeCertificate next = new("root", null, [Authority]), forged = new("root", null, [Authority]), bob = next.Issue("bob");

@@ -85,6 +85,7 @@ public sealed class TlsSettingsTests
     [InlineData("cipher suite", "ssl.cipher.suites=TLS_RSA_WITH_NULL_SHA256")]
     [InlineData("must be required", "ssl.client.auth=yes")]
     [InlineData("Rule 2 ", "ssl.principal.mapping.rules=DEFAULT,RULE:(/x/")]
+    [InlineData("'CN=(.*' is not a valid regular expression: insufficient closing", "ssl.principal.mapping.rules=RULE:CN=(.*/x/")]
     [InlineData("intersections", "ssl.principal.mapping.rules=RULE:[a-z&&[^b]]/x/")]
     public void A_wrong_setting_is_explained_without_a_secret(string expected, params string[] settings)
     {
@@ -133,6 +134,29 @@ public sealed class TlsSettingsTests
         old.CheckTrusts(Load([.. Usual, "ssl.keystore.location=rsa.pem"]));
         Assert.Throws<SecurityConfigException>(() => old.CheckTrusts(Load(new MadeCertificate("ec", null, []).Shown)));
         Assert.Throws<SecurityConfigException>(() => Load([.. Usual, "ssl.truststore.location="]).CheckReplaces(old));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("-Djavax.net.ssl.trustStore=trust.jks -Djavax.net.ssl.trustStorePassword=")]
+    public void A_running_listener_never_begins_to_check_clients_against_the_default_store(string options)
+    {
+        TlsServerSettings open = With("ssl.truststore.location="), without = With("ssl.truststore.location=", "ssl.client.auth=none");
+
+        Assert.Equal((true, false, false), (open.TrustsPublicClients, without.TrustsPublicClients, With().TrustsPublicClients));
+        open.CheckReplaces(open);
+        Assert.Throws<SecurityConfigException>(() => open.CheckReplaces(With()));
+        Assert.Throws<SecurityConfigException>(() => open.CheckReplaces(without));
+
+        TlsServerSettings With(params string[] more) =>
+            TlsServerSettings.Load(TlsPair.Config([.. Usual, .. more]) with { Java = new JavaOptions(options) });
+    }
+
+    [Fact]
+    public void A_problem_with_the_trust_store_of_Java_names_its_property()
+    {
+        SecurityConfig config = TlsPair.Config() with { Java = new JavaOptions("-Djavax.net.ssl.trustStore=gone") };
+        Assert.Matches("'gone' of javax.net", Assert.Throws<SecurityConfigException>(() => TlsClientSettings.Load(config)).Message);
     }
 
     private static TlsServerSettings Load(string[] settings) => TlsServerSettings.Load(TlsPair.Config(settings));

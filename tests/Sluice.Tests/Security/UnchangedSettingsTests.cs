@@ -52,7 +52,7 @@ public sealed class UnchangedSettingsTests
 
         var after = TlsServerSettings.Load(without with { Java = new JavaOptions($"-Djavax.net.ssl.trustStore={file}") });
 
-        Assert.Contains("must keep a trust store", Assert.Throws<SecurityConfigException>(() => after.CheckReplaces(before)).Message);
+        Assert.Contains("must have a trust store", Assert.Throws<SecurityConfigException>(() => after.CheckReplaces(before)).Message);
     }
 
     [Theory]

@@ -1,6 +1,7 @@
 using System.Text;
 using Sluice.Protocol.Errors;
 using Sluice.Security.Tls;
+using Sluice.Server.Settings;
 using Sluice.Storage.Checkpoints;
 using Xunit;
 
@@ -40,6 +41,41 @@ public sealed class ReplacedTrustTests
         void Write(string path, string text) => AtomicFile.Write(node.Disk, path, Encoding.ASCII.GetBytes(text));
 
         bool Trusts(DevelopmentCertificates authority) => node.ConnectTls(own: SteppedTls.IssueNode(by: authority)).IsServed();
+    }
+
+    [Theory]
+    [InlineData("required", "none", false)]
+    [InlineData("required", "requested", false)]
+    [InlineData("none", "none", true)]
+    public void Client_authentication_never_gets_weaker_than_in_the_file_of_the_node(string inFile, string later, bool isOpen)
+    {
+        SteppedNode node = SecureNode.Start(("listener.name.ssl.ssl.client.auth", inFile));
+        Assert.Equal(ErrorCode.None, node.Connect().AlterBroker(1, ("listener.name.ssl.ssl.client.auth", "required")));
+        Assert.False(node.ConnectTls().IsServed());
+        Assert.Equal(ErrorCode.None, node.Connect().AlterBroker(1, ("listener.name.ssl.ssl.client.auth", later)));
+        Assert.Equal(isOpen, node.ConnectTls().IsServed());
+        if (!isOpen) node.Log.AssertLogged("Listener SSL ignores the ssl.client.auth");
+        node.Stop();
+        node.Start();
+        Assert.Equal(isOpen, node.ConnectTls().IsServed());
+        Assert.True(node.ConnectTls(own: SteppedTls.OfNodes).IsServed());
+    }
+
+    [Fact]
+    public void A_node_warns_if_it_does_not_trust_its_own_certificate_for_other_brokers()
+    {
+        string foreign = new DevelopmentCertificates(SteppedTls.Start).AuthorityPem;
+        SteppedNode node = SecureNode.Start(("inter.broker.listener.name", "SSL"), ("ssl.truststore.certificates", foreign));
+        string line = Assert.Single(node.Log.Lines, one => one.Contains("refuse its certificate", StringComparison.Ordinal));
+        Assert.Matches("listener SSL .*'CN=node' is not", line);
+    }
+
+    [Fact]
+    public void A_directory_in_place_of_a_store_is_called_a_directory()
+    {
+        var node = new SteppedNode(1, SteppedOptions.With(SecureNode.Settings(("ssl.keystore.key", ""), ("ssl.keystore.location", "/k"))));
+        node.Disk.CreateDirectory("/k");
+        Assert.Matches("'/k' .* It is a directory", Assert.Throws<SettingsException>(() => node.Start()).Message);
     }
 
     [Fact]
