@@ -8,6 +8,7 @@ using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
 using Sluice.Security.Sasl;
+using Sluice.Server.Background;
 using Sluice.Server.Hosting;
 using Sluice.Server.Network;
 
@@ -16,10 +17,19 @@ namespace Sluice.Server.Authentication;
 /// <summary>The TLS handshake and the SASL logins of one socket of a <see cref="PeerConnection"/>. Owned by its lane.</summary>
 internal sealed class PeerLogin(PeerConnection connection, PeerSecurity security, Lane lane) : IDisposable
 {
+    /// <summary>No mechanism needs more, so a peer can't keep a login going for ever.</summary>
+    private const int MaxMessages = 16;
+
+    /// <summary>Nodes refuse a renewal within a second of the last one. They accept one after the end of the session.</summary>
+    private const int RenewalPauseMs = 1050;
+
     private TlsConnection? _tls;
     private ISaslClient? _client;
     private LoginWork? _work;
     private bool _isLoggingIn;
+    private int _messages;
+    private ActionTimer? _pause;
+    private Instant _notBefore;
     private long _lifetimeMs;
     private Instant _lastSent;
     private Instant _renewAt = security.Credential is null ? Instant.Never : default;
@@ -61,10 +71,18 @@ internal sealed class PeerLogin(PeerConnection connection, PeerSecurity security
     public void LogIn()
     {
         if (_isLoggingIn) return;
-        _isLoggingIn = true;
+        if (lane.Now < _notBefore)
+        {
+            lane.Arm(_pause ??= new ActionTimer(_ => connection.Continue()), _notBefore);
+            return;
+        }
+
+        bool isRenewal = _lifetimeMs > 0;
+        (_isLoggingIn, _messages) = (true, 0);
         string mechanism = security.Credential!.Mechanism;
         Send<SaslHandshakeResponse>(ApiKey.SaslHandshake, new SaslHandshakeRequest { Mechanism = mechanism }, response =>
         {
+            if (isRenewal) _notBefore = lane.Now.PlusMs(RenewalPauseMs);
             if (response.ErrorCode == (short)ErrorCode.None) Respond([]);
             else if (response.ErrorCode == (short)ErrorCode.IllegalSaslState) Fail("It expects no SASL login.");
             else Fail($"It doesn't offer {mechanism}, but {LogMessageText.Quote(string.Join(", ", response.Mechanisms))}.");
@@ -86,7 +104,11 @@ internal sealed class PeerLogin(PeerConnection connection, PeerSecurity security
             security.Log.PeerLoginFailed(connection.Host, connection.Port, security.Listener, reason);
     }
 
-    public void Dispose() => security.Lanes.Cancel(_work, _client);
+    public void Dispose()
+    {
+        if (_pause is not null) lane.Disarm(_pause);
+        security.Lanes.Cancel(_work, _client);
+    }
 
     private void Respond(byte[] challenge)
     {
@@ -95,6 +117,7 @@ internal sealed class PeerLogin(PeerConnection connection, PeerSecurity security
         Compute(() => token = client.Respond(challenge), () =>
         {
             if (token is null) OnLoggedIn();
+            else if (++_messages > MaxMessages) Fail("It does not finish the login.");
             else Send<SaslAuthenticateResponse>(ApiKey.SaslAuthenticate, new SaslAuthenticateRequest { AuthBytes = token }, OnChallenge);
         });
     }

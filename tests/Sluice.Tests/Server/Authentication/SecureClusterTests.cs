@@ -41,16 +41,18 @@ public sealed class SecureClusterTests
         }
     }
 
-    [Fact]
-    public void Nodes_renew_their_sessions_before_they_end()
+    [Theory]
+    [InlineData("3000", 12)]
+    [InlineData("500", 32)]
+    public void Nodes_renew_their_sessions_in_time_but_at_most_once_a_second(string sessionMs, int maxRenewals)
     {
-        SteppedCluster cluster = Create("SASL_PLAINTEXT", ("connections.max.reauth.ms", "3000"));
+        SteppedCluster cluster = Create("SASL_PLAINTEXT", ("connections.max.reauth.ms", sessionMs));
         StartAll(cluster);
         cluster.Members[3].Connect().LogIn("alice").CreateTopic("t", 3, replicas: 3);
         cluster.Log.Clear();
         cluster.RunUntil(static () => false, maxMs: 15_000);
         Dictionary<string, double> metrics = cluster.Members[3].Metrics();
-        Assert.InRange(metrics.Sum("successful_reauthentication_total"), 4, 12);
+        Assert.InRange(metrics.Sum("successful_reauthentication_total"), 4, maxRenewals);
         Assert.Equal(0, metrics.Sum("connection_close_total"));
         Assert.Empty(cluster.Log.Lines);
     }

@@ -4,6 +4,8 @@ using Sluice.Base.Transports;
 using Sluice.Base.Transports.Memory;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Security.Sasl;
+using Sluice.Server.Authentication;
 using Sluice.Server.Network;
 using Sluice.Stepped;
 using Xunit;
@@ -110,19 +112,53 @@ public sealed class PeerConnectionTests : ILaneOwner
         Assert.Equal(["0: failed"], _answers);
     }
 
+    [Fact]
+    public void A_login_that_the_peer_never_finishes_fails_after_16_messages()
+    {
+        using IListener listener = _node.Network.Host("server").Listen("server", 7, backlog: 1);
+        var peer = new ScriptedPeer(listener, ApiKey.SaslHandshake, highestVersion: 1, ApiKey.SaslAuthenticate);
+        var lanes = new LoginLanes();
+        lanes.Add(_node.Scheduler.Create(new LaneSettings("logins"), lanes, transport: null, static (_, failure) => throw failure));
+        using var login = new EndlessLogin();
+        Ask(Connect(port: 7, security: new PeerSecurity("SASL", Tls: null, login, lanes, _node.Log)), 0);
+        int requests = 0;
+
+        _node.RunUntil(() =>
+        {
+            // Zeros are a successful response with empty fields, first to the handshake.
+            if (peer.TakeRequest() is (_, int id)) peer.Respond(id, new byte[requests++ == 0 ? 6 : 16]);
+            return _answers.Count == 1;
+        });
+
+        Assert.Equal(1 + 16, requests);
+    }
+
     void ILaneOwner.OnReady(Lane lane, in ReadyEvent ready) => ((PeerConnection)ready.Token).OnReady(ready.Readiness);
 
     bool ILaneOwner.EndOfStep(Lane lane) => false;
 
-    private PeerConnection Connect(int port, int timeoutMs = 2000)
+    private PeerConnection Connect(int port, int timeoutMs = 2000, PeerSecurity? security = null)
     {
         string host = port == SteppedNode.Port ? SteppedNode.HostName : "server";
         _node.Network.Host("server");
-        var settings = new PeerSettings { ClientId = "peer", RequestTimeoutMs = timeoutMs };
+        var settings = new PeerSettings { ClientId = "peer", RequestTimeoutMs = timeoutMs, Security = security };
         return new PeerConnection(_node.Network.Host("peer"), _lane, host, port, settings, new BufferPool());
     }
 
     private void Ask(PeerConnection connection, int number) => _lane.Post(_ => connection.Send(new PeerRequest<MetadataResponse>(
         ApiKey.Metadata, static _ => new MetadataRequest { Topics = [] },
         response => _answers.Add(response is null ? $"{number}: failed" : $"{number}: {response.Brokers.Count} broker"))));
+
+    private sealed class EndlessLogin : ISaslCredential, ISaslClient
+    {
+        public string Mechanism => "ENDLESS";
+
+        public ISaslClient BeginLogin(string host) => this;
+
+        public byte[] Respond(ReadOnlySpan<byte> challenge) => [1];
+
+        public void Dispose()
+        {
+        }
+    }
 }

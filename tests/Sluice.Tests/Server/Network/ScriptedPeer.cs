@@ -8,9 +8,9 @@ namespace Sluice.Tests.Server.Network;
 
 /// <summary>
 /// Another node, whose responses the test chooses. Only the question which versions it serves is answered at once: all of
-/// <paramref name="key"/> up to <paramref name="highestVersion"/>, and no other API.
+/// <paramref name="key"/> and <paramref name="others"/> up to <paramref name="highestVersion"/>, and no other API.
 /// </summary>
-internal sealed class ScriptedPeer(IListener listener, ApiKey key, short highestVersion)
+internal sealed class ScriptedPeer(IListener listener, ApiKey key, short highestVersion, params ApiKey[] others)
 {
     private const int HeaderLength = 12; // the size, the key, the version and the correlation id
 
@@ -34,7 +34,7 @@ internal sealed class ScriptedPeer(IListener listener, ApiKey key, short highest
             int correlationId = BinaryPrimitives.ReadInt32BigEndian(_received.AsSpan(8));
             _received.AsSpan(length, _filled - length).CopyTo(_received);
             _filled -= length;
-            if (requested == key) return (version, correlationId);
+            if (requested == key || others.Contains(requested)) return (version, correlationId);
             TellVersions(correlationId);
         }
         return null;
@@ -53,7 +53,9 @@ internal sealed class ScriptedPeer(IListener listener, ApiKey key, short highest
     private void TellVersions(int correlationId)
     {
         var writer = new WireWriter();
-        new ApiVersionsResponse { ApiKeys = [new() { ApiKey = (short)key, MaxVersion = highestVersion }] }.Write(writer, 0);
+        var response = new ApiVersionsResponse();
+        foreach (ApiKey one in others.Prepend(key)) response.ApiKeys.Add(new() { ApiKey = (short)one, MaxVersion = highestVersion });
+        response.Write(writer, 0);
         Respond(correlationId, writer.Written);
     }
 }
