@@ -79,6 +79,19 @@ public sealed class ReplacedTrustTests
     }
 
     [Fact]
+    public void A_broker_does_not_serve_before_it_has_loaded_the_stores_that_the_metadata_names()
+    {
+        var node = new SteppedNode(1, SteppedOptions.With(SecureNode.Settings()));
+        node.Scheduler.Held = static lane => lane == "certificates";
+        node.BeginStart();
+        node.RunFor(5000);
+        Assert.False(node.IsRunning);
+
+        node.Scheduler.Held = null;
+        node.RunUntil(() => node.IsRunning);
+    }
+
+    [Fact]
     public void A_listener_that_checks_clients_without_a_trust_store_is_warned_about()
     {
         var node = SteppedNode.Running(1, SteppedOptions.With(

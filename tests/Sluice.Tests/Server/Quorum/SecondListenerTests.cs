@@ -20,24 +20,36 @@ public sealed class SecondListenerTests
     [InlineData(true, "")]
     [InlineData(false, "")]
     [InlineData(false, "1@node-1:9094,2@node-2:9094,3@node-3:9094")]
-    public void A_broker_joins_through_the_second_listener_of_the_controllers(bool isDynamic, string voters)
+    public void A_broker_joins_through_the_second_listener_of_the_controllers(bool isDynamic, string voters) =>
+        Assert.True(TryJoin(3, isDynamic, voters));
+
+    [Theory]
+    [InlineData(true, "")]
+    [InlineData(false, "")]
+    [InlineData(false, "1@node-1:9094")]
+    public void A_caller_of_a_listener_that_is_not_advertised_is_never_sent_to_the_other_one(bool isDynamic, string voters) =>
+        Assert.Equal(voters != "", TryJoin(1, isDynamic, voters, ("advertised.listeners", "CONTROLLER://node-1:9093")));
+
+    private static bool TryJoin(int controllers, bool isDynamic, string voters, params (string, string)[] more)
     {
+        string servers = string.Join(',', Enumerable.Range(1, controllers).Select(static id => $"node-{id}:9094"));
         var cluster = new SteppedCluster(
-            3, seed: 1, isDynamic,
-            [.. Logins, ("listeners", "CONTROLLER://:9093,SECOND://:9094"), ("controller.listener.names", "CONTROLLER,SECOND")],
+            controllers, seed: 1, isDynamic,
+            [.. Logins, ("listeners", "CONTROLLER://:9093,SECOND://:9094"), ("controller.listener.names", "CONTROLLER,SECOND"), .. more],
             rolesOf: static id => id == 4 ? ProcessRoles.Broker : ProcessRoles.Controller);
         foreach (SteppedMember controller in cluster.Members) controller.Start();
         Assert.True(cluster.RunUntil(() => cluster.Leader is not null));
         (string, string)[] settings =
         [
             .. Logins, ("controller.listener.names", "SECOND"), ("controller.quorum.voters", voters),
-            ("controller.quorum.bootstrap.servers", voters == "" ? "node-1:9094,node-2:9094,node-3:9094" : ""),
+            ("controller.quorum.bootstrap.servers", voters == "" ? servers : ""),
         ];
         var broker = new SteppedMember(cluster, 4, settings, new Prng(1, "broker"));
 
         broker.Start();
 
-        Assert.True(cluster.RunUntil(() => broker.IsServing), string.Join('\n', cluster.Log.Lines));
+        bool hasJoined = cluster.RunUntil(() => broker.IsServing, maxMs: 15_000);
         Assert.DoesNotContain(cluster.Log.Lines, static line => line.Contains("can't log in", StringComparison.Ordinal));
+        return hasJoined;
     }
 }
