@@ -36,7 +36,8 @@ internal sealed class RefusedFirstBatches
     }
 
     private static bool IsTemporary(ErrorCode error) => error
-        is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotLeaderOrFollower or ErrorCode.NotEnoughReplicas;
+        is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotLeaderOrFollower or ErrorCode.NotEnoughReplicas
+        or ErrorCode.ThrottlingQuotaExceeded;
 
     private void Check(ProduceOperation operation, Uuid topicId, uint nameHash, ref ProducePartition slot, Instant now)
     {

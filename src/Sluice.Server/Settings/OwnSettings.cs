@@ -24,6 +24,9 @@ public static class OwnSettings
     /// <summary>How many keys a FindCoordinator request may have.</summary>
     public const string CoordinatorKeys = "sluice.find.coordinator.max.keys";
 
+    /// <summary>With how many producer ids one user may write to a broker within an hour. 0 means no limit.</summary>
+    public const string ProducerIdsPerUser = "sluice.producer.ids.max.per.user";
+
     /// <summary>If true, only the listener for brokers accepts the markers that end transactions.</summary>
     public const string MarkersOfBrokersOnly = "sluice.transaction.markers.brokers.only";
 

@@ -16,6 +16,8 @@ namespace Sluice.Server.Requests.Handlers;
 /// </summary>
 internal sealed class ProduceHandler(PublishedView published, BlockingPool pool, TransactionCoordinator transactions) : RequestHandler
 {
+    private readonly ProducerIdQuota? _producerIds = ProducerIdQuota.Create(published.Current.Settings);
+
     public override ApiKey Key => ApiKey.Produce;
 
     internal override void Handle(RequestContext context, BrokerView view, LoopState loop, ref WireReader body)
@@ -27,6 +29,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
             ProduceRequestParser.Parse(ref body, context.ApiVersion, operation);
             if (ProduceRefusals.Check(operation, view))
             {
+                _producerIds?.Check(operation, context.Loop.Lane.Now);
                 loop.RefusedFirstBatches.Check(operation, context.Loop.Lane.Now);
                 if (!TryCheckBatches(operation, loop)) return;
             }

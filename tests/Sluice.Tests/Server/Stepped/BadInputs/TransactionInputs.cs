@@ -11,6 +11,12 @@ internal static class TransactionInputs
     public static IEnumerable<BadInput> All =>
     [
         Input("two producer ids in one transactional request", TwoProducers),
+        new("more invented producer ids than the setting allows", bench =>
+        {
+            bench.ExpectProduce(ErrorCode.None, Batches.Idempotent(1000, 0, bench.Turn, "x"));
+            bench.ExpectProduce(ErrorCode.ThrottlingQuotaExceeded, Batches.Idempotent(1001, 0, 0, "x"));
+        })
+        { Settings = [(OwnSettings.ProducerIdsPerUser, "1")] },
         Input("a transactional batch of a partition outside of the transaction", (bench, producer) =>
         {
             bench.Client.Ask(producer.Add("t", 1));
