@@ -8,6 +8,7 @@ internal static class LoginErrors
 {
     public const string MayExpectTls = "If that happens every time, the listener may expect TLS: set security.protocol to SSL or SASL_SSL.";
 
+    private const string ProviderOutageId = "SLU8005";
     private const string UntrustedBrokerId = "SLU8010";
     private const int MaxQuotedChars = 500;
 
@@ -59,7 +60,7 @@ internal static class LoginErrors
     {
         string reason = $"Cannot log in at {address} with {mechanism}: {Quote(cause.Message)}.";
         Error error = cause.IsTemporary
-            ? new Error(ErrorCode.NetworkException, "SLU8005", reason, IsRetriable: true)
+            ? new Error(ErrorCode.NetworkException, ProviderOutageId, reason, IsRetriable: true)
             : new Error(ErrorCode.SaslAuthenticationFailed, "SLU8004", reason);
         return error.ToException(cause);
     }
@@ -83,6 +84,9 @@ internal static class LoginErrors
 
     /// <summary>Returns true if other brokers may be fine, because each has a certificate of its own.</summary>
     public static bool ConcernsOneBroker(Error error) => error.Id == UntrustedBrokerId;
+
+    /// <summary>Returns true if the broker was reached, but not the provider of tokens or tickets.</summary>
+    public static bool IsProviderOutage(Error error) => error.Id == ProviderOutageId;
 
     private static KafkaException Refusal(string id, string reason, Exception? cause) =>
         new Error(ErrorCode.SaslAuthenticationFailed, id, reason).ToException(cause);

@@ -26,6 +26,8 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
             catch (KafkaException failure) when (failure.IsRetriable)
             {
                 failures[address.ToString()] = failure.Error.Reason;
+                if (LoginErrors.IsProviderOutage(failure.Error))
+                    refusal ??= new BrokerUnreachableException(failure.Error) { Attempts = failures };
             }
             catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)
             {

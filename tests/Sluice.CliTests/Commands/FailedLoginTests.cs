@@ -36,6 +36,26 @@ public sealed class FailedLoginTests
         Assert.DoesNotContain("hunter", result.ToString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_outage_of_the_provider_of_tokens_is_not_blamed_on_the_cluster()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(
+            static options => (options.User("alice", "a").SaslMechanisms, options.UseTcp) = ([SaslMechanism.OAuthBearer], true),
+            TestContext.Current.CancellationToken);
+        using var directory = new TemporaryDirectory();
+        File.WriteAllLines(directory["settings"],
+        [
+            "security.protocol=SASL_PLAINTEXT", "sasl.mechanism=OAUTHBEARER", "sasl.oauthbearer.token.endpoint.url=http://127.0.0.1:1",
+            "sasl.oauthbearer.client.credentials.client.id=a", "sasl.oauthbearer.client.credentials.client.secret=b",
+            "default.api.timeout.ms=600000", "socket.connection.setup.timeout.ms=600000",
+        ]);
+
+        ProgramResult result = await Task.Run(
+            () => RunningCommand.Run($"topic list -b {cluster.BootstrapServers} --command-config {directory["settings"]}"));
+
+        Assert.StartsWith("error: The cluster responds, but the OAuth provider does not.", result.Error, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(-1, "has expired")]
     [InlineData(13, "expires in")]

@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Linux.Kerberos;
 using Sluice.IntegrationTests;
 using Sluice.Security;
 using Sluice.Security.Kerberos;
@@ -77,6 +78,8 @@ public sealed class KerberosTests : IDisposable
         Assert.Contains("Run kinit", Assert.Throws<SaslException>(() => LogIn(withoutTicket)).Message);
         SecurityConfig withoutKey = Configure(jaas.Replace("alice@", "bob@"));
         Assert.Contains("no key for bob", Assert.Throws<SecurityConfigException>(() => new KerberosMechanism(withoutKey)).Message);
+        KerberosCalls.UseConfigFile("/missing/krb5.conf");
+        Assert.Contains("/missing/krb5.conf does not exist", Assert.Throws<SaslException>(() => LogIn(Credential(jaas))).Message);
     }
 
     [Fact]

@@ -13,9 +13,13 @@ public sealed unsafe class KerberosCalls : IDisposable
 
     private const int OnlyCached = 2;
     private const int ServiceOnHost = 3;
+    private const int UnknownRealm = -1765328230;
+    private const int NoDefaultRealm = -1765328160;
+    private const string ConfigVariable = "KRB5_CONFIG";
 
     private static readonly Lock AcceptorLock = new();
     private static long _lastName;
+    private static string? _configFile;
 
     private readonly Stack<Action> _releases = [];
     private readonly nint _context;
@@ -36,7 +40,7 @@ public sealed unsafe class KerberosCalls : IDisposable
     /// Chooses krb5.conf for the process. .NET keeps its own copy of the environment, which the library doesn't see. Call this before other
     /// threads run, because the C library doesn't guard its variables.
     /// </summary>
-    public static void UseConfigFile(string path) => _ = Libc.SetEnv("KRB5_CONFIG", path, 1);
+    public static void UseConfigFile(string path) => _ = Libc.SetEnv(ConfigVariable, _configFile = path, 1);
 
     /// <summary>Returns a new name for a ticket cache or a key tab that exists only in this process.</summary>
     public static string NewMemoryName() => $"MEMORY:sluice-{Interlocked.Increment(ref _lastName)}";
@@ -181,6 +185,13 @@ public sealed unsafe class KerberosCalls : IDisposable
         nint text = Krb5.GetErrorMessage(_context, code);
         string? message = Marshal.PtrToStringUTF8(text);
         Krb5.FreeErrorMessage(_context, text);
-        throw new IOException(message, code);
+        throw new IOException(code is UnknownRealm or NoDefaultRealm ? $"{message}. {DescribeConfigFile()}" : message, code);
+    }
+
+    /// <summary>The library takes a missing file for an empty one, and never names it.</summary>
+    private static string DescribeConfigFile()
+    {
+        string paths = _configFile ?? Environment.GetEnvironmentVariable(ConfigVariable) ?? "/etc/krb5.conf";
+        return paths.Split(':').Any(Path.Exists) ? $"Check the realms in {paths}" : $"The Kerberos configuration {paths} does not exist";
     }
 }

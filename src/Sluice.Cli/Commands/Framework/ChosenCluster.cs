@@ -13,11 +13,21 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
     public const string DefaultAddress = "localhost:9092";
 
     private const string DefaultOrigin = "the default";
+    private const string ProviderOutageId = "SLU8005";
     private const string TimeoutSetting = "default.api.timeout.ms";
 
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(5);
 
     public string Address => Properties.Values[AddressSetting];
+
+    /// <summary>What a login needs besides the cluster, or null.</summary>
+    private string? Provider => (Find("sasl.mechanism") ?? Find("sasl.mechanisms") ?? "GSSAPI") switch
+    {
+        _ when Find("security.protocol") is not ("SASL_PLAINTEXT" or "SASL_SSL") => null,
+        "GSSAPI" => "the Kerberos KDC",
+        "OAUTHBEARER" => "the OAuth provider",
+        _ => null,
+    };
 
     /// <summary>
     /// Flags win over variables, which win over the current context. With an address, only a context that <c>--context</c> names is used,
@@ -67,9 +77,9 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
         catch (Exception e)
         {
             await client.DisposeAsync();
+            if (e is KafkaException { Error: { Id: ProviderOutageId } outage }) throw ProviderUnreachable(outage.Reason);
             if (e is BrokerUnreachableException refused) throw Unreachable(string.Join('\n', refused.Attempts.Values));
-            if (e is TimeoutException or KafkaTimeoutException)
-                throw Unreachable("Nothing has answered in time. Is it the port of a broker?");
+            if (e is TimeoutException or KafkaTimeoutException) throw TimedOut();
             throw;
         }
     }
@@ -83,6 +93,21 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
 
     /// <summary>Returns the address, and where it comes from.</summary>
     public string Describe() => Origin is null ? Address : $"{Address} ({Origin})";
+
+    private string? Find(string setting) => Properties.Values.GetValueOrDefault(setting)?.ToUpperInvariant();
+
+    private CommandFailedException ProviderUnreachable(string why) =>
+        new($"The cluster responds, but {Provider ?? "the provider of logins"} does not.\n{why}\nCheck its address, and that it runs.")
+        {
+            Code = ExitCode.Unreachable,
+        };
+
+    private CommandFailedException TimedOut() => Provider is null
+        ? Unreachable("Nothing has answered in time. Is it the port of a broker?")
+        : new($"Either the cluster at {Describe()} or {Provider} has not responded in time.\n'sluice doctor' looks closer.")
+        {
+            Code = ExitCode.Unreachable,
+        };
 
     private CommandFailedException Unreachable(string why)
     {

@@ -222,6 +222,11 @@ public sealed class BrokerSettingsTests
         Assert.StartsWith(warning, only.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_super_user_whose_type_is_in_lower_case_is_warned_about() => Assert.Equal(
+        "super.users contains user:x, which matches nobody. Write User:x.",
+        Assert.Single(Read($"authorizer.class.name={AuthorizerSettings.StandardClass}", "super.users=User:a;user:x").Warnings).Message);
+
     [Theory]
     [InlineData("listener.name.controller.scram-sha-256.sasl.jaas.config=x")]
     [InlineData("listener.name.plaintext.option.of.a.plugin=x")]
