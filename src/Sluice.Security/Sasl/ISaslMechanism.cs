@@ -8,4 +8,10 @@ public interface ISaslMechanism
 
     /// <summary>Begins to check a login. It doesn't block.</summary>
     ISaslServer AcceptLogin();
+
+    /// <summary>
+    /// Returns the user that the first message of a login names, without looking whether it exists. Returns null if the message names
+    /// none, or if the mechanism has no passwords that could be guessed.
+    /// </summary>
+    string? ReadClaimedUser(ReadOnlySpan<byte> message) => null;
 }

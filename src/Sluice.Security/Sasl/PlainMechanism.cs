@@ -25,6 +25,11 @@ public sealed class PlainMechanism(JaasEntry entry) : ISaslMechanism
     /// <inheritdoc/>
     public ISaslServer AcceptLogin() => new Login(this);
 
+    /// <inheritdoc/>
+    public string? ReadClaimedUser(ReadOnlySpan<byte> message) => message.Count((byte)0) == 2
+        ? Encoding.UTF8.GetString(message[(message.IndexOf((byte)0) + 1)..message.LastIndexOf((byte)0)])
+        : null;
+
     /// <summary>Returns why the message is refused, or null if it has the password of <paramref name="name"/>.</summary>
     internal SaslException? Check(ReadOnlySpan<byte> message, out string name)
     {

@@ -19,4 +19,8 @@ public sealed class ScramMechanism(ScramAlgorithm algorithm, IScramUsers users, 
 
     /// <inheritdoc/>
     public ISaslServer AcceptLogin() => new ScramServer(algorithm, users, random, _decoySecret);
+
+    /// <inheritdoc/>
+    public string? ReadClaimedUser(ReadOnlySpan<byte> message) =>
+        ScramText.Split(message) is [_, _, string user, ..] ? ScramText.UnescapeName(ScramText.ValueOf('n', user)) : null;
 }

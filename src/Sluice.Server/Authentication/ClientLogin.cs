@@ -117,13 +117,20 @@ internal sealed class ClientLogin : IDisposable
         _logins.Pending.Resize(_pending, ConnectionBytes + _keptBytes + _connection.BufferBytes + _connection.LargeFrameBytes);
     }
 
-    /// <summary>Refuses a frame whose size is not allowed before the login.</summary>
-    public void RefuseSize(int size) => Refuse(FrameHints.ReasonOf(size) switch
+    /// <summary>Refuses a frame whose size is not allowed before the login. Returns false if more of it must be received first.</summary>
+    public bool TryRefuseSize(int size, FrameBuffer input)
     {
-        CloseReason.InvalidFrameSize => $"A frame has {size} bytes, and sasl.server.max.receive.size allows {_security.MaxFrameBytes}.",
-        CloseReason.TlsOnPlaintextPort => "The client began a TLS handshake, but the listener is SASL_PLAINTEXT.",
-        _ => "The client sent an HTTP request or a PROXY protocol header.",
-    }, response: null);
+        ReadOnlySpan<byte> start = default;
+        if (_sasl!.Skips(size) && !input.TrySkip(size, out start)) return false;
+        string reason = FrameHints.ReasonOf(size) switch
+        {
+            CloseReason.InvalidFrameSize => $"A frame has {size} bytes, and sasl.server.max.receive.size allows {_security.MaxFrameBytes}.",
+            CloseReason.TlsOnPlaintextPort => "The client began a TLS handshake, but the listener is SASL_PLAINTEXT.",
+            _ => "The client sent an HTTP request or a PROXY protocol header.",
+        };
+        Refuse(reason, start.IsEmpty ? null : _sasl.RefuseSkipped(start, reason).Response);
+        return true;
+    }
 
     public void Dispose()
     {
@@ -139,6 +146,7 @@ internal sealed class ClientLogin : IDisposable
         if (_sasl is not null) return null;
         if (_certificates!.ToPrincipal(tls.RemoteCertificate) is not { } principal)
             return "No rule of ssl.principal.mapping.rules applies to the client's certificate.";
+        if (Caller.FindProblem(principal) is { } problem) return problem;
         _connection.Caller = new Caller(principal, _connection.ClientAddress);
         return null;
     }
@@ -148,7 +156,9 @@ internal sealed class ClientLogin : IDisposable
         switch (step.Action)
         {
             case SaslAction.Evaluate:
-                After(_hasBackedOff ? 0 : _logins.Backoff.GetDelayMs(_connection.ClientAddress, Lane.Now), Evaluate);
+                // Strangers who guess a user's password must not delay that user's own machines.
+                string? user = _security.Known.Contains(_connection.ClientAddress) ? null : _sasl!.ClaimedUser;
+                After(_hasBackedOff ? 0 : _logins.Backoff.GetDelayMs(_connection.ClientAddress, user, Lane.Now), Evaluate);
                 _hasBackedOff = true;
                 break;
             case SaslAction.Respond or SaslAction.Accept:
@@ -173,7 +183,7 @@ internal sealed class ClientLogin : IDisposable
         {
             // It is counted here, so that it also counts if the client has gone.
             step = _sasl!.Evaluate(lane.Now, lane.NowMs);
-            if (step.Action == SaslAction.Refuse) _logins.Backoff.OnFailed(_connection.ClientAddress, lane.Now);
+            if (step.Action == SaslAction.Refuse) _logins.Backoff.OnFailed(_connection.ClientAddress, _sasl.ClaimedUser, lane.Now);
         }, () => CarryOut(step));
     }
 

@@ -4,6 +4,7 @@ using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
 using Sluice.Security.Sasl;
 using Sluice.Server.Hosting;
+using Sluice.Server.Network;
 
 namespace Sluice.Server.Authentication;
 
@@ -23,6 +24,9 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
     /// <summary>A larger request of a client that hasn't logged in is not read.</summary>
     private const int MaxMetadataBytes = 1024;
 
+    /// <summary>Kafka's default for <c>sasl.server.max.receive.size</c>. Up to this size, its clients get a response.</summary>
+    private const int MaxSkippedBytes = 512 * 1024;
+
     private Stage _stage;
     private int _frames;
     private EnabledMechanism? _chosen;
@@ -35,6 +39,9 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
 
     /// <summary>Who has logged in, or null before the first login.</summary>
     public SaslIdentity? Identity { get; private set; }
+
+    /// <summary>Whose password the client tries in its latest login, or null. That user may not exist.</summary>
+    public string? ClaimedUser { get; private set; }
 
     /// <summary>True if a login is complete and no other has begun.</summary>
     public bool IsOpen => _stage == Stage.Open;
@@ -91,24 +98,41 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
         }
     }
 
+    /// <summary>Returns true if a frame that is too large is to be skipped, so that the client gets to read its refusal.</summary>
+    public bool Skips(int size) => _stage == Stage.Token && !_hasBareTokens && size is >= FrameBuffer.MinFrameBytes and <= MaxSkippedBytes;
+
+    /// <summary>Refuses a frame of which only the API key, the version and the correlation id were kept.</summary>
+    public SaslDecision RefuseSkipped(ReadOnlySpan<byte> start, string reason)
+    {
+        var reader = new WireReader(start);
+        return ReadStart(ref reader) is not null && _request.Key == ApiKey.SaslAuthenticate ? RefuseToken(reason, reason) : Refuse(reason);
+    }
+
     public void Dispose()
     {
         _server?.Dispose();
         _server = null;
     }
 
+    /// <summary>Returns null if the API or its version is unknown.</summary>
+    private ApiInfo? ReadStart(ref WireReader reader)
+    {
+        (ApiKey key, short version, _) = _request = ((ApiKey)reader.ReadInt16(), reader.ReadInt16(), reader.ReadInt32());
+        return MessageCatalog.TryGet(key, out ApiInfo? api) && version >= api.LowestVersion && version <= api.HighestVersion ? api : null;
+    }
+
     private SaslDecision ReceiveRequest(ReadOnlySpan<byte> frame)
     {
         var reader = new WireReader(frame);
-        (ApiKey key, short version, _) = _request = ((ApiKey)reader.ReadInt16(), reader.ReadInt16(), reader.ReadInt32());
-        bool isKnown = MessageCatalog.TryGet(key, out ApiInfo? api) && version >= api.LowestVersion && version <= api.HighestVersion;
+        ApiInfo? api = ReadStart(ref reader);
+        (ApiKey key, short version, _) = _request;
         if (_stage == Stage.Start && key == ApiKey.ApiVersions)
         {
-            if (isKnown) _stage = Stage.Handshake; // Otherwise the client asks again with an older version.
+            if (api is not null) _stage = Stage.Handshake; // Otherwise the client asks again with an older version.
             return new SaslDecision(SaslAction.Serve);
         }
 
-        if (!isKnown) return Refuse("The client sent an unknown request before it had logged in.");
+        if (api is null) return Refuse("The client sent an unknown request before it had logged in.");
         reader.ReadString(flexible: false);
         if (HeaderVersions.Request(key, version) >= 2) reader.SkipTags();
         switch (_stage, key)
@@ -125,7 +149,7 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
                 return Keep(request.AuthBytes);
             case (Stage.Token, _):
                 IMessage? failure = key == ApiKey.Metadata && frame.Length <= MaxMetadataBytes ? RefuseTopics(ref reader, version)
-                    : api!.Response.CreateFailure?.Invoke((short)ErrorCode.IllegalSaslState, version);
+                    : api.Response.CreateFailure?.Invoke((short)ErrorCode.IllegalSaslState, version);
                 return Refuse($"The client sent {key} in the middle of its login.", failure);
             default:
                 return Refuse($"The client sent {key} before it had logged in. Check its security protocol.");
@@ -159,12 +183,14 @@ internal sealed class SaslSession(IReadOnlyList<EnabledMechanism> enabled) : IDi
 
     private SaslDecision Keep(byte[] token)
     {
+        if (_server is null) ClaimedUser = _chosen!.Mechanism.ReadClaimedUser(token);
         (_token, _stage) = (token, Stage.Evaluation);
         return new SaslDecision(SaslAction.Evaluate);
     }
 
     private SaslDecision Accept(SaslIdentity identity, byte[] challenge, Instant now, long nowMs)
     {
+        if (Caller.FindProblem(identity.Principal) is { } problem) return RefuseToken(problem, problem);
         if (Identity is { Principal: var before } && before != identity.Principal)
         {
             return RefuseToken("The client changed its user when it logged in again.", "Cannot change principals during "

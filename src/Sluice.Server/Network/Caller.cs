@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 
 namespace Sluice.Server.Network;
 
@@ -10,4 +11,11 @@ internal sealed record Caller(KafkaPrincipal Principal, IPAddress Address, bool 
 {
     /// <summary>Delegation tokens need a login. One by a token doesn't count, or a stolen token could be replaced forever.</summary>
     public bool MayManageTokens => !UsesDelegationToken && Principal != KafkaPrincipal.Anonymous;
+
+    /// <summary>Returns why a user can't be a caller, or null. Forwarded requests and records have the user in one string.</summary>
+    public static string? FindProblem(KafkaPrincipal user)
+    {
+        int bytes = Encoding.UTF8.GetByteCount(user.Name), maxBytes = short.MaxValue - user.Type.Length - ":".Length;
+        return bytes > maxBytes ? $"The name of the user has {bytes} bytes, and the protocol allows {maxBytes}. Use a shorter one." : null;
+    }
 }

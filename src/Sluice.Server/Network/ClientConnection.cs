@@ -383,8 +383,8 @@ internal sealed class ClientConnection
             if (state == FrameState.Partial) return true;
             if (state == FrameState.Invalid)
             {
-                if (IsLoggingIn) _login!.RefuseSize(size);
-                else CloseWhenSent(FrameHints.ReasonOf(size), dropsInProgress: false);
+                if (IsLoggingIn) return !_login!.TryRefuseSize(size, _input);
+                CloseWhenSent(FrameHints.ReasonOf(size), dropsInProgress: false);
                 return false;
             }
 

@@ -22,6 +22,7 @@ internal sealed class FrameBuffer(BufferPool pool, int maxFrameBytes)
     private int _end;
     private NativeBuffer? _large;
     private int _largeFilled;
+    private int _skipped;
     private int _minBytes = MinFrameBytes;
     private int _maxLoginBytes = int.MaxValue;
 
@@ -94,6 +95,22 @@ internal sealed class FrameBuffer(BufferPool pool, int maxFrameBytes)
         }
 
         return frame;
+    }
+
+    /// <summary>
+    /// Drops what was received of the first frame, except for its <paramref name="start"/> of <see cref="MinFrameBytes"/>. Returns true
+    /// when the whole frame has arrived. No frame can be taken after this one.
+    /// </summary>
+    internal bool TrySkip(int size, out ReadOnlySpan<byte> start)
+    {
+        const int KeptBytes = SizeBytes + MinFrameBytes;
+        start = default;
+        if (_end - _start < KeptBytes) return false;
+        _skipped += _end - _start - KeptBytes;
+        _end = _start + KeptBytes;
+        if (_start > 0) MakeRoom();
+        start = _slab!.Span[SizeBytes.._end];
+        return MinFrameBytes + _skipped >= size;
     }
 
     /// <summary>Moves the received part of a large frame to a buffer of its own.</summary>

@@ -85,7 +85,7 @@ public sealed class SaslListenerTests
     public void Guessing_delays_the_logins_of_that_address_for_a_while_but_locks_nobody_out()
     {
         SteppedNode node = SecureNode.Start(("connection.failed.authentication.delay.ms", "0"));
-        for (int i = 0; i < 60; i++) node.ConnectSasl("guesser").TryLogIn(SteppedLogins.Credential("PLAIN", "alice", $"guess-{i}"));
+        for (int i = 0; i < 60; i++) node.ConnectSasl("guesser").TryLogIn(SteppedLogins.Credential("PLAIN", "bob", $"guess-{i}"));
         Assert.Equal(0, MeasureLogin("other"));
         Assert.InRange(MeasureLogin("guesser"), 800, 1001);
         node.RunFor(41_000);
@@ -100,6 +100,62 @@ public sealed class SaslListenerTests
             node.ConnectSasl(from).LogIn("alice");
             return node.NowMs - startMs;
         }
+    }
+
+    [Theory]
+    [InlineData("PLAIN", "alice")]
+    [InlineData("PLAIN", "nobody")]
+    [InlineData("SCRAM-SHA-256", "nobody")]
+    public void Guessing_from_many_addresses_delays_that_name_at_new_addresses_whether_the_user_exists_or_not(string mechanism, string user)
+    {
+        SteppedNode node = SecureNode.Start(("connection.failed.authentication.delay.ms", "0"));
+        node.ConnectSasl("home").LogIn("alice");
+        for (int i = 0; i < 60; i++) MeasureGuess(user, $"guesser-{i % 10}");
+        Assert.InRange(MeasureGuess(user, "new"), 800, 1001);
+        Assert.Equal((0, 0), (MeasureGuess("bob", "new"), MeasureGuess(user, "home")));
+        Assert.True(node.ConnectSasl("travelling").LogIn("alice").IsServed());
+        node.RunFor(41_000);
+        Assert.Equal(0, MeasureGuess(user, "new"));
+
+        long MeasureGuess(string name, string from)
+        {
+            long startMs = node.NowMs;
+            node.ConnectSasl(from).TryLogIn(SteppedLogins.Credential(mechanism, name, "guess"));
+            return node.NowMs - startMs;
+        }
+    }
+
+    [Fact]
+    public void A_user_whose_name_does_not_fit_into_the_protocol_is_refused()
+    {
+        string longest = new('x', 32_762), longer = longest + "x";
+        SteppedNode node = SecureNode.Start(
+            ("listener.name.sasl.plain.sasl.jaas.config", SteppedLogins.Entry("PLAIN", "", "", $"user_{longest}=a user_{longer}=a")),
+            ("ssl.client.auth", "required"), ("ssl.principal.mapping.rules", $"RULE:^CN=(.*)$/$1{longest}/"));
+        Assert.False(node.ConnectTls(own: SteppedTls.Authority.IssueClient("CN=ab")).IsServed());
+        node.Log.AssertLogged("The name of the user has 32764 bytes");
+
+        SaslAuthenticateResponse refusal = node.ConnectSasl().TryLogIn(SteppedLogins.Credential("PLAIN", longer, "a"));
+        Assert.StartsWith("The name of the user has 32763 bytes", refusal.ErrorMessage, StringComparison.Ordinal);
+        node.ConnectSasl().LogIn("PLAIN", longest, "a").CreateTopic("t");
+    }
+
+    [Fact]
+    public void A_token_that_is_too_large_is_refused_with_the_reason_when_all_of_it_has_arrived()
+    {
+        SteppedNode node = SecureNode.Start();
+        SteppedClient client = node.ConnectTls(SecureNode.SaslSslPort);
+        client.ChooseMechanism("PLAIN");
+        byte[] frame = client.Frame(ApiKey.SaslAuthenticate, 2, new SaslAuthenticateRequest { AuthBytes = new byte[200_000] });
+        foreach (byte[] part in new[] { frame[..6], frame[6..^1], frame[^1..] })
+        {
+            Assert.False(client.Pump() || client.IsClosed || client.BytesWaiting > 0);
+            client.SendRaw(part);
+            client.Settle();
+            node.RunFor(200);
+        }
+        SaslAuthenticateResponse refusal = client.Receive<SaslAuthenticateResponse>(ApiKey.SaslAuthenticate, 2);
+        Assert.Contains("sasl.server.max.receive.size", refusal.ErrorMessage, StringComparison.Ordinal);
     }
 
     [Fact]
