@@ -49,7 +49,7 @@ internal static class UpSettings
     {
         if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int port) || port > 65534)
             throw CommandFailedException.Usage($"--port {text}: a port is a number from 0 to 65534 (the controller has the next one).");
-        (int broker, int controller) = port == 0 ? TwoFreePorts() : (port, port + 1);
+        (int broker, int controller) = port == 0 ? (ReservePort(), ReservePort()) : (port, port + 1);
         return
         [
             .. Listeners(broker, controller, PortFlag),
@@ -96,12 +96,18 @@ internal static class UpSettings
         "sluice",
         "dev");
 
-    private static (int First, int Second) TwoFreePorts()
+    /// <summary>
+    /// Returns a free port, and leaves a closed connection on it. While that is in TIME_WAIT, the system gives the port to nobody who asks
+    /// for just any port, but the node can bind it.
+    /// </summary>
+    private static int ReservePort()
     {
-        using var first = new TcpListener(IPAddress.Loopback, 0);
-        using var second = new TcpListener(IPAddress.Loopback, 0);
-        first.Start();
-        second.Start();
-        return (((IPEndPoint)first.LocalEndpoint).Port, ((IPEndPoint)second.LocalEndpoint).Port);
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        using var client = new TcpClient(AddressFamily.InterNetwork);
+        listener.Start();
+        var address = (IPEndPoint)listener.LocalEndpoint;
+        client.Connect(address);
+        listener.AcceptSocket().Dispose();
+        return address.Port;
     }
 }
