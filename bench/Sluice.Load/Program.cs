@@ -2,8 +2,11 @@ using System.Globalization;
 using Sluice.Load;
 using Sluice.Load.Loops;
 
-if (args is [HostileCrowd.Argument, string port, string connections])
-    return new HostileCrowd(int.Parse(port, CultureInfo.InvariantCulture)).Run(int.Parse(connections, CultureInfo.InvariantCulture));
+if (args is [HostileCrowd.Argument, .. string[] numbers])
+{
+    int[] parsed = Array.ConvertAll(numbers, number => int.Parse(number, CultureInfo.InvariantCulture));
+    return new HostileCrowd(port: parsed[0], addresses: parsed[1]).Run(connections: parsed[2]);
+}
 
 try
 {

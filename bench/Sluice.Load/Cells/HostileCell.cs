@@ -11,7 +11,8 @@ namespace Sluice.Load.Cells;
 /// The p99 of a producer while a <see cref="HostileCrowd"/> is at its listener, divided by its p99 just before. A new client must be able
 /// to log in meanwhile. The node has the heap that .NET allows in a container of 1 GiB, and its peak memory is reported.
 /// </summary>
-internal sealed record HostileCell(string Name, int Connections) : Cell(Name)
+/// <param name="Addresses">How many addresses the crowd has. A single one is that of the good client.</param>
+internal sealed record HostileCell(string Name, int Connections, int Addresses) : Cell(Name)
 {
     public const double MostRatio = 2;
     public const int MemoryMiB = 1024;
@@ -51,7 +52,7 @@ internal sealed record HostileCell(string Name, int Connections) : Cell(Name)
             using QuietClient client = LogIn();
             double usual = Measure(client, QuietSeconds).Percentile(P99);
 
-            using Process crowd = HostileCrowd.Start(server.Node.SecureEndpoint.Port, cell.Connections);
+            using Process crowd = HostileCrowd.Start(server.Node.SecureEndpoint.Port, cell.Addresses, cell.Connections);
             using StreamWriter keepsCrowd = crowd.StandardInput;
             Measure(client, GatheringSeconds);
             LatencyHistogram latencies = Measure(client, HostileSeconds);

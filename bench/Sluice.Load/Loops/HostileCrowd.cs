@@ -8,16 +8,15 @@ using Sluice.Load.Servers;
 namespace Sluice.Load.Loops;
 
 /// <summary>
-/// Connections that never log in, from 250 addresses of this machine to a port of 127.0.0.1. Each comes back about a second after it was
+/// Connections that never log in, from addresses of this machine to a port of 127.0.0.1. Each comes back about a second after it was
 /// closed. They have their own process with the lowest priority: a real attacker would neither take the cores of the node, nor pause the
 /// good client to collect garbage.
 /// </summary>
-internal sealed class HostileCrowd(int port)
+internal sealed class HostileCrowd(int port, int addresses)
 {
     /// <summary>The first argument of that process.</summary>
     public const string Argument = "--be-hostile";
 
-    private const int Addresses = 250;
     private const int PauseMs = 1000;
 
     private static readonly byte[] Hello = RecordHello();
@@ -53,10 +52,10 @@ internal sealed class HostileCrowd(int port)
     }
 
     /// <summary>Starts the process. When its input is closed, it prints what it has done, and ends.</summary>
-    public static Process Start(int port, int connections)
+    public static Process Start(int port, int addresses, int connections)
     {
         string program = Path.Combine(AppContext.BaseDirectory, "Sluice.Load");
-        return Process.Start(new ProcessStartInfo("chrt", ["--idle", "0", program, Argument, $"{port}", $"{connections}"])
+        return Process.Start(new ProcessStartInfo("chrt", ["--idle", "0", program, Argument, $"{port}", $"{addresses}", $"{connections}"])
         {
             RedirectStandardInput = true, RedirectStandardOutput = true,
             Environment = { ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0", ["DOTNET_TieredCompilation"] = "0" },
@@ -89,7 +88,7 @@ internal sealed class HostileCrowd(int port)
         {
             await Task.Delay(random.Next(2 * PauseMs));
             using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            socket.Bind(new IPEndPoint(new IPAddress([127, 0, 1, (byte)(1 + (number % Addresses))]), 0));
+            if (addresses > 1) socket.Bind(new IPEndPoint(new IPAddress([127, 0, 1, (byte)(1 + (number % addresses))]), 0));
             try
             {
                 await socket.ConnectAsync(IPAddress.Loopback, port);

@@ -49,6 +49,8 @@ internal sealed class TlsConnection : IConnection
     }
 
     /// <summary>The buffer must have room for a record of 16 KiB.</summary>
+    public int Peek(Span<byte> into) => throw new NotSupportedException();
+
     public IoResult Receive(Span<byte> into)
     {
         _read ??= _tls.ReadAsync(_plain).AsTask();

@@ -24,7 +24,7 @@ internal sealed class TargetTable
     private static readonly (string Cell, double Most, string What)[] MostCosts =
     [
         ("parked", 0.05, "CPU-s in 10 s"), ("restart-clean", 5, "s to the first batch"), ("restart-killed", 15, "s to the first batch"),
-        ("hostile", HostileCell.MostRatio, "× the usual p99"),
+        ("hostile-many", HostileCell.MostRatio, "× the usual p99"), ("hostile-same", HostileCell.MostRatio, "× the usual p99"),
     ];
 
     private readonly List<(Cell Cell, IReadOnlyList<ServerRuns> Runs)> _results = [];
@@ -67,7 +67,7 @@ internal sealed class TargetTable
             double cost = Median(runs, run => run.Cost);
             _rows.Add(($"{cell} ≤ {Figures.Short(most)} {what}", Figures.Short(cost), cost <= most));
         }
-        if (Find("hostile", ServerKind.Sluice) is { } hostile)
+        if (Find("hostile-same", ServerKind.Sluice) is { } hostile)
         {
             double peak = hostile.Of(run => run.Server.PeakMiB).Most;
             _rows.Add(("hostile: peak memory ≤ 1 GiB", $"{Figures.Short(peak)} MiB", peak <= HostileCell.MemoryMiB));

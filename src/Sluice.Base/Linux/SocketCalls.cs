@@ -19,6 +19,7 @@ internal static unsafe class SocketCalls
     private const int TcpNoDelay = 1;
     private const int ProtocolIpv6 = 41;
     private const int Ipv6Only = 26;
+    private const int MsgPeek = 2;
     private const int MsgNoSignal = 0x4000;
     private const int MsgMore = 0x8000;
 
@@ -88,13 +89,13 @@ internal static unsafe class SocketCalls
 
     internal static Errno ReceiveBuffer(int descriptor, int bytes) => SetOption(descriptor, SolSocket, SoReceiveBuffer, bytes);
 
-    internal static SysResult Receive(int descriptor, Span<byte> into)
+    internal static SysResult Receive(int descriptor, Span<byte> into, bool peeks = false)
     {
         fixed (byte* start = into)
         {
             while (true)
             {
-                nint received = Libc.Recv(descriptor, start, (nuint)into.Length, 0);
+                nint received = Libc.Recv(descriptor, start, (nuint)into.Length, peeks ? MsgPeek : 0);
                 if (received >= 0) return SysResult.Of(received);
                 if (SysResult.LastError != Errno.EINTR) return SysResult.Failed();
             }

@@ -33,6 +33,9 @@ public interface IConnection : IDisposable
     /// <summary>Receives at least one byte. The status is <see cref="IoStatus.Closed"/> if the peer will send no more.</summary>
     IoResult Receive(Span<byte> into);
 
+    /// <summary>Copies bytes that have arrived, and leaves them for <see cref="Receive"/>. Returns their number, which may be 0.</summary>
+    int Peek(Span<byte> into);
+
     /// <summary>
     /// Sends as many of the bytes as possible. Set <paramref name="more"/> if others follow at once, so that they can share a packet. After
     /// <see cref="IoStatus.WouldBlock"/>, the next call must start with the same bytes, because some may be on their way already.

@@ -105,7 +105,7 @@ internal sealed class Acceptor : ILaneOwner
             IPAddress address = (socket.Remote as IPEndPoint)?.Address ?? IPAddress.None;
             if (!TryCount(address, listener.Binding)) Close(socket, listener.Binding, CloseReason.TooManyFromAddress);
             else if (AddressRates?.AddAndGetThrottleMs(address, lane.Now) is not (> 0 and int throttleMs))
-                _room.Enter(new WaitingRoom.Guest(socket, address, listener.Binding, lane.Now), lane);
+                _room.Enter(new WaitingGuest(socket, address, listener.Binding, lane.Now), lane);
             else CloseLater(lane, new ClosingConnection(this, socket, address, listener.Binding), throttleMs);
         }
 

@@ -79,6 +79,8 @@ internal sealed class EpollConnection : IConnection
         return IoResult.Moved((int)received.Value);
     }
 
+    public int Peek(Span<byte> into) => SocketCalls.Receive(_descriptor, into, peeks: true) is { Ok: true } seen ? (int)seen.Value : 0;
+
     public IoResult Send(ReadOnlySpan<byte> bytes, bool more)
     {
         if (_descriptor < 0) return IoResult.Closed;

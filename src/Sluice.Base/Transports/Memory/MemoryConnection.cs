@@ -90,6 +90,12 @@ public sealed class MemoryConnection : IConnection
     }
 
     /// <inheritdoc/>
+    public int Peek(Span<byte> into)
+    {
+        lock (_network.Gate) return _in.Peek(into);
+    }
+
+    /// <inheritdoc/>
     public IoResult Send(ReadOnlySpan<byte> bytes, bool more)
     {
         lock (_network.Gate) return SendLocked(bytes);

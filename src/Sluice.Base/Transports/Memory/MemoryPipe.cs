@@ -36,12 +36,18 @@ internal sealed class MemoryPipe(int capacity)
 
     internal void Arrive(int bytes) => Arrived += bytes;
 
+    internal int Peek(Span<byte> into)
+    {
+        int copied = Math.Min(into.Length, Arrived);
+        int first = Math.Min(copied, _ring.Length - _start);
+        _ring.AsSpan(_start, first).CopyTo(into);
+        _ring.AsSpan(0, copied - first).CopyTo(into[first..]);
+        return copied;
+    }
+
     internal int Read(Span<byte> into, int maxBytes)
     {
-        int moved = Math.Min(Math.Min(into.Length, maxBytes), Arrived);
-        int first = Math.Min(moved, _ring.Length - _start);
-        _ring.AsSpan(_start, first).CopyTo(into);
-        _ring.AsSpan(0, moved - first).CopyTo(into[first..]);
+        int moved = Peek(into[..Math.Min(into.Length, maxBytes)]);
         Count -= moved;
         Arrived -= moved;
         _start = Count == 0 ? 0 : (_start + moved) % _ring.Length;

@@ -107,6 +107,8 @@ internal sealed class SocketsConnection : IConnection
         return IoResult.WouldBlock;
     }
 
+    public int Peek(Span<byte> into) => _over ? 0 : _socket!.Receive(into, SocketFlags.Peek, out _);
+
     public IoResult Send(ReadOnlySpan<byte> bytes, bool more)
     {
         if (_over) return IoResult.Closed;

@@ -75,6 +75,9 @@ public sealed partial class TlsConnection : IConnection
     /// <summary>Refuses while bytes wait here, because the other poller would not report them.</summary>
     public bool TryUnregister() => IsUsable && HeldBytes == 0 && !_hasPeerEnded && _socket.TryUnregister();
 
+    /// <summary>Returns 0, because bytes are decrypted only when they are received.</summary>
+    public int Peek(Span<byte> into) => 0;
+
     /// <inheritdoc/>
     public IoResult Receive(Span<byte> into)
     {

@@ -35,6 +35,20 @@ public abstract class TransportConformance
     }
 
     [Fact]
+    public void Peeking_leaves_the_bytes_to_be_received()
+    {
+        using var pair = new TransportPair(Transport, Host);
+        byte[] seen = new byte[8];
+        Assert.Equal(0, pair.Server.Peek(seen));
+        pair.Client.Send("abc"u8, more: false);
+        pair.Await("server", Readiness.Readable);
+
+        Assert.True(SpinWait.SpinUntil(() => pair.Server.Peek(seen) == 3, TimeSpan.FromMinutes(10)));
+        Assert.Equal("abc"u8.ToArray(), seen[..3]);
+        Assert.Equal("abc"u8.ToArray(), pair.ReceiveExactly(pair.Server, "server", 3));
+    }
+
+    [Fact]
     public void New_bytes_are_reported_once()
     {
         using var pair = new TransportPair(Transport, Host);

@@ -58,6 +58,42 @@ public sealed class FloodTests
         Assert.False(_node.Connect(from: "crowd").LogIn("alice").IsClosed);
     }
 
+    [Fact]
+    public void A_client_passes_the_silent_connections_of_its_address_even_if_they_are_newer()
+    {
+        KeepSilent(300);
+        SteppedClient[] client = Flood(1);
+        KeepSilent(200);
+
+        _node.RunFor(100);
+
+        Assert.Equal(1, CountServed(client));
+    }
+
+    [Fact]
+    public void During_a_flood_a_connection_of_a_known_address_gets_no_loop_before_its_first_request_is_whole()
+    {
+        _node.Connect(from: "crowd").LogIn("alice");
+        KeepSilent(300);
+        SteppedClient slow = _node.Connect(from: "crowd");
+        byte[] request = slow.Frame(ApiKey.ApiVersions, 0, new ApiVersionsRequest());
+        slow.SendRaw(request.AsSpan(..^1));
+        slow.Settle();
+        _node.RunFor(350);
+
+        slow.SendRaw(request.AsSpan(^1));
+        slow.Settle();
+
+        Assert.Equal(0, CountServed([slow]));
+        _node.RunFor(500);
+        Assert.Equal(1, CountServed([slow]));
+    }
+
+    private void KeepSilent(int count)
+    {
+        for (int i = 0; i < count; i++) _node.Connect(from: "crowd").Settle();
+    }
+
     private static int CountServed(SteppedClient[] flood)
     {
         foreach (SteppedClient stranger in flood) stranger.Pump();

@@ -34,6 +34,8 @@ internal sealed class ChoppyConnection(bool canSendFile, int seed) : IConnection
 
     public bool TryUnregister() => false;
 
+    public int Peek(Span<byte> into) => throw new NotSupportedException();
+
     public IoResult Receive(Span<byte> into) => throw new NotSupportedException();
 
     public void ShutdownSend() => throw new NotSupportedException();
