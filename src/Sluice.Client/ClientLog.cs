@@ -41,4 +41,7 @@ internal static partial class ClientLog
 
     [LoggerMessage(17, LogLevel.Warning, "Fetching from {Broker} has failed {Attempts} times in a row, and is tried again: {Reason}")]
     public static partial void FetchingFailed(this ILogger log, BrokerAddress broker, int attempts, string reason);
+
+    [LoggerMessage(18, LogLevel.Warning, "The processor goes on from its last commit after attempt {Attempt}: {Reason}")]
+    public static partial void ProcessingAgain(this ILogger log, int attempt, string reason);
 }

@@ -6,6 +6,7 @@ using Sluice.Connections;
 using Sluice.Consuming;
 using Sluice.Metadata;
 using Sluice.Producing;
+using Sluice.Transactions;
 
 namespace Sluice;
 
@@ -49,7 +50,7 @@ public sealed class KafkaClient : IAsyncDisposable
         _metadata = new ClusterMetadata(_runtime, _connections);
         // Callers of ProduceAsync usually await each record. They would wait for the lingering every time.
         ProducerConfig? direct = _producerDefaults.IsSet("linger.ms") ? null : new() { LingerMs = 0 };
-        _direct = new DirectProducers(() => OpenProducer(direct, partitioner: null), _serdes);
+        _direct = new DirectProducers(() => OpenProducer(ReadSettings(direct) with { TransactionalId = null }, null), _serdes);
         Admin = new AdminClient(_runtime, _metadata, _connections);
     }
 
@@ -147,7 +148,9 @@ public sealed class KafkaClient : IAsyncDisposable
     {
         ISerializer<TKey> keys = options?.KeySerializer ?? _serdes.Get<TKey>();
         ISerializer<TValue> values = options?.ValueSerializer ?? _serdes.Get<TValue>();
-        return new Producer<TKey, TValue>(OpenProducer(config, options?.Partitioner), keys, values);
+        ProducerCore core = OpenProducer(ReadSettings(config), options?.Partitioner);
+        var producer = new Producer<TKey, TValue>(core, keys, values);
+        return core.Transactions is null ? producer : new TransactionalProducer<TKey, TValue>(producer, core.Transactions);
     }
 
     /// <summary>Creates a consumer. What its settings don't say is taken from those of the client.</summary>
@@ -155,14 +158,39 @@ public sealed class KafkaClient : IAsyncDisposable
     public IConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(
         ConsumerConfig? config = null, ConsumerOptions<TKey, TValue>? options = null) => OpenConsumer(ReadSettings(config), options);
 
-    private ProducerCore OpenProducer(ProducerConfig? config, PartitionerDelegate? partitioner)
+    /// <summary>
+    /// Creates a consumer and a producer that process records exactly once. The consumer always reads only committed records, and never
+    /// commits by itself. Unless <c>auto.offset.reset</c> is set, a new group starts at the beginning.
+    /// </summary>
+    /// <exception cref="ArgumentException"><c>group.id</c> or <c>transactional.id</c> is missing.</exception>
+    /// <exception cref="ConfigException">Settings are wrong. The exception names all problems.</exception>
+    public ITransactionalProcessor<TKey, TValue, TOutKey, TOutValue> CreateTransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
+        ConsumerConfig consumer,
+        ProducerConfig producer,
+        ConsumerOptions<TKey, TValue>? consumerOptions = null,
+        ProducerOptions<TOutKey, TOutValue>? producerOptions = null)
+    {
+        var defaults = new ConsumerConfig { AutoOffsetReset = AutoOffsetReset.Earliest };
+        ConsumerSettings settings = ReadSettings(Config.Combine<ConsumerConfig>(consumer, _consumerDefaults, defaults));
+        settings = settings with { IsolationLevel = IsolationLevel.ReadCommitted, CommitsAutomatically = false };
+        if (settings.GroupId is null) throw new ArgumentException("A processor needs a group.id.", nameof(consumer));
+        if ((producer?.TransactionalId ?? _producerDefaults.TransactionalId) is null)
+            throw new ArgumentException("A processor needs a transactional.id.", nameof(producer));
+        var output = (TransactionalProducer<TOutKey, TOutValue>)CreateProducer(producer, producerOptions);
+        return new TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(OpenConsumer(settings, consumerOptions), output, _runtime);
+    }
+
+    private ProducerCore OpenProducer(ProducerSettings settings, PartitionerDelegate? partitioner) =>
+        _producers.Open(() => new ProducerCore(settings, _runtime, _metadata, partitioner));
+
+    private ProducerSettings ReadSettings(ProducerConfig? config)
     {
         var combined = Config.Combine<ProducerConfig>(config, _producerDefaults);
         SecurityChecks.ThrowIfDifferent(combined.Values, _producerDefaults.Values);
         ProducerSettings settings = combined.ToProducerSettings();
         ClientChecks.ThrowIfOtherBrokers(settings, _runtime.Settings);
         LogWarnings(combined);
-        return _producers.Open(() => new ProducerCore(settings, _runtime, _metadata, partitioner));
+        return settings;
     }
 
     private Consumer<TKey, TValue> OpenConsumer<TKey, TValue>(ConsumerSettings settings, ConsumerOptions<TKey, TValue>? options) =>

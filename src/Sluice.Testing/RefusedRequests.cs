@@ -21,6 +21,10 @@ internal static class RefusedRequests
         [ApiKey.SyncGroup] = static (_, error) => new SyncGroupResponse { ErrorCode = error },
         [ApiKey.InitProducerId] = static (_, error) => new InitProducerIdResponse { ErrorCode = error },
         [ApiKey.ConsumerGroupHeartbeat] = static (_, error) => new ConsumerGroupHeartbeatResponse { ErrorCode = error },
+        [ApiKey.AddPartitionsToTxn] = RefusedTransactions.RefusePartitions,
+        [ApiKey.AddOffsetsToTxn] = RefusedTransactions.RefuseGroup,
+        [ApiKey.TxnOffsetCommit] = RefusedTransactions.RefuseOffsets,
+        [ApiKey.EndTxn] = RefusedTransactions.RefuseEnd,
         [ApiKey.CreateTopics] = RefuseCreateTopics,
         [ApiKey.DeleteTopics] = RefuseDeleteTopics,
     };

@@ -16,6 +16,10 @@ internal static class RequestTopics
             request.ReadBody<ListOffsetsRequest>().Topics.Select(static topic => (topic.Name, Uuid.Zero)),
         [ApiKey.OffsetCommit] = static request =>
             request.ReadBody<OffsetCommitRequest>().Topics.Select(static topic => (topic.Name, topic.TopicId)),
+        [ApiKey.AddPartitionsToTxn] = static request =>
+            request.ReadBody<AddPartitionsToTxnRequest>().V3AndBelowTopics.Select(static topic => (topic.Name, Uuid.Zero)),
+        [ApiKey.TxnOffsetCommit] = static request =>
+            request.ReadBody<TxnOffsetCommitRequest>().Topics.Select(static topic => (topic.Name, Uuid.Zero)),
         [ApiKey.CreateTopics] = static request =>
             request.ReadBody<CreateTopicsRequest>().Topics.Select(static topic => (topic.Name, Uuid.Zero)),
     };

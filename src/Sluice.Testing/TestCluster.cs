@@ -167,6 +167,10 @@ public sealed class TestCluster : IAsyncDisposable
         if (_listeners is not null) await _listeners.DisposeAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Waits until the brokers have nothing to do now. They write the markers of a transaction after its commit.</summary>
+    internal Task WaitForBrokersAsync(CancellationToken cancellationToken) =>
+        SkipAsync(TimeSpan.Zero, static () => true, cancellationToken);
+
     /// <summary>The address that a broker tells clients.</summary>
     internal (string Host, int Port) AddressOf(int id) => _listeners?.AddressOf(id) ?? (TestBroker.HostOf(id), TestBroker.ClientPort);
 
@@ -210,6 +214,7 @@ public sealed class TestCluster : IAsyncDisposable
     {
         IEnumerable<string> addresses = Brokers.Select(broker => AddressOf(broker.Id, null)).Select(static one => $"{one.Host}:{one.Port}");
         var config = new ClientConfig { BootstrapServers = string.Join(',', addresses) };
+        config.Set("isolation.level", "read_committed");
         return NewClient(config, static own => own.Set("allow.auto.create.topics", "false"), faults: null);
     }
 

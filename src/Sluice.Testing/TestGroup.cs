@@ -15,8 +15,11 @@ public sealed class TestGroup
         _cluster.Client.Admin.DescribeGroupLagAsync(Name, cancellationToken);
 
     /// <summary>Returns the committed offsets. Partitions without one are left out.</summary>
-    public Task<IReadOnlyList<TopicPartitionOffset>> GetCommittedAsync(CancellationToken cancellationToken = default) =>
-        _cluster.Client.Admin.ListGroupOffsetsAsync(Name, partitions: null, cancellationToken);
+    public async Task<IReadOnlyList<TopicPartitionOffset>> GetCommittedAsync(CancellationToken cancellationToken = default)
+    {
+        await _cluster.WaitForBrokersAsync(cancellationToken).ConfigureAwait(false);
+        return await _cluster.Client.Admin.ListGroupOffsetsAsync(Name, partitions: null, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Removes all members, as if their sessions were over. They notice it at their next heartbeat, lose their partitions, and join again.

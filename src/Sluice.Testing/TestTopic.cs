@@ -40,17 +40,24 @@ public sealed class TestTopic
         }
     }
 
-    /// <summary>Returns all records that the topic has now, one partition after the other.</summary>
-    public async Task<IReadOnlyList<ConsumeResult<string?, TValue>>> ReadAsync<TValue>(CancellationToken cancellationToken = default)
+    /// <summary>Returns the records that a <c>read_committed</c> consumer gets now, one partition after the other.</summary>
+    public Task<IReadOnlyList<ConsumeResult<string?, TValue>>> ReadAsync<TValue>(CancellationToken cancellationToken = default) =>
+        ReadAsync<TValue>(IsolationLevel.ReadCommitted, cancellationToken);
+
+    /// <summary>Returns the records that the topic has now, with or without those of open and aborted transactions.</summary>
+    public async Task<IReadOnlyList<ConsumeResult<string?, TValue>>> ReadAsync<TValue>(
+        IsolationLevel level, CancellationToken cancellationToken = default)
     {
+        await _cluster.WaitForBrokersAsync(cancellationToken).ConfigureAwait(false);
         TopicDescription topic = await _cluster.Client.Admin.DescribeTopicAsync(Name, cancellationToken).ConfigureAwait(false);
         TopicPartition[] partitions = [.. topic.Partitions.Select(partition => new TopicPartition(Name, partition.Id))];
         List<ConsumeResult<string?, TValue>> records = [];
-        foreach (TopicPartition partition in partitions) await ReadAsync(partition, records, cancellationToken).ConfigureAwait(false);
+        foreach (TopicPartition partition in partitions)
+            await ReadAsync(partition, level, records, cancellationToken).ConfigureAwait(false);
         return records;
     }
 
-    /// <summary>Waits until the topic has this many records, and returns them.</summary>
+    /// <summary>Waits until the topic has this many committed records, and returns them.</summary>
     /// <exception cref="TimeoutException">It still has fewer after the time, 10 seconds if nothing else is said.</exception>
     public async Task<IReadOnlyList<ConsumeResult<string?, TValue>>> WaitForAsync<TValue>(
         int count, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
@@ -80,11 +87,11 @@ public sealed class TestTopic
         (await _cluster.Client.Admin.DescribeTopicAsync(Name, cancellationToken).ConfigureAwait(false)).Partitions[partition];
 
     private async Task ReadAsync<TValue>(
-        TopicPartition partition, List<ConsumeResult<string?, TValue>> records, CancellationToken cancellationToken)
+        TopicPartition partition, IsolationLevel level, List<ConsumeResult<string?, TValue>> records, CancellationToken cancellationToken)
     {
-        Offset end = await FindAsync(partition, OffsetSpec.Latest, cancellationToken).ConfigureAwait(false);
-        if (await FindAsync(partition, OffsetSpec.Earliest, cancellationToken).ConfigureAwait(false) == end) return;
-        IConsumer<string?, TValue> consumer = _cluster.Client.CreateConsumer<string?, TValue>();
+        Offset end = await FindAsync(partition, OffsetSpec.Latest, level, cancellationToken).ConfigureAwait(false);
+        if (await FindAsync(partition, OffsetSpec.Earliest, level, cancellationToken).ConfigureAwait(false) == end) return;
+        IConsumer<string?, TValue> consumer = _cluster.Client.CreateConsumer<string?, TValue>(new() { IsolationLevel = level });
         await using var closing = consumer.ConfigureAwait(false);
         consumer.Assign(new TopicPartitionOffset(partition.Topic, partition.Partition, Offset.Beginning));
         while (consumer.GetPosition(partition) is var position && (position == Offset.Unset || position < end))
@@ -95,10 +102,10 @@ public sealed class TestTopic
         }
     }
 
-    private async Task<Offset> FindAsync(TopicPartition partition, OffsetSpec at, CancellationToken cancellationToken)
+    private async Task<Offset> FindAsync(TopicPartition partition, OffsetSpec at, IsolationLevel level, CancellationToken cancellationToken)
     {
         IReadOnlyList<AdminResult<TopicPartition, PartitionOffset>> found =
-            await _cluster.Client.Admin.ListOffsetsAsync([partition], at, cancellationToken: cancellationToken).ConfigureAwait(false);
+            await _cluster.Client.Admin.ListOffsetsAsync([partition], at, level, cancellationToken).ConfigureAwait(false);
         return found[0].EnsureSuccess().Offset;
     }
 }

@@ -126,7 +126,7 @@ internal static class GroupScenarios
         await run.WaitAsync();
     }
 
-    private static ConsumerConfig Classic(PartitionAssignmentStrategy strategy) => new()
+    public static ConsumerConfig Classic(PartitionAssignmentStrategy strategy) => new()
     {
         GroupProtocol = GroupProtocol.Classic,
         PartitionAssignmentStrategy = strategy,
@@ -135,5 +135,5 @@ internal static class GroupScenarios
     };
 
     /// <summary>The brokers decide how long a session lasts.</summary>
-    private static ConsumerConfig Newer() => new() { GroupProtocol = GroupProtocol.Consumer };
+    public static ConsumerConfig Newer() => new() { GroupProtocol = GroupProtocol.Consumer };
 }

@@ -23,6 +23,11 @@ internal sealed record Scenario(Func<ScenarioRun, Task> Play, int LeastNodes = 1
         new(GroupScenarios.A_member_of_a_group_of_the_newer_protocol_is_cut_off),
         new(GroupScenarios.A_member_takes_too_long_for_a_record), new(GroupScenarios.The_coordinator_is_killed),
         new(GroupScenarios.The_topic_gets_more_partitions),
+        new(TransactionScenarios.Copiers_come_go_and_fence_with_transaction_version_1),
+        new(TransactionScenarios.Copiers_come_go_and_fence_with_transaction_version_2),
+        new(TransactionScenarios.A_copier_loses_responses_with_transaction_version_1),
+        new(TransactionScenarios.A_copier_loses_responses_with_transaction_version_2),
+        new(TransactionScenarios.The_transaction_version_is_raised_and_a_node_is_killed),
     ];
 
     /// <summary>The name of the method, as a sentence.</summary>

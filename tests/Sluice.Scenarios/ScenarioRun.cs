@@ -13,6 +13,7 @@ internal sealed class ScenarioRun : IAsyncDisposable
     private readonly Random _random;
     private readonly List<Writer> _writers = [];
     private readonly List<Member> _members = [];
+    private readonly List<Copier> _copiers = [];
     private readonly List<string> _broken = [];
     private int _joined;
 
@@ -70,6 +71,14 @@ internal sealed class ScenarioRun : IAsyncDisposable
         return member;
     }
 
+    /// <summary>Starts a processor that copies the topic until it is disposed, or the scenario is over.</summary>
+    public Copier Copy(ConsumerConfig config, string id, bool throughProxies = false)
+    {
+        config.GroupId ??= Topic;
+        _copiers.Add(new Copier(_cluster.Connect(throughProxies), config, $"{Topic}-{id}", Topic));
+        return _copiers[^1];
+    }
+
     public async Task LeaveAsync(Member member)
     {
         _members.Remove(member);
@@ -90,12 +99,14 @@ internal sealed class ScenarioRun : IAsyncDisposable
         while (_members.Count > 0 && HistoryChecker.CountUnread(History.Read()) > 0) await Task.Delay(100, End);
         while (_members.Count > 0) await LeaveAsync(_members[0]);
         await ReadTopicAsync();
+        if (_copiers.Count > 0) await CheckCopyAsync();
         foreach (Node node in Nodes) Expect(node.IsRunning, $"node {node.Id} has ended by itself");
         return [.. _broken, .. HistoryChecker.Check(History.Read(), Tolerance)];
     }
 
     public async ValueTask DisposeAsync()
     {
+        foreach (Copier copier in _copiers) await copier.DisposeAsync();
         foreach (Member member in _members) await member.DisposeAsync();
         foreach (Writer writer in _writers) await writer.DisposeAsync();
     }
@@ -131,6 +142,27 @@ internal sealed class ScenarioRun : IAsyncDisposable
         {
             History.Add(new HistoryEntry(EntryKind.Stored, "reader", record.Partition, record.Offset.Value, record.Value));
             if (--left == 0) break;
+        }
+    }
+
+    /// <summary>Reads the copy until it is complete and nothing more comes, and compares it with the topic.</summary>
+    private async Task CheckCopyAsync()
+    {
+        var missing = History.Read().Where(static entry => entry.Kind == EntryKind.Stored)
+            .GroupBy(static entry => entry.Partition, static entry => entry.Record)
+            .ToDictionary(static records => records.Key, static records => new Queue<long>(records));
+        await using KafkaClient kafka = _cluster.Connect();
+        await using var consumer = kafka.CreateConsumer<Null, long>(new ConsumerConfig { IsolationLevel = IsolationLevel.ReadCommitted });
+        consumer.Assign([.. missing.Keys.Select(one => new TopicPartitionOffset(Copier.OutputOf(Topic), one, Offset.Beginning))]);
+        while (_broken.Count == 0)
+        {
+            _broken.AddRange(from copier in _copiers where copier.Loop.IsFaulted select $"a copier has failed: {copier.Loop.Exception}");
+            if (await consumer.ConsumeOneAsync(TimeSpan.FromSeconds(1), End) is { } copy)
+            {
+                bool isNext = missing[copy.Partition].TryDequeue(out long next) && next == copy.Value;
+                Expect(isNext, $"{copy.TopicPartitionOffset} has record {copy.Value} instead of {next}");
+            }
+            else if (missing.Values.All(static records => records.Count == 0)) return;
         }
     }
 }

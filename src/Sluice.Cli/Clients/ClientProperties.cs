@@ -14,6 +14,9 @@ internal sealed class ClientProperties
 
     public IReadOnlyDictionary<string, string> Values => _values;
 
+    /// <summary>True if the command begins transactions. Any other could not produce with a transactional id.</summary>
+    public bool UsesTransactions { get; init; }
+
     /// <summary>Adds the settings of a Java properties file. Does nothing for null.</summary>
     public ClientProperties AddFile(string? path)
     {
@@ -89,6 +92,7 @@ internal sealed class ClientProperties
             try
             {
                 if (name == "partitioner.class" && value.Trim() == JavaRoundRobin) config.Set("partitioner", "round_robin");
+                else if (name == "transactional.id" && !UsesTransactions) warnings.Add($"This command ignores {name}.");
                 else config.Set(name, value);
             }
             catch (ConfigException e)

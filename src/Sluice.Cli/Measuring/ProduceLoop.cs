@@ -11,6 +11,8 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
     private static readonly TimeSpan Resolution = TimeSpan.FromMicroseconds(50);
 
     private readonly Stopwatch _clock = new();
+    private ITransaction<Null, ReadOnlyMemory<byte>>? _transaction;
+    private TimeSpan _commitAt;
 
     public long Count { get; init; } = long.MaxValue;
 
@@ -19,6 +21,9 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
 
     /// <summary>The rate for the <see cref="Pacer"/>.</summary>
     public double RecordsPerSecond { get; init; } = Pacer.Unlimited;
+
+    /// <summary>How long each transaction takes records, or null for no transactions. One that fails ends the loop.</summary>
+    public TimeSpan? TransactionDuration { get; init; }
 
     /// <summary>Hears of each record that was delivered, one at a time.</summary>
     public required Action<Delivery> OnDelivered { get; init; }
@@ -32,6 +37,7 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
     /// <summary>Sends until the count is reached or it is told to stop, and then waits for the outcome of all records.</summary>
     public async Task RunAsync(IProducer<Null, ReadOnlyMemory<byte>> producer, CancellationToken stop)
     {
+        if (TransactionDuration is not null) await BeginTransactionAsync(producer, stop); // finding the coordinator is not measured
         _clock.Start();
         try
         {
@@ -41,6 +47,7 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
         {
             // What was sent so far still counts.
         }
+        await CommitAsync();
         await producer.FlushAsync(CancellationToken.None);
         _clock.Stop();
     }
@@ -52,6 +59,7 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
         Departure? departure = null;
         for (long number = 0; number < Count && !stop.IsCancellationRequested; number++)
         {
+            if (TransactionDuration is not null && _transaction is null) await BeginTransactionAsync(producer, stop);
             ReadOnlyMemory<byte> value = makeValue(number);
             TimeSpan now = _clock.Elapsed;
             if (pacer.Take(now) is { Ticks: > 0 } wait)
@@ -61,6 +69,12 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
             }
             if (departure is null || now - departure.Time > Resolution || number == WarmupCount) departure = new(now, number < WarmupCount);
             departure.AddBytes(value.Length);
+            if (_transaction is not null)
+            {
+                await _transaction.EnqueueAsync(new(topic, null, value), report, departure, stop);
+                if (now >= _commitAt) await CommitAsync();
+                continue;
+            }
             try
             {
                 await producer.EnqueueAsync(new(topic, null, value), report, departure, stop);
@@ -71,6 +85,18 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
                 OnFailed(refusal.Error);
             }
         }
+    }
+
+    private async Task BeginTransactionAsync(IProducer<Null, ReadOnlyMemory<byte>> producer, CancellationToken stop)
+    {
+        _transaction = await producer.BeginTransactionAsync(stop);
+        _commitAt = _clock.Elapsed + TransactionDuration!.Value;
+    }
+
+    private async Task CommitAsync()
+    {
+        if (_transaction is not null) await _transaction.CommitAsync();
+        _transaction = null;
     }
 
     private void Report(in DeliveryReport report, object? state)

@@ -9,7 +9,8 @@ internal static class ProducerChecks
 
     public static void Run(SettingValues values, ProblemList problems)
     {
-        if (values.Flag("enable.idempotence")) CheckIdempotence(values, problems);
+        if (values.IsSet("transactional.id")) CheckTransactions(values, problems);
+        else if (values.Flag("enable.idempotence")) CheckIdempotence(values, problems);
         CheckSizes(values, problems);
         CheckDeliveryTimeout(values, problems);
         CheckLevel(values, problems);
@@ -29,6 +30,16 @@ internal static class ProducerChecks
         CompressionType.Zstd => "compression.zstd.level",
         _ => null,
     };
+
+    private static void CheckTransactions(SettingValues values, ProblemList problems)
+    {
+        if (values.Flag("enable.idempotence") && CanBeIdempotent(values)) return;
+        problems.AddError(
+            "SLU6105",
+            "transactional.id",
+            $"Transactions need enable.idempotence=true, acks=all, retries, and at most {MaxInFlightOfIdempotence} requests in flight.",
+            "Leave these settings at their defaults.");
+    }
 
     private static void CheckIdempotence(SettingValues values, ProblemList problems)
     {

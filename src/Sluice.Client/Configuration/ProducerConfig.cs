@@ -80,11 +80,11 @@ public class ProducerConfig : ClientConfig
     public bool? PartitionerAdaptivePartitioningEnable { get => Read<bool>(); set => Write(value); }
 
     /// <summary>The name under which a producer continues its transactions after a restart.</summary>
-    /// <remarks><c>transactional.id</c>, not supported yet</remarks>
+    /// <remarks><c>transactional.id</c></remarks>
     public string? TransactionalId { get => ReadText(); set => Write(value); }
 
     /// <summary>How long a transaction may stay open.</summary>
-    /// <remarks><c>transaction.timeout.ms</c>, not supported yet</remarks>
+    /// <remarks><c>transaction.timeout.ms</c>, by default 60000</remarks>
     public int? TransactionTimeoutMs { get => Read<int>(); set => Write(value); }
 
     /// <summary>Returns the settings that apply, with all defaults.</summary>
@@ -112,6 +112,8 @@ public class ProducerConfig : ClientConfig
             Partitioner = Values.Choice<Partitioner>("partitioner"),
             AvoidsSlowPartitions = Values.Flag("partitioner.adaptive.partitioning.enable"),
             DeliveryTimeout = Values.DurationOfAtLeast("delivery.timeout.ms", attempt),
+            TransactionalId = TransactionalId,
+            TransactionTimeoutMs = Values.Int("transaction.timeout.ms"),
         });
     }
 

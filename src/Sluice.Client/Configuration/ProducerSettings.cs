@@ -46,4 +46,10 @@ internal sealed record ProducerSettings : ClientSettings
 
     /// <summary><c>delivery.timeout.ms</c></summary>
     public TimeSpan DeliveryTimeout { get; init; } = TimeSpan.FromMinutes(2);
+
+    /// <summary><c>transactional.id</c>, or null.</summary>
+    public string? TransactionalId { get; init; }
+
+    /// <summary><c>transaction.timeout.ms</c></summary>
+    public int TransactionTimeoutMs { get; init; } = 60_000;
 }

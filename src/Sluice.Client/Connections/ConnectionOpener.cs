@@ -119,6 +119,9 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
         }
     }
 
+    public static ApiVersionsRequest CreateVersionsRequest() =>
+        new() { ClientSoftwareName = "sluice", ClientSoftwareVersion = SoftwareVersion };
+
     private async Task<BrokerVersions> AskForVersionsAsync(BrokerConnection connection, CancellationToken cancellationToken)
     {
         ApiVersionsResponse response = await AskAsync(connection, NewestVersion, cancellationToken).ConfigureAwait(false);
@@ -132,7 +135,7 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
     private async Task<ApiVersionsResponse> AskAsync(BrokerConnection connection, short highest, CancellationToken cancellationToken)
     {
         short version = connection.Versions.Choose(ApiKey.ApiVersions, highest, connection.Address);
-        var request = new ApiVersionsRequest { ClientSoftwareName = "sluice", ClientSoftwareVersion = SoftwareVersion };
+        ApiVersionsRequest request = CreateVersionsRequest();
         var frame = new RequestFrame(ApiKey.ApiVersions, version, runtime.Settings.ClientId);
         request.Write(frame.Writer, version);
         Task<ResponseFrame> response = await connection.SendAsync(

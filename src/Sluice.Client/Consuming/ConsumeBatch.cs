@@ -1,4 +1,5 @@
 using System.Collections;
+using Sluice.Transactions;
 
 namespace Sluice;
 
@@ -24,6 +25,9 @@ public sealed class ConsumeBatch<TKey, TValue> : IReadOnlyList<ConsumeResult<TKe
            let last = partition.Last()
            select last.TopicPartitionOffset with { Offset = last.Offset.Value + 1 },
     ];
+
+    /// <summary>Null if the consumer has no group, or commits automatically.</summary>
+    internal BatchOrigin? Origin { get; init; }
 
     /// <inheritdoc/>
     public ConsumeResult<TKey, TValue> this[int index] => _records[index];

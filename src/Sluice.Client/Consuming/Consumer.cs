@@ -6,6 +6,7 @@ using Sluice.Connections;
 using Sluice.Consuming.Groups;
 using Sluice.Metadata;
 using Sluice.Telemetry;
+using Sluice.Transactions;
 
 namespace Sluice.Consuming;
 
@@ -17,6 +18,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
     private readonly ConsumerSpans _spans;
     private readonly int _maxPollRecords;
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private BatchOrigin? _origin; // of the last batch
     private bool _isLooping;
     private bool _isClosed;
 
@@ -36,6 +38,8 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         _spans = new ConsumerSpans(settings, runtime);
         _core = new ConsumerCore(settings, runtime, metadata, shared, callbacks);
         _loop = new RecordLoop<TKey, TValue>(_core.Assignment, decoder, _core.Work);
+        if (settings is { GroupId: not null, CommitsAutomatically: false })
+            _loop.OnBatch = partitions => _origin = new BatchOrigin(_core.Group, [.. partitions]);
     }
 
     public Task Closed => _closed.Task;
@@ -210,7 +214,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
                 List<ConsumeResult<TKey, TValue>> batch =
                     await loop.ReadBatchAsync(maxRecords, options, _core.Time, cancellationToken).ConfigureAwait(false);
                 _spans.OnPolled(batch, start);
-                yield return new ConsumeBatch<TKey, TValue>(this, batch);
+                yield return new ConsumeBatch<TKey, TValue>(this, batch) { Origin = _origin };
             }
         }
         finally

@@ -18,6 +18,9 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
     /// <summary>The current record. Valid after <see cref="MoveNextAsync"/> has returned true.</summary>
     public ref readonly ConsumeResult<TKey, TValue> Current => ref decoder[_index];
 
+    /// <summary>Gets the partitions of each batch when it is complete, before any of them can be given up.</summary>
+    public Action<IEnumerable<AssignedPartition>>? OnBatch { get; set; }
+
     /// <summary>Goes to the next record, and waits for it if necessary. Never returns false.</summary>
     /// <exception cref="KafkaException">Something failed that the application must know. The loop can go on.</exception>
     /// <exception cref="ObjectDisposedException">The consumer was closed.</exception>
@@ -75,6 +78,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
                 else if (obstacle is not null || limit.IsCancellationRequested || cancellationToken.IsCancellationRequested) break;
                 else await assignment.Arrived.WaitAsync().ConfigureAwait(false);
             }
+            OnBatch?.Invoke(_inHand.Distinct());
             return batch;
         }
         finally
@@ -180,7 +184,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
     private void Take()
     {
         AssignedPartition partition = _source!.Partition;
-        _inHand.Add(partition);
+        if (_inHand.Count == 0 || _inHand[^1] != partition) _inHand.Add(partition);
         _isInHand = true;
         Enter(partition);
     }

@@ -4,6 +4,7 @@ using Sluice.Connections;
 using Sluice.Metadata;
 using Sluice.Protocol.Messages;
 using Sluice.Telemetry;
+using Sluice.Transactions;
 
 namespace Sluice.Producing;
 
@@ -19,6 +20,9 @@ internal sealed class BatchOutcomes(
     private readonly HandlerQueue _handlers = new();
 
     public ProducerMetrics Metrics { get; } = new(settings, runtime);
+
+    /// <summary>The transaction to which all batches belong now, or null.</summary>
+    public OpenTransaction? Transaction { get; set; }
 
     /// <summary>The broker has responded.</summary>
     public void OnResponse(ProducerBatch batch, ProduceResponsePartitionResponse response)
@@ -39,6 +43,13 @@ internal sealed class BatchOutcomes(
         Error error = ProduceErrors.Refused(batch, response);
         bool isSequenceRefused = settings.IsIdempotent
             && code is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId or ErrorCode.InvalidProducerEpoch;
+        if (isSequenceRefused && Transaction is not null)
+        {
+            // The epoch can't change within a transaction.
+            if (batch.Partition.IsFirst(batch)) GiveUp(batch, error);
+            else Repeat(batch, error);
+            return;
+        }
         if (isSequenceRefused && batch.MayBeDuplicate && batch.Partition.IsFirst(batch))
         {
             GiveUp(batch, error); // with a new identity, the records could be written twice
@@ -50,7 +61,8 @@ internal sealed class BatchOutcomes(
             Repeat(batch, error);
             return;
         }
-        if (error.IsRetriable && code != ErrorCode.NotEnoughReplicas) metadata.RefreshInBackground(batch.Partition.Topic);
+        if (error.IsRetriable && code is not (ErrorCode.NotEnoughReplicas or ErrorCode.ConcurrentTransactions))
+            metadata.RefreshInBackground(batch.Partition.Topic);
         RepeatOrGiveUp(batch, error);
     }
 
@@ -91,6 +103,7 @@ internal sealed class BatchOutcomes(
     {
         PersistenceStatus status = batch.MayBePersisted ? PersistenceStatus.PossiblyPersisted : PersistenceStatus.NotPersisted;
         if (!batch.IsLate) Metrics.OnOutcome(batch, error.Code);
+        FailTransaction(batch, error, status);
         End(batch, () => ReportFailure(batch, error, status), wasAccepted: false);
     }
 
@@ -101,6 +114,7 @@ internal sealed class BatchOutcomes(
     {
         Error error = ProduceErrors.DeliveryTimedOut(settings.DeliveryTimeout, batch);
         Metrics.OnOutcome(batch, error.Code);
+        FailTransaction(batch, error, PersistenceStatus.PossiblyPersisted);
         _handlers.Add(() => ReportFailure(batch, error, PersistenceStatus.PossiblyPersisted));
     }
 
@@ -111,10 +125,18 @@ internal sealed class BatchOutcomes(
     private static bool CanFollowAppend(ErrorCode code) => code is ErrorCode.RequestTimedOut or ErrorCode.NotEnoughReplicasAfterAppend
         or ErrorCode.NotLeaderOrFollower or ErrorCode.KafkaStorageError or ErrorCode.UnknownServerError;
 
+    private void FailTransaction(ProducerBatch batch, Error error, PersistenceStatus status)
+    {
+        if (Transaction is not { } transaction) return;
+        if (batch.Sequence >= 0) transaction.HasGap = true;
+        transaction.Fail(ProduceErrors.ToException(batch.Partition.Topic, batch.Partition.Index, error, status));
+    }
+
     private void ReportFailure(ProducerBatch batch, Error error, PersistenceStatus status)
     {
         int count = batch.Report(-1, -1, status, error, _log);
-        if (count > 0) unobserved.Add(count, ProduceErrors.ToException(batch.Partition.Topic, batch.Partition.Index, error, status));
+        if (count == 0 || Transaction is not null) return; // the commit throws it
+        unobserved.Add(count, ProduceErrors.ToException(batch.Partition.Topic, batch.Partition.Index, error, status));
     }
 
     /// <summary>

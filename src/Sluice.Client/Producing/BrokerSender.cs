@@ -36,6 +36,10 @@ internal sealed class BrokerSender(
     /// <summary>Ends when the outcome of all requests is known.</summary>
     public Task LastRequest { get; private set; } = Task.CompletedTask;
 
+    private short HighestVersion => outcomes.Transaction is { IsVersion2: false }
+        ? ProduceRequestWriter.LastVersionOfOldTransactions
+        : ProduceRequestWriter.HighestVersion;
+
     /// <summary>Adds a batch to the next request.</summary>
     public void Add(ProducerBatch batch)
     {
@@ -76,7 +80,7 @@ internal sealed class BrokerSender(
                     foreach (ProducerBatch batch in batches) batch.Partition.Repeat(batch);
                     return;
                 }
-                short version = connection.Versions.Choose(ApiKey.Produce, ProduceRequestWriter.HighestVersion, address);
+                short version = connection.Versions.Choose(ApiKey.Produce, HighestVersion, address);
                 using var scratch = new BoundedBuffer(0);
                 request = ProduceRequestWriter.Write(batches, version, settings, scratch);
                 wasSent = true;

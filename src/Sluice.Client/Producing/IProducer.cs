@@ -80,4 +80,13 @@ public interface IProducer<TKey, TValue> : IAsyncDisposable
     /// <summary>Waits until the outcome of everything that was enqueued before is known.</summary>
     /// <exception cref="DeliveryFailedException">Records without a handler were not delivered since the last call.</exception>
     Task FlushAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Begins a transaction. The first call fences earlier producers with the same <c>transactional.id</c>, and aborts what they have left
+    /// open. A producer with that setting takes records only through its transactions.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">There is no <c>transactional.id</c>, or the last transaction is open.</exception>
+    /// <exception cref="ProducerFencedException">Another producer has taken over the id.</exception>
+    /// <exception cref="KafkaException">The coordinator can't be reached, or refuses the producer.</exception>
+    ValueTask<ITransaction<TKey, TValue>> BeginTransactionAsync(CancellationToken cancellationToken = default);
 }

@@ -101,6 +101,8 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
         {
             // Another broker could get the next batch before the earlier ones.
             if (_taken.Count > 0 && (_failed.Count > 0 || _brokerId != brokerId || _identity != _acceptedIdentity)) return null;
+            // The last batch of the previous transaction is reported before it is removed. This one must not get its epoch.
+            if (_taken.Count > 0 && identity.IsTransactional && identity != _identity) return null;
             // A broker remembers only five batches. With more, it could forget one that it has written and that comes a third time.
             if (_taken.Exists(static one => one.Attempts > 0)) return null;
             if (_failed.Count == 0 && _full.Count == 0) Close();

@@ -11,6 +11,9 @@ internal static class ProduceRequestWriter
     /// <summary>Later versions name topics by their id.</summary>
     public const short HighestVersion = 12;
 
+    /// <summary>With later versions, the broker adds the partitions to the transaction.</summary>
+    public const short LastVersionOfOldTransactions = 11;
+
     private const short FirstFlexibleVersion = 9;
 
     /// <param name="batches">At most one for each partition; those of a topic follow one another.</param>
@@ -20,7 +23,7 @@ internal static class ProduceRequestWriter
         bool flexible = version >= FirstFlexibleVersion;
         var frame = new RequestFrame(ApiKey.Produce, version, settings.ClientId);
         WireWriter writer = frame.Writer;
-        writer.WriteNullableString(null, flexible); // the transactional id
+        writer.WriteNullableString(settings.TransactionalId, flexible);
         writer.WriteInt16(settings.Acks);
         writer.WriteInt32((int)settings.RequestTimeout.TotalMilliseconds);
         writer.WriteArrayLength(CountTopics(batches), flexible);

@@ -52,6 +52,9 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
 
     public Task FlushAsync(CancellationToken cancellationToken = default) => core.FlushAsync(cancellationToken);
 
+    public ValueTask<ITransaction<TKey, TValue>> BeginTransactionAsync(CancellationToken cancellationToken = default) =>
+        throw new InvalidOperationException("The producer has no transactions. Set transactional.id.");
+
     public ValueTask DisposeAsync() => core.DisposeAsync();
 
     /// <summary>Does what <see cref="ProduceAsync"/> says, without a span.</summary>

@@ -14,6 +14,7 @@ namespace Sluice.Producing;
 internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeSpan openedAt, BufferMemory memory)
 {
     private const int FirstCapacity = 4096;
+    private const int TransactionalFlag = 0x10;
 
     /// <summary>Some codecs need so much more room than their input and a quarter of it, although the result is smaller.</summary>
     private const int CodecOverhead = 1024;
@@ -226,7 +227,7 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
         {
             Length = _length - RecordBatchHeader.LogOverhead,
             PartitionLeaderEpoch = -1,
-            Attributes = (short)_codec,
+            Attributes = (short)((int)_codec | (Identity.IsTransactional ? TransactionalFlag : 0)),
             LastOffsetDelta = RecordCount - 1,
             BaseTimestamp = _baseTimestamp,
             MaxTimestamp = _maxTimestamp,

@@ -1,6 +1,7 @@
 using Sluice.Configuration;
 using Sluice.Connections;
 using Sluice.Metadata;
+using Sluice.Transactions;
 
 namespace Sluice.Producing;
 
@@ -35,10 +36,14 @@ internal sealed class ProducerCore : IOpenClient
         _idleTime = Durations.Max(settings.MetadataMaxAge, ShortestIdleTime);
         _records = new RecordAccumulator(settings, Runtime);
         _sender = new Sender(settings, Runtime, metadata, _records, _unobserved);
+        if (settings.TransactionalId is not null) Transactions = new(settings, Runtime, metadata, _sender, _records.Signal);
         Runtime.Telemetry.Add(_records.Memory, settings.ClientId);
     }
 
     public ClientRuntime Runtime { get; }
+
+    /// <summary>Null without a transactional id.</summary>
+    public TransactionManager? Transactions { get; }
 
     public Task Closed => _closed.Task;
 
@@ -87,6 +92,7 @@ internal sealed class ProducerCore : IOpenClient
         try
         {
             Runtime.Telemetry.Remove(_records.Memory);
+            if (Transactions is not null) await Transactions.DisposeAsync().ConfigureAwait(false);
             // They have no more time than that, but a serializer that isn't ready can take longer.
             await _waiting.WhenAppendedAsync().WaitAsync(_settings.MaxBlock, Runtime.Time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

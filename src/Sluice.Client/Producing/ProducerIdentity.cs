@@ -1,7 +1,7 @@
 namespace Sluice.Producing;
 
 /// <summary>The number that a broker gave to this producer, and its epoch. Together with sequence numbers, they show duplicates.</summary>
-internal readonly record struct ProducerIdentity(long Id, short Epoch)
+internal readonly record struct ProducerIdentity(long Id, short Epoch, bool IsTransactional = false)
 {
     /// <summary>That of a producer without idempotence.</summary>
     public static ProducerIdentity None { get; } = new(-1, -1);

@@ -4,6 +4,7 @@ using Sluice.Connections;
 using Sluice.Metadata;
 using Sluice.Telemetry;
 using static Sluice.Connections.Durations;
+using Sluice.Transactions;
 
 namespace Sluice.Producing;
 
@@ -39,6 +40,8 @@ internal sealed class Sender : IAsyncDisposable
     private readonly CancellationTokenSource _disposal = new();
     private readonly ITimer _timer;
     private readonly Task _loop;
+    private readonly Lock _roundLock = new(); // so that a round never sees batches of a later transaction than its own
+    private TransactionPartitions? _transaction;
     private ClusterView? _seen;
     private long _lastRefresh; // of the topics in use
     private int _flushes;
@@ -66,6 +69,14 @@ internal sealed class Sender : IAsyncDisposable
     }
 
     public ProducerMetrics Metrics => _outcomes.Metrics;
+
+    public BrokerConnections Connections => _connections;
+
+    /// <summary>Lets all batches from now on belong to a transaction. None must be left of the last one.</summary>
+    public void Begin(TransactionPartitions partitions)
+    {
+        lock (_roundLock) (_transaction, _outcomes.Transaction) = (partitions, partitions.Transaction);
+    }
 
     /// <summary>Sends everything without lingering, and waits until its outcome was reported.</summary>
     public async Task FlushAsync(CancellationToken cancellationToken)
@@ -136,7 +147,8 @@ internal sealed class Sender : IAsyncDisposable
             _records.Signal.Clear();
             try
             {
-                TimeSpan next = SendDue(_runtime.Uptime);
+                TimeSpan next;
+                lock (_roundLock) next = SendDue(_runtime.Uptime);
                 TimeSpan wait = next == TimeSpan.MaxValue ? Timeout.InfiniteTimeSpan : Max(next - _runtime.Uptime, TimeSpan.Zero);
                 _timer.Change(wait, Timeout.InfiniteTimeSpan);
             }
@@ -161,9 +173,10 @@ internal sealed class Sender : IAsyncDisposable
             _partitions.Add(woken);
         }
         ClusterView view = Refresh(now);
-        Error? refusal = _identities.TakeRefusal();
-        ProducerIdentity? identity = refusal is null && _partitions.Count > 0 ? FindIdentity() : null;
-        bool isHurried = Volatile.Read(ref _flushes) > 0 || _records.Memory.HasWaiters;
+        OpenTransaction? transaction = _transaction?.Transaction;
+        Error? refusal = transaction?.Failure is { } failure ? TransactionErrors.Aborted(failure).Error : _identities.TakeRefusal();
+        ProducerIdentity? identity = refusal is null && _partitions.Count > 0 ? transaction?.Identity ?? FindIdentity() : null;
+        bool isHurried = Volatile.Read(ref _flushes) > 0 || _records.Memory.HasWaiters || transaction is { IsClosed: true };
         TimeSpan next = TimeSpan.MaxValue;
         // A request may not have room for all, so that another partition comes first each time.
         int first = _partitions.Count == 0 ? 0 : (int)(_round++ % (uint)_partitions.Count);
@@ -172,9 +185,11 @@ internal sealed class Sender : IAsyncDisposable
             PartitionQueue partition = _partitions[(first + i) % _partitions.Count];
             Expire(partition, now, refusal);
             if (partition.FindDueTime(isHurried) is not { } due) partition.IsListed = !partition.IsEmpty;
+            else if (_transaction?.Admit(new TopicPartition(partition.Topic, partition.Index)) == false) continue;
             else if (due > now) next = Min(next, due);
             else if (identity is not null) next = Min(next, Offer(partition, view, identity.Value, now));
         }
+        _transaction?.AddWanted();
         _partitions.RemoveAll(static one => !one.IsListed);
         if (_partitions.Count > 0) next = Min(next, now + ExpiryCheck);
         foreach (BrokerSender broker in _brokers.Values)
@@ -236,7 +251,7 @@ internal sealed class Sender : IAsyncDisposable
         }
     }
 
-    /// <summary>Gives up the batches that have waited for too long, or all that wait if the producer was refused an identity.</summary>
+    /// <summary>Gives up the batches that have waited for too long, or all that wait if there is a reason to send none.</summary>
     private void Expire(PartitionQueue partition, TimeSpan now, Error? refusal = null)
     {
         partition.TakeExpired(refusal is null ? now : TimeSpan.MaxValue, _expired);

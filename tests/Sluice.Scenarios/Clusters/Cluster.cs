@@ -45,6 +45,8 @@ internal sealed class Cluster : IAsyncDisposable
             "broker.heartbeat.interval.ms=500", "replica.lag.time.max.ms=6000", "group.initial.rebalance.delay.ms=0",
             "group.min.session.timeout.ms=1000", "group.consumer.min.session.timeout.ms=1000", "group.consumer.session.timeout.ms=3000",
             "group.consumer.min.heartbeat.interval.ms=100", "group.consumer.heartbeat.interval.ms=500",
+            $"transaction.state.log.replication.factor={count}", $"transaction.state.log.min.isr={(count + 1) / 2}",
+            "transaction.state.log.num.partitions=4", "transaction.abort.timed.out.transaction.cleanup.interval.ms=500",
         ];
         string voters = string.Join(',', Nodes.Select(static node => node.Voter));
         foreach (Node node in Nodes) node.Format(voters, settings);

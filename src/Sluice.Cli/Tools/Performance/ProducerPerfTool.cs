@@ -38,8 +38,8 @@ internal static class ProducerPerfTool
             MetricsTable.Flag,
             .. SettingsFile.Both,
             .. Settings.Both,
-            new("transactional-id", "ID", "Not supported yet."),
-            new("transaction-duration-ms", "MS", "Not supported yet."),
+            new("transactional-id", "ID", "Sends the records in transactions with this id."),
+            new("transaction-duration-ms", "MS", "Sends the records in transactions of this length.") { Default = "3000" },
         ],
         Groups = [new(IsRequired: true, "record-size", "payload-file", "payload-monotonic")],
         Examples =
@@ -71,6 +71,8 @@ internal static class ProducerPerfTool
             Count = arguments.Number<long>("num-records")!.Value,
             WarmupCount = warmup,
             RecordsPerSecond = rate,
+            TransactionDuration =
+                properties.Values.ContainsKey("transactional.id") ? arguments.Milliseconds("transaction-duration-ms") : null,
             OnDelivered = report.Add,
             OnFailed = PrintFailures(terminal),
         };
@@ -102,7 +104,7 @@ internal static class ProducerPerfTool
     private static ClientProperties ReadProperties(ToolArguments arguments, Output output)
     {
         string pairsFlag = Settings.Choose(arguments, output);
-        var properties = new ClientProperties().AddFile(arguments.Value(SettingsFile.Choose(arguments, output)));
+        var properties = new ClientProperties { UsesTransactions = true }.AddFile(arguments.Value(SettingsFile.Choose(arguments, output)));
         if (arguments.Values(pairsFlag).FirstOrDefault(static pair => pair.TrimEnd('=').Split('=').Length != 2) is { } wrong)
         {
             throw new CommandFailedException(
@@ -112,12 +114,8 @@ internal static class ProducerPerfTool
             .Set("bootstrap.servers", arguments.Value("bootstrap-server"))
             .SetDefault("client.id", "perf-producer-client")
             .SetDefault("batch.size", "16384"); // Java's default, so that the results of both tools can be compared
-        bool wantsTransactions = arguments.Has("transactional-id") || arguments.Has("transaction-duration-ms");
-        if (wantsTransactions || properties.Values.ContainsKey("transactional.id"))
-        {
-            throw new CommandFailedException(
-                "Sluice's client has no transactions yet. Leave out --transactional-id, --transaction-duration-ms and transactional.id.");
-        }
+        properties.Set("transactional.id", arguments.Value("transactional-id"));
+        if (arguments.Has("transaction-duration-ms")) properties.SetDefault("transactional.id", $"performance-producer-{Guid.NewGuid()}");
         return properties.Values.ContainsKey("bootstrap.servers")
             ? properties
             : throw new CommandFailedException("No broker is named. Add --bootstrap-server HOST:PORT.");

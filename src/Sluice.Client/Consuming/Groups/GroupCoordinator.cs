@@ -1,6 +1,7 @@
 using Sluice.Connections;
 using Sluice.Metadata;
 using Sluice.Protocol.Messages;
+using Sluice.Transactions;
 
 namespace Sluice.Consuming.Groups;
 
@@ -19,6 +20,9 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
     private volatile Located? _located;
 
     public string GroupId => groupId;
+
+    /// <summary>True if <see cref="GroupId"/> is a transactional id. Its coordinator is found in the same way.</summary>
+    public bool IsOfTransactions { get; init; }
 
     public Retries Retries { get; } = new(runtime, runtime.CreateLogger("Sluice.Consumer"));
 
@@ -101,7 +105,7 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
     private async Task<Located> AskAsync(BrokerConnection connection, CancellationToken cancellationToken)
     {
         short version = connection.Versions.Choose(ApiKey.FindCoordinator, short.MaxValue, connection.Address);
-        var request = new FindCoordinatorRequest();
+        var request = new FindCoordinatorRequest { KeyType = IsOfTransactions ? (sbyte)1 : (sbyte)0 };
         if (version >= BatchVersion) request.CoordinatorKeys = [groupId];
         else request.Key = groupId;
         FindCoordinatorResponse response = await connection.RequestAsync<FindCoordinatorResponse>(
@@ -109,6 +113,7 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
             .ConfigureAwait(false);
         FindCoordinatorResponseCoordinator? found = response.Coordinators.FirstOrDefault();
         var error = (ErrorCode)(found?.ErrorCode ?? response.ErrorCode);
+        if (error != ErrorCode.None && IsOfTransactions) throw TransactionErrors.Refused(groupId, ApiKey.FindCoordinator, error);
         if (error == ErrorCode.GroupAuthorizationFailed) throw GroupErrors.Refused(groupId, error, null);
         if (error != ErrorCode.None) throw ClientErrors.Refused(connection.Address, ApiKey.FindCoordinator, error);
         return new Located(found is null ? new BrokerAddress(response.Host, response.Port) : new BrokerAddress(found.Host, found.Port));

@@ -29,6 +29,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     private readonly CancellationTokenSource _disposal; // ends the automatic commits
     private readonly Task _committing;
     private volatile Task _lastInBackground = Task.CompletedTask;
+    private int _removals;
     private readonly Lock _lock = new(); // for everything below
     private GroupSubscription? _subscription;
     private IGroupMembership? _membership;
@@ -58,6 +59,9 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     }
 
     public ConsumerGroupMetadata Member => _membership?.Member ?? new ConsumerGroupMetadata(_settings.GroupId!);
+
+    /// <summary>How often partitions were revoked or lost.</summary>
+    public int Removals => Volatile.Read(ref _removals);
 
     /// <summary>True if the consumer is to be a member of the group.</summary>
     public bool HasSubscription => _subscription is not null;
@@ -286,6 +290,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         }
         finally
         {
+            Interlocked.Increment(ref _removals);
             _assignment.Remove(partitions);
         }
     }

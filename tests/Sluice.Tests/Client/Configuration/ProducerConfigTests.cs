@@ -22,7 +22,8 @@ public sealed class ProducerConfigTests
     [InlineData("compression.gzip.level=0", "SLU6002", ConfigSeverity.Error)]
     [InlineData("partitioner=murmur2_random", null, null)]
     [InlineData("partitioner=consistent_random", null, null)]
-    [InlineData("transactional.id=t\ntransaction.timeout.ms=5", "SLU6003", ConfigSeverity.Error)]
+    [InlineData("transactional.id=t\ntransaction.timeout.ms=5", null, null)]
+    [InlineData("transactional.id=t\nacks=1", "SLU6105", ConfigSeverity.Error)]
     public void Contradictions_are_found(string text, string? id, ConfigSeverity? severity)
     {
         ConfigProblem? problem = Config.Parse<ProducerConfig>(text).Check().SingleOrDefault();

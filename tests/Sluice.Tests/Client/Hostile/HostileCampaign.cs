@@ -31,6 +31,9 @@ public class HostileCampaign
     public Task Producers_survive_every_response() => RunAsync(ProduceAsync);
 
     [Fact]
+    public Task Transactional_producers_survive_every_response() => RunAsync(TransactAsync);
+
+    [Fact]
     public Task Consumers_survive_every_response() => RunAsync(static kafka => ConsumeAsync(kafka, null, "classic"));
 
     [Fact]
@@ -50,6 +53,21 @@ public class HostileCampaign
             Task<DeliveryResult>[] sent =
                 [.. Enumerable.Range(0, 10).Select(i => producer.ProduceAsync("t", i % 2 == 0 ? null : "key", "value").AsTask())];
             foreach (Task<DeliveryResult> one in sent) await TryAsync(() => one);
+        }
+    }
+
+    private static async Task TransactAsync(KafkaClient kafka)
+    {
+        await using IProducer<string, string> producer = kafka.CreateProducer<string, string>(new() { TransactionalId = "x" });
+        foreach (bool commits in (bool[])[true, false, true])
+        {
+            await TryAsync(async () =>
+            {
+                await using ITransaction<string, string> transaction = await producer.BeginTransactionAsync();
+                for (int i = 0; i < 4; i++) await transaction.EnqueueAsync("t", $"{i}", "value");
+                await transaction.SendOffsetsAsync([new("t", 0, 5)], new("g"));
+                if (commits) await transaction.CommitAsync();
+            });
         }
     }
 

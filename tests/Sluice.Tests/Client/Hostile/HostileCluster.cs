@@ -22,6 +22,7 @@ internal sealed class HostileCluster
     {
         _seed = seed;
         _clock = clock;
+        _broker.TransactionVersion = (short)(1 + (seed % 2));
         foreach (ApiInfo api in MessageCatalog.Apis)
         {
             if (api.Key is not (ApiKey.ApiVersions or ApiKey.Metadata or ApiKey.FindCoordinator))

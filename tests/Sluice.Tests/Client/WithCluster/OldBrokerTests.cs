@@ -33,6 +33,21 @@ public sealed class OldBrokerTests : ClusterTest
         Assert.Equal("delete", (await kafka.Admin.DescribeConfigAsync(ConfigTarget.Topic(Topic), Token))["cleanup.policy"].Value);
     }
 
+    [Fact]
+    public async Task Transactions_are_aborted_and_committed()
+    {
+        await using KafkaClient kafka = Connect();
+        var producer = kafka.CreateProducer<string, string>(new() { TransactionalId = "t" });
+        foreach (string value in (string[])["aborted", "paid"])
+        {
+            await using var transaction = await producer.BeginTransactionAsync(Token);
+            await transaction.ProduceAsync(Topic, null, value, null, Token);
+            await transaction.SendOffsetsAsync([new(Topic, 0, 1)], new("g"), Token);
+            if (value == "paid") await transaction.CommitAsync(Token);
+        }
+        Assert.Equal(["paid"], await ReadAllAsync());
+    }
+
     private KafkaClient Connect()
     {
         KafkaClientOptions options = Cluster.CreateClientOptions();

@@ -27,6 +27,7 @@ internal sealed class FakeBroker
         Topics = topics;
         On<ApiVersionsRequest>(ApiKey.ApiVersions, _ => new ApiVersionsResponse
         {
+            FinalizedFeatures = [new() { Name = "transaction.version", MaxVersionLevel = TransactionVersion }],
             ApiKeys =
             [
                 .. MessageCatalog.Apis.Where(api => _highestVersions.GetValueOrDefault(api.Key) >= 0)
@@ -47,6 +48,8 @@ internal sealed class FakeBroker
             Port = 1,
         });
     }
+
+    public short TransactionVersion { get; set; }
 
     /// <summary>The topics and their partitions. The id of a topic is its place here.</summary>
     public IReadOnlyList<(string Topic, int Partitions)> Topics { get; set; }

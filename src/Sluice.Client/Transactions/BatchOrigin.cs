@@ -1,0 +1,32 @@
+using Sluice.Consuming;
+using Sluice.Consuming.Groups;
+
+namespace Sluice.Transactions;
+
+/// <summary>What a transaction needs to commit a batch. It is created while the consumer can't give up partitions.</summary>
+/// <param name="group">The group of the consumer.</param>
+/// <param name="partitions">The partitions of the batch. Their positions are behind it, and behind the markers that follow it.</param>
+internal sealed class BatchOrigin(GroupLink group, AssignedPartition[] partitions)
+{
+    private readonly ConsumerGroupMetadata _member = group.Member;
+    private readonly int _removals = group.Removals;
+
+    public TopicPartitionOffset[] Offsets { get; } =
+        [.. partitions.Select(static one => new TopicPartitionOffset(one.Id.Topic, one.Id.Partition, one.Position, one.PositionEpoch))];
+
+    /// <summary>
+    /// Returns the member with its newest epoch, unless it has given up partitions since. Then others may have processed the batch, and the
+    /// coordinator can see that only by the old epoch.
+    /// </summary>
+    public ConsumerGroupMetadata FindMember()
+    {
+        ConsumerGroupMetadata now = group.Member;
+        return group.Removals == _removals && now.MemberId == _member.MemberId ? now : _member;
+    }
+
+    /// <summary>Keeps the next loop of the consumer from beginning with this batch again.</summary>
+    public void OnCommitted()
+    {
+        for (int i = 0; i < partitions.Length; i++) partitions[i].MarkProcessed(Offsets[i].Offset);
+    }
+}

@@ -1,0 +1,59 @@
+namespace Sluice;
+
+/// <summary>
+/// Records and offsets that count together or not at all. Many threads can use it at once. Disposing it without a commit aborts it.
+/// </summary>
+/// <remarks>
+/// If a record or an offset fails or is canceled, the transaction can't be committed, also if nobody has awaited that call. After the
+/// commit or the abort has begun, adding to it throws an <see cref="InvalidOperationException"/>.
+/// </remarks>
+public interface ITransaction<TKey, TValue> : IAsyncDisposable
+{
+    /// <summary>Sends a record and waits for its offset. Enqueuing is faster, and just as safe.</summary>
+    /// <exception cref="TransactionAbortedException">This or another part of the transaction has failed.</exception>
+    ValueTask<DeliveryResult> ProduceAsync(ProducerRecord<TKey, TValue> record, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="ProduceAsync(ProducerRecord{TKey, TValue}, CancellationToken)"/>
+    ValueTask<DeliveryResult> ProduceAsync(
+        string topic, TKey? key, TValue? value, Headers? headers = null, CancellationToken cancellationToken = default) =>
+        ProduceAsync(new ProducerRecord<TKey, TValue>(topic, key, value) { Headers = headers }, cancellationToken);
+
+    /// <summary>Puts a record into the buffer. The commit waits for its delivery.</summary>
+    /// <exception cref="TransactionAbortedException">This or another part of the transaction has failed.</exception>
+    ValueTask EnqueueAsync(ProducerRecord<TKey, TValue> record, CancellationToken cancellationToken = default) =>
+        EnqueueAsync(record, null, null, cancellationToken);
+
+    /// <inheritdoc cref="EnqueueAsync(ProducerRecord{TKey, TValue}, CancellationToken)"/>
+    ValueTask EnqueueAsync(string topic, TKey? key, TValue? value, CancellationToken cancellationToken = default) =>
+        EnqueueAsync(new ProducerRecord<TKey, TValue>(topic, key, value), null, null, cancellationToken);
+
+    /// <summary>Puts a record into the buffer, and tells a handler when it is written. It can still be aborted then.</summary>
+    /// <exception cref="TransactionAbortedException">This or another part of the transaction has failed.</exception>
+    ValueTask EnqueueAsync(
+        ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state, CancellationToken cancellationToken = default);
+
+    /// <summary>Lets the transaction commit a batch for the group of its consumer.</summary>
+    /// <exception cref="TransactionAbortedException">The offsets were refused, for example after a rebalance.</exception>
+    /// <exception cref="InvalidOperationException">The consumer has no group, or commits automatically.</exception>
+    Task SendOffsetsAsync<TInKey, TInValue>(ConsumeBatch<TInKey, TInValue> processed, CancellationToken cancellationToken = default);
+
+    /// <summary>Lets the transaction commit offsets for a group.</summary>
+    /// <param name="next">The positions of the next records to read.</param>
+    /// <param name="group">The consumer's <see cref="IConsumer{TKey, TValue}.Group"/> from the time when it got the records.</param>
+    /// <param name="cancellationToken">Ends the call, and lets the transaction fail.</param>
+    /// <exception cref="TransactionAbortedException">The offsets were refused, for example after a rebalance.</exception>
+    Task SendOffsetsAsync(
+        IEnumerable<TopicPartitionOffset> next, ConsumerGroupMetadata group, CancellationToken cancellationToken = default);
+
+    /// <summary>Waits until everything is delivered, and commits. It does no harm to call this again.</summary>
+    /// <exception cref="TransactionAbortedException">Nothing was committed. The producer can begin another transaction.</exception>
+    /// <exception cref="ProducerFencedException">Nothing was committed, and the producer can't be used any more.</exception>
+    /// <exception cref="OperationCanceledException">The call was canceled early enough, so that nothing was committed.</exception>
+    /// <exception cref="TransactionOutcomeUnknownException">The transaction may be committed. Call again to find out.</exception>
+    Task CommitAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Aborts. If the coordinator can't be told now, the next transaction of the producer tells it.</summary>
+    /// <exception cref="InvalidOperationException">The commit was already requested from the coordinator.</exception>
+    /// <exception cref="KafkaException">The coordinator was not told. Nothing will be committed all the same.</exception>
+    Task AbortAsync(CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,109 @@
+using System.Collections.Concurrent;
+using Sluice.Connections;
+using Sluice.Producing;
+
+namespace Sluice.Transactions;
+
+/// <summary>
+/// What the application's calls and the sender know about one transaction. It either fails or gets its commit requested, and never both.
+/// </summary>
+/// <param name="identity">The identity of the producer during this transaction.</param>
+/// <param name="isVersion2">True if the brokers add partitions themselves, and each transaction has its own epoch (KIP-890).</param>
+/// <param name="signal">Wakes the sender.</param>
+internal sealed class OpenTransaction(ProducerIdentity identity, bool isVersion2, AsyncSignal signal)
+{
+    private const int ClosedFlag = 1 << 30;
+
+    private static readonly object Commit = new();
+
+    private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private object? _decision; // null, Commit, or the exception that is the reason for the abort
+    private int _calls; // that are under way, with ClosedFlag
+
+    public ProducerIdentity Identity => identity;
+
+    public bool IsVersion2 => isVersion2;
+
+    /// <summary>True if nothing can be added any more.</summary>
+    public bool IsClosed => Volatile.Read(ref _calls) >= ClosedFlag;
+
+    /// <summary>Why the transaction will never be committed, or null.</summary>
+    public Exception? Failure => Volatile.Read(ref _decision) as Exception;
+
+    /// <summary>Is canceled when the transaction fails.</summary>
+    public CancellationToken Failed => Failing.Token;
+
+    /// <summary>True if a broker may have heard of the transaction.</summary>
+    public bool HasBegun { get; set; }
+
+    /// <summary>True if the coordinator has nothing more to say about the transaction.</summary>
+    public bool HasEnded { get; set; }
+
+    /// <summary>True if a batch with sequence numbers was given up, so that the epoch can't be used again.</summary>
+    public bool HasGap { get; set; }
+
+    /// <summary>The kinds of requests of which one has failed, but may have had its effect, or may still have it.</summary>
+    public ConcurrentDictionary<ApiKey, bool> Doubts { get; } = new(concurrencyLevel: 1, capacity: 1);
+
+    /// <summary>What to do when the commit is confirmed.</summary>
+    public Action? OnCommitted { get; set; }
+
+    /// <summary>It is never disposed, because it has no timer.</summary>
+    private CancellationTokenSource Failing { get; } = new();
+
+    /// <summary>Begins a call that adds to the transaction. The end of the transaction waits for <see cref="Leave"/>.</summary>
+    public void Enter()
+    {
+        if (TryEnter()) return;
+        throw IsClosed
+            ? new InvalidOperationException("The transaction has ended, or is ending. Begin a new one.")
+            : TransactionErrors.Aborted(Failure!);
+    }
+
+    public void Leave()
+    {
+        if (Interlocked.Decrement(ref _calls) == ClosedFlag) _idle.TrySetResult();
+    }
+
+    /// <summary>Refuses further calls. The task ends with the last one that is under way.</summary>
+    public Task Close()
+    {
+        if (Interlocked.Or(ref _calls, ClosedFlag) == 0) _idle.TrySetResult();
+        signal.Set();
+        return _idle.Task;
+    }
+
+    /// <summary>Ensures that the transaction is never committed. Returns false if it is too late for that.</summary>
+    public bool Fail(Exception cause)
+    {
+        if (Interlocked.CompareExchange(ref _decision, cause, null) is { } earlier) return earlier != Commit;
+        Failing.CancelAsync().Ignore();
+        signal.Set();
+        return true;
+    }
+
+    /// <summary>Lets the transaction fail when a token is canceled.</summary>
+    public CancellationTokenRegistration FailOn(CancellationToken cancellationToken) => cancellationToken.Register(
+        static (self, token) => ((OpenTransaction)self!).Fail(new OperationCanceledException(token)), this);
+
+    /// <summary>Lets the transaction fail because a call has, and returns what that call throws.</summary>
+    public Exception OnCallFailed(Exception cause, CancellationToken cancellationToken)
+    {
+        Fail(cause);
+        return cancellationToken.IsCancellationRequested
+            ? new OperationCanceledException(cancellationToken)
+            : TransactionErrors.Aborted(Failure ?? cause);
+    }
+
+    /// <summary>Returns false if the transaction has failed. Otherwise, only the coordinator can abort it from now on.</summary>
+    public bool TryDecideCommit() => Interlocked.CompareExchange(ref _decision, Commit, null) is not Exception;
+
+    public void OnCommitRefused(KafkaException cause) => Volatile.Write(ref _decision, cause);
+
+    private bool TryEnter()
+    {
+        if (Interlocked.Increment(ref _calls) < ClosedFlag && Failure is null) return true;
+        Leave();
+        return false;
+    }
+}

@@ -1,0 +1,99 @@
+using Sluice.Producing;
+
+namespace Sluice.Transactions;
+
+/// <summary>A transaction as the application sees it. Its calls are counted, so that the commit can't miss a record or a failure.</summary>
+/// <param name="producer">Takes the records.</param>
+/// <param name="manager">Ends the transaction.</param>
+/// <param name="transaction">The state.</param>
+/// <param name="isLent">True if a processor ends the transaction. A commit by the application would lack the offsets.</param>
+internal sealed class Transaction<TKey, TValue>(
+    Producer<TKey, TValue> producer, TransactionManager manager, OpenTransaction transaction, bool isLent = false)
+    : ITransaction<TKey, TValue>
+{
+    /// <summary>Returns the same transaction for somebody who must not end it.</summary>
+    public Transaction<TKey, TValue> Lend() => new(producer, manager, transaction, isLent: true);
+
+    public async ValueTask<DeliveryResult> ProduceAsync(ProducerRecord<TKey, TValue> record, CancellationToken cancellationToken = default)
+    {
+        DeliveryResult result = default;
+        await AddAsync(
+            record, async (one, failed) => result = await producer.ProduceAsync(one, failed).ConfigureAwait(false), cancellationToken)
+            .ConfigureAwait(false);
+        return result;
+    }
+
+    public ValueTask EnqueueAsync(
+        ProducerRecord<TKey, TValue> record, DeliveryHandler? onDelivery, object? state, CancellationToken cancellationToken = default) =>
+        AddAsync(
+            (producer, record, onDelivery, state),
+            static (call, failed) => call.producer.EnqueueAsync(in call.record, call.onDelivery, call.state, failed),
+            cancellationToken);
+
+    public Task SendOffsetsAsync<TInKey, TInValue>(
+        ConsumeBatch<TInKey, TInValue> processed, CancellationToken cancellationToken = default) =>
+        AddAsync(processed, (batch, _) => SendAsync(batch.Origin), cancellationToken).AsTask();
+
+    public Task SendOffsetsAsync(
+        IEnumerable<TopicPartitionOffset> next, ConsumerGroupMetadata group, CancellationToken cancellationToken = default) =>
+        AddAsync(next, (offsets, _) => SendAsync([.. offsets], group), cancellationToken).AsTask();
+
+    public Task CommitAsync(CancellationToken cancellationToken = default)
+    {
+        ThrowIfLent();
+        return manager.CommitAsync(transaction, cancellationToken);
+    }
+
+    public async Task AbortAsync(CancellationToken cancellationToken = default)
+    {
+        ThrowIfLent();
+        if (!await manager.TryAbortAsync(transaction, cancellationToken).ConfigureAwait(false))
+            throw new InvalidOperationException("The transaction can't be aborted, because its commit was requested.");
+    }
+
+    public ValueTask DisposeAsync() => isLent ? default : new(manager.AbandonAsync(transaction));
+
+    private ValueTask SendAsync(BatchOrigin? origin) => origin is null
+        ? throw new InvalidOperationException("The consumer of the batch needs a group.id, and enable.auto.commit=false.")
+        : new(manager.SendOffsetsAsync(transaction, origin.Offsets, origin.FindMember, origin.OnCommitted));
+
+    private ValueTask SendAsync(TopicPartitionOffset[] next, ConsumerGroupMetadata group)
+    {
+        ArgumentNullException.ThrowIfNull(group);
+        if (Array.Exists(next, static one => one.Offset.IsSpecial))
+            throw new ArgumentException("Special offsets are not positions, so they can't be committed.", nameof(next));
+        return next.Length == 0 ? default : new(manager.SendOffsetsAsync(transaction, next, () => group, null));
+    }
+
+    private async ValueTask AddAsync<T>(T argument, Func<T, CancellationToken, ValueTask> add, CancellationToken cancellationToken)
+    {
+        transaction.Enter();
+        try
+        {
+            ValueTask adding = add(argument, transaction.Failed);
+            using CancellationTokenRegistration canceling = adding.IsCompleted ? default : transaction.FailOn(cancellationToken);
+            await adding.ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is KafkaException or OperationCanceledException)
+        {
+            throw transaction.OnCallFailed(failure, cancellationToken);
+        }
+        catch (Exception failure)
+        {
+            transaction.Fail(failure);
+            throw;
+        }
+        finally
+        {
+            transaction.Leave();
+        }
+    }
+
+    private void ThrowIfLent()
+    {
+        if (!isLent) return;
+        var mistake = new InvalidOperationException("The processor ends its transactions. Return to commit, or throw to abort.");
+        transaction.Fail(mistake);
+        throw mistake;
+    }
+}

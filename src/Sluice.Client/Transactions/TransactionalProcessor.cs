@@ -1,0 +1,89 @@
+using Microsoft.Extensions.Logging;
+using Sluice.Connections;
+
+namespace Sluice.Transactions;
+
+/// <summary>
+/// Runs one transaction for each batch. The consumer gives up partitions only between two batches, and if it loses them, the group refuses
+/// the offsets. After a failure, the consumer's loop is left, because the next one begins with the batch that was not committed.
+/// </summary>
+internal sealed class TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
+    IConsumer<TKey, TValue> consumer, TransactionalProducer<TOutKey, TOutValue> producer, ClientRuntime runtime)
+    : ITransactionalProcessor<TKey, TValue, TOutKey, TOutValue>
+{
+    private readonly ILogger _log = runtime.CreateLogger("Sluice.Producer");
+    private bool _isRunning;
+    private int _failures; // in a row
+
+    public async Task RunAsync(
+        IEnumerable<string> topics,
+        Func<ConsumeBatch<TKey, TValue>, ITransaction<TOutKey, TOutValue>, CancellationToken, ValueTask> process,
+        BatchOptions? batches = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(topics);
+        ArgumentNullException.ThrowIfNull(process);
+        if (Interlocked.Exchange(ref _isRunning, true))
+            throw new InvalidOperationException("The processor is already running. Create one for each loop.");
+        try
+        {
+            consumer.Subscribe([.. topics]);
+            await SettleAsync(cancellationToken).ConfigureAwait(false);
+            while (true)
+            {
+                try
+                {
+                    await ProcessAsync(process, batches, cancellationToken).ConfigureAwait(false);
+                }
+                catch (KafkaException failure)
+                    when (failure is { IsRetriable: true } or TransactionOutcomeUnknownException { IsFatal: false })
+                {
+                    if (int.IsPow2(++_failures)) _log.ProcessingAgain(_failures, failure.Message);
+                    await Task.Delay(runtime.Settings.Retry.After(_failures), runtime.Time, cancellationToken).ConfigureAwait(false);
+                }
+            }
+        }
+        finally
+        {
+            Volatile.Write(ref _isRunning, false);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await using var closing = consumer.ConfigureAwait(false);
+        await producer.DisposeAsync().ConfigureAwait(false); // first, because the next owners of the partitions wait for the abort
+    }
+
+    /// <summary>
+    /// Ends the last transaction of this id, by beginning an empty one. Only its outcome says where to go on reading, whether it is one of
+    /// a predecessor, or one of this processor whose commit was not confirmed.
+    /// </summary>
+    private async Task SettleAsync(CancellationToken cancellationToken)
+    {
+        Transaction<TOutKey, TOutValue> empty = await producer.BeginAsync(cancellationToken).ConfigureAwait(false);
+        await empty.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async Task ProcessAsync(
+        Func<ConsumeBatch<TKey, TValue>, ITransaction<TOutKey, TOutValue>, CancellationToken, ValueTask> process,
+        BatchOptions? batches,
+        CancellationToken cancellationToken)
+    {
+        await SettleAsync(cancellationToken).ConfigureAwait(false);
+        await foreach (ConsumeBatch<TKey, TValue> batch in consumer.ConsumeBatchesAsync(batches, cancellationToken).ConfigureAwait(false))
+        {
+            using var span = consumer.StartProcessing(batch);
+            Transaction<TOutKey, TOutValue> transaction = await producer.BeginAsync(cancellationToken).ConfigureAwait(false);
+            await using var aborting = transaction.ConfigureAwait(false);
+            await process(batch, transaction.Lend(), cancellationToken).ConfigureAwait(false);
+
+            // A stop leaves the commit the time of one request.
+            using var limit = new CancellationTokenSource(Timeout.InfiniteTimeSpan, runtime.Time);
+            using var stopping = cancellationToken.Register(() => limit.CancelAfter(runtime.Settings.RequestTimeout));
+            await transaction.SendOffsetsAsync(batch, limit.Token).ConfigureAwait(false);
+            await transaction.CommitAsync(limit.Token).ConfigureAwait(false);
+            _failures = 0;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+using Sluice.Protocol;
+using Xunit;
+
+namespace Sluice.Tests.Client.WithCluster;
+
+public sealed class TransactionalProcessorTests : ClusterTest
+{
+    private const string Output = "invoices";
+
+    [Theory]
+    [InlineData(GroupProtocol.Classic, ApiKey.TxnOffsetCommit, ErrorCode.IllegalGeneration)]
+    [InlineData(GroupProtocol.Consumer, ApiKey.Produce, ErrorCode.TransactionAbortable)]
+    public async Task An_aborted_batch_comes_again(GroupProtocol protocol, ApiKey api, ErrorCode code)
+    {
+        await WriteAsync("a", "b");
+        Cluster.Faults.On(api).FailWith(code);
+        await CopyAsync(Create("t", protocol), batches: 2);
+        Assert.Equal(["a", "b"], await ReadOutputAsync());
+    }
+
+    [Fact]
+    public async Task A_commit_by_the_function_is_refused_and_the_next_run_gets_the_batch()
+    {
+        await WriteAsync("a");
+        var processor = Create("t");
+        await Assert.ThrowsAsync<InvalidOperationException>(() => processor.RunAsync(
+            Topic,
+            static async (_, transaction, token) =>
+            {
+                await transaction.ProduceAsync(Output, null, "without offsets", null, token);
+                await transaction.CommitAsync(token);
+            },
+            Token));
+        await CopyAsync(processor);
+        Assert.Equal(["a"], await ReadOutputAsync());
+    }
+
+    [Fact]
+    public async Task A_batch_whose_commit_was_unknown_for_a_while_does_not_come_again()
+    {
+        await WriteAsync("a");
+        Cluster.Faults.On(ApiKey.EndTxn).Times(int.MaxValue).FailWith(ErrorCode.CoordinatorLoadInProgress);
+        Task copying = CopyAsync(Create("t"), batches: 2);
+        while (Cluster.Faults.Count(ApiKey.EndTxn) == 0 && !copying.IsCompleted) await Task.Delay(1, Token);
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(70), Token);
+        Cluster.Faults.Clear();
+        await WriteAsync("b");
+        await copying;
+        Assert.Equal(["a", "b"], await ReadOutputAsync());
+    }
+
+    [Theory, InlineData(GroupProtocol.Classic), InlineData(GroupProtocol.Consumer)]
+    public async Task A_processor_that_has_lost_its_partitions_commits_nothing(GroupProtocol protocol)
+    {
+        await WriteAsync("a");
+        await CopyAsync(Create("slow", protocol), meanwhile: async () =>
+        {
+            await Cluster.Group("g").RemoveMembersAsync(Token);
+            await CopyAsync(Create("fast", protocol));
+        });
+        Assert.Equal(["a"], await ReadOutputAsync());
+    }
+
+    [Fact]
+    public async Task Aborted_input_is_left_out_and_markers_leave_no_lag()
+    {
+        var producer = Kafka.CreateProducer<string, string>(new() { TransactionalId = "source" });
+        foreach (string value in (string[])["aborted", "committed"])
+        {
+            await using var transaction = await producer.BeginTransactionAsync(Token);
+            await transaction.ProduceAsync(Topic, null, value, null, Token);
+            if (value == "committed") await transaction.CommitAsync(Token);
+        }
+        await CopyAsync(Create("t"));
+        Assert.Equal(["committed"], await ReadOutputAsync());
+        Assert.Equal(4, Assert.Single(await Cluster.Group("g").GetCommittedAsync(Token)).Offset.Value);
+    }
+
+    /// <summary>Copies, and is told to stop during the last of the batches.</summary>
+    private static async Task CopyAsync(
+        ITransactionalProcessor<string, string, string, string> processor, int batches = 1, Func<Task>? meanwhile = null)
+    {
+        using var stop = new CancellationTokenSource(Patience);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => processor.RunAsync(
+            Topic,
+            async (batch, transaction, token) =>
+            {
+                batches--;
+                foreach (var record in batch) await transaction.EnqueueAsync(Output, null, record.Value, token);
+                if (meanwhile is not null) await meanwhile();
+                if (batches == 0) await stop.CancelAsync();
+            },
+            stop.Token));
+    }
+
+    private ITransactionalProcessor<string, string, string, string> Create(string id, GroupProtocol protocol = GroupProtocol.Consumer) =>
+        Kafka.CreateTransactionalProcessor<string, string, string, string>(
+            new() { GroupId = "g", GroupProtocol = protocol }, new() { TransactionalId = id, TransactionTimeoutMs = 600_000 });
+
+    private async Task<List<string?>> ReadOutputAsync() =>
+        [.. (await Cluster.Topic(Output).ReadAsync<string>(Token)).Select(static one => one.Value)];
+}
