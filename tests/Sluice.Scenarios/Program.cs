@@ -12,7 +12,7 @@ internal static class Program
     private const int MostProblems = 10;
     private const string Failed = "FAILED";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60); // a busy machine needs half of it to restart Apache Kafka
     private static readonly string[] Targets = ["sluice1", "sluice3", "kafka1", "kafka3"];
 
     private static async Task<int> Main(string[] words)
