@@ -48,9 +48,9 @@ internal sealed class TlsConnection : IConnection
         opening.GetAwaiter().GetResult();
     }
 
-    /// <summary>The buffer must have room for a record of 16 KiB.</summary>
     public int Peek(Span<byte> into) => throw new NotSupportedException();
 
+    /// <summary>The buffer must have room for a record of 16 KiB.</summary>
     public IoResult Receive(Span<byte> into)
     {
         _read ??= _tls.ReadAsync(_plain).AsTask();

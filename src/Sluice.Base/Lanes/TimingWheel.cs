@@ -24,6 +24,7 @@ public sealed class TimingWheel
     private readonly LaneTimer?[] _first = new LaneTimer?[FiringSlot + 1];
     private readonly LaneTimer?[] _last = new LaneTimer?[FiringSlot + 1];
     private readonly ulong[] _occupied = new ulong[Levels];
+    private LaneTimer? _earliest; // Null if it is unknown. Each step of the lane asks for it, and its slot may have thousands of timers.
     private long _tick;
     private long _target;
 
@@ -36,10 +37,8 @@ public sealed class TimingWheel
         get
         {
             if (_first[PastSlot] is not null || _first[FiringSlot] is not null) return new Instant(_tick * NsPerTick);
-            int slot = EarliestSlot();
-            if (slot < 0) return Instant.Never;
-            long tick = long.MaxValue;
-            for (LaneTimer? timer = _first[slot]; timer is not null; timer = timer.Next) tick = Math.Min(tick, TickOf(timer.Due));
+            if ((_earliest ??= FindEarliest()) is not { } earliest) return Instant.Never;
+            long tick = TickOf(earliest.Due);
             return tick >= long.MaxValue / NsPerTick ? Instant.Never : new Instant(tick * NsPerTick);
         }
     }
@@ -117,6 +116,18 @@ public sealed class TimingWheel
         Append(timer, (level * SlotsPerLevel) + digit);
     }
 
+    private LaneTimer? FindEarliest()
+    {
+        if (EarliestSlot() is not (>= 0 and int slot)) return null;
+        LaneTimer earliest = _first[slot]!;
+        for (LaneTimer? timer = earliest.Next; timer is not null; timer = timer.Next)
+        {
+            if (timer.Due < earliest.Due) earliest = timer;
+        }
+
+        return earliest;
+    }
+
     private int EarliestSlot()
     {
         for (int level = 0; level < Levels; level++)
@@ -142,6 +153,7 @@ public sealed class TimingWheel
         if (_last[slot] is { } last) last.Next = timer;
         else _first[slot] = timer;
         _last[slot] = timer;
+        if (_earliest is not null && timer.Due < _earliest.Due) _earliest = timer;
         Count++;
     }
 
@@ -156,6 +168,7 @@ public sealed class TimingWheel
         timer.Next = null;
         timer.Previous = null;
         timer.Slot = -1;
+        if (timer == _earliest) _earliest = null;
         Count--;
     }
 }
