@@ -4,4 +4,5 @@ namespace Sluice.Base.Lanes;
 /// <param name="Name">The name in logs, and of the thread.</param>
 /// <param name="MailboxCapacity">The size at which <see cref="Lane.TryPost"/> refuses work.</param>
 /// <param name="SpinNs">How long an idle lane polls for new work before its thread sleeps.</param>
-public sealed record LaneSettings(string Name, int MailboxCapacity = 4096, long SpinNs = 0);
+/// <param name="Yields">True if other threads should not have to wait for the core of this lane.</param>
+public sealed record LaneSettings(string Name, int MailboxCapacity = 4096, long SpinNs = 0, bool Yields = false);

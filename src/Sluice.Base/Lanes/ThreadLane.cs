@@ -1,3 +1,4 @@
+using Sluice.Base.Linux;
 using Sluice.Base.Transports;
 
 namespace Sluice.Base.Lanes;
@@ -54,6 +55,7 @@ internal sealed class ThreadLane : MailboxLane
     private void Run()
     {
         Volatile.Write(ref _threadId, Environment.CurrentManagedThreadId);
+        if (Settings.Yields) ProcessCalls.AskForLongSlices();
         var spin = new SpinGovernor(Settings.SpinNs);
         while (!_stopped)
         {

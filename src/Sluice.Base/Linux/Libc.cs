@@ -71,6 +71,9 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "syscall", SetLastError = true)]
     internal static partial long CacheStat(long number, long descriptor, ulong* range, ulong* into, ulong flags);
 
+    [LibraryImport(Library, EntryPoint = "syscall")]
+    internal static partial long SchedAttr(long number, long thread, ulong* attributes, ulong sizeOrFlags, ulong flags);
+
     [LibraryImport(Library, EntryPoint = "kill", SetLastError = true)]
     internal static partial int Kill(int process, int signal);
 

@@ -1,6 +1,8 @@
+using System.Runtime.InteropServices;
+
 namespace Sluice.Base.Linux;
 
-/// <summary>The system calls for the limits of this process.</summary>
+/// <summary>The system calls for the limits and threads of this process.</summary>
 public static unsafe class ProcessCalls
 {
     private const int NoFile = 7;
@@ -11,5 +13,20 @@ public static unsafe class ProcessCalls
         ulong* limits = stackalloc ulong[2];
         if (Libc.GetRLimit(NoFile, limits) != 0) return SysResult.Failed();
         return SysResult.Of(limits[0] > int.MaxValue ? int.MaxValue : (long)limits[0]);
+    }
+
+    /// <summary>
+    /// Lets other threads interrupt this one when they wake up, without lowering its share of the processor. Linux 6.12 and later do that
+    /// to a thread that asks for long time slices. Elsewhere nothing changes.
+    /// </summary>
+    internal static void AskForLongSlices()
+    {
+        const int Words = 6, SliceWord = 3;
+        if (!OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture is not (Architecture.X64 or Architecture.Arm64)) return;
+        (int get, int set) = Processor.IsX64 ? (315, 314) : (275, 274);
+        ulong* attributes = stackalloc ulong[Words];
+        if (Libc.SchedAttr(get, 0, attributes, Words * sizeof(ulong), 0) != 0) return;
+        attributes[SliceWord] = 10_000_000;
+        _ = Libc.SchedAttr(set, 0, attributes, 0, 0);
     }
 }

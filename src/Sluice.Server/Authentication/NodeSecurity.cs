@@ -93,7 +93,7 @@ internal sealed class NodeSecurity
 
         Lane CreateLane(string name, ILaneOwner owner)
         {
-            _lanes.Add(_seams.Scheduler.Create(new LaneSettings(name, MailboxCapacity: 16), owner, transport: null, fault));
+            _lanes.Add(_seams.Scheduler.Create(new LaneSettings(name, MailboxCapacity: 16, Yields: true), owner, transport: null, fault));
             return _lanes[^1];
         }
     }

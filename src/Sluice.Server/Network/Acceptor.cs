@@ -64,7 +64,7 @@ internal sealed class Acceptor : ILaneOwner
     /// <summary>Creates the lane and starts to accept connections.</summary>
     public Lane Start(IScheduler scheduler, ITransport transport, Action<Lane, Exception> fault, string name = "acceptor")
     {
-        Lane lane = scheduler.Create(new LaneSettings(name), this, transport, fault);
+        Lane lane = scheduler.Create(new LaneSettings(name, Yields: true), this, transport, fault);
         foreach (OpenListener listener in _listeners) lane.Post(listener);
         return lane;
     }
