@@ -24,6 +24,13 @@ internal static partial class TidyRules
         file.Lines.Select((line, i) => (line.TrimEnd('\r').Length, Number: i + 1)).Where(x => x.Length > Columns)
             .Select(x => $"{file.Path}:{x.Number}: {x.Length} columns, at most {Columns}");
 
+    public static IEnumerable<string> UnsortedUsings(SourceFile file)
+    {
+        string[] names = [.. file.Lines.Select(line => Using().Match(line)).TakeWhile(one => one.Success).Select(x => x.Groups[1].Value)];
+        if (!names.SequenceEqual(names.OrderBy(name => name.Split('.')[0] != "System").ThenBy(x => x, StringComparer.OrdinalIgnoreCase)))
+            yield return $"{file.Path}: the usings are not sorted; 'dotnet format style' does that";
+    }
+
     public static IEnumerable<string> TooManyParameters(SourceFile file) => file.ConstructorsAbove(ConstructorParameters);
 
     /// <summary>A file contains one type with its name. Small types that only this type uses may be in the same file.</summary>
@@ -52,6 +59,9 @@ internal static partial class TidyRules
     /// <summary>True if a comment ends like a statement or a block.</summary>
     public static bool LooksLikeCode(string comment) =>
         comment is "}" or "{" or "});" || Statement().IsMatch(comment) || (comment.EndsWith('{') && comment.Contains('('));
+
+    [GeneratedRegex(@"^using ([\w.]+);")]
+    private static partial Regex Using();
 
     [GeneratedRegex(@"\b(TO" + @"DO|FIX" + @"ME|HACK|XXX)\b")]
     private static partial Regex Reminder();

@@ -27,6 +27,9 @@ public sealed class TidyTests
     public void Lines_are_short_enough() => Check("too wide", TidyRules.TooWide);
 
     [Fact]
+    public void Usings_are_sorted() => Check("not sorted", TidyRules.UnsortedUsings);
+
+    [Fact]
     public void Constructors_take_few_enough_parameters() => Check("too many parameters", TidyRules.TooManyParameters);
 
     [Fact]
