@@ -15,6 +15,7 @@ using Sluice.Cli.Tools.Partitions;
 using Sluice.Cli.Tools.Performance;
 using Sluice.Cli.Tools.Security;
 using Sluice.Cli.Tools.Topics;
+using Sluice.Cli.Tools.Transactions;
 using Sluice.Cli.Tools.Verifiable;
 
 namespace Sluice.Cli.Tools;
@@ -53,6 +54,7 @@ internal static class KafkaTools
         ("kafka-replica-verification", ReplicaVerificationTool.Describe),
         ("kafka-storage", StorageTool.Describe),
         ("kafka-topics", TopicsTool.Describe),
+        ("kafka-transactions", TransactionsTool.Describe),
         ("kafka-verifiable-consumer", VerifiableConsumerTool.Describe),
         ("kafka-verifiable-producer", VerifiableProducerTool.Describe),
     ];

@@ -22,6 +22,7 @@ internal sealed class AdminClient : IAdminClient
     private readonly AclAdmin _acls;
     private readonly UserAdmin _users;
     private readonly DelegationTokenAdmin _tokens;
+    private readonly TransactionAdmin _transactions;
 
     public AdminClient(ClientRuntime runtime, ClusterMetadata metadata, BrokerConnections connections)
     {
@@ -43,6 +44,7 @@ internal sealed class AdminClient : IAdminClient
         _acls = new AclAdmin(calls, requests);
         _users = new UserAdmin(calls, requests);
         _tokens = new DelegationTokenAdmin(calls, requests);
+        _transactions = new TransactionAdmin(calls, requests);
     }
 
     public Task CreateTopicAsync(
@@ -90,7 +92,11 @@ internal sealed class AdminClient : IAdminClient
 
     public Task<IReadOnlyList<AdminResult<TopicPartition, IReadOnlyList<ProducerDescription>>>> DescribeProducersAsync(
         IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken) =>
-        _partitions.DescribeProducersAsync(partitions, cancellationToken);
+        _partitions.DescribeProducersAsync(broker: null, partitions, cancellationToken);
+
+    public Task<IReadOnlyList<AdminResult<TopicPartition, IReadOnlyList<ProducerDescription>>>> DescribeProducersAsync(
+        int broker, IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken) =>
+        _partitions.DescribeProducersAsync(broker, partitions, cancellationToken);
 
     public Task<IReadOnlyList<AdminResult<TopicPartition, ReplicaBatches>>> DescribeBatchesAsync(
         int broker, IEnumerable<TopicPartitionOffset> positions, int maxBytes, CancellationToken cancellationToken) =>
@@ -257,4 +263,18 @@ internal sealed class AdminClient : IAdminClient
     public Task<IReadOnlyList<DelegationToken>> ListDelegationTokensAsync(
         IEnumerable<KafkaPrincipal>? users, CancellationToken cancellationToken) =>
         _tokens.ListDelegationTokensAsync(users, cancellationToken);
+
+    public Task<IReadOnlyList<TransactionListing>> ListTransactionsAsync(TransactionFilter? filter, CancellationToken cancellationToken) =>
+        _transactions.ListTransactionsAsync(filter ?? new TransactionFilter(), cancellationToken);
+
+    public Task<IReadOnlyList<AdminResult<string, TransactionDescription>>> DescribeTransactionsAsync(
+        IEnumerable<string> transactionalIds, CancellationToken cancellationToken) =>
+        _transactions.DescribeTransactionsAsync(transactionalIds, cancellationToken);
+
+    public Task<IReadOnlyList<AdminResult<string>>> FenceProducersAsync(
+        IEnumerable<string> transactionalIds, CancellationToken cancellationToken) =>
+        _transactions.FenceProducersAsync(transactionalIds, cancellationToken);
+
+    public Task AbortTransactionAsync(TopicPartition partition, ProducerDescription producer, CancellationToken cancellationToken) =>
+        _transactions.AbortTransactionAsync(partition, producer, cancellationToken);
 }

@@ -153,24 +153,30 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     }
 
     /// <summary>Returns the coordinators of groups.</summary>
-    public async Task<Routes<string>> FindCoordinatorsAsync(IReadOnlyList<string> groups, CancellationToken cancellationToken)
+    public Task<Routes<string>> FindCoordinatorsAsync(IReadOnlyList<string> groups, CancellationToken cancellationToken) =>
+        FindCoordinatorsAsync(groups, ofTransactions: false, cancellationToken);
+
+    /// <summary>Returns the coordinators of groups or of transactional ids.</summary>
+    public async Task<Routes<string>> FindCoordinatorsAsync(
+        IReadOnlyList<string> ids, bool ofTransactions, CancellationToken cancellationToken)
     {
-        foreach (string group in groups) ArgumentNullException.ThrowIfNull(group);
+        foreach (string id in ids) ArgumentNullException.ThrowIfNull(id);
+        sbyte type = (sbyte)(ofTransactions ? 1 : 0);
         var routes = new Routes<string>();
-        IEnumerable<string> open = groups;
+        IEnumerable<string> open = ids;
         while (open.FirstOrDefault() is { } first)
         {
-            // Older brokers take one group at a time.
+            // Older brokers take one id at a time.
             bool isAll = false;
             FindCoordinatorResponse response = await SendToAnyAsync<FindCoordinatorResponse>(ApiKey.FindCoordinator, Ask, cancellationToken)
                 .ConfigureAwait(false);
-            Responsibilities.ReadCoordinators(response, first, routes);
+            Responsibilities.ReadCoordinators(response, first, routes, ofTransactions ? "transactional id" : "group");
             open = isAll ? [] : open.Skip(1);
 
             FindCoordinatorRequest Ask(short version)
             {
                 isAll = version > OneCoordinatorVersion;
-                return isAll ? new FindCoordinatorRequest { CoordinatorKeys = [.. open] } : new FindCoordinatorRequest { Key = first };
+                return isAll ? new() { KeyType = type, CoordinatorKeys = [.. open] } : new() { KeyType = type, Key = first };
             }
         }
         return routes;

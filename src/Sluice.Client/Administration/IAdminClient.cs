@@ -10,4 +10,4 @@ namespace Sluice;
 /// <see cref="KafkaTimeoutException"/>. A class that needs only a part of the interface can ask for that part, such as
 /// <see cref="ITopicAdmin"/>.
 /// </remarks>
-public interface IAdminClient : ITopicAdmin, IPartitionAdmin, IConfigAdmin, IGroupAdmin, IClusterAdmin, ISecurityAdmin;
+public interface IAdminClient : ITopicAdmin, IPartitionAdmin, IConfigAdmin, IGroupAdmin, IClusterAdmin, ISecurityAdmin, ITransactionAdmin;

@@ -77,12 +77,24 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
     }
 
     public Task<IReadOnlyList<AdminResult<TopicPartition, IReadOnlyList<ProducerDescription>>>> DescribeProducersAsync(
-        IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken)
+        int? broker, IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken)
     {
-        return AskLeadersAsync<IReadOnlyList<ProducerDescription>>(partitions, DescribeAsync, cancellationToken);
+        return broker is null
+            ? AskLeadersAsync<IReadOnlyList<ProducerDescription>>(partitions, DescribeAsync, cancellationToken)
+            : calls.RunForEachAsync(partitions, AskBrokerAsync, cancellationToken);
+
+        async Task<IEnumerable<AdminResult<TopicPartition, IReadOnlyList<ProducerDescription>>>> AskBrokerAsync(
+            IReadOnlyList<TopicPartition> open, CancellationToken token)
+        {
+            BrokerNode node = await requests.FindBrokerAsync(broker.Value, token).ConfigureAwait(false);
+
+            // It is useless to ask a broker again that has no replica.
+            return (await DescribeAsync(node, open, token).ConfigureAwait(false)).Select(static one =>
+                one.Error is { Code: ErrorCode.NotLeaderOrFollower } ? one with { Error = one.Error with { IsRetriable = false } } : one);
+        }
 
         async Task<IEnumerable<AdminResult<TopicPartition, IReadOnlyList<ProducerDescription>>>> DescribeAsync(
-            BrokerNode leader, IReadOnlyList<TopicPartition> open, CancellationToken token)
+            BrokerNode node, IReadOnlyList<TopicPartition> open, CancellationToken token)
         {
             var request = new DescribeProducersRequest
             {
@@ -94,7 +106,7 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
                     }),
                 ],
             };
-            var response = await requests.SendAsync<DescribeProducersResponse>(leader, ApiKey.DescribeProducers, request, token)
+            var response = await requests.SendAsync<DescribeProducersResponse>(node, ApiKey.DescribeProducers, request, token)
                 .ConfigureAwait(false);
             return from topic in response.Topics
                    from one in topic.Partitions

@@ -31,24 +31,25 @@ internal static class Responsibilities
         return routes;
     }
 
-    /// <summary>Adds the coordinators of groups.</summary>
-    /// <param name="response">The response to one or more groups.</param>
-    /// <param name="group">The only group, if the broker is so old that it takes one at a time.</param>
+    /// <summary>Adds the coordinators of groups or of transactional ids.</summary>
+    /// <param name="response">The response to one or more ids.</param>
+    /// <param name="id">The only id, if the broker is so old that it takes one at a time.</param>
     /// <param name="routes">Takes the coordinators.</param>
-    public static void ReadCoordinators(FindCoordinatorResponse response, string group, Routes<string> routes)
+    /// <param name="kind">What errors call an id.</param>
+    public static void ReadCoordinators(FindCoordinatorResponse response, string id, Routes<string> routes, string kind = "group")
     {
         IEnumerable<FindCoordinatorResponseCoordinator> coordinators = response.Coordinators.Count > 0 ? response.Coordinators
             :
             [
                 new FindCoordinatorResponseCoordinator
                 {
-                    Key = group, NodeId = response.NodeId, Host = response.Host, Port = response.Port,
+                    Key = id, NodeId = response.NodeId, Host = response.Host, Port = response.Port,
                     ErrorCode = response.ErrorCode, ErrorMessage = response.ErrorMessage,
                 },
             ];
         foreach (FindCoordinatorResponseCoordinator one in coordinators)
         {
-            string action = $"find the coordinator of the group \"{one.Key}\"";
+            string action = $"find the coordinator of the {kind} \"{one.Key}\"";
             if (AdminErrors.OfBroker(action, one.ErrorCode, one.ErrorMessage) is { } error) routes.Fail(one.Key, error);
             else routes.Add(one.Key, new BrokerNode(one.NodeId, new BrokerAddress(one.Host, one.Port)));
         }

@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Coordination.Shards;
 using Sluice.Metadata.Images;
@@ -134,6 +135,11 @@ internal abstract class Coordinator<TShard>(
     /// <summary>Creates an empty shard, on the lane that loads it.</summary>
     protected abstract TShard CreateShard(ShardHost<TShard> host, LoopShards shards);
 
+    /// <summary>Is called on the loop of a shard. The time includes the wait for other shards.</summary>
+    protected virtual void OnLoadEnded(ProcessorLoop loop, long milliseconds)
+    {
+    }
+
     private LoopShards ShardsOf(int partition) => Loops[partition % Loops.Length];
 
     private void OpenOrCloseShard(Partition partition, LoopShards shards)
@@ -159,15 +165,17 @@ internal abstract class Coordinator<TShard>(
             Open(partition, leadership, shards);
         });
         shards.Hosts.Add(partition.Name.Partition, host);
-        shards.Loader.Post(_ => Load(host, shards));
+        Instant start = shards.Lane.Now;
+        shards.Loader.Post(_ => Load(host, shards, start));
     }
 
-    private void Load(ShardHost<TShard> host, LoopShards shards)
+    private void Load(ShardHost<TShard> host, LoopShards shards, Instant start)
     {
         TShard shard = CreateShard(host, shards);
         ErrorCode error = new ShardLoader(host.Partition, host.Leadership, shard, codec, services).Run();
         shards.Lane.Post(_ =>
         {
+            OnLoadEnded(shards.Loop, shards.Lane.Now.MsSince(start));
             if (error == ErrorCode.None) host.OnLoaded(shard);
             else host.Close(WriteErrors.ToCoordinatorError(error));
         });

@@ -7,7 +7,15 @@ namespace Sluice.Server.Telemetry;
 internal readonly record struct LogReading(
     long StartOffset, long EndOffset, long HighWatermark, long LastStableOffset, long SizeBytes, int Segments, int MinInSync)
 {
+    public int Producers { get; init; }
+
+    public long? OldestTransactionLastMs { get; init; }
+
     public static LogReading Of(PartitionLog log, PartitionLeader? leader) => new(
         log.LogStartOffset, log.LogEndOffset, log.HighWatermark, log.LastStableOffset, log.SizeBytes, log.SegmentCount,
-        leader?.EffectiveMinIsr ?? 0);
+        leader?.EffectiveMinIsr ?? 0)
+    {
+        Producers = log.ProducerCount,
+        OldestTransactionLastMs = log.OldestTransactionLastMs,
+    };
 }

@@ -25,6 +25,8 @@ internal sealed class LoopCounters
     /// <summary>The Fetch requests that wait for records.</summary>
     public int WaitingFetches => Volatile.Read(ref _waitingFetches);
 
+    public TransactionCounters Transactions { get; } = new();
+
     /// <summary>The listeners from which the loop has had connections.</summary>
     public IReadOnlyList<ListenerCounters> Listeners => Volatile.Read(ref _listeners);
 

@@ -18,6 +18,7 @@ internal static class MetricCatalog
         .. ControllerMetrics.OfBroker,
         .. QuorumMetrics.All,
         .. GroupMetrics.All,
+        .. TransactionMetrics.All,
         .. ExporterMetrics.All,
     ];
 

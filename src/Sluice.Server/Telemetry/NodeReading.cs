@@ -29,6 +29,9 @@ internal sealed record NodeReading
 
     public DiskReading Disk { get; init; } = new([], 0, []);
 
+    /// <summary>The number of all verifications of transactions, and the histogram of the recent ones.</summary>
+    public (long Count, long[] Recent) Verifications { get; init; } = (0, []);
+
     public CleanerReading Cleaner { get; init; } = new(null, 0, []);
 
     public (int Sessions, long Partitions, long Evictions) FetchSessions { get; init; }

@@ -30,6 +30,7 @@ public sealed class NodeTelemetry
     private readonly RequestHistory[] _requests = [.. Enum.GetValues<ApiKey>().Select(static api => new RequestHistory(api))];
     private readonly RecentCounts[] _loopTimes;
     private readonly RecentCounts _flushes = new(Histogram.BucketCount);
+    private readonly RecentCounts _verifications = new(Histogram.BucketCount);
     private readonly PartitionTraffic _highest = new();
 
     internal NodeTelemetry(
@@ -119,11 +120,14 @@ public sealed class NodeTelemetry
         traffic.RaiseTo(_highest);
         long[] flushes = new long[Histogram.BucketCount];
         foreach (Histogram times in parts.LogFlushers.SelectMany(static flusher => flusher.Times)) times.AddTo(flushes);
+        long[] verifications = new long[Histogram.BucketCount];
+        foreach (ProcessorLoop loop in _loops) loop.Counters.Transactions.VerificationTimes.AddTo(verifications);
         return node with
         {
             Traffic = traffic,
             ThrottledBytesPerSecond = parts.Partitions.ThrottledBytesPerSecond,
             Disk = new DiskReading(directories, flushes.Sum(), _flushes.Increase(flushes, now)),
+            Verifications = (verifications.Sum(), _verifications.Increase(verifications, now)),
             Cleaner = parts.Cleaner.Read(now),
             FetchSessions = parts.Network.FetchSessions.Count(),
             Clients = parts.Network.ClientTelemetry?.Read() ?? [],

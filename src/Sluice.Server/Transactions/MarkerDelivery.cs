@@ -23,10 +23,12 @@ internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionSh
     private List<TopicPartition> _unsent = [.. end.Partitions];
     private int _missing = end.Partitions.Count;
     private int _pauseMs = 5;
+    private int _withoutLeader;
     private Instant? _warnAt;
 
     public override void Fire(Lane lane)
     {
+        CountWithoutLeader(0);
         if (host.IsClosed) return;
         if (_missing == 0) Complete();
         BrokerView view = node.View.Current;
@@ -48,6 +50,7 @@ internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionSh
             }
             else
             {
+                if (leader < 0) CountWithoutLeader(ofLeader.Count());
                 loop.Markers.Send(leader, marker.Producer.Id, ToRequest(marker, ofLeader), errorOf => OnResults(ofLeader, errorOf, lane));
             }
         }
@@ -67,6 +70,12 @@ internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionSh
         TransactionVersion = (sbyte)marker.Version,
         Topics = partitions.ByTopic(static (name, all) => new WriteTxnMarkersRequestTopic { Name = name, PartitionIndexes = all }),
     };
+
+    private void CountWithoutLeader(int markers)
+    {
+        loop.Counters.AddMarkersWithoutLeader(markers - _withoutLeader);
+        _withoutLeader = markers;
+    }
 
     private void OnResults(IEnumerable<TopicPartition> partitions, Func<TopicPartition, ErrorCode> errorOf, Lane lane)
     {

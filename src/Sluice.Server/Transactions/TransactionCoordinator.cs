@@ -25,7 +25,8 @@ internal sealed class TransactionCoordinator(TransactionServices node) : Coordin
         base.UseLoops(loops);
         _byLoop = Loops.ToDictionary(static shards => shards.Loop, shards => new TransactionLoop(
             new MarkerWriter(node.Groups, shards.Encoder, shards.Lane), new MarkerRequests(node, shards.Loop),
-            new VerificationRequests(node, shards.Loop), new TransactionMemory(node.MaxBytes / 8 * 7 / loops.Count)));
+            new VerificationRequests(node, shards.Loop), new TransactionMemory(node.MaxBytes / 8 * 7 / loops.Count),
+            shards.Loop.Counters.Transactions));
     }
 
     /// <summary>Returns the parts that belong to a loop. Only its lane may use them.</summary>
@@ -38,6 +39,8 @@ internal sealed class TransactionCoordinator(TransactionServices node) : Coordin
         _brokers = image.Cluster;
         foreach (LoopShards shards in Loops) shards.Lane.Post(_ => Of(shards.Loop).OnBrokersChanged());
     }
+
+    protected override void OnLoadEnded(ProcessorLoop loop, long milliseconds) => loop.Counters.Transactions.OnLoaded(milliseconds);
 
     protected override TransactionShard CreateShard(ShardHost<TransactionShard> host, LoopShards shards) =>
         new(node.ProducerIds.TryTake, end => shards.Lane.Post(new MarkerDelivery(end, host, Of(shards.Loop), node).Fire))

@@ -1,5 +1,6 @@
 using Sluice.Coordination.Transactions;
 using Sluice.Server.Hosting;
+using Sluice.Server.Telemetry;
 
 namespace Sluice.Server.Transactions;
 
@@ -8,7 +9,7 @@ namespace Sluice.Server.Transactions;
 /// replicas holds up those behind it.
 /// </summary>
 internal sealed record TransactionLoop(
-    MarkerWriter Writer, MarkerRequests Markers, VerificationRequests Verifications, TransactionMemory Memory)
+    MarkerWriter Writer, MarkerRequests Markers, VerificationRequests Verifications, TransactionMemory Memory, TransactionCounters Counters)
 {
     public LogLimit Warnings { get; } = new(lines: 1, periodMs: 60_000);
 

@@ -84,6 +84,8 @@ internal sealed class Verification(
         }
         else
         {
+            int failed = writes.Count(static write => write.Error != ErrorCode.None);
+            loop.Counters.Transactions.OnVerified(lane.Now.Nanoseconds - _startedAt.Nanoseconds, failed);
             onDone();
         }
     }

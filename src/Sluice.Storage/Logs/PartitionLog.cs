@@ -112,6 +112,12 @@ public sealed class PartitionLog : IDisposable
     private bool CanBeCompacted =>
         _state.Settings.IsCompact && !_state.IsClosed && !_state.Directory.IsOffline && _state.Future is null;
 
+    /// <summary>The number of <see cref="Producers"/>.</summary>
+    public int ProducerCount => _state.Producers.Entries.Count;
+
+    /// <summary>The timestamp of the last record of the oldest open transaction, or null if none is open.</summary>
+    public long? OldestTransactionLastMs => _state.Producers.OldestTransactionLastMs;
+
     /// <summary>The producers with state here.</summary>
     public IEnumerable<ProducerEntrySummary> Producers
     {

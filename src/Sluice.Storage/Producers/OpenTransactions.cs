@@ -18,6 +18,9 @@ internal sealed class OpenTransactions
 
     public int UndecidedCount => _undecided.Count;
 
+    /// <summary>The producer of the first transaction without a marker, or null if there is none.</summary>
+    public long? OldestProducer => _undecided.Count == 0 ? null : _undecided.GetValueAtIndex(0);
+
     public void Begin(long producerId, long firstOffset) => _undecided[firstOffset] = producerId;
 
     /// <summary>

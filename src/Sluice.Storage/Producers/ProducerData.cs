@@ -29,7 +29,9 @@ internal struct ProducerData
 
     public readonly int LastSequence => _count == 0 ? -1 : _batches[_count - 1].LastSequence;
 
-    public readonly long LastTimestampMs => _count == 0 ? LastAppendMs : _batches[_count - 1].TimestampMs;
+    /// <summary>The timestamp of the last batch. After a transaction, that is its marker.</summary>
+    public readonly long LastTimestampMs =>
+        _count == 0 || (CoordinatorEpoch >= 0 && !InTransaction) ? LastAppendMs : _batches[_count - 1].TimestampMs;
 
     public readonly long LastOffset => _count == 0 ? -1 : _batches[_count - 1].LastOffset;
 

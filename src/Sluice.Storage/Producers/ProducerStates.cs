@@ -28,6 +28,9 @@ internal sealed class ProducerStates(ProducerBudget budget)
 
     public IReadOnlyCollection<ProducerEntry> Entries => _entries.Values;
 
+    public long? OldestTransactionLastMs =>
+        Transactions.OldestProducer is { } id ? _entries.GetValueOrDefault(id)?.Data.LastTimestampMs : null;
+
     /// <summary>Returns true if the producer has an open transaction with this epoch.</summary>
     public bool IsInTransaction(long producerId, short epoch) =>
         _entries.TryGetValue(producerId, out var entry) && entry.Data.InTransaction && entry.Data.Epoch == epoch;

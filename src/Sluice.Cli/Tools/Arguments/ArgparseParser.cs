@@ -6,6 +6,9 @@ namespace Sluice.Cli.Tools.Arguments;
 /// </summary>
 internal static class ArgparseParser
 {
+    /// <summary>A tool that has this flag prints its version, whatever else is missing.</summary>
+    public static readonly ToolFlag Version = new("version", "Prints the version of Kafka.") { Letter = 'v' };
+
     private static readonly ToolFlag Help = new("help", "") { Letter = 'h' };
 
     public static void Parse(string[] args, ToolArguments into) => Parse(new Queue<string>(args), into.Tool, into);
@@ -15,7 +18,7 @@ internal static class ArgparseParser
         into.Command = command;
         ToolFlag[] flags = [Help, .. command.Flags];
         bool areFlagsOver = false;
-        while (!into.WantsHelp && rest.TryDequeue(out string? argument))
+        while (!into.WantsHelp && !into.WantsVersion && rest.TryDequeue(out string? argument))
         {
             if (argument == "--" && !areFlagsOver) areFlagsOver = true;
             else if (IsFlag(argument) && !areFlagsOver) ReadFlag(argument, rest, flags, into);
@@ -28,7 +31,7 @@ internal static class ArgparseParser
                 return;
             }
         }
-        if (into.WantsHelp) return;
+        if (into.WantsHelp || into.WantsVersion) return;
         if (command.Commands.Count > 0) throw new ToolUsageException("too few arguments");
         CheckRequired(command, into, rest);
     }
@@ -37,6 +40,7 @@ internal static class ArgparseParser
     {
         (ToolFlag flag, string? value) = FindFlag(argument, flags);
         into.WantsHelp = flag == Help;
+        into.WantsVersion = flag == Version;
         IEnumerable<string> rivals = into.Command.Groups.Where(group => group.Names.Contains(flag.Name)).SelectMany(static g => g.Names);
         if (rivals.FirstOrDefault(name => name != flag.Name && into.Has(name)) is { } other)
             throw new ToolUsageException($"argument {flag.Shown}: not allowed with argument {flags.First(f => f.Name == other).Shown}");

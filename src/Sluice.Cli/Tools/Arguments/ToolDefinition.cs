@@ -10,7 +10,7 @@ internal sealed record ToolDefinition(string Name, string Description)
     /// <summary>Subcommands use the notation of their tool.</summary>
     public ToolNotation Notation { get; init; }
 
-    /// <summary>All flags except <c>--help</c> and <c>--version</c>.</summary>
+    /// <summary>All flags except <c>--help</c> and the <c>--version</c> of JOpt Simple.</summary>
     public IReadOnlyList<ToolFlag> Flags { get; init; } = [];
 
     /// <summary>Flags that exclude one another. Only <see cref="ToolNotation.Argparse"/> checks them.</summary>

@@ -42,8 +42,7 @@ internal sealed class QuorumReport(MetadataQuorum quorum)
             .. quorum.Voters.Where(voter => voter.Id != _leader.Id).Select(voter => FormatRow(voter, "Follower", now)),
             .. quorum.Observers.Select(observer => FormatRow(observer, "Observer", now)),
         ];
-        int[] widths = [.. Enumerable.Range(0, Heading.Length).Select(column => rows.Max(row => row[column].Length))];
-        return rows.Select(row => string.Concat(row.Zip(widths, static (cell, width) => $"{cell.PadRight(width)}\t")));
+        return TabbedTable.Format(rows);
     }
 
     private string[] FormatRow(QuorumNode node, string status, DateTimeOffset? now) =>

@@ -19,6 +19,10 @@ public interface IPartitionAdmin
     Task<IReadOnlyList<AdminResult<TopicPartition, IReadOnlyList<ProducerDescription>>>> DescribeProducersAsync(
         IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken = default);
 
+    /// <summary>Returns the producers that the replicas of one broker remember, also if they are followers.</summary>
+    Task<IReadOnlyList<AdminResult<TopicPartition, IReadOnlyList<ProducerDescription>>>> DescribeProducersAsync(
+        int broker, IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken = default);
+
     /// <summary>
     /// Returns the offsets and checksums of batches as one broker has them, whether it leads or follows, so that replicas can be compared.
     /// It doesn't wait for records, and doesn't ask again for a partition that has an error.
