@@ -103,6 +103,7 @@ public sealed partial class TransactionShard
     {
         if (state.Status is TransactionStatus.Empty or TransactionStatus.Ongoing || producer.Epoch < 0) return false;
         if (!raisesEpoch) return producer == state.Producer;
+        if (state.Version == 0) return false; // that end has not raised the epoch, so it was the end of a successor
         bool hasNewId = state is { PreviousId: >= 0, Producer.Epoch: 0 };
         if (hasNewId) return producer == new ProducerIdentity(state.PreviousId, TransactionState.LastEpoch);
         return Raise(producer) == state.Producer;

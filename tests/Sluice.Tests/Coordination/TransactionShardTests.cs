@@ -123,6 +123,16 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
+    public void A_fenced_producer_does_not_get_the_epoch_of_a_successor_with_the_old_protocol()
+    {
+        ProducerIdentity fenced = Init().Producer;
+        End(Begin(), isCommit: false, raises: false);
+        WriteMarkers();
+
+        Assert.Equal(ErrorCode.ProducerFenced, End(fenced, isCommit: false).Error);
+    }
+
+    [Fact]
     public void A_producer_goes_on_after_a_timeout_in_its_last_epoch()
     {
         ProducerIdentity last = BeginWithLastEpoch();
