@@ -73,6 +73,9 @@ public sealed class Node : INode
     /// <summary>The processor loops and the acceptor. For tests.</summary>
     internal NodeNetwork Network => _parts.Network;
 
+    /// <summary>The coordinator of transactions, for tests.</summary>
+    internal Transactions.TransactionCoordinator Transactions => _parts.Transactions;
+
     /// <inheritdoc cref="INode.Open"/>
     public static Node Open(BrokerSettings settings, NodeSeams seams)
     {

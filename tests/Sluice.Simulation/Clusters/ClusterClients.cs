@@ -1,6 +1,7 @@
 using Sluice.Base;
 using Sluice.Metadata.Images;
 using Sluice.Simulation.Quorums;
+using Sluice.Simulation.Transactions;
 using Sluice.Stepped;
 
 namespace Sluice.Simulation.Clusters;
@@ -37,7 +38,7 @@ internal sealed class ClusterClients
         _unclean = new UncleanTopicClient(world, "unclean", writer: 100);
         if (plan.BytesPerSecond > 0) _repairers.Add(new QuotaAdmin(world, "quota-admin"));
         if (plan.Losses == LossRule.AnythingOnOne) _repairers.Add(new ElectionAdmin(world, "election-admin"));
-        if (plan.HasTransactions) _transactions = new ClusterTransactions(world);
+        if (plan.Transactions is not null) _transactions = new ClusterTransactions(world, plan.Transactions);
         _rude = new RudeClient(world);
         _settingAdmins =
         [
@@ -86,6 +87,7 @@ internal sealed class ClusterClients
 
     public void TurnTransactions()
     {
+        _transactions?.FollowLogs();
         if (!AreProducersPaused) _transactions?.Turn();
     }
 
@@ -137,6 +139,6 @@ internal sealed class ClusterClients
         foreach (ClusterConsumer reader in _replicaReaders) reader.CheckNewest();
     }
 
-    public string Describe() =>
-        string.Join("\n", [_groups.Describe(), .. _consumers.Concat(_replicaReaders).Where(static one => !one.HasReadAll)]);
+    public string Describe() => string.Join(
+        "\n", [_groups.Describe(), _transactions?.Describe(), .. _consumers.Concat(_replicaReaders).Where(static one => !one.HasReadAll)]);
 }

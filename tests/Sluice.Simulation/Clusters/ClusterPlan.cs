@@ -2,6 +2,7 @@ using System.Globalization;
 using Sluice.Base;
 using Sluice.Base.Transports.Memory;
 using Sluice.Server.Settings;
+using Sluice.Simulation.Transactions;
 using Sluice.Simulation.Workloads;
 using Sluice.Stepped;
 
@@ -15,12 +16,12 @@ internal sealed class ClusterPlan
     private readonly int _controllers; // 0: all nodes are brokers and controllers
     private readonly int _brokers;
 
-    public ClusterPlan(Prng random, bool hasAcls, bool hasTransactions)
+    public ClusterPlan(Prng random, bool hasAcls, bool hasTransactions, bool isOneNode = false)
     {
         HasAcls = hasAcls;
-        HasTransactions = hasTransactions;
+        short replicas = (short)(isOneNode ? 1 : 3);
         bool isFlushing = random.NextInt(2) == 0;
-        int minInSync = 1 + random.NextInt(2);
+        int minInSync = isOneNode ? 1 : 1 + random.NextInt(2);
         Losses = minInSync > 1 && random.NextInt(3) == 0 ? LossRule.AnythingOnOne
             : isFlushing ? LossRule.Unflushed
             : minInSync > 1 ? LossRule.UnflushedOnOne : LossRule.Nothing;
@@ -30,15 +31,17 @@ internal sealed class ClusterPlan
         HasWildClocks = random.NextInt(4) == 0;
         HasLargeRecords = random.NextInt(16) == 0;
         BytesPerSecond = !HasLargeRecords && random.NextInt(8) == 0 ? 2000 + random.NextInt(8000) : 0;
-        _controllers = random.NextInt(Losses == LossRule.AnythingOnOne ? 4 : 9) < 3 ? 3 : 0;
-        _brokers = 3 + random.NextInt(3);
+        _controllers = !isOneNode && random.NextInt(Losses == LossRule.AnythingOnOne ? 4 : 9) < 3 ? 3 : 0;
+        _brokers = isOneNode ? 1 : 3 + random.NextInt(3);
         IsDynamic = random.NextInt(2) == 0;
         Options = DrawOptions(random);
         Partitions = 1 + random.NextInt(3);
         Members = ClusterGroups.DrawPlan(random, Partitions);
-        Settings = [.. DrawSettings(random, isFlushing, minInSync), .. ClusterGroups.DrawSettings(random, Members), .. FindLimits()];
+        Settings =
+            [.. DrawSettings(random, isFlushing, replicas, minInSync), .. ClusterGroups.DrawSettings(random, Members), .. FindLimits()];
         if (hasAcls) Settings = [.. Settings, .. AclAdmin.Settings];
-        if (hasTransactions) Settings = [.. Settings, .. ClusterTransactions.DrawSettings(random, minInSync)];
+        if (hasTransactions) Transactions = new TransactionPlan(random, replicas, minInSync, HasWildClocks);
+        Settings = [.. Settings, .. Transactions?.Settings ?? []];
         TopicSettings = [.. DrawTopicSettings(random)];
     }
 
@@ -52,7 +55,7 @@ internal sealed class ClusterPlan
     /// <summary>True if nodes check permissions, and log in to the controllers.</summary>
     public bool HasAcls { get; }
 
-    public bool HasTransactions { get; }
+    public TransactionPlan? Transactions { get; }
 
     public LossRule Losses { get; }
 
@@ -88,13 +91,13 @@ internal sealed class ClusterPlan
     public ProcessRoles RolesOf(int id) => _controllers == 0 ? ProcessRoles.Broker | ProcessRoles.Controller
         : id <= _brokers ? ProcessRoles.Broker : ProcessRoles.Controller;
 
-    private static List<(string, string)> DrawSettings(Prng random, bool isFlushing, int minInSync) =>
+    private static List<(string, string)> DrawSettings(Prng random, bool isFlushing, int replicas, int minInSync) =>
     [
         ("sluice.log.flush.before.ack", isFlushing ? "true" : "false"),
         ("min.insync.replicas", Text(minInSync)),
-        ("default.replication.factor", "3"),
-        ("offsets.topic.replication.factor", "3"),
-        ("offsets.topic.num.partitions", "2"),
+        ("default.replication.factor", Text(replicas)),
+        ("offsets.topic.replication.factor", Text(replicas)),
+        ("offsets.topic.num.partitions", Text(TransactionPlan.InternalPartitions)),
         ("initial.broker.registration.timeout.ms", "3600000"), // the faults may last longer than its default
         ("broker.session.timeout.ms", Text(1000 + random.NextInt(8000))),
         ("broker.heartbeat.interval.ms", Text(100 + random.NextInt(400))),

@@ -88,7 +88,7 @@ internal sealed class ClusterSimulation : IDisposable
         if (_world.Random.NextInt(3) == 0) WorkWithoutOneNode();
         _clients.BeginLast();
         StepUntil(() => _world.Cluster.NowMs >= settledMs);
-        StepUntil(() => AreServing() && _clients.AreDone && _checker.AreInSync() && _world.AreAllInSync && _metadata.AreEqual());
+        StepUntil(() => _world.AreServing && _clients.AreDone && _checker.AreInSync() && _world.AreAllInSync && _metadata.AreEqual());
         _clients.Check();
         _partitions.AddRange(_clients.FindTemporary());
         ClusterPartition[] readable = [.. _partitions];
@@ -104,11 +104,12 @@ internal sealed class ClusterSimulation : IDisposable
     private ClusterClients Start()
     {
         _faults.StartAll();
-        if (!_world.Cluster.RunUntil(AreServing, HealingLimitMs)) throw new ViolationException("stuck", "the cluster does not start");
+        if (!_world.Cluster.RunUntil(() => _world.AreServing, HealingLimitMs))
+            throw new ViolationException("stuck", "the cluster does not start");
         SteppedClient admin = _world.Brokers[0].Connect();
         Uuid topicId = admin.CreateTopic(ClusterPlan.Topic, _plan.Partitions, replicas: 3, _plan.TopicSettings);
         UncleanTopicClient.CreateTopic(admin);
-        if (_plan.HasTransactions) admin.CreateTopic(ClusterTransactions.Topic, ClusterTransactions.Partitions, replicas: 3);
+        _plan.Transactions?.CreateTopics(admin);
         if (_plan.BytesPerSecond > 0) QuotaAdmin.Limit(admin, _plan.BytesPerSecond);
         return new ClusterClients(_world, _plan, topicId, _partitions);
     }
@@ -137,7 +138,7 @@ internal sealed class ClusterSimulation : IDisposable
         long sinceMs = _world.Cluster.NowMs;
         StepUntil(() =>
         {
-            if (!AreServing() || !_world.AreAllInSync || _world.Cluster.Leader is null) sinceMs = _world.Cluster.NowMs;
+            if (!_world.AreServing || !_world.AreAllInSync || _world.Cluster.Leader is null) sinceMs = _world.Cluster.NowMs;
             return _world.Cluster.NowMs - sinceMs >= LateChangesMs && _metadata.AreEqual();
         });
     }
@@ -156,7 +157,7 @@ internal sealed class ClusterSimulation : IDisposable
     private void Step()
     {
         int leftMs = 1 + _world.Random.NextInt(LongestStepMs);
-        for (; _plan.HasTransactions && leftMs > TransactionStepMs; leftMs -= TransactionStepMs)
+        for (; _plan.Transactions is not null && leftMs > TransactionStepMs; leftMs -= TransactionStepMs)
         {
             _world.Cluster.Scheduler.RunFor(TransactionStepMs, int.MaxValue);
             _clients!.TurnTransactions();
@@ -178,7 +179,4 @@ internal sealed class ClusterSimulation : IDisposable
         string? needed = image.Configs.Value(ConfigResource.Topic(partition.Topic), "min.insync.replicas");
         return state.Isr.Length >= (needed is null ? 2 : int.Parse(needed, CultureInfo.InvariantCulture));
     }
-
-    private bool AreServing() => _world.Cluster.Members.All(static one =>
-        one.Process is not null && (one.Broker is null || one.IsServing));
 }

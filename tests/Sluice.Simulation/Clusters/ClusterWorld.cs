@@ -51,6 +51,8 @@ internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace T
     public bool AreAllInSync => Partitions.All(static partition =>
         partition.HasLeader && !partition.IsReassigning && partition.Isr.Length == partition.Replicas.Length);
 
+    public bool AreServing => Cluster.Members.All(static one => one.Process is not null && (one.Broker is null || one.IsServing));
+
     /// <summary>True once a disk has failed or a file was damaged, which nodes log as errors.</summary>
     public bool HasBadDisk { get; set; }
 

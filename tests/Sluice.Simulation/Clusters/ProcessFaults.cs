@@ -81,7 +81,7 @@ internal sealed class ProcessFaults(ClusterWorld world, Prng random, LossGuard g
         if (random.NextInt(4) == 0) links.Isolate(one);
     }
 
-    private void Restart(SteppedMember one)
+    public void Restart(SteppedMember one)
     {
         End(one);
         Start(one);
@@ -116,7 +116,7 @@ internal sealed class ProcessFaults(ClusterWorld world, Prng random, LossGuard g
         foreach (SteppedMember each in _cluster.Members) End(each);
     }
 
-    private void Stop(SteppedMember one)
+    public void Stop(SteppedMember one)
     {
         if (one is not { Process: not null, HasStopped: false, IsStopping: false }) return;
         if (!one.IsServing && !guard.MayEnd(one)) return; // a stop during the start does not count as clean, as in Kafka

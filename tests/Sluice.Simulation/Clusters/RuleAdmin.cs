@@ -18,6 +18,12 @@ internal sealed class RuleAdmin(ClusterWorld world, string name, bool hasRetenti
     private const sbyte Upgrade = 1;
     private const sbyte SafeDowngrade = 2;
 
+    public static UpdateFeaturesRequest CreateUpdate(string feature, int level, bool isLower) => new()
+    {
+        FeatureUpdates = [new() { Feature = feature, MaxVersionLevel = (short)level, UpgradeType = isLower ? SafeDowngrade : Upgrade }],
+        TimeoutMs = 3000,
+    };
+
     protected override void Act()
     {
         if (World.Random.NextInt(Turns) > 0 || World.NewestImage is not { } image) return;
@@ -44,11 +50,7 @@ internal sealed class RuleAdmin(ClusterWorld world, string name, bool hasRetenti
 
     private void ChangeFeature(string feature, int level)
     {
-        var update = new UpdateFeaturesRequestFeatureUpdate
-        {
-            Feature = feature, MaxVersionLevel = (short)level, UpgradeType = level == 0 ? SafeDowngrade : Upgrade,
-        };
-        var request = new UpdateFeaturesRequest { FeatureUpdates = [update], TimeoutMs = 3000 };
+        UpdateFeaturesRequest request = CreateUpdate(feature, level, isLower: level == 0);
         Ask<UpdateFeaturesResponse>(AnyBroker(), ApiKey.UpdateFeatures, 2, request, response =>
             OnResponse(feature, level, response.ErrorCode, Counter.FeatureChanges));
     }

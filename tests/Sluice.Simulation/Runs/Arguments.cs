@@ -1,6 +1,7 @@
 using System.Globalization;
 using Sluice.Simulation.Clusters;
 using Sluice.Simulation.Quorums;
+using Sluice.Simulation.Transactions;
 
 namespace Sluice.Simulation.Runs;
 
@@ -17,18 +18,15 @@ internal sealed record Arguments
                           Interleaving, NoDiskUnderLocks, Directories, Checkpoints
         --quorum          simulate several controllers instead of one node
         --cluster         simulate several brokers and controllers
+        --transactions    simulate only transactions, on one node or on several
         """;
 
     public ulong? Seed { get; init; }
 
     public bool IsQuiet { get; init; }
 
-    public bool IsQuorum { get; init; }
-
-    public bool IsCluster { get; init; }
-
     /// <summary>The option that chooses the simulation, or an empty string for one node.</summary>
-    public string Kind => IsQuorum ? "--quorum" : IsCluster ? "--cluster" : "";
+    public string Kind { get; init; } = "";
 
     public long Seeds { get; init; } = long.MaxValue;
 
@@ -45,10 +43,13 @@ internal sealed record Arguments
     public int MostFailures { get; init; } = 1;
 
     /// <summary>Runs a seed of the simulation that was asked for.</summary>
-    public SimulationResult RunSeed(ulong seed, bool isTraced = false) =>
-        IsQuorum ? QuorumSimulation.Run(seed, isTraced)
-        : IsCluster ? ClusterSimulation.Run(seed, isTraced)
-        : Simulation.Run(seed, HardFaults, isTraced);
+    public SimulationResult RunSeed(ulong seed, bool isTraced = false) => Kind switch
+    {
+        "--quorum" => QuorumSimulation.Run(seed, isTraced),
+        "--cluster" => ClusterSimulation.Run(seed, isTraced),
+        "--transactions" => TransactionSimulation.Run(seed, isTraced),
+        _ => Simulation.Run(seed, HardFaults, isTraced),
+    };
 
     public HardFaults HardFaults { get; init; } = HardFaults.Usual;
 
@@ -58,14 +59,9 @@ internal sealed record Arguments
         var arguments = new Arguments();
         while (words.Length > 0)
         {
-            if (words[0] is "--quiet" or "--quorum" or "--cluster")
+            if (words[0] is "--quiet" or "--quorum" or "--cluster" or "--transactions")
             {
-                arguments = words[0] switch
-                {
-                    "--quiet" => arguments with { IsQuiet = true },
-                    "--quorum" => arguments with { IsQuorum = true },
-                    _ => arguments with { IsCluster = true },
-                };
+                arguments = words[0] == "--quiet" ? arguments with { IsQuiet = true } : arguments with { Kind = words[0] };
                 words = words[1..];
                 continue;
             }

@@ -33,7 +33,7 @@ internal sealed class Tally
     public override string ToString()
     {
         var text = new StringBuilder("  ");
-        text.AppendJoin(", ", Enum.GetValues<Counter>().Select(counter => $"{counter} {Counts[(int)counter]}"));
+        text.AppendJoin(", ", Enum.GetValues<Counter>().Where(one => Counts[(int)one] > 0).Select(one => $"{one} {Counts[(int)one]}"));
         text.Append(CultureInfo.InvariantCulture, $"\n  {"",-20}");
         foreach (LifePhase phase in Phases) text.Append(CultureInfo.InvariantCulture, $"{phase,10}");
         foreach (FaultKind kind in Kinds)
