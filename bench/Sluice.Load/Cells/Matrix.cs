@@ -48,6 +48,9 @@ internal static class Matrix
         new ClosedLoopCell("tls-fetch-1m", true, 1 << 20, 4, 1, 1 << 10) { HasTls = true, WarmRequests = 2 << 10 },
         new HostileCell("hostile-many", 10_000, Addresses: 250) { AlsoUnit = "ms for a new client to log in", MostPairs = 5 },
         new HostileCell("hostile-same", 10_000, Addresses: 1) { AlsoUnit = "ms for a new client to log in", MostPairs = 5 },
+        new TransactionCell("txn-8", 8, WarmFactor: 20) { Counted = "txn" },
+        new TransactionCell("txn-1", 1, WarmFactor: 5) { Counted = "txn" },
+        new TransactionCell("txn-cluster", 9, WarmFactor: 35) { Counted = "txn", Nodes = 3 },
         // Three JVMs that share the cores compile for longer than the usual warm-up, so it has a least number of requests.
         new ClosedLoopCell("cluster-produce-1k", false, 1024, 9, 5, 10_000) { Nodes = 3, Partitions = 9, WarmRequests = 80_000 },
         new ClosedLoopCell("cluster-produce-16k", false, 16 << 10, 9, 5, 6 << 10) { Nodes = 3, Partitions = 9, WarmRequests = 12 << 10 },

@@ -17,7 +17,7 @@ internal sealed class TargetTable
     private static readonly (string Cell, double Least)[] LeastRatios =
     [
         ("produce-1k-1", 5), ("produce-1k-8", 5), ("produce-1k-64", 5), ("produce-16k-1", 3.5), ("produce-16k-8", 3.5), ("produce-1m", 5),
-        ("fetch-64k", 3), ("cluster-produce-1k", 4), ("cluster-produce-16k", 2),
+        ("fetch-64k", 3), ("cluster-produce-1k", 4), ("cluster-produce-16k", 2), ("txn-1", 2), ("txn-8", 2), ("txn-cluster", 2),
         ("tls-produce-1k-8", 2), ("tls-produce-1k-1", 2), ("tls-fetch-1k", 2), ("tls-produce-1m", 1), ("tls-fetch-1m", 1),
     ];
 

@@ -8,7 +8,7 @@ using Sluice.Protocol.Messages;
 
 namespace Sluice.Load.Wire;
 
-/// <summary>A blocking connection for everything that is not measured, such as creating topics.</summary>
+/// <summary>A blocking connection for transactions, and for everything that is not measured, such as creating topics.</summary>
 internal sealed class AdminConnection : IDisposable
 {
     private const int MostAttempts = 6000;
@@ -150,7 +150,8 @@ internal sealed class AdminConnection : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    private byte[] Ask(byte[] frame)
+    /// <summary>Sends a request, and returns the response without its length.</summary>
+    public byte[] Ask(byte[] frame)
     {
         _socket.Send(frame);
         byte[] prefix = new byte[sizeof(int)];

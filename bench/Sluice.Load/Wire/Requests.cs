@@ -151,14 +151,7 @@ internal static class Requests
         Frame(ApiKey.SaslAuthenticate, 1, new SaslAuthenticateRequest { AuthBytes = Encoding.UTF8.GetBytes($"\0{user}\0{password}") }),
     ];
 
-    // The first replica leads, and must be the one that Server.LeaderOf returns.
-    private static CreateTopicsRequestAssignment Replicas(int partition, int nodes) =>
-        new() { PartitionIndex = partition, BrokerIds = [.. Enumerable.Range(partition, nodes).Select(i => (i % nodes) + 1)] };
-
-    private static OffsetCommitRequestPartition CommittedPartition(int partition) =>
-        new() { PartitionIndex = partition, CommittedOffset = 1, CommittedMetadata = "" };
-
-    private static byte[] Frame(ApiKey key, short version, IMessage body)
+    public static byte[] Frame(ApiKey key, short version, IMessage body)
     {
         var writer = new WireWriter();
         int size = writer.ReserveInt32();
@@ -168,4 +161,11 @@ internal static class Requests
         writer.PatchInt32(size, writer.Length - sizeof(int));
         return writer.Written.ToArray();
     }
+
+    // The first replica leads, and must be the one that Server.LeaderOf returns.
+    private static CreateTopicsRequestAssignment Replicas(int partition, int nodes) =>
+        new() { PartitionIndex = partition, BrokerIds = [.. Enumerable.Range(partition, nodes).Select(i => (i % nodes) + 1)] };
+
+    private static OffsetCommitRequestPartition CommittedPartition(int partition) =>
+        new() { PartitionIndex = partition, CommittedOffset = 1, CommittedMetadata = "" };
 }
