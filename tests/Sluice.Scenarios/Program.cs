@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Sluice.IntegrationTests;
 using Sluice.Scenarios.Clusters;
+using Sluice.Scenarios.ExactlyOnce;
 using Sluice.Scenarios.Histories;
 
 namespace Sluice.Scenarios;
@@ -15,7 +16,14 @@ internal static class Program
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60); // a busy machine needs half of it to restart Apache Kafka
     private static readonly string[] Targets = ["sluice1", "sluice3", "kafka1", "kafka3"];
 
-    private static async Task<int> Main(string[] words)
+    private static Task<int> Main(string[] words) => words switch
+    {
+        ["exactly-once", .. var options] => PipelineCampaign.RunAsync(options),
+        ["Copier", var servers, var stage, var id] => SluiceCopier.RunAsync(servers, int.Parse(stage, CultureInfo.InvariantCulture), id),
+        _ => PlayScenariosAsync(words),
+    };
+
+    private static async Task<int> PlayScenariosAsync(string[] words)
     {
         int seed = Random.Shared.Next(1_000_000);
         string[] targets = Targets;

@@ -9,9 +9,9 @@ internal sealed class Cluster : IAsyncDisposable
 
     private readonly KafkaClient _kafka;
 
-    public Cluster(string program, int count)
+    public Cluster(string program, int count, int firstPort = Node.FirstPort)
     {
-        Nodes = [.. Enumerable.Range(1, count).Select(id => new Node(id, program))];
+        Nodes = [.. Enumerable.Range(1, count).Select(id => new Node(id, program, firstPort))];
         _kafka = Connect();
     }
 
@@ -34,7 +34,7 @@ internal sealed class Cluster : IAsyncDisposable
     });
 
     /// <summary>Starts the nodes for the first time, with sessions that end soon.</summary>
-    public async Task StartAsync()
+    public async Task StartAsync(params string[] moreSettings)
     {
         int count = Nodes.Count;
         string[] settings =
@@ -49,7 +49,7 @@ internal sealed class Cluster : IAsyncDisposable
             "transaction.state.log.num.partitions=4", "transaction.abort.timed.out.transaction.cleanup.interval.ms=500",
         ];
         string voters = string.Join(',', Nodes.Select(static node => node.Voter));
-        foreach (Node node in Nodes) node.Format(voters, settings);
+        foreach (Node node in Nodes) node.Format(voters, [.. settings, .. moreSettings]);
         await HealAsync();
     }
 

@@ -9,7 +9,8 @@ namespace Sluice.Scenarios.Clusters;
 internal sealed class Node : IDisposable
 {
     /// <summary>The system doesn't give such low ports to clients, so that nobody takes the port of a node that was killed.</summary>
-    private const int FirstPort = 21_000;
+    public const int FirstPort = 21_000;
+
     private const int PortsPerNode = 3;
 
     private readonly string _program;
@@ -19,9 +20,10 @@ internal sealed class Node : IDisposable
 
     /// <param name="id">The number of the node, from 1.</param>
     /// <param name="program">A program that has <c>kafka-storage</c> and <c>kafka-server-start</c> as commands.</param>
-    public Node(int id, string program)
+    /// <param name="firstPort">The ports of all nodes follow this one.</param>
+    public Node(int id, string program, int firstPort)
     {
-        (Id, _program, _port) = (id, program, FirstPort + (id * PortsPerNode));
+        (Id, _program, _port) = (id, program, firstPort + (id * PortsPerNode));
         Proxy = new Proxy(_port + 1);
     }
 

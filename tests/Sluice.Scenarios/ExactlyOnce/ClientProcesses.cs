@@ -1,0 +1,59 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Sluice.IntegrationTests;
+
+namespace Sluice.Scenarios.ExactlyOnce;
+
+/// <summary>Starts the programs of this folder, prints their errors, and kills them in the end.</summary>
+internal sealed class ClientProcesses : IDisposable
+{
+    private readonly TemporaryDirectory _classes = new();
+    private readonly ConcurrentQueue<Process> _started = new();
+    private readonly string _classPath;
+
+    public ClientProcesses()
+    {
+        string libraries = Path.Combine(Path.GetDirectoryName(ApacheKafka.Program)!, "..", "libs");
+        string[] jars = [.. Directory.GetFiles(libraries, "kafka-clients-*"), .. Directory.GetFiles(libraries, "slf4j-api-*")];
+        _classPath = string.Join(Path.PathSeparator, [_classes.Path, .. jars]);
+        string[] sources = Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "ExactlyOnce"), "*.java");
+        ProgramResult result = SluiceProgram.RunAs("javac", null, ["-cp", _classPath, "-d", _classes.Path, .. sources]);
+        if (result.ExitCode != 0) throw new InvalidOperationException($"The Java clients can't be compiled: {result}");
+    }
+
+    public Process Start(string name, bool isJava, string[] words, Action<string> onLine)
+    {
+        Process process = isJava
+            ? SluiceProgram.Start("java", null, ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256M", "-cp", _classPath, .. words])
+            : SluiceProgram.Start(Environment.ProcessPath!, null, words);
+        _started.Enqueue(process);
+        process.OutputDataReceived += (_, line) =>
+        {
+            if (line.Data is { } text) onLine(text);
+        };
+        process.ErrorDataReceived += (_, line) =>
+        {
+            if (line.Data is [not '\t', ..] text && !text.StartsWith("SLF4J", StringComparison.Ordinal))
+                Console.WriteLine($"    {name}: {text}");
+        };
+        process.BeginOutputReadLine();
+        process.BeginErrorReadLine();
+        return process;
+    }
+
+    public void Kill()
+    {
+        while (_started.TryDequeue(out Process? process))
+        {
+            process.Kill();
+            process.WaitForExit();
+            process.Dispose();
+        }
+    }
+
+    public void Dispose()
+    {
+        Kill();
+        _classes.Dispose();
+    }
+}

@@ -1,0 +1,48 @@
+using System.Runtime.InteropServices;
+using Sluice.IntegrationTests;
+using Sluice.Scenarios.Clusters;
+
+namespace Sluice.Scenarios.ExactlyOnce;
+
+/// <summary>Starts three nodes for a <see cref="PipelineRun"/>: <c>./campaign exactly-once</c>.</summary>
+internal static class PipelineCampaign
+{
+    public static async Task<int> RunAsync(string[] words)
+    {
+        if (PipelineOptions.Parse(words) is not { } options) return Refuse("An option is wrong. ./campaign --help lists them.");
+        if (!ApacheKafka.IsHere) return Refuse("This campaign needs Apache Kafka (../shared/peers) and a JDK.");
+        Console.WriteLine($"repeat: ./campaign exactly-once {options}");
+        await using var cluster = new Cluster(options.Program, 3, options.Port);
+        using var clients = new ClientProcesses();
+        using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
+        using var onEnd = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
+        try
+        {
+            await cluster.StartAsync("log.segment.bytes=1048576");
+            if (options.TransactionVersion < 2)
+            {
+                Dictionary<string, short> levels = new() { ["transaction.version"] = options.TransactionVersion };
+                await cluster.Admin.UpdateFeaturesAsync(levels, FeatureChange.SafeDowngrade);
+            }
+            await new PipelineRun(options, cluster, clients).RunAsync();
+            return 0;
+        }
+        catch (Exception failure)
+        {
+            Console.WriteLine($"FAILED: {failure}\nlogs: {string.Join(' ', cluster.KeepFiles())}");
+            return 1;
+        }
+
+        void OnSignal(PosixSignalContext context)
+        {
+            clients.Kill();
+            cluster.Kill();
+        }
+    }
+
+    private static int Refuse(string reason)
+    {
+        Console.Error.WriteLine(reason);
+        return 2;
+    }
+}
