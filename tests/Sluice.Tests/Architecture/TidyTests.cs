@@ -74,6 +74,19 @@ public sealed class TidyTests
         Tidy.NoneOf("files that do not exist", missing);
     }
 
+    /// <summary>CI doesn't run <c>./campaign planted</c>, and one text that has changed stops all of it.</summary>
+    [Fact]
+    public void Each_planted_bug_has_one_place_in_the_code()
+    {
+        IEnumerable<string> lines = File.ReadLines(Repository.PathOf("tests/Sluice.Simulation/planted-bugs.txt"));
+        IEnumerable<string> misplaced =
+            from bug in lines.Where(line => line.Length > 0 && line[0] != '#').Chunk(3)
+            let code = File.ReadAllText(Repository.PathOf($"src/{bug[0].Split(' ')[^1]}"))
+            where code.Split(bug[1].Trim()).Length != 2
+            select $"{bug[0]}: {bug[1]}";
+        Tidy.NoneOf("texts of planted-bugs.txt that their file does not have exactly once", misplaced);
+    }
+
     [Fact]
     public void Each_rule_can_fail()
     {
