@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Protocol;
 using Sluice.Server.Settings;
 
 namespace Sluice.Server.Producing;
@@ -18,9 +19,7 @@ internal sealed class ProducerIdQuota(int maxPerUser, long maxBytes = 32 << 20)
         + "allows no more. Reuse producers.";
 
     private readonly Lock _lock = new();
-
-    // The ids are kept as Uuid, because clients could make the hashes of plain numbers collide.
-    private readonly Dictionary<KafkaPrincipal, Dictionary<Uuid, Instant>> _lastUses = [];
+    private readonly Dictionary<KafkaPrincipal, Dictionary<long, Instant>> _lastUses = [];
     private long _bytes;
     private Instant _nextCleanup;
 
@@ -41,18 +40,17 @@ internal sealed class ProducerIdQuota(int maxPerUser, long maxBytes = 32 << 20)
     }
 
     /// <summary>While the memory is used up, new ids are not counted. Refusing them would let some users lock out all others.</summary>
-    public bool TryUse(KafkaPrincipal user, long producerId, Instant now)
+    public bool TryUse(KafkaPrincipal user, long id, Instant now)
     {
-        var id = new Uuid((ulong)producerId, 0);
         lock (_lock)
         {
             if (now >= _nextCleanup) RemoveIdle(now);
-            if (!_lastUses.TryGetValue(user, out Dictionary<Uuid, Instant>? ids) || !ids.ContainsKey(id))
+            if (!_lastUses.TryGetValue(user, out Dictionary<long, Instant>? ids) || !ids.ContainsKey(id))
             {
                 if (ids?.Count >= maxPerUser) return false;
                 if (_bytes >= maxBytes) return true;
                 _bytes += BytesPerId + (ids is null ? SizeOf(user) : 0);
-                ids ??= _lastUses[user] = [];
+                ids ??= _lastUses[user] = new(SeededNumbers.Comparer);
             }
             ids[id] = now;
             return true;
@@ -64,13 +62,13 @@ internal sealed class ProducerIdQuota(int maxPerUser, long maxBytes = 32 << 20)
     private void RemoveIdle(Instant now)
     {
         (_bytes, _nextCleanup) = (0, now.PlusMs(CleanupPauseMs));
-        foreach ((KafkaPrincipal user, Dictionary<Uuid, Instant> ids) in _lastUses)
+        foreach ((KafkaPrincipal user, Dictionary<long, Instant> ids) in _lastUses)
         {
-            foreach ((Uuid id, Instant lastUse) in ids)
+            foreach ((long id, Instant lastUse) in ids)
             {
                 if (now.MsSince(lastUse) >= IdleMs) ids.Remove(id);
             }
-            if (ids.Count < ids.Capacity / 4) ids.TrimExcess();
+            ids.TrimIfSparse();
             if (ids.Count == 0) _lastUses.Remove(user);
             else _bytes += SizeOf(user) + (BytesPerId * ids.Count);
         }
