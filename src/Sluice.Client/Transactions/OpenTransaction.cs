@@ -42,7 +42,7 @@ internal sealed class OpenTransaction(ProducerIdentity identity, bool isVersion2
     /// <summary>True if a batch with sequence numbers was given up, so that the epoch can't be used again.</summary>
     public bool HasGap { get; set; }
 
-    /// <summary>The kinds of requests of which one has failed, but may have had its effect, or may still have it.</summary>
+    /// <summary>The APIs with a failed request that may have taken effect, or still may. Only the keys are used.</summary>
     public ConcurrentDictionary<ApiKey, bool> Doubts { get; } = new(concurrencyLevel: 1, capacity: 1);
 
     /// <summary>What to do when the commit is confirmed.</summary>

@@ -4,7 +4,7 @@ namespace Sluice.Transactions;
 
 /// <summary>
 /// Tells the sender which partitions may get records of a transaction. Before version 2, the coordinator must hear of each one first.
-/// Only the sender's loop uses it.
+/// Only the sender's loop calls its methods.
 /// </summary>
 internal sealed class TransactionPartitions(OpenTransaction transaction, TransactionRequests requests, AsyncSignal signal)
 {

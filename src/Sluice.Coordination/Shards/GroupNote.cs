@@ -3,7 +3,7 @@ namespace Sluice.Coordination.Shards;
 /// <summary>Something that has happened to a group or a transaction, and that operators should find in the node's log.</summary>
 /// <param name="Kind">What has happened.</param>
 /// <param name="Group">The id of the group, or the transactional id. Clients choose it, so it may contain anything.</param>
-/// <param name="Member">The id of the member that was removed or is the cause, or null. It may contain anything, too.</param>
+/// <param name="Member">The member that was removed or is the cause, the user who was refused, or null. It may contain anything.</param>
 /// <param name="Reason">
 /// A constant text. If there is a member, it says what that has done, such as "has left". Otherwise it can follow the word "because".
 /// </param>

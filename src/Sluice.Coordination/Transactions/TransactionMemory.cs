@@ -8,7 +8,7 @@ public sealed class TransactionMemory(long limitBytes)
 {
     private const int BytesOfId = 600;
 
-    /// <summary>This includes the marker on its way.</summary>
+    /// <summary>This includes the memory for sending its marker.</summary>
     private const int BytesOfPartition = 200;
 
     private readonly FairShare _ids = new(limitBytes / 4 * 3);

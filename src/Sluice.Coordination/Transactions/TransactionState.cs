@@ -31,7 +31,10 @@ internal sealed record TransactionState
 
     public long UpdatedMs { get; init; }
 
-    /// <summary>The <c>transaction.version</c> that the producer has used.</summary>
+    /// <summary>
+    /// <see cref="VersionWithEpochs"/> if the producer uses that protocol, and otherwise 0. If the coordinator raises the epoch to abort,
+    /// it is the <c>transaction.version</c> of the cluster.
+    /// </summary>
     public short Version { get; init; }
 
     /// <summary>True if the result is decided, but some markers may be missing.</summary>

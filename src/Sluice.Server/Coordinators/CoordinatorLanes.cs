@@ -11,7 +11,7 @@ internal sealed class CoordinatorLanes
     {
         Requests = new WaitingRequests(maxRequestBytes / 2);
         RequestsToMany = new WaitingRequests(maxRequestBytes / 2);
-        Loaders = [.. Enumerable.Range(0, loaders).Select(i => Create($"group-loader-{i}"))];
+        Loaders = [.. Enumerable.Range(0, loaders).Select(i => Create($"shard-loader-{i}"))];
         Background = Create("coordinator-lookups");
 
         Lane Create(string name) => scheduler.Create(new LaneSettings(name), PassiveLaneOwner.Instance, transport: null, fault);

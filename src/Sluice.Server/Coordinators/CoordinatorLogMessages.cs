@@ -38,7 +38,7 @@ internal static partial class CoordinatorLogMessages
         + "members subscribe to more than two million topics together, and not all to the same: divide the group.")]
     public static partial void AssignmentPostponed(this ILogger log, string group);
 
-    [LoggerMessage(135, LogLevel.Information, "{Count} lines about the groups of {Partition} were left out, because there were too many.")]
+    [LoggerMessage(135, LogLevel.Information, "{Count} lines about {Partition} were left out, because there were too many.")]
     public static partial void NotesLeftOut(this ILogger log, long count, TopicPartition partition);
 
     [LoggerMessage(136, LogLevel.Information, "The transaction of {Id} is aborted, because its transaction.timeout.ms is over.")]

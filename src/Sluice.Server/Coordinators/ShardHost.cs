@@ -57,7 +57,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
     /// <summary>The shard, or null while it is being loaded and after it was closed.</summary>
     public TShard? Shard => _shard;
 
-    /// <summary>True if this node cannot be the coordinator, because the groups could not be loaded.</summary>
+    /// <summary>True if this node cannot be the coordinator, because the shard could not be loaded.</summary>
     public bool IsClosed => _closedFor != ErrorCode.None;
 
     /// <summary>The log was read. The shard takes requests from now on.</summary>

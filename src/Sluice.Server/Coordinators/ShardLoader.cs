@@ -11,7 +11,7 @@ namespace Sluice.Server.Coordinators;
 
 /// <summary>
 /// Reads the whole log of a coordinator's partition into a new shard. Runs on a lane that may wait for the disk. Nobody else writes to the
-/// log meanwhile, because only the shard will do that. What is damaged is skipped, so that the other groups of the partition can go on.
+/// log meanwhile, because only the shard will do that. What is damaged is skipped, so that the rest of the shard can go on.
 /// </summary>
 internal sealed class ShardLoader(
     Partition partition, PartitionLeader leadership, CoordinatorShard shard, CoordinatorRecordCodec codec, CoordinatorServices services)
@@ -41,7 +41,7 @@ internal sealed class ShardLoader(
         }
         catch (Exception fault)
         {
-            // Also if the groups don't fit into the memory. Otherwise they would end the node at each start.
+            // Also if the shard doesn't fit into the memory. Otherwise it would end the node at each start.
             services.Log.LoadFailed(partition.Name, fault);
             return ErrorCode.CoordinatorNotAvailable;
         }
@@ -69,7 +69,7 @@ internal sealed class ShardLoader(
             shard.OnTransactionEnded(producerId, type == ControlRecordType.Commit);
     }
 
-    /// <summary>A record that cannot be applied is skipped, so that it does not make all groups of the partition unusable.</summary>
+    /// <summary>A record that cannot be applied is skipped, so that it does not make the whole shard unusable.</summary>
     private void Apply(in RecordReader records, long producerId)
     {
         try

@@ -25,7 +25,7 @@ internal sealed class MarkerWriter(GroupCoordinator groups, ShardEncoder encoder
         else Append(partition, marker, call);
     }
 
-    /// <summary>A coordinator of Apache Kafka gives up on errors that a partition does not have.</summary>
+    /// <summary>A coordinator of Apache Kafka expects only the errors of partitions, and gives up after others.</summary>
     private static ErrorCode ToPartitionError(ErrorCode error) =>
         error is ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress
             ? ErrorCode.NotLeaderOrFollower

@@ -33,6 +33,6 @@ internal static class PartitionAdditions
     public static ErrorCode NotAdded(IClusterView cluster, TopicPartition partition) =>
         Exists(cluster, partition) ? ErrorCode.OperationNotAttempted : ErrorCode.UnknownTopicOrPartition;
 
-    public static bool Exists(IClusterView cluster, TopicPartition partition) =>
+    private static bool Exists(IClusterView cluster, TopicPartition partition) =>
         partition.Partition >= 0 && partition.Partition < cluster.FindTopic(partition.Topic)?.PartitionCount;
 }

@@ -16,7 +16,7 @@ internal sealed class TransactionalWrite(Partition partition, ProducerIdentity p
 
     public bool AddsPartition => addsPartition;
 
-    /// <summary>What the log needs to open the transaction, or 0.</summary>
+    /// <summary>Shows the log that no marker of the producer has come since <see cref="TakeGuard"/>. It is 0 before that call.</summary>
     public long Guard { get; private set; }
 
     /// <summary>What the coordinator has said.</summary>

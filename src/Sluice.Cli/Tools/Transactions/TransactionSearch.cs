@@ -27,7 +27,7 @@ internal sealed class TransactionSearch(IAdminClient admin, int? broker)
         HashSet<(long, TopicPartition)> known = await AskCoordinatorsAsync([.. suspects.Select(static one => one.Producer.Id).Distinct()]);
         suspects.RemoveAll(one => known.Contains((one.Producer.Id, one.Partition)));
 
-        // A coordinator doesn't know a transaction either that has ended since the first look.
+        // A transaction that has ended since the first look is also unknown to its coordinator, so look again.
         List<OpenTransaction> stillOpen = await FindOpenAsync(suspects.Select(static one => one.Partition).Distinct());
         return stillOpen.IntersectBy(suspects.Select(StartOf), StartOf).OrderBy(static one => one.Producer.Id);
 

@@ -2,7 +2,7 @@ using Sluice.Protocol.Wire;
 
 namespace Sluice.Consuming.Groups;
 
-/// <summary>A request to the coordinator of a group.</summary>
+/// <summary>A request to the coordinator of a group or of a transactional id.</summary>
 /// <param name="Key">The API.</param>
 /// <param name="Create">Creates the request in the version that the broker has.</param>
 /// <param name="FindError">Returns the error of a response. If each part has its own, that of the coordinator counts.</param>

@@ -80,6 +80,7 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
             else decision.Respond(to, RefuseValid(ErrorCode.CoordinatorLoadInProgress));
         }
 
+        // Partitions that are denied or unknown get their own error instead.
         TxnOffsetCommitResponse RefuseValid(ErrorCode error) => TransactionalCommits.Respond(request, topic =>
         {
             if (!access.AllowsTopic(topic)) return static _ => ErrorCode.TopicAuthorizationFailed;
