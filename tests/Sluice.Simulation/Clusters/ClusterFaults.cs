@@ -73,13 +73,14 @@ internal sealed class ClusterFaults
         }
     }
 
-    /// <summary>Restarts or stops a node, or takes it away. Returns false if it may have the last copy of a record.</summary>
+    /// <summary>Restarts, stops or delays a node, or takes it away. Returns false if it may have the last copy of a record.</summary>
     public bool TryDepose(SteppedMember one)
     {
         _world.CheckNodes();
         if (one.HasEnded || !_guard.MayEnd(one)) return false;
         if (_random.NextInt(4) == 0) _processes.Stop(one);
         else if (_world.Cluster.Size == 1 || _random.NextInt(2) == 0) _processes.Restart(one);
+        else if (_random.NextInt(2) == 0) _links.Delay(one);
         else TakeAway(one);
         return true;
     }

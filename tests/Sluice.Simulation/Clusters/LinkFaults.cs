@@ -25,6 +25,15 @@ internal sealed class LinkFaults(ClusterWorld world, Prng random)
         CutWhere((from, to) => from == one.Host || to == one.Host);
     }
 
+    /// <summary>What the node sends to other nodes arrives when they may have replaced it.</summary>
+    public void Delay(SteppedMember one)
+    {
+        int milliseconds = random.NextInt(LongestStallMs);
+        world.Trace.Add($"what {one.Id} sends to nodes takes {milliseconds} ms");
+        world.Tally.Count(FaultKind.StalledConnections);
+        foreach (string to in _nodes) _links.Stall(one.Host, to, static _ => true, milliseconds);
+    }
+
     public void Repair()
     {
         foreach (string from in _hosts)

@@ -28,7 +28,7 @@ internal sealed class ClusterTransactions
         _producers = [.. plan.Workloads.SelectMany(CreateProducers)];
         _logs = [.. plan.Partitions.Select(name => name.Topic == TransactionCoordinator.Topic
             ? (CommittedLog)new StateLog(world, name)
-            : new MarkedLog(world, name, plan.MayForgetProducers))];
+            : new MarkedLog(world, name, plan.MayForgetProducers(name)))];
         _readers = [.. _logs.OfType<MarkedLog>().Where(static log => log.Name.Topic != GroupCoordinator.Topic).Select(log =>
             new CommittedReader(world, _model, log, log.Name == TransactionPlan.Trail ? [] : _model.Ledger[log.Name.Partition]))];
         foreach (Counter workload in plan.Workloads) world.Tally.Count(workload);

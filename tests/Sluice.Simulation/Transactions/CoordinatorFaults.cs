@@ -14,6 +14,7 @@ namespace Sluice.Simulation.Transactions;
 internal sealed class CoordinatorFaults(ClusterWorld world, ClusterFaults faults, StateLog[] logs)
 {
     private const int LongestWaitMs = 1000;
+    private const int LongestCommitMs = 50;
 
     private TransactionStatus _target;
     private long _fromMs;
@@ -32,6 +33,7 @@ internal sealed class CoordinatorFaults(ClusterWorld world, ClusterFaults faults
             if (partition.Leader is null) break;
             if (StatusOf(CommittedLog.Read(leader, log, end, log.LogEndOffset)) == _target)
             {
+                if (world.Random.NextInt(2) == 0) world.Cluster.RunUntil(() => log.HighWatermark > end, LongestCommitMs);
                 Strike(leader);
                 break;
             }

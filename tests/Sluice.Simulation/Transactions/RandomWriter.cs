@@ -10,6 +10,12 @@ namespace Sluice.Simulation.Transactions;
 internal sealed class RandomWriter(ClusterWorld world, TransactionModel model, string id, bool isRival = false)
     : TransactionalProducer(world, model, id, isRival)
 {
-    protected override IEnumerable<Action> Work() => Enumerable.Range(0, 1 + World.Random.NextInt(4)).SelectMany(_ =>
-        Write(Model.Plan.HasTrail && OneIn(3) ? TransactionPlan.Trail : AnyLedger(), OneIn(2) ? ["a"] : ["a", "b"]));
+    protected override int AbortsOneIn => 2;
+
+    protected override IEnumerable<Action> Work()
+    {
+        if (OneIn(2)) Pause(400); // so that a rival also takes over between two transactions
+        return Enumerable.Range(0, World.Random.NextInt(5)).SelectMany(_ =>
+            Write(Model.Plan.HasTrail && OneIn(3) ? TransactionPlan.Trail : AnyLedger(), OneIn(2) ? ["a"] : ["a", "b"]));
+    }
 }

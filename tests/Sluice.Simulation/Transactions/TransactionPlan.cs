@@ -17,12 +17,13 @@ internal sealed class TransactionPlan
     public const int InternalPartitions = 2;
 
     private readonly short _replicas;
+    private readonly bool _hasWildClocks;
     private readonly (string, string)[] _ledgerSettings;
     private readonly (string, string)[] _trailSettings;
 
     public TransactionPlan(Prng random, short replicas, int minInSync, bool hasWildClocks)
     {
-        _replicas = replicas;
+        (_replicas, _hasWildClocks) = (replicas, hasWildClocks);
         Counter[] workloads =
             [Counter.AbortRuns, Counter.EtlExactlyOnceRuns, Counter.DelayedEndTxnRuns, Counter.TxIdHijackRuns, Counter.BankRuns];
         int always = random.NextInt(workloads.Length);
@@ -31,7 +32,6 @@ internal sealed class TransactionPlan
         ChangesVersion = random.NextInt(4) == 0;
         IsCompact = random.NextInt(3) == 0;
         HasTrail = random.NextInt(3) == 0;
-        MayForgetProducers = hasWildClocks || IsCompact || HasTrail;
         Settings =
         [
             ("transaction.state.log.num.partitions", $"{InternalPartitions}"),
@@ -68,9 +68,6 @@ internal sealed class TransactionPlan
 
     public bool HasTrail { get; }
 
-    /// <summary>True if a partition may lose what it knew about a producer.</summary>
-    public bool MayForgetProducers { get; }
-
     public (string, string)[] Settings { get; }
 
     /// <summary>All partitions that transactions write to.</summary>
@@ -81,6 +78,10 @@ internal sealed class TransactionPlan
     ];
 
     public static TopicPartition ShardOf(string topic, string id) => new(topic, CoordinatorKeys.PartitionOf(id, InternalPartitions));
+
+    /// <summary>True if the partition may lose what it knew about a producer.</summary>
+    public bool MayForgetProducers(TopicPartition partition) =>
+        _hasWildClocks || partition == Trail || (partition.Topic == Ledger && IsCompact && IsOneNode);
 
     public void CreateTopics(SteppedClient admin)
     {

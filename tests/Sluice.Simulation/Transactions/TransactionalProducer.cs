@@ -51,6 +51,8 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
 
     protected virtual bool HasWork => Last is null;
 
+    protected virtual int AbortsOneIn => 5;
+
     private TopicPartition Shard => TransactionPlan.ShardOf(TransactionCoordinator.Topic, id);
 
     /// <summary>Checks the promises of the workload, when all is read.</summary>
@@ -111,6 +113,7 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
             World.Trace.Add($"{Attempt.Name}: {key} {version} to {partition} on {to.Id}: {error}, {Requests.Producer}");
             if (error == ErrorCode.None) _step = null;
             else if (IsFencing(error)) OnFenced(key);
+            else if (error == ErrorCode.OutOfOrderSequenceNumber && model.Plan.MayForgetProducers(partition)) Restart();
             else if (IsTemporary(error)) Pause(OneIn(4) ? 300 : 20);
             else throw new ViolationException("unexpected-answer", $"{Attempt.Name} gets {error} for {key}");
         });
@@ -124,16 +127,15 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
         or ErrorCode.NotLeaderOrFollower or ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend
         or ErrorCode.RequestTimedOut or ErrorCode.KafkaStorageError or ErrorCode.UnknownTopicOrPartition;
 
-    private bool IsFencing(ErrorCode error) => error is ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch
-        or ErrorCode.InvalidTxnState or ErrorCode.InvalidProducerIdMapping or ErrorCode.TransactionAbortable
-        || (error == ErrorCode.OutOfOrderSequenceNumber && model.Plan.MayForgetProducers);
+    private static bool IsFencing(ErrorCode error) => error is ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch
+        or ErrorCode.InvalidTxnState or ErrorCode.InvalidProducerIdMapping or ErrorCode.TransactionAbortable;
 
     /// <summary>The transaction may only have timed out. Then an abort is enough to go on.</summary>
     private void OnFenced(ApiKey key)
     {
         World.Tally.Count(Counter.Fencings);
         Pause(300);
-        if (RaisesEpochs && key is ApiKey.Produce or ApiKey.TxnOffsetCommit && OneIn(2)) (_steps, _step) = (null, End(isCommit: false));
+        if (RaisesEpochs && key is ApiKey.Produce or ApiKey.TxnOffsetCommit && !OneIn(4)) (_steps, _step) = (null, End(isCommit: false));
         else Restart();
     }
 
@@ -142,7 +144,7 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
         (bool isLast, bool hasWork) = (IsEnding, HasWork);
         Attempt = new Attempt($"{Name}-{++_attempts}");
         _added.Clear();
-        _meansToCommit = hasWork && !OneIn(5);
+        _meansToCommit = hasWork && !OneIn(AbortsOneIn);
         if (!isLast && OneIn(60)) Pause(3000); // the id may expire
         if (_needsInit || (model.Plan.ChangesVersion && OneIn(10)))
         {
