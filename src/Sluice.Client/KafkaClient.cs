@@ -172,7 +172,12 @@ public sealed class KafkaClient : IAsyncDisposable
     {
         var defaults = new ConsumerConfig { AutoOffsetReset = AutoOffsetReset.Earliest };
         ConsumerSettings settings = ReadSettings(Config.Combine<ConsumerConfig>(consumer, _consumerDefaults, defaults));
-        settings = settings with { IsolationLevel = IsolationLevel.ReadCommitted, CommitsAutomatically = false };
+        settings = settings with
+        {
+            IsolationLevel = IsolationLevel.ReadCommitted,
+            CommitsAutomatically = false,
+            CommitsOnlyInTransactions = true,
+        };
         if (settings.GroupId is null) throw new ArgumentException("A processor needs a group.id.", nameof(consumer));
         if ((producer?.TransactionalId ?? _producerDefaults.TransactionalId) is null)
             throw new ArgumentException("A processor needs a transactional.id.", nameof(producer));

@@ -34,6 +34,9 @@ internal sealed record ConsumerSettings : ClientSettings
     /// <summary><c>enable.auto.commit</c></summary>
     public bool CommitsAutomatically { get; init; } = true;
 
+    /// <summary>True for the consumer of a processor. Any other commit would stay when the transaction is aborted.</summary>
+    public bool CommitsOnlyInTransactions { get; init; }
+
     /// <summary><c>auto.commit.interval.ms</c></summary>
     public TimeSpan AutoCommitInterval { get; init; } = TimeSpan.FromSeconds(5);
 

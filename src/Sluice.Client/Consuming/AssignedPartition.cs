@@ -135,6 +135,12 @@ internal sealed class AssignedPartition
     /// <summary>The next commit includes this partition, even if its position is that of <see cref="Committed"/>.</summary>
     public bool NeedsCommit { get; set; }
 
+    /// <summary>What has replaced this object when the consumer sought by itself, or null.</summary>
+    public AssignedPartition? Successor { get; set; }
+
+    /// <summary>The consumer went back to records whose transaction has then turned out to be committed.</summary>
+    public bool RepeatsCommitted { get; set; }
+
     /// <summary>The application has got everything that was fetched, and is done with it.</summary>
     public bool IsDone => FetchedCount == 0 && Processed >= Position;
 

@@ -46,7 +46,7 @@ internal sealed class Assignment(long maxFetchedBytes)
         lock (_lock) return read(_partitions);
     }
 
-    /// <summary>Changes under the lock what only the fetcher uses.</summary>
+    /// <summary>Changes something under the lock, and wakes nobody.</summary>
     public void Update(Action update)
     {
         lock (_lock) update();
@@ -101,8 +101,17 @@ internal sealed class Assignment(long maxFetchedBytes)
     /// <summary>Goes on somewhere else in a partition, unless it was sought or removed in the meantime.</summary>
     public void Seek(AssignedPartition partition, Offset offset, int lastEpoch = -1) => Change(all =>
     {
-        if (IsCurrent(partition)) all[partition.Id] = partition.Seek(offset, lastEpoch);
+        if (IsCurrent(partition)) all[partition.Id] = partition.Successor = partition.Seek(offset, lastEpoch);
     });
+
+    /// <summary>Goes back to the first record that is not processed. A transaction may confirm its commit at the same time.</summary>
+    public void Rewind(AssignedPartition partition)
+    {
+        lock (_lock)
+        {
+            if (partition.Processed < partition.Position) Seek(partition, partition.Processed);
+        }
+    }
 
     /// <summary>Returns the id of the topic to which the positions in a partition belong, or zero if it is unknown.</summary>
     public Uuid FindTopicId(TopicPartition id)

@@ -39,7 +39,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         _core = new ConsumerCore(settings, runtime, metadata, shared, callbacks);
         _loop = new RecordLoop<TKey, TValue>(_core.Assignment, decoder, _core.Work);
         if (settings is { GroupId: not null, CommitsAutomatically: false })
-            _loop.OnBatch = partitions => _origin = new BatchOrigin(_core.Group, [.. partitions]);
+            _loop.OnBatch = partitions => _origin = new BatchOrigin(_core.Group, _core.Assignment, [.. partitions]);
     }
 
     public Task Closed => _closed.Task;

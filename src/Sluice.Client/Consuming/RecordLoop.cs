@@ -100,7 +100,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         foreach (AssignedPartition partition in _inHand)
         {
             if (!_isAbandoned) partition.MarkProcessed(partition.Position);
-            else if (partition.Processed < partition.Position) assignment.Seek(partition, partition.Processed);
+            else assignment.Rewind(partition);
         }
         if (_inHand.Exists(static partition => partition.IsDone)) assignment.Changed.Set(); // the fetcher may have waited for that
         _inHand.Clear();

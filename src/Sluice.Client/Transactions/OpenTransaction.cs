@@ -52,12 +52,12 @@ internal sealed class OpenTransaction(ProducerIdentity identity, bool isVersion2
     private CancellationTokenSource Failing { get; } = new();
 
     /// <summary>Begins a call that adds to the transaction. The end of the transaction waits for <see cref="Leave"/>.</summary>
-    public void Enter()
+    public void Enter(CancellationToken cancellationToken)
     {
         if (TryEnter()) return;
         throw IsClosed
             ? new InvalidOperationException("The transaction has ended, or is ending. Begin a new one.")
-            : TransactionErrors.Aborted(Failure!);
+            : OnCallFailed(Failure!, cancellationToken);
     }
 
     public void Leave()

@@ -53,9 +53,12 @@ internal sealed class Transaction<TKey, TValue>(
 
     public ValueTask DisposeAsync() => isLent ? default : new(manager.AbandonAsync(transaction));
 
-    private ValueTask SendAsync(BatchOrigin? origin) => origin is null
-        ? throw new InvalidOperationException("The consumer of the batch needs a group.id, and enable.auto.commit=false.")
-        : new(manager.SendOffsetsAsync(transaction, origin.Offsets, origin.FindMember, origin.OnCommitted));
+    private ValueTask SendAsync(BatchOrigin? origin) => origin switch
+    {
+        null => throw new InvalidOperationException("The consumer of the batch needs a group.id, and enable.auto.commit=false."),
+        { RepeatsCommitted: true } => throw TransactionErrors.AlreadyCommitted(),
+        _ => new(manager.SendOffsetsAsync(transaction, origin.Offsets, origin.FindMember, origin.OnCommitted)),
+    };
 
     private ValueTask SendAsync(TopicPartitionOffset[] next, ConsumerGroupMetadata group)
     {
@@ -67,12 +70,13 @@ internal sealed class Transaction<TKey, TValue>(
 
     private async ValueTask AddAsync<T>(T argument, Func<T, CancellationToken, ValueTask> add, CancellationToken cancellationToken)
     {
-        transaction.Enter();
+        transaction.Enter(cancellationToken);
         try
         {
             ValueTask adding = add(argument, transaction.Failed);
-            using CancellationTokenRegistration canceling = adding.IsCompleted ? default : transaction.FailOn(cancellationToken);
-            await adding.ConfigureAwait(false);
+            CancellationToken waiting = adding.IsCompleted ? default : cancellationToken;
+            using (transaction.FailOn(waiting)) await adding.ConfigureAwait(false);
+            waiting.ThrowIfCancellationRequested(); // a record that is under way is delivered although the transaction has failed
         }
         catch (Exception failure) when (failure is KafkaException or OperationCanceledException)
         {

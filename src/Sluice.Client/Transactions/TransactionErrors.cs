@@ -46,6 +46,12 @@ internal static class TransactionErrors
         "Earlier offsets of the transaction got no response. They could still arrive and replace these.",
         IsRetriable: true));
 
+    public static KafkaException AlreadyCommitted() => new(new Error(
+        ErrorCode.TransactionAbortable,
+        "SLU2026",
+        "An earlier transaction has committed records of this batch after all. Begin a new loop, which goes on behind them.",
+        IsRetriable: true));
+
     public static bool IsFencing(ErrorCode code) => code is ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch;
 
     /// <summary>Returns true if a new epoch helps. Only the abort shows whether the producer can still get one.</summary>

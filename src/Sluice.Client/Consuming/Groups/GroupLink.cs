@@ -231,6 +231,8 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
 
     private async Task CommitAsync(Func<IReadOnlyCollection<TopicPartitionOffset>> find, CancellationToken cancellationToken)
     {
+        if (_settings.CommitsOnlyInTransactions)
+            throw new InvalidOperationException("The processor commits the offsets in its transactions. Remove this call of CommitAsync.");
         try
         {
             TimeSpan start = _runtime.Uptime;

@@ -1,4 +1,5 @@
 using Sluice.Protocol;
+using Sluice.Testing;
 using Xunit;
 
 namespace Sluice.Tests.Client.WithCluster;
@@ -31,6 +32,48 @@ public sealed class TransactionalProcessorTests : ClusterTest
                 await transaction.CommitAsync(token);
             },
             Token));
+        await CopyAsync(processor);
+        Assert.Equal(["a"], await ReadOutputAsync());
+    }
+
+    [Fact]
+    public async Task Offsets_can_not_be_committed_outside_of_the_transaction()
+    {
+        await WriteAsync("a");
+        var processor = Create("t");
+        Exception? failure = await Record.ExceptionAsync(() => processor.RunAsync(
+            Topic,
+            static async (batch, _, token) =>
+            {
+                await batch.CommitAsync(token);
+                throw new IOException();
+            },
+            Token));
+        Assert.Empty(await Cluster.Group("g").GetCommittedAsync(Token));
+        Assert.IsType<InvalidOperationException>(failure);
+        await CopyAsync(processor);
+        Assert.Equal(["a"], await ReadOutputAsync());
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_stop_while_a_record_is_under_way_ends_the_run_as_canceled(bool addsMore)
+    {
+        await WriteAsync("a");
+        var processor = Create("t");
+        FaultGate gate = Cluster.Faults.On(ApiKey.Produce).Hold();
+        using var stop = new CancellationTokenSource();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => processor.RunAsync(
+            Topic,
+            async (_, transaction, token) =>
+            {
+                Task producing = transaction.ProduceAsync(Output, null, "stopped", null, token).AsTask();
+                await gate.Entered;
+                await stop.CancelAsync();
+                gate.Release();
+                if (addsMore) await transaction.EnqueueAsync(Output, null, "more", token);
+                await producing;
+            },
+            stop.Token));
         await CopyAsync(processor);
         Assert.Equal(["a"], await ReadOutputAsync());
     }

@@ -147,12 +147,12 @@ public sealed class GroupOffsetsTests
     }
 
     [Fact]
-    public async Task Readers_of_transactions_wait_for_offsets_that_can_still_change()
+    public async Task Consumers_wait_for_offsets_that_can_still_change()
     {
         int calls = 0;
         _broker.On<OffsetFetchRequest>(
             ApiKey.OffsetFetch, request => Respond(request, calls++ == 0 ? ErrorCode.UnstableOffsetCommit : ErrorCode.None));
-        await using var fixture = new GroupFixture(_broker, static one => one with { IsolationLevel = IsolationLevel.ReadCommitted });
+        await using var fixture = new GroupFixture(_broker);
         Assert.Single(await fixture.Offsets.FetchAsync([new("t", 0)], TestContext.Current.CancellationToken));
         Assert.All(_broker.Requests.OfType<OffsetFetchRequest>(), static request => Assert.True(request.RequireStable));
     }
