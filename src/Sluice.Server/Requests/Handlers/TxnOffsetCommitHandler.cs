@@ -48,8 +48,11 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
         var producer = new ProducerIdentity(request.ProducerId, request.ProducerEpoch);
         view.Topics.FindPartition(GroupCoordinator.Topic, groups.PartitionOf(request.GroupId, view.Image) ?? -1, out Partition? partition);
         long bytes = context.Frame.Length > GroupCoordinator.LargeBytes ? context.HeldBytes : 0;
-        ErrorCode refusal = partition is not { Role: PartitionRole.Leader } ? ErrorCode.NotCoordinator
-            : producer.Id < 0 || producer.Epoch < 0 ? ErrorCode.InvalidProducerIdMapping
+        ErrorCode refusal = !request.Topics.Exists(HasValidPartition) ? ErrorCode.UnknownTopicOrPartition
+            : request.GroupId.Length == 0 ? ErrorCode.InvalidGroupId
+            : partition is not { Role: PartitionRole.Leader } ? ErrorCode.NotCoordinator
+            : producer.Id < 0 ? ErrorCode.InvalidProducerIdMapping
+            : producer.Epoch < 0 ? ErrorCode.InvalidProducerEpoch
             : groups.Lanes.Requests.TryHold(bytes) ? ErrorCode.None
             : ErrorCode.CoordinatorNotAvailable;
         if (refusal != ErrorCode.None)
@@ -79,6 +82,10 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
             if (write.IsAllowed) TransactionalCommits.Commit(shard, to, request, decision);
             else decision.Respond(to, RefuseValid(ErrorCode.CoordinatorLoadInProgress));
         }
+
+        bool HasValidPartition(TxnOffsetCommitRequestTopic topic) =>
+            view.Image.Topics.Find(topic.Name) is { } found && access.Quietly.AllowsTopic(topic.Name)
+            && topic.Partitions.Exists(one => (uint)one.PartitionIndex < found.Partitions.Length);
 
         // Partitions that are denied or unknown get their own error instead.
         TxnOffsetCommitResponse RefuseValid(ErrorCode error) => TransactionalCommits.Respond(request, topic =>

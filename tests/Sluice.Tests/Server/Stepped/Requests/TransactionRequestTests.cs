@@ -41,6 +41,19 @@ public sealed class TransactionRequestTests
         }
     }
 
+    [Theory]
+    [InlineData("", "t", 0, ErrorCode.InvalidGroupId)]
+    [InlineData("g", "missing", 0, ErrorCode.UnknownTopicOrPartition)]
+    [InlineData("g", "t", -1, ErrorCode.InvalidProducerEpoch)]
+    public void Offsets_that_cannot_be_stored_begin_no_transaction(string group, string topic, short epoch, ErrorCode expected)
+    {
+        TxnOffsetCommitRequest request = _producer.CommitOffset(group, topic, 7);
+        request.ProducerEpoch = epoch;
+
+        Assert.Equal(expected, _client.Ask(request));
+        Assert.Equal(["x"], List(new() { StateFilters = ["Empty"] }));
+    }
+
     [Fact]
     public void A_request_does_not_overtake_one_that_waits_for_the_coordinator()
     {
