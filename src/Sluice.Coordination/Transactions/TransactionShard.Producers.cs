@@ -149,7 +149,10 @@ public sealed partial class TransactionShard
         if (id.Length == 0) return ErrorCode.InvalidRequest;
         if (_transactions.GetValueOrDefault(id)?.State is not { } state) return ErrorCode.InvalidProducerIdMapping;
         if (state.IsEnding && producer == state.NextProducer) return ErrorCode.ConcurrentTransactions;
-        if (producer.Id != state.Producer.Id) return ErrorCode.InvalidProducerIdMapping;
+
+        // The previous id counts as an earlier epoch. A producer whose last epoch has timed out would give up after the other error.
+        bool isPrevious = state.PreviousId >= 0 && producer.Id == state.PreviousId;
+        if (producer.Id != state.Producer.Id && !isPrevious) return ErrorCode.InvalidProducerIdMapping;
         bool isCurrent = producer == state.NextProducer && producer.Epoch <= TransactionState.LastEpoch;
         return isCurrent ? ErrorCode.None : ErrorCode.ProducerFenced;
     }

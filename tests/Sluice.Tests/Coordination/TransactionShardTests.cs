@@ -106,7 +106,7 @@ public sealed class TransactionShardTests
         Assert.Equal(new(last.Id, short.MaxValue), WriteMarkers().Marker.Producer);
         Assert.Equal(new(1, 0), End(last).Producer);
         Assert.Equal(ErrorCode.None, Add(new(1, 0)));
-        Assert.Equal(ErrorCode.InvalidProducerIdMapping, End(last).Error);
+        Assert.Equal(ErrorCode.ProducerFenced, End(last).Error);
     }
 
     [Fact]
@@ -139,6 +139,7 @@ public sealed class TransactionShardTests
         Pass(70_000);
         WriteMarkers();
 
+        Assert.Equal(ErrorCode.ProducerFenced, Add(last));
         Assert.Equal(new(1, 0), End(last, isCommit: false).Producer);
         Assert.Equal(new(1, 0), Init(claimed: last).Producer);
     }
