@@ -86,7 +86,7 @@ internal sealed partial class CleanerLane
         _partition = partition;
         CompactionLimits limits = Settings.Limits;
         long expiryNowMs = Services.ExpiryClock.TimeMs(Lane.Now, Lane.NowMs);
-        partition.RunAsWriter(Lane, (log, nowMs) => log.BeginCompaction(limits, nowMs, expiryNowMs), compaction =>
+        partition.RunAsWriter(Lane, (log, nowMs) => log.BeginCompaction(limits, nowMs, expiryNowMs, !partition.AreAllInSync), compaction =>
         {
             if (!ReferenceEquals(_partition, partition))
             {

@@ -25,6 +25,9 @@ internal sealed partial class Partition
     /// </summary>
     public bool HasLostRecords => _log?.FirstLostOffset is not null && !_isLossHandled;
 
+    /// <summary>True if the metadata says that all replicas are in sync. Followers know that, too.</summary>
+    public bool AreAllInSync { get; set; }
+
     /// <summary>Limits how fast followers copy the log from here. Null if the replica is not throttled (KIP-73).</summary>
     public ReplicationThrottle? LeaderThrottle =>
         _rules.Log.IsLeaderThrottled is { } isThrottled && isThrottled(Name.Partition) ? _services.LeaderThrottle : null;

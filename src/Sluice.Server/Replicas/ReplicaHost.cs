@@ -222,6 +222,7 @@ internal sealed class ReplicaHost(ReplicaServices services, LogDirectoryChooser 
                 partition = new Partition(name, topic.Id, log, services.Partitions) { IsPostponed = _postponed.Contains(name) };
             }
             partitions[i] = partition;
+            partition.AreAllInSync = state.Isr.Length == state.Replicas.Length;
             if (partition.Directory is { IsOffline: false } directory)
             {
                 if (state.DirectoryOf(services.NodeId) != directory.Id) services.ReportDirectory(topic.Id, i, directory.Id);

@@ -48,7 +48,7 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
             bool isNeeded = OpenInSnapshots.Remove(batch.Header.ProducerId) || isRecent;
             if (!IsEmptyTransaction(in batch) || isNeeded) return BatchOutcome.Kept;
             if (!batch.Header.HasDeleteHorizon) return Rewrite(in batch, setHorizon: true);
-            if (plan.ExpiryNowMs < batch.Header.BaseTimestamp) return BatchOutcome.Kept;
+            if (plan.KeepsMarkers || plan.ExpiryNowMs < batch.Header.BaseTimestamp) return BatchOutcome.Kept;
             return mustStay ? Empty(in batch, keepsProducer: false) : BatchOutcome.Dropped;
         }
 

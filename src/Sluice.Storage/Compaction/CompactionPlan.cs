@@ -43,6 +43,12 @@ internal sealed class CompactionPlan
     /// <summary>Tombstones whose delete horizon is before this time are removed.</summary>
     public long ExpiryNowMs { get; }
 
+    /// <summary>
+    /// True if another replica may have the records of a transaction but not its marker. If it could not copy that marker any more, the
+    /// producer's next one would decide on those records.
+    /// </summary>
+    public bool KeepsMarkers { get; private init; }
+
     /// <summary>All aborted transactions of the log, sorted by their first offset.</summary>
     public AbortedTxn[] Aborted { get; }
 
@@ -62,14 +68,14 @@ internal sealed class CompactionPlan
     }
 
     /// <summary>Returns null if nothing can be compacted. Called by the log's writer.</summary>
-    public static CompactionPlan? Create(LogState state, long nowMs, long expiryNowMs)
+    public static CompactionPlan? Create(LogState state, long nowMs, long expiryNowMs, bool keepsMarkers)
     {
         SegmentToCompact[] measures = CompactionSurvey.Segments(state, expiryNowMs);
         LogDirtiness dirtiness = CompactionSurvey.Measure(state, measures, nowMs, expiryNowMs);
         if (dirtiness.DirtyBytes == 0) return null;
         int count = 0;
         while (measures[count].EndOffset <= dirtiness.EndOffset && count < measures.Length - 1) count++;
-        return new CompactionPlan(state, measures[..count], dirtiness.FirstDirtyOffset, nowMs, expiryNowMs);
+        return new CompactionPlan(state, measures[..count], dirtiness.FirstDirtyOffset, nowMs, expiryNowMs) { KeepsMarkers = keepsMarkers };
     }
 
     /// <summary>Opens the log file of a segment. Returns null if retention has deleted it since.</summary>

@@ -281,12 +281,13 @@ public sealed class PartitionLog : IDisposable
     /// <param name="limits">How much memory the round may use.</param>
     /// <param name="nowMs">The current time.</param>
     /// <param name="expiryNowMs">The time by which tombstones expire and records are old enough. See <see cref="ExpiryClock"/>.</param>
-    public LogCompaction? BeginCompaction(CompactionLimits limits, long nowMs, long expiryNowMs)
+    /// <param name="keepsMarkers">True if no marker of a transaction may be removed, because another replica may still need it.</param>
+    public LogCompaction? BeginCompaction(CompactionLimits limits, long nowMs, long expiryNowMs, bool keepsMarkers = false)
     {
         if (!CanBeCompacted) return null;
         try
         {
-            return CompactionPlan.Create(_state, nowMs, expiryNowMs) is { } plan ? new LogCompaction(plan, limits) : null;
+            return CompactionPlan.Create(_state, nowMs, expiryNowMs, keepsMarkers) is { } plan ? new LogCompaction(plan, limits) : null;
         }
         catch (DiskException e)
         {
