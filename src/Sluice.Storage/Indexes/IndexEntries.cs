@@ -76,7 +76,7 @@ internal sealed class IndexEntries : IEvictableIndex
     public bool Exists => _exists;
 
     /// <summary>
-    /// Returns all entries and loads them if necessary. If the file has become shorter, there are fewer entries, and look-ups take longer.
+    /// Returns all entries and loads them if necessary. If the file of an optional index has become shorter, there are fewer.
     /// </summary>
     public ReadOnlySpan<byte> Load()
     {
@@ -234,7 +234,8 @@ internal sealed class IndexEntries : IEvictableIndex
     {
         var bytes = new byte[Count * _entrySize];
         int read = Read(0, bytes);
-        return read == bytes.Length ? bytes : bytes[..read];
+        if (read == bytes.Length) return bytes;
+        return IsOptional ? bytes[..read] : throw new DiskException("read", Path, "The file has become shorter", DiskFailure.Io);
     }
 
     private int Read(long position, Span<byte> into)

@@ -45,6 +45,7 @@ internal sealed class TransactionIndex(IndexEntries entries)
     /// <summary>Returns false if no broker can have written the file. Then the segment must be recovered.</summary>
     public bool IsSane(long baseOffset)
     {
+        if (!Entries.IsSaved) return false; // it ends within an entry
         long previous = baseOffset - 1;
         var bytes = Entries.Load();
         for (; bytes.Length >= EntrySize; bytes = bytes[EntrySize..])

@@ -17,11 +17,15 @@ internal static class LogTruncation
             int last = Math.Max(0, state.Segments.FloorIndex(offset));
             LogSegment segment = state.Segments[last];
             SegmentCut cut = segment.FindCut(offset);
+
+            // A transaction that loses its marker must be open again at once. Otherwise readers would take its records for committed.
+            ProducerStates producers = LoadProducers(state, cut.EndOffset);
             LogSegment[] dropped;
             using (state.Lock.EnterScope())
             {
                 dropped = state.Segments.TakeFrom(last + 1);
                 segment.ApplyCut(cut);
+                state.ReplaceProducers(producers);
 
                 // The log never ends inside of a batch, because recovery takes a gap for a loss.
                 SetEnd(state, Math.Max(cut.EndOffset, Math.Min(offset, state.LogStartOffset)));
@@ -34,7 +38,6 @@ internal static class LogTruncation
             for (int i = dropped.Length - 1; i >= 0; i--) state.DeleteFiles(dropped[i]);
             state.Directory.Disk.SyncDirectory(state.Path);
             segment.CutFiles();
-            ReloadProducers(state);
         }
 
         // Even when nothing was cut, the leader may contradict an epoch that begins at the very end.
@@ -95,14 +98,12 @@ internal static class LogTruncation
         if (behind.Count > 0) state.Directory.Disk.SyncDirectory(state.Path);
     }
 
-    private static void ReloadProducers(LogState state)
+    /// <summary>Returns the producers as they were before an offset.</summary>
+    private static ProducerStates LoadProducers(LogState state, long end)
     {
-        List<long> offsets = ProducerSnapshots.List(state);
         var producers = new ProducerStates(state.Directory.ProducerBudget);
-        long from = ProducerSnapshots.Load(state, producers, offsets, state.LogStartOffset, state.LogEndOffset);
-        ProducerReplay.Run(state, producers, from, state.LogEndOffset);
-        using var held = state.Lock.EnterScope();
-        producers.Transactions.OnHighWatermark(state.HighWatermark);
-        state.ReplaceProducers(producers);
+        long from = ProducerSnapshots.Load(state, producers, ProducerSnapshots.List(state), Math.Min(state.LogStartOffset, end), end);
+        ProducerReplay.Run(state, producers, from, end);
+        return producers;
     }
 }
