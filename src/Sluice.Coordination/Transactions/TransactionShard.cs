@@ -98,7 +98,7 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
     private void Write(string id, TransactionState state, ProducerIdentity? former, Decision decision)
     {
         bool keepsDeadline = state.IsOngoing && _transactions[id].State.IsOngoing;
-        bool hasTags = decision.Cluster.Transactions.Version > 0 || state.NextId >= 0;
+        bool hasTags = decision.Cluster.Transactions.Version > 0 || state.Version > 0 || state.NextId >= 0;
         decision.Write(RecordOf(id, (short)(hasTags ? 1 : 0), state.ToValue(decision.NowMs)));
         decision.Then(() =>
         {

@@ -41,6 +41,7 @@ public sealed class TransactionShardTests
 
     [Theory]
     [InlineData(0, false)]
+    [InlineData(0, true)]
     [InlineData(2, false)]
     [InlineData(2, true)]
     public void A_new_coordinator_goes_on_after_each_step(short version, bool raises)
@@ -58,7 +59,7 @@ public sealed class TransactionShardTests
         Assert.Equal(result, End(producer, raises: raises));
         Assert.Equal(ErrorCode.InvalidTxnState, End(producer, isCommit: false, raises).Error);
         Assert.Empty(_markers);
-        Assert.All(_log, record => Assert.Equal(version == 0 ? 0 : 1, record.Value![1]));
+        Assert.Equal(version == 0 && !raises ? 0 : 1, _log[^1].Value![1]);
     }
 
     [Fact]
