@@ -1,4 +1,5 @@
 using Sluice.Connections;
+using Sluice.Consuming.Groups;
 using Sluice.Logins;
 
 namespace Sluice.Metadata;
@@ -28,6 +29,7 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
                 failures[address.ToString()] = failure.Error.Reason;
                 if (LoginErrors.IsProviderOutage(failure.Error))
                     refusal ??= new BrokerUnreachableException(failure.Error) { Attempts = failures };
+                if (GroupErrors.ConcernsCoordinator(failure.Error.Code)) refusal ??= failure; // this broker was reached
             }
             catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)
             {

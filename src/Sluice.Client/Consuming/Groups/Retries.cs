@@ -14,8 +14,8 @@ internal sealed class Retries(ClientRuntime runtime, ILogger log)
 
     /// <param name="attempt">What is tried.</param>
     /// <param name="limit">
-    /// The time after which no new attempt begins, or an infinite one. If no broker has ever responded, it is <c>default.api.timeout.ms</c>
-    /// at most, because the addresses are probably wrong.
+    /// The time after which no new attempt begins, or an infinite one. If no coordinator was ever found, it is
+    /// <c>default.api.timeout.ms</c> at most, because the addresses or the settings of the cluster are probably wrong.
     /// </param>
     /// <param name="cancellationToken">Ends the attempts.</param>
     /// <exception cref="KafkaException">The last failure, or one that no repetition can change.</exception>
@@ -34,8 +34,8 @@ internal sealed class Retries(ClientRuntime runtime, ILogger log)
             catch (KafkaException failure) when (failure.IsRetriable)
             {
                 TimeSpan pause = backoff.After(failures);
-                if (failure is BrokerUnreachableException && !_hasSucceeded && limit == Timeout.InfiniteTimeSpan)
-                    limit = runtime.Settings.ApiTimeout;
+                bool findsNobody = failure is BrokerUnreachableException or { Error.Code: ErrorCode.CoordinatorNotAvailable };
+                if (findsNobody && !_hasSucceeded && limit == Timeout.InfiniteTimeSpan) limit = runtime.Settings.ApiTimeout;
                 if (limit != Timeout.InfiniteTimeSpan && runtime.Time.GetElapsedTime(start) + pause > limit) throw;
                 if (failures > UnremarkableFailures && BitOperations.IsPow2(failures)) log.StillTrying(failures, failure.Message);
                 await Task.Delay(pause, runtime.Time, cancellationToken).ConfigureAwait(false);

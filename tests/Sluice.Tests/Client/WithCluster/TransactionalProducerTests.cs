@@ -137,6 +137,16 @@ public sealed class TransactionalProducerTests : ClusterTest
     }
 
     [Fact]
+    public async Task A_missing_coordinator_is_not_blamed_on_the_network()
+    {
+        var producer = await CreateAsync();
+        Cluster.Faults.On(ApiKey.FindCoordinator).Times(int.MaxValue).FailWith(ErrorCode.CoordinatorNotAvailable);
+        Task beginning = BeginAsync(producer, "never");
+        while (!beginning.IsCompleted) await Cluster.AdvanceAsync(TimeSpan.FromSeconds(5), Token);
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await Assert.ThrowsAsync<KafkaException>(() => beginning)).Error.Code);
+    }
+
+    [Fact]
     public async Task The_producer_follows_the_transaction_version_of_the_cluster()
     {
         var producer = Kafka.CreateProducer<string, string>(new() { TransactionalId = "t", MetadataMaxAgeMs = 0 });
