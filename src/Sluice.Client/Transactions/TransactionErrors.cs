@@ -8,14 +8,16 @@ internal static class TransactionErrors
         Error? error = (cause as KafkaException)?.Error;
         bool isRetriable = error is not null && (error.IsRetriable || ConcernsEpoch(error.Code) || ConcernsRebalance(error.Code));
         string reason = $"The transaction is aborted. {error?.Reason ?? cause.Message}";
+        if (error?.Code == ErrorCode.InvalidProducerEpoch)
+            reason += " The transaction took longer than transaction.timeout.ms, or another producer has its transactional.id.";
         return new(new Error(error?.Code ?? ErrorCode.TransactionAbortable, "SLU2020", reason, isRetriable), cause);
     }
 
     public static ProducerFencedException Fenced(string id) => new(new Error(
         ErrorCode.ProducerFenced,
         "SLU2021",
-        $"Another producer has taken over transactional.id={id}. Dispose this one, and give each instance an id of its own. Without "
-            + "transaction.version 2, this also happens if a transaction takes longer than transaction.timeout.ms.",
+        $"Another producer or an administrator has taken over transactional.id={id}. Dispose this producer, and give each instance an id "
+            + "of its own. Without transaction.version 2, this also happens if a transaction takes longer than transaction.timeout.ms.",
         IsFatal: true));
 
     public static TransactionOutcomeUnknownException OutcomeUnknown(Exception cause, bool isFatal) => new(
@@ -33,6 +35,14 @@ internal static class TransactionErrors
         "SLU2023",
         $"{key} was refused for transactional.id={id}: {code.KafkaName()}. {code.Message()} {Advise(code)}".TrimEnd(),
         code.IsRetriable()));
+
+    public static KafkaException BatchTooSlow(TimeSpan limit, int attempts, KafkaException cause) => new(
+        new Error(
+            cause.Error.Code,
+            "SLU2027",
+            $"{attempts} transactions in a row were aborted, because their batches took longer than {limit.TotalSeconds:0.###} s "
+                + "(transaction.timeout.ms). Process smaller batches (max.poll.records or BatchOptions.MaxRecords), or raise that time."),
+        cause);
 
     public static KafkaException BrokersTooOld(string purpose, bool isFatal) => new(new Error(
         ErrorCode.UnsupportedVersion,
@@ -66,7 +76,7 @@ internal static class TransactionErrors
     {
         ErrorCode.TransactionalIdAuthorizationFailed => "Grant Write for the transactional id.",
         ErrorCode.GroupAuthorizationFailed => "Grant Read for the group.",
-        ErrorCode.InvalidTransactionTimeout => "Lower transaction.timeout.ms to transaction.max.timeout.ms of the brokers.",
+        ErrorCode.InvalidTransactionTimeout => "Choose transaction.timeout.ms between 1 and transaction.max.timeout.ms of the brokers.",
         ErrorCode.InvalidTxnState => "The transaction may have taken longer than transaction.timeout.ms.",
         ErrorCode.CoordinatorNotAvailable => "If this lasts, check that transaction.state.log.replication.factor brokers are running.",
         _ => ConcernsRebalance(code) ? "Other consumers may have the partitions now." : "",

@@ -23,6 +23,8 @@ internal sealed class TransactionManager(
     private bool _isVersion2;
     private bool _needsEpoch = true;
 
+    public TimeSpan TransactionTimeout => TimeSpan.FromMilliseconds(settings.TransactionTimeoutMs);
+
     public async Task<OpenTransaction> BeginAsync(CancellationToken cancellationToken)
     {
         OpenTransaction? begun = null;

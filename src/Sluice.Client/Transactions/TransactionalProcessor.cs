@@ -11,9 +11,13 @@ internal sealed class TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
     IConsumer<TKey, TValue> consumer, TransactionalProducer<TOutKey, TOutValue> producer, ClientRuntime runtime)
     : ITransactionalProcessor<TKey, TValue, TOutKey, TOutValue>
 {
+    /// <summary>One slow batch can be bad luck. One that is always too slow would be repeated forever.</summary>
+    private const int MaxTimeouts = 3;
+
     private readonly ILogger _log = runtime.CreateLogger("Sluice.Producer");
     private bool _isRunning;
     private int _failures; // in a row
+    private int _slowBatches; // in a row, and none of them committed
 
     public async Task RunAsync(
         IEnumerable<string> topics,
@@ -38,6 +42,10 @@ internal sealed class TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
                 catch (KafkaException failure)
                     when (failure is { IsRetriable: true } or TransactionOutcomeUnknownException { IsFatal: false })
                 {
+                    ErrorCode code = failure.Error.Code; // an outage slows a batch down too, but ends it with another error
+                    if (!TransactionErrors.ConcernsEpoch(code) && !TransactionErrors.ConcernsRebalance(code)) _slowBatches = 0;
+                    if (_slowBatches >= MaxTimeouts)
+                        throw TransactionErrors.BatchTooSlow(producer.TransactionTimeout, _slowBatches, failure);
                     if (int.IsPow2(++_failures)) _log.ProcessingAgain(_failures, failure.Message);
                     await Task.Delay(runtime.Settings.Retry.After(_failures), runtime.Time, cancellationToken).ConfigureAwait(false);
                 }
@@ -76,14 +84,22 @@ internal sealed class TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
             using var span = consumer.StartProcessing(batch);
             Transaction<TOutKey, TOutValue> transaction = await producer.BeginAsync(cancellationToken).ConfigureAwait(false);
             await using var aborting = transaction.ConfigureAwait(false);
-            await process(batch, transaction.Lend(), cancellationToken).ConfigureAwait(false);
+            TimeSpan deadline = runtime.Uptime + producer.TransactionTimeout;
+            try
+            {
+                await process(batch, transaction.Lend(), cancellationToken).ConfigureAwait(false);
+            }
+            finally
+            {
+                _slowBatches = runtime.Uptime > deadline ? _slowBatches + 1 : 0;
+            }
 
             // A stop leaves the commit the time of one request.
             using var limit = new CancellationTokenSource(Timeout.InfiniteTimeSpan, runtime.Time);
             using var stopping = cancellationToken.Register(() => limit.CancelAfter(runtime.Settings.RequestTimeout));
             await transaction.SendOffsetsAsync(batch, limit.Token).ConfigureAwait(false);
             await transaction.CommitAsync(limit.Token).ConfigureAwait(false);
-            _failures = 0;
+            (_failures, _slowBatches) = (0, 0);
         }
     }
 }

@@ -8,6 +8,8 @@ internal sealed class TransactionalProducer<TKey, TValue>(Producer<TKey, TValue>
 {
     public ProducerStatus Status => producer.Status;
 
+    public TimeSpan TransactionTimeout => manager.TransactionTimeout;
+
     public IReadOnlyDictionary<string, double> GetMetrics() => producer.GetMetrics();
 
     public async ValueTask<ITransaction<TKey, TValue>> BeginTransactionAsync(CancellationToken cancellationToken = default) =>

@@ -105,6 +105,31 @@ public sealed class TransactionalProcessorTests : ClusterTest
     }
 
     [Fact]
+    public async Task A_batch_that_always_takes_too_long_ends_the_run_and_is_not_lost()
+    {
+        await WriteAsync("a");
+        var processor = Kafka.CreateTransactionalProcessor<string, string, string, string>(
+            new() { GroupId = "g" }, new() { TransactionalId = "t", TransactionTimeoutMs = 1000 });
+        int attempts = 0;
+        var failure = await Assert.ThrowsAsync<KafkaException>(() => processor.RunAsync(
+            Topic,
+            async (_, transaction, token) =>
+            {
+                Assert.InRange(++attempts, 1, 10);
+                await transaction.ProduceAsync(Output, null, "slow", null, token);
+                await Cluster.AdvanceAsync(TimeSpan.FromSeconds(15), token);
+                await transaction.ProduceAsync(Output, null, "late", null, token);
+            },
+            Token));
+        Assert.Equal(("SLU2027", false), (failure.Error.Id, failure.IsRetriable));
+        Assert.Contains("transaction.timeout.ms", failure.InnerException!.Message, StringComparison.Ordinal);
+
+        await processor.DisposeAsync();
+        await CopyAsync(Create("t"));
+        Assert.Equal(["a"], await ReadOutputAsync());
+    }
+
+    [Fact]
     public async Task Aborted_input_is_left_out_and_markers_leave_no_lag()
     {
         var producer = Kafka.CreateProducer<string, string>(new() { TransactionalId = "source" });
