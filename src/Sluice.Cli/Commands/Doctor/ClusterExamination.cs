@@ -18,7 +18,6 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
 {
     public const string IdentityCheck = "cluster";
 
-    private const string OffsetsTopic = "__consumer_offsets";
     private const string LookAtLog = "Look at the log of the broker. If it is only slow, give it more time with --timeout.";
 
     private ClusterDescription? _cluster;
@@ -37,7 +36,8 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             CheckAsync(ClusterFindings.QuorumCheck, "Check that the majority of the controllers runs.", CheckQuorumAsync),
             CheckAsync(ClusterFindings.PartitionsCheck, LookAtLog, CheckPartitionsAsync),
             .. cluster.Brokers.Zip(probes, CheckDisksAsync),
-            CheckGroupsAsync(cluster.Brokers, probes),
+            CheckTopicAsync(CoordinatorTopic.OfGroups, cluster.Brokers, probes),
+            CheckTopicAsync(CoordinatorTopic.OfTransactions, cluster.Brokers, probes),
         ];
         foreach (Task<Finding[]> check in checks)
         {
@@ -108,19 +108,18 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
     }
 
     /// <summary>Only a broker itself tells its settings, so this needs one that can be reached.</summary>
-    private async Task<Finding[]> CheckGroupsAsync(IReadOnlyList<BrokerDescription> brokers, Task<ProbedPort>[] probes)
+    private async Task<Finding[]> CheckTopicAsync(
+        CoordinatorTopic topic, IReadOnlyList<BrokerDescription> brokers, Task<ProbedPort>[] probes)
     {
         int reached = Array.FindIndex(await Task.WhenAll(probes), static probe => probe.Kind == PortKind.Broker);
         if (reached < 0) return [];
-        return await CheckAsync(ClusterFindings.GroupsCheck, LookAtLog, async (admin, deadline) =>
+        return await CheckAsync(topic.Check, LookAtLog, async (admin, deadline) =>
         {
-            if ((await admin.ListTopicsAsync(includeInternal: true, deadline)).Contains(OffsetsTopic))
-                return [Finding.Ok(ClusterFindings.GroupsCheck, $"{OffsetsTopic} exists.")];
+            if ((await admin.ListTopicsAsync(includeInternal: true, deadline)).Contains(topic.Name))
+                return [Finding.Ok(topic.Check, $"{topic.Name} exists.")];
             var settings = await admin.DescribeConfigAsync(ConfigTarget.Broker(brokers[reached].Id), deadline);
-            string? text = settings.GetValueOrDefault(ClusterFindings.OffsetsFactor)?.Value;
-            return int.TryParse(text, CultureInfo.InvariantCulture, out int factor)
-                ? [ClusterFindings.JudgeOffsetsTopic(factor, brokers.Count)]
-                : [];
+            string? text = settings.GetValueOrDefault(topic.FactorSetting)?.Value;
+            return int.TryParse(text, CultureInfo.InvariantCulture, out int factor) ? [topic.Judge(factor, brokers.Count)] : [];
         });
     }
 

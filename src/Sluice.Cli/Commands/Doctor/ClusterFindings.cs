@@ -9,8 +9,6 @@ internal static class ClusterFindings
     public const string QuorumCheck = "quorum";
     public const string PartitionsCheck = "partitions";
     public const string DiskCheck = "disk";
-    public const string GroupsCheck = "groups";
-    public const string OffsetsFactor = "offsets.topic.replication.factor";
 
     private const int MaxNamed = 3;
     private const long FullBytes = 100L << 20;
@@ -76,16 +74,6 @@ internal static class ClusterFindings
             : free < total * LeastFreeShare ? Finding.Warning(DiskCheck, message, Remedy)
             : Finding.Ok(DiskCheck, message);
     }
-
-    /// <summary>Judges whether the topic of the committed offsets, which doesn't exist yet, can be created.</summary>
-    /// <param name="factor">How many replicas it would have.</param>
-    /// <param name="brokers">How many brokers are registered. Those that are down get replicas too.</param>
-    public static Finding JudgeOffsetsTopic(int factor, int brokers) => factor <= brokers
-        ? Finding.Ok(GroupsCheck, $"The first group will create __consumer_offsets with {HumanText.FormatCount(factor, "replica")}.")
-        : Finding.Problem(
-            GroupsCheck,
-            $"Consumer groups will wait forever: __consumer_offsets needs {factor} brokers, but the cluster has {brokers}.",
-            $"Add brokers, or set {OffsetsFactor}={brokers} in the file of each broker and restart it.");
 
     private static string Summarize(TopicPartition[] names) =>
         string.Join(", ", names.Take(MaxNamed)) + (names.Length > MaxNamed ? $" and {names.Length - MaxNamed} more" : "");

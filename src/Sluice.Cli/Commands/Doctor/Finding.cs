@@ -9,7 +9,7 @@ namespace Sluice.Cli.Commands.Doctor;
 /// <param name="Remedy">What to do about it, or null if all is well.</param>
 internal sealed record Finding(string Check, Verdict Verdict, string Message, string? Remedy)
 {
-    private const int CheckWidth = 11;
+    private const int CheckWidth = 12;
 
     public static Finding Ok(string check, string message) => new(check, Verdict.Ok, message, null);
 

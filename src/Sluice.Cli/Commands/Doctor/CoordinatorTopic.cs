@@ -1,0 +1,29 @@
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.Doctor;
+
+/// <summary>A topic that the cluster creates when a client first needs a coordinator.</summary>
+/// <param name="Check">The name of its check.</param>
+/// <param name="Name">The name of the topic.</param>
+/// <param name="FactorSetting">The setting for its number of replicas.</param>
+/// <param name="Users">Who needs it.</param>
+/// <param name="IfImpossible">How bad it is if it can't be created. Many clusters never see a transaction.</param>
+internal sealed record CoordinatorTopic(string Check, string Name, string FactorSetting, string Users, Verdict IfImpossible)
+{
+    public static CoordinatorTopic OfGroups { get; } =
+        new("groups", "__consumer_offsets", "offsets.topic.replication.factor", "Consumer groups", Verdict.Problem);
+
+    public static CoordinatorTopic OfTransactions { get; } =
+        new("transactions", "__transaction_state", "transaction.state.log.replication.factor", "Transactions", Verdict.Warning);
+
+    /// <summary>Judges whether the topic, which doesn't exist yet, can be created.</summary>
+    /// <param name="factor">How many replicas it would have.</param>
+    /// <param name="brokers">How many brokers are registered. Those that are down get replicas too.</param>
+    public Finding Judge(int factor, int brokers) => factor <= brokers
+        ? Finding.Ok(Check, $"{Name} will be created with {HumanText.FormatCount(factor, "replica")} when it is needed.")
+        : new Finding(
+            Check,
+            IfImpossible,
+            $"{Users} will wait forever: {Name} needs {factor} brokers, but the cluster has {brokers}.",
+            $"Add brokers, or set {FactorSetting}={brokers} in the file of each broker and restart it.");
+}
