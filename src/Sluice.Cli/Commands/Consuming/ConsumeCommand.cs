@@ -105,6 +105,11 @@ internal sealed class ConsumeCommand : FriendlyCommand
         bool mustCommitStarts = run.Get(_group) is not null && from != Position.Start && plan.GroupOffsetCount < plan.Starts.Count;
         if ((plan.Length != 0 || mustCommitStarts) && !printer.IsFull) await ReadAsync(client, topics, plan, printer, run);
         if (run.Terminal.IsErrorInteractive) Summarize(printer, plan, run);
+        if (plan.HeldBack is [var held, ..] && !printer.IsFull)
+        {
+            string others = plan.HeldBack.Count > 1 ? $", and in {plan.HeldBack.Count - 1} more of the partitions" : "";
+            run.Warn($"Records wait for an open transaction from offset {plan.Ends![held]} of {held} on{others}. --follow waits too.");
+        }
         return ExitCode.Ok;
     }
 
@@ -112,7 +117,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
     {
         string read = HumanText.FormatCount(printer.ReadCount, "record");
         if (printer.Filter is not null) run.Say($"Read {read}, of which {HumanText.FormatCount(printer.WrittenCount)} matched.");
-        else if (printer.ReadCount > 0 || plan.Ends is null || printer.IsFull) run.Say($"Read {read}.");
+        else if (printer.ReadCount > 0 || plan.Ends is null || printer.IsFull || plan.HeldBack.Count > 0) run.Say($"Read {read}.");
         else run.Say($"{(plan.HasGroupOffsets ? "The group has read all records" : "There are no records")}. --follow waits for new ones.");
     }
 

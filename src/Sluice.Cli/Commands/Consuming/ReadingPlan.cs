@@ -11,6 +11,9 @@ internal sealed record ReadingPlan(
 {
     public bool HasGroupOffsets => GroupOffsetCount > 0;
 
+    /// <summary>The partitions in which an open transaction keeps the plan from reaching the end.</summary>
+    public IReadOnlyList<TopicPartition> HeldBack { get; private init; } = [];
+
     /// <summary>The number of offsets to pass, or null if there is no end. Not every offset has a record.</summary>
     public long? Length => Ends?.Sum(end => Math.Max(0, end.Value - Starts[end.Key]));
 
@@ -18,6 +21,9 @@ internal sealed record ReadingPlan(
     public static async Task<ReadingPlan> FindAsync(
         IAdminClient admin, TopicPartition[] partitions, Position from, Position? until, string? group, IsolationLevel isolation)
     {
+        // These ends are read first, so that records which arrive meanwhile don't look like an open transaction.
+        IReadOnlyList<FoundPosition> written =
+            isolation == IsolationLevel.ReadCommitted && until == Position.End ? await Position.End.FindAsync(admin, partitions) : [];
         IReadOnlyList<FoundPosition> first = await from.FindAsync(admin, partitions, isolation);
         var starts = first.ToDictionary(static one => one.Partition, static one => one.Offset);
         Dictionary<TopicPartition, long>? ends = until is null ? null
@@ -26,7 +32,10 @@ internal sealed record ReadingPlan(
         IReadOnlyList<TopicPartitionOffset> committed = group is null ? [] : await admin.ListGroupOffsetsAsync(group, partitions);
         foreach (TopicPartitionOffset one in committed) starts[one.TopicPartition] = one.Offset.Value;
         if (ends is not null) await RefuseBeyondEndAsync(admin, [.. committed.Where(one => one.Offset.Value > ends[one.TopicPartition])]);
-        return new ReadingPlan(starts, ends, committed.Count);
+        return new ReadingPlan(starts, ends, committed.Count)
+        {
+            HeldBack = [.. written.Where(one => one.End > ends![one.Partition]).Select(static one => one.Partition)],
+        };
     }
 
     /// <summary>Returns the starts of the partitions that have something to read.</summary>

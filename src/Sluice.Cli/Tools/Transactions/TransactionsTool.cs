@@ -57,14 +57,18 @@ internal static class TransactionsTool
         ],
     };
 
+    private static Func<ToolArguments, Terminal, Task<int>> Connect(
+        Func<ToolArguments, IAdminClient, Task<string[][]>> action, string purpose) =>
+        Connect((arguments, admin, _) => action(arguments, admin), purpose);
+
     /// <summary>Gives an action its client, and prints its table if it has one.</summary>
     private static Func<ToolArguments, Terminal, Task<int>> Connect(
-        Func<ToolArguments, IAdminClient, Task<string[][]>> action, string purpose) => async (arguments, terminal) =>
+        Func<ToolArguments, IAdminClient, Terminal, Task<string[][]>> action, string purpose) => async (arguments, terminal) =>
     {
         await using KafkaClient kafka = ToolClient.Create(arguments, terminal);
         try
         {
-            string[][] rows = await action(arguments, kafka.Admin);
+            string[][] rows = await action(arguments, kafka.Admin, terminal);
             foreach (string line in rows is [] ? [] : TabbedTable.Format(rows)) terminal.Out.WriteLine(line);
             return ExitCode.Ok;
         }
@@ -90,15 +94,16 @@ internal static class TransactionsTool
         return TransactionTables.OfProducers((await search.DescribeProducersAsync(ReadPartition(arguments)))[0].EnsureSuccess());
     }
 
-    private static async Task<string[][]> FindHangingAsync(ToolArguments arguments, IAdminClient admin)
+    private static async Task<string[][]> FindHangingAsync(ToolArguments arguments, IAdminClient admin, Terminal terminal)
     {
         string? topic = arguments.Value(Topic.Name);
         if (topic is null && !arguments.Has(Broker.Name)) throw new ToolUsageException("say where to search, with --topic or --broker-id");
         if (topic is null && arguments.Has(Partition.Name)) throw new ToolUsageException("--partition needs --topic");
         var limit = TimeSpan.FromMinutes(arguments.Number<int>(MaxTimeout.Name)!.Value);
         var search = new TransactionSearch(admin, arguments.Number<int>(Broker.Name));
-        IEnumerable<TopicPartition> partitions =
-            arguments.Has(Partition.Name) ? [ReadPartition(arguments)] : await search.FindPartitionsAsync(topic);
+        TopicPartition[] partitions =
+            arguments.Has(Partition.Name) ? [ReadPartition(arguments)] : [.. await search.FindPartitionsAsync(topic)];
+        if (partitions is []) terminal.Warn($"Broker {arguments.Value(Broker.Name)} has no partition to search. Check --broker-id.");
         DateTimeOffset now = TimeProvider.System.GetUtcNow();
         return TransactionTables.OfHanging(await search.FindHangingAsync(partitions, limit, now), now);
     }
@@ -113,9 +118,12 @@ internal static class TransactionsTool
         return [];
     }
 
-    private static async Task<string[][]> TerminateAsync(ToolArguments arguments, IAdminClient admin)
+    private static async Task<string[][]> TerminateAsync(ToolArguments arguments, IAdminClient admin, Terminal terminal)
     {
-        (await admin.FenceProducersAsync([arguments.Value(IdToEnd.Name)!]))[0].EnsureSuccess();
+        string id = arguments.Value(IdToEnd.Name)!;
+        bool isUnknown = (await admin.DescribeTransactionsAsync([id]))[0].Error?.Code == ErrorCode.TransactionalIdNotFound;
+        (await admin.FenceProducersAsync([id]))[0].EnsureSuccess();
+        if (isUnknown) terminal.Warn($"There was no transactional id \"{id}\", so nothing was aborted. 'list' shows the ids.");
         return [];
     }
 
