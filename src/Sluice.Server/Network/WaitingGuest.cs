@@ -41,9 +41,9 @@ internal sealed class WaitingGuest(IConnection socket, IPAddress address, Listen
         Span<byte> bytes = stackalloc byte[PeekBytes];
         int count = socket.Peek(bytes);
         if (count < TlsHeaderBytes) return false;
-        long size = bytes[0] == TlsHandshake
-            ? TlsHeaderBytes + BinaryPrimitives.ReadUInt16BigEndian(bytes[3..])
-            : sizeof(int) + (long)BinaryPrimitives.ReadUInt32BigEndian(bytes);
-        return size <= listener.Security!.MaxFrameBytes && count >= Math.Min(size, PeekBytes);
+        if (bytes[0] == TlsHandshake)
+            return count >= Math.Min(TlsHeaderBytes + BinaryPrimitives.ReadUInt16BigEndian(bytes[3..]), PeekBytes);
+        long size = BinaryPrimitives.ReadUInt32BigEndian(bytes);
+        return size <= listener.Security!.MaxFrameBytes && count >= Math.Min(sizeof(int) + size, PeekBytes);
     }
 }

@@ -10,7 +10,11 @@ public sealed class FloodTests
 
     private readonly SteppedNode _node = SteppedNode.Running(options: new SteppedOptions
     {
-        Properties = [.. SteppedLogins.Plain("alice"), ("max.connections", "600"), ("max.connections.per.ip", "550")],
+        Properties =
+        [
+            .. SteppedLogins.Plain("alice"), ("max.connections", "600"), ("max.connections.per.ip", "550"),
+            ("sasl.server.max.receive.size", "1024"),
+        ],
     });
 
     [Fact]
@@ -87,6 +91,20 @@ public sealed class FloodTests
         Assert.Equal(0, CountServed([slow]));
         _node.RunFor(500);
         Assert.Equal(1, CountServed([slow]));
+    }
+
+    [Fact]
+    public void The_limit_for_SASL_messages_does_not_keep_a_TLS_hello_waiting()
+    {
+        KeepSilent(300);
+        SteppedClient client = _node.Connect(from: "crowd");
+
+        client.SendRaw([0x16, 3, 1, 0x06, 0x00, .. new byte[0x600]]);
+        client.Settle();
+        _node.RunFor(500);
+
+        client.Pump();
+        Assert.True(client.IsClosed); // by a loop, because this listener has no TLS
     }
 
     private void KeepSilent(int count)
