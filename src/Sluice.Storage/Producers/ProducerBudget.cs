@@ -12,6 +12,7 @@ public sealed class ProducerBudget(long limitBytes)
 
     private const int BytesPerProducer = 256;
     private long _count;
+    private long _guards;
     private long _lastGuard;
 
     /// <summary>A budget without a limit.</summary>
@@ -21,6 +22,11 @@ public sealed class ProducerBudget(long limitBytes)
     public bool IsHalfUsed => Interlocked.Read(ref _count) > limitBytes / BytesPerProducer / 2;
 
     internal bool IsExceeded => Interlocked.Read(ref _count) > limitBytes / BytesPerProducer;
+
+    /// <summary>Guards are counted separately, so that requests which are refused can't make the logs forget producers.</summary>
+    internal bool HasTooManyGuards => Interlocked.Read(ref _guards) > limitBytes / BytesPerProducer;
+
+    internal void AddGuards(int count) => Interlocked.Add(ref _guards, count);
 
     internal void Add(int count) => Interlocked.Add(ref _count, count);
 

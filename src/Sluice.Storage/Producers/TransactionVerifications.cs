@@ -26,8 +26,8 @@ internal sealed class TransactionVerifications(ProducerBudget budget)
         using var held = _lock.EnterScope();
         if (!_open.TryGetValue(producerId, out var open))
         {
-            if (_open.Count >= MinPerLog && budget.IsExceeded) Clear();
-            budget.Add(1);
+            if (_open.Count >= MinPerLog && budget.HasTooManyGuards) Clear();
+            budget.AddGuards(1);
             open = new Verification { Guard = budget.NextGuard(), LowestSequence = sequence, Epoch = epoch };
         }
         if (epoch >= open.Epoch)
@@ -60,7 +60,7 @@ internal sealed class TransactionVerifications(ProducerBudget budget)
     public void End(long producerId)
     {
         using var held = _lock.EnterScope();
-        if (_open.Remove(producerId)) budget.Add(-1);
+        if (_open.Remove(producerId)) budget.AddGuards(-1);
     }
 
     public void Expire(long nowMs, long expirationMs)
@@ -76,7 +76,7 @@ internal sealed class TransactionVerifications(ProducerBudget budget)
     public void Clear()
     {
         using var held = _lock.EnterScope();
-        budget.Add(-_open.Count);
+        budget.AddGuards(-_open.Count);
         _open.Clear();
         _open.TrimIfSparse();
     }

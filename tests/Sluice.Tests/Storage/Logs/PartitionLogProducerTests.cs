@@ -84,6 +84,17 @@ public sealed class PartitionLogProducerTests
     }
 
     [Fact]
+    public void Producers_that_only_ask_to_open_a_transaction_do_not_make_a_log_forget_others()
+    {
+        using var fixture = new LogFixture(producers: new ProducerBudget(100 * 256));
+        for (int i = 0; i < 100; i++) fixture.Log.StartVerification(1000 + i, 0, 0, true, LogFixture.Now);
+
+        for (int i = 0; i < 20; i++) fixture.AppendOk(new Batch { ProducerId = i, Epoch = 0, Sequence = 0 });
+
+        Assert.Equal(20, fixture.Log.Producers.Count());
+    }
+
+    [Fact]
     public void Sequences_are_checked_against_the_batches_before_in_the_same_append()
     {
         using var fixture = new LogFixture();
