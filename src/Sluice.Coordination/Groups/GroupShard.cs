@@ -42,6 +42,12 @@ public sealed class GroupShard : CoordinatorShard
     /// <summary>Returns true if the groups of this node take so much memory that they may not take more.</summary>
     public Func<bool> IsMemoryUsedUp { get; init; } = static () => false;
 
+    /// <summary>The part of <see cref="HeldBytes"/> that the offsets of open transactions take.</summary>
+    public long PendingBytes { get; internal set; }
+
+    /// <summary>A transaction needs memory even to replace an offset. A reserve lets it go on while <see cref="IsMemoryUsedUp"/>.</summary>
+    public Func<bool> IsReserveUsedUp { get; init; } = static () => false;
+
     /// <summary>Returns true if a member is new, or says more than before, and there is no memory for that. Clients try again.</summary>
     internal bool LacksMemory(ConsumerGroupMemberMetadataValue member, ConsumerGroupMemberMetadataValue? before) =>
         !ReferenceEquals(member, before) && IsMemoryUsedUp()

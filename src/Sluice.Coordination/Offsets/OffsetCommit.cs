@@ -23,6 +23,7 @@ internal sealed class OffsetCommit(
     private Func<Uuid, int, ErrorCode>? _checkPartition;
     private ErrorCode? _groupError;
     private bool? _isMemoryUsedUp;
+    private bool? _isReserveUsedUp;
 
     /// <summary>Asks the group about a partition. It does not matter to the group if the partition does not exist.</summary>
     public void Check(TopicInfo? topic, int partition)
@@ -57,7 +58,7 @@ internal sealed class OffsetCommit(
 
     private bool NeedsMemory(string topic, int partition, string? metadata) =>
         _offsets is null || !_offsets.TryFind(topic, partition, out CommittedOffset old) || metadata?.Length > old.Metadata.Length
-        || (decision.Producer is { } producer && shard.Offsets.Pending.HasOfOthers(producer.Id, groupId, topic, partition));
+        || (committer.IsTransactional && (_isReserveUsedUp ??= shard.IsReserveUsedUp()));
 
     private ErrorCode CheckGroup()
     {

@@ -22,9 +22,6 @@ internal sealed class PendingOffsets(GroupShard shard)
 
     public bool Has(string group, string topic, int partition) => Find(group, topic, partition) is not null;
 
-    public bool HasOfOthers(long producerId, string group, string topic, int partition) =>
-        Find(group, topic, partition)?.Exists(pending => pending.ProducerId != producerId) == true;
-
     /// <summary>Returns the partitions of a group that have pending offsets, sorted.</summary>
     public IEnumerable<(string Topic, int Partition)> PartitionsOf(string group) => _groups.TryGetValue(group, out var partitions)
         ? partitions.Keys.OrderBy(static key => key.Topic, StringComparer.Ordinal).ThenBy(static key => key.Partition)
@@ -43,7 +40,7 @@ internal sealed class PendingOffsets(GroupShard shard)
             keys.Add(key);
         }
         long bytes = BytesOfOffset + GroupMemory.Of(key.Group) + GroupMemory.Of(key.Topic) + GroupMemory.Of(offset?.Metadata);
-        shard.HeldBytes += bytes;
+        Count(bytes);
         pending.Add(new PendingOffset(producerId, offset, bytes));
     }
 
@@ -60,7 +57,7 @@ internal sealed class PendingOffsets(GroupShard shard)
     {
         if (Find(key.Group, key.Topic, key.Partition) is not { } pending) return;
         foreach (PendingOffset offset in pending) _producers[offset.ProducerId].Remove(key);
-        shard.HeldBytes -= pending.Sum(static offset => offset.Bytes);
+        Count(-pending.Sum(static offset => offset.Bytes));
         Remove(key);
     }
 
@@ -93,9 +90,15 @@ internal sealed class PendingOffsets(GroupShard shard)
     private List<PendingOffset>? Find(string group, string topic, int partition) =>
         _groups.TryGetValue(group, out var partitions) ? partitions.GetValueOrDefault((topic, partition)) : null;
 
+    private void Count(long bytes)
+    {
+        shard.HeldBytes += bytes;
+        shard.PendingBytes += bytes;
+    }
+
     private void RemoveAt(List<PendingOffset> pending, int index)
     {
-        shard.HeldBytes -= pending[index].Bytes;
+        Count(-pending[index].Bytes);
         pending.RemoveAt(index);
     }
 

@@ -16,10 +16,10 @@ public sealed class TransactionMemory(long limitBytes)
 
     public long UsedBytes => _ids.UsedBytes + _partitions.UsedBytes;
 
-    internal bool HasRoomForId(string user, string id) => _ids.HasRoom(user, BytesOf(id));
+    internal bool HasRoomForId(string user, string id) => _ids.HasRoom(user, BytesOf(user, id));
 
-    /// <summary>True if no user would have room for the id.</summary>
-    internal bool IsFullFor(string id) => _ids.IsFull(BytesOf(id));
+    /// <summary>True if there would be no room for the id even if the user had no others.</summary>
+    internal bool IsFullFor(string user, string id) => _ids.IsFull(BytesOf(user, id));
 
     internal bool HasRoomForPartitions(string user, int count) => _partitions.HasRoom(user, (long)count * BytesOfPartition);
 
@@ -27,11 +27,11 @@ public sealed class TransactionMemory(long limitBytes)
 
     internal void Remove(Transaction transaction) => Count(transaction, -1);
 
-    private static long BytesOf(string id) => BytesOfId + (sizeof(char) * id.Length);
+    private static long BytesOf(string user, string id) => BytesOfId + (sizeof(char) * (user.Length + id.Length));
 
     private void Count(Transaction transaction, long sign)
     {
-        _ids.Add(transaction.Owner, sign * BytesOf(transaction.Id));
+        _ids.Add(transaction.Owner, sign * BytesOf(transaction.Owner, transaction.Id));
         _partitions.Add(transaction.Owner, sign * transaction.State.Partitions.Length * BytesOfPartition);
     }
 }

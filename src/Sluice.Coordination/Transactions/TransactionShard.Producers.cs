@@ -27,7 +27,7 @@ public sealed partial class TransactionShard
             ExpireIdleIds(user, decision);
 
             // Ids from the log may be anybody's. One user alone must not be able to make them expire.
-            if (Memory.IsFullFor(id)) ExpireIdleIds(user: "", decision);
+            if (Memory.IsFullFor(user, id)) ExpireIdleIds(user: "", decision);
             return new(RefuseForMemory(id, user, decision));
         }
 

@@ -45,8 +45,12 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
         }
     }
 
-    protected override GroupShard CreateShard(ShardHost<GroupShard> host, LoopShards shards) =>
-        new() { IsMemoryUsedUp = () => HeldBytes(shards) > Services.MaxGroupBytes / Loops.Length };
+    protected override GroupShard CreateShard(ShardHost<GroupShard> host, LoopShards shards) => new()
+    {
+        IsMemoryUsedUp = () => HeldBytes(shards) > Services.MaxGroupBytes / Loops.Length,
+        IsReserveUsedUp = () =>
+            shards.Hosts.Values.Sum(static one => one.Shard?.PendingBytes ?? 0) > Services.MaxGroupBytes / Loops.Length / 4,
+    };
 
     /// <summary>Returns the memory that the groups of a loop take. Only for its lane.</summary>
     private static long HeldBytes(LoopShards shards)

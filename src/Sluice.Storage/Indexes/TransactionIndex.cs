@@ -31,7 +31,7 @@ internal sealed class TransactionIndex(IndexEntries entries)
     /// </summary>
     public bool Collect(long fromOffset, long upperOffset, List<AbortedTxn> into)
     {
-        var bytes = Entries.Load();
+        var bytes = SkipEndedBefore(fromOffset, Entries.Load());
         for (; bytes.Length >= EntrySize; bytes = bytes[EntrySize..])
         {
             var aborted = Read(bytes);
@@ -73,4 +73,17 @@ internal sealed class TransactionIndex(IndexEntries entries)
         BinaryPrimitives.ReadInt64BigEndian(entry[10..]),
         BinaryPrimitives.ReadInt64BigEndian(entry[18..]),
         BinaryPrimitives.ReadInt64BigEndian(entry[26..]));
+
+    private static ReadOnlySpan<byte> SkipEndedBefore(long offset, ReadOnlySpan<byte> bytes)
+    {
+        int low = 0, high = bytes.Length / EntrySize;
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            if (Read(bytes[(middle * EntrySize)..]).LastOffset < offset) low = middle + 1;
+            else high = middle;
+        }
+
+        return bytes[(low * EntrySize)..];
+    }
 }

@@ -9,6 +9,10 @@ internal readonly ref struct RollPolicy(LogSettings settings)
     /// <summary>Smaller segments don't end early if there are too many segments.</summary>
     private const int SmallBytes = 1 << 20;
 
+    /// <summary>The aborted transactions of the active segment are all in memory, and their index can't be thinned out.</summary>
+    private const int MaxAborted = 60_000;
+    private const int MaxAbortedOverBudget = 1_000;
+
     public int BatchBytes { get; init; }
 
     /// <summary>The bytes that are already staged for the segment.</summary>
@@ -31,6 +35,8 @@ internal readonly ref struct RollPolicy(LogSettings settings)
         long used = active.SizeBytes + PendingBytes;
         if (used == 0) return false;
         if (used > (long)settings.SegmentBytes - BatchBytes) return true;
+        int aborted = active.Aborted.Entries.Count;
+        if (aborted >= MaxAborted || (aborted >= MaxAbortedOverBudget && budget.IsExceeded)) return true;
         if (used < SmallBytes && budget.IsExceeded) return false;
         return HasAged(active) || active.Offsets.IsFull(settings.SegmentIndexBytes) || active.Times.IsFull(settings.SegmentIndexBytes);
     }

@@ -176,6 +176,14 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
+    public void The_name_of_its_user_counts_for_the_memory_of_an_id()
+    {
+        Init(user: new string('u', 5_000));
+
+        Assert.InRange(_memory.UsedBytes, 10_000, 11_000);
+    }
+
+    [Fact]
     public void Idle_ids_from_the_log_make_room_if_they_fill_the_memory()
     {
         for (int i = 0; i < 200; i++) Append(new(0, new TransactionLogKey { TransactionalId = $"{i}" }, 1, new TransactionLogValue()));

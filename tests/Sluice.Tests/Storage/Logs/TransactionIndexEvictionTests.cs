@@ -24,6 +24,23 @@ public sealed class TransactionIndexEvictionTests
     }
 
     [Fact]
+    public void Aborted_transactions_do_not_stay_in_memory_until_their_segment_is_full()
+    {
+        using var fixture = new LogFixture(indexes: new IndexBudget(NoRoom, pinnedBytes: 50_000));
+
+        for (int i = 0; i < 5_000; i++) AbortOne(fixture, i);
+
+        Assert.InRange(fixture.Indexes.PinnedBytes, 0, 100_000);
+        Assert.Equal(5_000, Aborted(fixture.Log).Count);
+        for (long offset = 0; offset < fixture.Log.LogEndOffset; offset++)
+        {
+            List<AbortedTxn> found = [];
+            fixture.Log.TryCollectAborted(offset, offset + 1, found);
+            Assert.Equal(offset / 2 * 2, Assert.Single(found).FirstOffset);
+        }
+    }
+
+    [Fact]
     public void A_killed_node_with_aborted_transactions_and_a_full_index_cache_starts_again()
     {
         var settings = new LogSettings { SegmentBytes = 400, IndexIntervalBytes = 50, VerifyTransactions = false };
