@@ -43,7 +43,7 @@ internal sealed class ProducerCore : IOpenClient
     public ClientRuntime Runtime { get; }
 
     /// <summary>Null without a transactional id.</summary>
-    public TransactionManager? Transactions { get; }
+    public TransactionSession? Transactions { get; }
 
     public Task Closed => _closed.Task;
 

@@ -4,15 +4,15 @@ namespace Sluice.Transactions;
 
 /// <summary>A transaction as the application sees it. Its calls are counted, so that the commit can't miss a record or a failure.</summary>
 /// <param name="producer">Takes the records.</param>
-/// <param name="manager">Ends the transaction.</param>
+/// <param name="session">Ends the transaction.</param>
 /// <param name="transaction">The state.</param>
 /// <param name="isLent">True if a processor ends the transaction. A commit by the application would lack the offsets.</param>
 internal sealed class Transaction<TKey, TValue>(
-    Producer<TKey, TValue> producer, TransactionManager manager, OpenTransaction transaction, bool isLent = false)
+    Producer<TKey, TValue> producer, TransactionSession session, OpenTransaction transaction, bool isLent = false)
     : ITransaction<TKey, TValue>
 {
     /// <summary>Returns the same transaction for somebody who must not end it.</summary>
-    public Transaction<TKey, TValue> Lend() => new(producer, manager, transaction, isLent: true);
+    public Transaction<TKey, TValue> Lend() => new(producer, session, transaction, isLent: true);
 
     public async ValueTask<DeliveryResult> ProduceAsync(ProducerRecord<TKey, TValue> record, CancellationToken cancellationToken = default)
     {
@@ -41,23 +41,23 @@ internal sealed class Transaction<TKey, TValue>(
     public Task CommitAsync(CancellationToken cancellationToken = default)
     {
         ThrowIfLent();
-        return manager.CommitAsync(transaction, cancellationToken);
+        return session.CommitAsync(transaction, cancellationToken);
     }
 
     public async Task AbortAsync(CancellationToken cancellationToken = default)
     {
         ThrowIfLent();
-        if (!await manager.TryAbortAsync(transaction, cancellationToken).ConfigureAwait(false))
+        if (!await session.TryAbortAsync(transaction, cancellationToken).ConfigureAwait(false))
             throw new InvalidOperationException("The transaction can't be aborted, because its commit was requested.");
     }
 
-    public ValueTask DisposeAsync() => isLent ? default : new(manager.AbandonAsync(transaction));
+    public ValueTask DisposeAsync() => isLent ? default : new(session.AbandonAsync(transaction));
 
     private ValueTask SendAsync(BatchOrigin? origin) => origin switch
     {
         null => throw new InvalidOperationException("The consumer of the batch needs a group.id, and enable.auto.commit=false."),
         { RepeatsCommitted: true } => throw TransactionErrors.AlreadyCommitted(),
-        _ => new(manager.SendOffsetsAsync(transaction, origin.Offsets, origin.FindMember, origin.OnCommitted)),
+        _ => new(session.SendOffsetsAsync(transaction, origin.Offsets, origin.FindMember, origin.OnCommitted)),
     };
 
     private ValueTask SendAsync(TopicPartitionOffset[] next, ConsumerGroupMetadata group)
@@ -65,7 +65,7 @@ internal sealed class Transaction<TKey, TValue>(
         ArgumentNullException.ThrowIfNull(group);
         if (Array.Exists(next, static one => one.Offset.IsSpecial))
             throw new ArgumentException("Special offsets are not positions, so they can't be committed.", nameof(next));
-        return next.Length == 0 ? default : new(manager.SendOffsetsAsync(transaction, next, () => group, null));
+        return next.Length == 0 ? default : new(session.SendOffsetsAsync(transaction, next, () => group, null));
     }
 
     private async ValueTask AddAsync<T>(T argument, Func<T, CancellationToken, ValueTask> add, CancellationToken cancellationToken)

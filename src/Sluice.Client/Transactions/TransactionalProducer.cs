@@ -3,12 +3,12 @@ using Sluice.Producing;
 namespace Sluice.Transactions;
 
 /// <summary>A producer with a transactional id. It takes records only through a transaction, so none can get into the wrong one.</summary>
-internal sealed class TransactionalProducer<TKey, TValue>(Producer<TKey, TValue> producer, TransactionManager manager)
+internal sealed class TransactionalProducer<TKey, TValue>(Producer<TKey, TValue> producer, TransactionSession session)
     : IProducer<TKey, TValue>
 {
     public ProducerStatus Status => producer.Status;
 
-    public TimeSpan TransactionTimeout => manager.TransactionTimeout;
+    public TimeSpan TransactionTimeout => session.TransactionTimeout;
 
     public IReadOnlyDictionary<string, double> GetMetrics() => producer.GetMetrics();
 
@@ -16,7 +16,7 @@ internal sealed class TransactionalProducer<TKey, TValue>(Producer<TKey, TValue>
         await BeginAsync(cancellationToken).ConfigureAwait(false);
 
     public async Task<Transaction<TKey, TValue>> BeginAsync(CancellationToken cancellationToken) =>
-        new(producer, manager, await manager.BeginAsync(cancellationToken).ConfigureAwait(false));
+        new(producer, session, await session.BeginAsync(cancellationToken).ConfigureAwait(false));
 
     public ValueTask<DeliveryResult> ProduceAsync(in ProducerRecord<TKey, TValue> record, CancellationToken cancellationToken = default) =>
         throw NeedsTransaction();

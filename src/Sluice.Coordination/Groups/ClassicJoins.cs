@@ -234,7 +234,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         member.Assignment = old.Assignment;
         ClassicMember[] members = [.. group.Members.Where(other => other != old), member];
         ClassicRebalances.Refuse(old, ErrorCode.FencedInstanceId, decision);
-        decision.Note(new GroupNote(NoteKind.MemberRemoved, group.Id, old.Id, RemovalReasons.Replaced));
+        decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, old.Id, RemovalReasons.Replaced));
         if (group.State == ClassicGroupState.Stable && ProtocolElection.Elect(members) == group.Protocol)
         {
             string? leader = group.Leader == old.Id ? member.Id : group.Leader;

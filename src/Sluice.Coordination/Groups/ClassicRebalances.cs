@@ -13,10 +13,10 @@ internal sealed partial class ClassicRebalances(GroupShard shard)
     /// <summary>How long a rebalance in which nobody takes part goes on at least. The timeout of the missing members may be 0.</summary>
     private const int MinIdleRebalanceMs = 1_000;
 
-    /// <summary>Lets all members join again. The member and the reason are those of a <see cref="GroupNote"/>.</summary>
+    /// <summary>Lets all members join again. The member and the reason are those of a <see cref="ShardNote"/>.</summary>
     public void Begin(ClassicGroup group, string? memberId, string reason, Decision decision)
     {
-        decision.Note(new GroupNote(NoteKind.Rebalance, group.Id, memberId, reason));
+        decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, memberId, reason));
         if (group.State == ClassicGroupState.CompletingRebalance) CancelAssignments(group, ErrorCode.RebalanceInProgress, decision);
         int timeoutMs = group.RebalanceTimeoutMs;
         bool isInitial = group.IsEmpty;
@@ -127,7 +127,7 @@ internal sealed partial class ClassicRebalances(GroupShard shard)
 
     private static void NoteRemovals(ClassicGroup group, IEnumerable<ClassicMember> members, string reason, Decision decision)
     {
-        foreach (ClassicMember member in members) decision.Note(new GroupNote(NoteKind.MemberRemoved, group.Id, member.Id, reason));
+        foreach (ClassicMember member in members) decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, member.Id, reason));
     }
 
     private static void CancelAssignments(ClassicGroup group, ErrorCode error, Decision decision)

@@ -51,7 +51,7 @@ public sealed class ConsumerGroups
     /// </summary>
     internal void Remove(ConsumerGroup group, IReadOnlyCollection<ConsumerMember> members, string reason, Decision decision)
     {
-        foreach (ConsumerMember member in members) decision.Note(new GroupNote(NoteKind.MemberRemoved, group.Id, member.Id, reason));
+        foreach (ConsumerMember member in members) decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, member.Id, reason));
         bool isEmptyThen = members.Count == group.Members.Count;
         if (!isEmptyThen && GroupConversion.IsDowngradeDue(group, members, decision.Cluster.SettingsOf(group.Id)))
         {
@@ -67,7 +67,7 @@ public sealed class ConsumerGroups
         }
         long hash = MetadataHash.Of(group.Subscriptions.TopicsAfter(gone, null), decision.Cluster);
         ConsumerGroupRecords.WriteEpoch(group.Id, group.Epoch + 1, hash, decision);
-        if (!isEmptyThen) decision.Note(new GroupNote(NoteKind.Rebalance, group.Id, members.First().Id, "was removed"));
+        if (!isEmptyThen) decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, members.First().Id, "was removed"));
         long reserved = isEmptyThen ? 0 : group.ReservedBytes + members.Sum(GroupMemory.OfPartitions);
         decision.Then(() => group.SetReservedBytes(_shard, reserved));
     }
@@ -80,7 +80,7 @@ public sealed class ConsumerGroups
         ConsumerGroup group, ConsumerMember replaced, PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
     {
         if (replaced.IsClassic || !GroupConversion.IsDowngradeDue(group, [replaced], decision.Cluster.SettingsOf(group.Id))) return false;
-        decision.Note(new GroupNote(NoteKind.MemberRemoved, group.Id, replaced.Id, RemovalReasons.Replaced));
+        decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, replaced.Id, RemovalReasons.Replaced));
         GroupConversion.Downgrade(group, [replaced], _shard.Classic, decision);
         decision.Then(() => _shard.Classic.Join(to, request, decision));
         return true;

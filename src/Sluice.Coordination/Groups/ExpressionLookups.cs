@@ -72,7 +72,7 @@ internal sealed class ExpressionLookups(GroupShard shard)
             resolved.TryGetValue(expression, out ResolvedExpression? before);
             if (GroupMemory.Of(topics) > GroupMemory.Of(before?.Topics ?? []) && shard.IsMemoryUsedUp())
             {
-                decision.Note(new GroupNote(NoteKind.AssignmentPostponed, id));
+                decision.Note(new ShardNote(NoteKind.AssignmentPostponed, id));
                 isComplete = false; // so that the lookup is repeated
                 continue;
             }
@@ -86,7 +86,7 @@ internal sealed class ExpressionLookups(GroupShard shard)
         {
             long hash = MetadataHash.Of(group.Subscriptions.TopicsAfter([], null, resolved), decision.Cluster);
             ConsumerGroupRecords.WriteEpoch(id, group.Epoch + 1, hash, decision);
-            decision.Note(new GroupNote(NoteKind.Rebalance, id, Reason: "the topics of a regular expression have changed"));
+            decision.Note(new ShardNote(NoteKind.Rebalance, id, Reason: "the topics of a regular expression have changed"));
         }
         if (isComplete) decision.Then(() => group.Refresh = new ExpressionRefresh(BusyUntil: default, change));
     }

@@ -73,7 +73,7 @@ internal sealed class MemberUpdate
     /// <summary>A static member that comes back with a new id gets everything that it had.</summary>
     private void TakePlace(ConsumerMember replaced, Decision decision)
     {
-        decision.Note(new GroupNote(NoteKind.MemberRemoved, Group.Id, replaced.Id, RemovalReasons.Replaced));
+        decision.Note(new ShardNote(NoteKind.MemberRemoved, Group.Id, replaced.Id, RemovalReasons.Replaced));
         ConsumerGroupRecords.DeleteMember(Group.Id, replaced.Id, decision);
         ConsumerGroupRecords.WriteMember(Group.Id, MemberId, replaced.Metadata, decision);
         ConsumerGroupRecords.WriteTarget(Group.Id, MemberId, replaced.Target ?? PartitionSet.Empty, decision);
@@ -113,8 +113,8 @@ internal sealed class MemberUpdate
         if (epoch != Group.Epoch)
         {
             decision.Note(isNewEpoch
-                ? new GroupNote(NoteKind.Rebalance, Group.Id, MemberId, MetadataBefore is null ? "has joined" : "has another subscription")
-                : new GroupNote(NoteKind.Rebalance, Group.Id, Reason: "its topics have changed"));
+                ? new ShardNote(NoteKind.Rebalance, Group.Id, MemberId, MetadataBefore is null ? "has joined" : "has another subscription")
+                : new ShardNote(NoteKind.Rebalance, Group.Id, Reason: "its topics have changed"));
         }
         return (epoch, hasNewNames || hasNewExpression);
     }
@@ -136,7 +136,7 @@ internal sealed class MemberUpdate
 
     private void Postpone(Decision decision)
     {
-        decision.Note(new GroupNote(NoteKind.AssignmentPostponed, Group.Id));
+        decision.Note(new ShardNote(NoteKind.AssignmentPostponed, Group.Id));
         decision.Then(() => Group.PostponedUntil = decision.Now.PlusMs(PostponementMs));
     }
 

@@ -69,7 +69,7 @@ internal sealed class OffsetCleaner
         foreach (Group group in _shard.Groups)
         {
             bool isUnused = DeleteOffsets(group, decision, onlyDeletedTopics, ref room, out int expired);
-            if (expired > 0) decision.Note(new GroupNote(NoteKind.OffsetsExpired, group.Id, Count: expired));
+            if (expired > 0) decision.Note(new ShardNote(NoteKind.OffsetsExpired, group.Id, Count: expired));
             if (isUnused && !onlyDeletedTopics && group.IsEmpty)
             {
                 room -= RecordsPerGroup * (group.Id.Length + RecordOverhead);

@@ -14,7 +14,7 @@ public sealed class Decision
     private List<CoordinatorRecord>? _records;
     private List<Action>? _changes;
     private List<BackgroundWork>? _backgroundWork;
-    private List<GroupNote>? _notes;
+    private List<ShardNote>? _notes;
 
     public required Instant Now { get; init; }
 
@@ -31,7 +31,7 @@ public sealed class Decision
 
     public IReadOnlyList<DecidedResponse> Responses => _responses;
 
-    public IReadOnlyList<GroupNote> Notes => _notes ?? (IReadOnlyList<GroupNote>)[];
+    public IReadOnlyList<ShardNote> Notes => _notes ?? (IReadOnlyList<ShardNote>)[];
 
     /// <summary>The work that begins when the records were applied, and not at all if they could not be written.</summary>
     public IReadOnlyList<BackgroundWork> BackgroundWork => _backgroundWork ?? (IReadOnlyList<BackgroundWork>)[];
@@ -58,7 +58,7 @@ public sealed class Decision
     public void Then(Action change) => (_changes ??= []).Add(change);
 
     /// <summary>Lets the host log something when the records were applied, and not at all if they could not be written.</summary>
-    public void Note(GroupNote note) => (_notes ??= []).Add(note);
+    public void Note(ShardNote note) => (_notes ??= []).Add(note);
 
     /// <summary>Responds to a request, which may be another one than the request that is being decided.</summary>
     public void Respond<TResponse>(PendingRequest<TResponse> to, TResponse response)

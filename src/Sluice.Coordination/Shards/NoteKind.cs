@@ -1,6 +1,6 @@
 namespace Sluice.Coordination.Shards;
 
-/// <summary>What a <see cref="GroupNote"/> is about.</summary>
+/// <summary>What a <see cref="ShardNote"/> is about.</summary>
 public enum NoteKind
 {
     /// <summary>The partitions of the group are assigned again.</summary>

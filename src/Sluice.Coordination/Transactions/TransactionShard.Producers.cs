@@ -117,7 +117,7 @@ public sealed partial class TransactionShard
 
     private static ErrorCode RefuseForMemory(string id, string user, Decision decision)
     {
-        decision.Note(new GroupNote(NoteKind.TransactionRefused, id, user));
+        decision.Note(new ShardNote(NoteKind.TransactionRefused, id, user));
         return ErrorCode.CoordinatorNotAvailable; // clients try again
     }
 

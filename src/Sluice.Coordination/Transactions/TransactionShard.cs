@@ -128,7 +128,7 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
         else
         {
             Fence(transaction, transaction.State.Producer, decision);
-            decision.Note(new GroupNote(NoteKind.TransactionTimedOut, transaction.Id));
+            decision.Note(new ShardNote(NoteKind.TransactionTimedOut, transaction.Id));
         }
     }
 

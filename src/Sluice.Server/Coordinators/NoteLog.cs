@@ -22,14 +22,14 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
     private Instant _nextWarningAt = new(long.MinValue);
     private long _leftOut;
 
-    public void Write(in GroupNote note, Instant now)
+    public void Write(in ShardNote note, Instant now)
     {
         if (note.Kind is NoteKind.AssignmentPostponed or NoteKind.TransactionRefused) Warn(in note, now);
         else if (log.IsEnabled(LogLevel.Information)) Inform(in note, now);
     }
 
     /// <summary>The warning has a limit of its own, because it comes when very many groups change.</summary>
-    private void Warn(in GroupNote note, Instant now)
+    private void Warn(in ShardNote note, Instant now)
     {
         if (now < _nextWarningAt) return;
         _nextWarningAt = now.PlusMs(MsPerWarning);
@@ -39,7 +39,7 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
         else log.AssignmentPostponed(quoted);
     }
 
-    private void Inform(in GroupNote note, Instant now)
+    private void Inform(in ShardNote note, Instant now)
     {
         if (_restedAt > now.PlusMs((MaxBurst - 1) * MsPerLine))
         {

@@ -14,7 +14,7 @@ namespace Sluice.Server.Transactions;
 /// Brings the markers of one transaction to the leaders of its partitions. It goes on until all are committed, or until this node is not
 /// the coordinator any more. Each partition has one attempt under way at most. Owned by the lane of the shard.
 /// </summary>
-internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionShard> host, TransactionLoop loop, TransactionServices node)
+internal sealed class MarkerDelivery(TransactionEnd end, ShardHost<TransactionShard> host, LoopTransactions loop, TransactionServices node)
     : LaneTimer
 {
     private const int MaxPauseMs = 500;

@@ -12,7 +12,7 @@ internal sealed class TransactionCoordinator(TransactionServices node) : Coordin
 {
     public const string Topic = "__transaction_state";
 
-    private Dictionary<ProcessorLoop, TransactionLoop> _byLoop = [];
+    private Dictionary<ProcessorLoop, LoopTransactions> _byLoop = [];
     private ClusterImage? _brokers;
 
     public TransactionServices Node => node;
@@ -23,14 +23,14 @@ internal sealed class TransactionCoordinator(TransactionServices node) : Coordin
     public override void UseLoops(IReadOnlyList<ProcessorLoop> loops)
     {
         base.UseLoops(loops);
-        _byLoop = Loops.ToDictionary(static shards => shards.Loop, shards => new TransactionLoop(
+        _byLoop = Loops.ToDictionary(static shards => shards.Loop, shards => new LoopTransactions(
             new MarkerWriter(node.Groups, shards.Encoder, shards.Lane), new MarkerRequests(node, shards.Loop),
             new VerificationRequests(node, shards.Loop), new TransactionMemory(node.MaxBytes / 8 * 7 / loops.Count),
             shards.Loop.Counters.Transactions));
     }
 
     /// <summary>Returns the parts that belong to a loop. Only its lane may use them.</summary>
-    public TransactionLoop Of(ProcessorLoop loop) => _byLoop[loop];
+    public LoopTransactions Of(ProcessorLoop loop) => _byLoop[loop];
 
     /// <summary>Ends the waits for brokers that are gone. Called on the replica lane, after requests can see the image.</summary>
     public void OnImageApplied(MetadataImage image)

@@ -39,7 +39,7 @@ internal sealed class GroupFixture
     public List<(byte[] Key, byte[]? Value)> Log { get; } = [];
 
     /// <summary>Everything that a node would log.</summary>
-    public List<GroupNote> Notes { get; } = [];
+    public List<ShardNote> Notes { get; } = [];
 
     /// <summary>If set, the groups may not take more memory.</summary>
     public bool IsMemoryUsedUp { get; set; }

@@ -47,7 +47,7 @@ public sealed class GroupNoteTests
         _fixture.Commit("group", "foo", 0, 1);
         _fixture.Commit("group", "foo", 1, 1);
         _fixture.Advance(2 * _fixture.Cluster.Settings.OffsetsRetentionMs);
-        AssertNotes(new GroupNote(NoteKind.OffsetsExpired, "group", Count: 2));
+        AssertNotes(new ShardNote(NoteKind.OffsetsExpired, "group", Count: 2));
     }
 
     [Fact]
@@ -64,11 +64,11 @@ public sealed class GroupNoteTests
         AssertNotes();
     }
 
-    private static GroupNote Rebalance(string? member, string reason) => new(NoteKind.Rebalance, "group", member, reason);
+    private static ShardNote Rebalance(string? member, string reason) => new(NoteKind.Rebalance, "group", member, reason);
 
-    private static GroupNote Removal(string member, string reason) => new(NoteKind.MemberRemoved, "group", member, reason);
+    private static ShardNote Removal(string member, string reason) => new(NoteKind.MemberRemoved, "group", member, reason);
 
-    private void AssertNotes(params GroupNote[] expected)
+    private void AssertNotes(params ShardNote[] expected)
     {
         Assert.Equal(expected, _fixture.Notes);
         _fixture.Notes.Clear();

@@ -157,9 +157,9 @@ public sealed class ShardHostTests : IDisposable
         Submit(static decision =>
         {
             WriteTooMuch(decision);
-            decision.Note(new GroupNote(NoteKind.MemberRemoved, "group", "a", "has left"));
+            decision.Note(new ShardNote(NoteKind.MemberRemoved, "group", "a", "has left"));
         });
-        Submit(static decision => decision.Note(new GroupNote(NoteKind.Rebalance, "group", "b", "has joined")));
+        Submit(static decision => decision.Note(new ShardNote(NoteKind.Rebalance, "group", "b", "has joined")));
 
         Assert.Equal(
             "Group \"group\" rebalances, because member \"b\" has joined.", Assert.Single(_log.Lines.Except(_log.Errors)).Trim());
@@ -171,7 +171,7 @@ public sealed class ShardHostTests : IDisposable
         Load(new FakeShard());
 
         Submit(static decision =>
-            decision.Note(new GroupNote(NoteKind.MemberRemoved, "ü\"\r\n\u001b\u2028\u202e", new string('m', 30_000), "has left")));
+            decision.Note(new ShardNote(NoteKind.MemberRemoved, "ü\"\r\n\u001b\u2028\u202e", new string('m', 30_000), "has left")));
 
         Assert.Equal(
             $"Member \"{new string('m', 255)}\"... was removed from group \"ü\\u0022\\u000d\\u000a\\u001b\\u2028\\u202e\", "
@@ -183,7 +183,7 @@ public sealed class ShardHostTests : IDisposable
     public void Clients_cannot_flood_the_log()
     {
         var notes = new NoteLog(_log, _fixture.Partition.Name);
-        var note = new GroupNote(NoteKind.OffsetsExpired, "group", Count: 1);
+        var note = new ShardNote(NoteKind.OffsetsExpired, "group", Count: 1);
         Instant now = _fixture.Loop.Now;
 
         for (int i = 0; i < 1_000; i++) notes.Write(note, now.PlusMs(i));
@@ -199,10 +199,10 @@ public sealed class ShardHostTests : IDisposable
     public void Other_lines_do_not_hide_the_warning_about_memory_and_it_comes_rarely()
     {
         var notes = new NoteLog(_log, _fixture.Partition.Name);
-        for (int i = 0; i < 1_000; i++) notes.Write(new GroupNote(NoteKind.OffsetsExpired, "group", Count: 1), _fixture.Loop.Now);
+        for (int i = 0; i < 1_000; i++) notes.Write(new ShardNote(NoteKind.OffsetsExpired, "group", Count: 1), _fixture.Loop.Now);
         _log.Clear();
 
-        for (int i = 0; i < 1_000; i++) notes.Write(new GroupNote(NoteKind.AssignmentPostponed, "group"), _fixture.Loop.Now);
+        for (int i = 0; i < 1_000; i++) notes.Write(new ShardNote(NoteKind.AssignmentPostponed, "group"), _fixture.Loop.Now);
 
         Assert.Contains("share of the memory", Assert.Single(_log.Lines), StringComparison.Ordinal);
     }

@@ -8,7 +8,7 @@ namespace Sluice.Server.Transactions;
 /// What one processor loop has for transactions. Markers and verifications have separate connections, because a response that waits for
 /// replicas holds up those behind it.
 /// </summary>
-internal sealed record TransactionLoop(
+internal sealed record LoopTransactions(
     MarkerWriter Writer, MarkerRequests Markers, VerificationRequests Verifications, TransactionMemory Memory, TransactionCounters Counters)
 {
     public LogLimit Warnings { get; } = new(lines: 1, periodMs: 60_000);

@@ -9,7 +9,7 @@ namespace Sluice.Transactions;
 /// Begins and ends the transactions of a producer. The next one begins only when the coordinator has confirmed the end of the last one, and
 /// none of its batches is left. If a request of the last one may still arrive, the next one has another epoch (KAFKA-17754).
 /// </summary>
-internal sealed class TransactionManager(
+internal sealed class TransactionSession(
     ProducerSettings settings, ClientRuntime runtime, ClusterMetadata metadata, Sender sender, AsyncSignal signal) : IAsyncDisposable
 {
     private readonly TransactionRequests _requests = new(settings, runtime, metadata, sender.Connections);
