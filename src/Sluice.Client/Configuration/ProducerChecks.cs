@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 
 namespace Sluice.Configuration;
 
@@ -33,6 +34,8 @@ internal static class ProducerChecks
 
     private static void CheckTransactions(SettingValues values, ProblemList problems)
     {
+        if (Encoding.UTF8.GetByteCount(values.Text("transactional.id") ?? "") > short.MaxValue)
+            problems.AddError("SLU6105", "transactional.id", $"It has more than {short.MaxValue} bytes.", "Choose a shorter id.");
         if (values.Flag("enable.idempotence") && CanBeIdempotent(values)) return;
         problems.AddError(
             "SLU6105",

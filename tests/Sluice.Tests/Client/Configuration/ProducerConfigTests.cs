@@ -31,6 +31,10 @@ public sealed class ProducerConfigTests
     }
 
     [Fact]
+    public void A_transactional_id_must_fit_into_a_request() =>
+        Assert.Equal("SLU6105", Assert.Single(new ProducerConfig { TransactionalId = new string('t', 40_000) }.Check()).Id);
+
+    [Fact]
     public void The_settings_follow_the_configuration()
     {
         var settings = new ProducerConfig
