@@ -103,9 +103,10 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
         if (StateOf(AnyBroker().Broker?.View.Image, partition) is not { HasLeader: true } known) return;
         SteppedMember to = World.Cluster.Members[known.Leader - 1];
 
-        // A coordinator that is cut off tells old offsets and the results of old transactions, as in Kafka.
-        bool needsNewest = key is ApiKey.OffsetFetch or ApiKey.EndTxn;
-        if (needsNewest && StateOf(to.Broker?.View.Image, partition)?.LeaderEpoch != newest.LeaderEpoch) return;
+        // As in Kafka, a former leader that is cut off tells old offsets and the results of old transactions, and expects old sequences.
+        bool isFormer = StateOf(to.Broker?.View.Image, partition)?.LeaderEpoch != newest.LeaderEpoch;
+        if (isFormer && key is ApiKey.OffsetFetch or ApiKey.EndTxn) return;
+        bool mayLackBatches = (isFormer && to.Id != newest.Leader) || model.Plan.MayForgetProducers(partition);
         _wasFenced ??= model.FencedAtMs.GetValueOrDefault(id) > _grantedMs;
         Ask<TResponse>(to, key, (short)version, request, response =>
         {
@@ -113,7 +114,7 @@ internal abstract partial class TransactionalProducer(ClusterWorld world, Transa
             World.Trace.Add($"{Attempt.Name}: {key} {version} to {partition} on {to.Id}: {error}, {Requests.Producer}");
             if (error == ErrorCode.None) _step = null;
             else if (IsFencing(error)) OnFenced(key);
-            else if (error == ErrorCode.OutOfOrderSequenceNumber && model.Plan.MayForgetProducers(partition)) Restart();
+            else if (error == ErrorCode.OutOfOrderSequenceNumber && mayLackBatches) Restart();
             else if (IsTemporary(error)) Pause(OneIn(4) ? 300 : 20);
             else throw new ViolationException("unexpected-answer", $"{Attempt.Name} gets {error} for {key}");
         });
