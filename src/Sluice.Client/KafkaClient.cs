@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.Logging;
 using Sluice.Administration;
 using Sluice.Configuration;
 using Sluice.Connections;
@@ -17,10 +16,7 @@ namespace Sluice;
 /// <example><code>await using var kafka = new KafkaClient("localhost:9092");</code></example>
 public sealed class KafkaClient : IAsyncDisposable
 {
-    private readonly ProducerConfig _producerDefaults; // copies, because the application may change its configuration later
-    private readonly ConsumerConfig _consumerDefaults;
-    private readonly IReadOnlyList<ConfigProblem> _warnings;
-    private readonly ILogger _log;
+    private readonly InheritedSettings _settings;
     private readonly ClientRuntime _runtime;
     private readonly SerdeRegistry _serdes;
     private readonly BrokerConnections _connections;
@@ -39,18 +35,12 @@ public sealed class KafkaClient : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(config);
         options ??= new KafkaClientOptions();
-        _producerDefaults = Config.Combine<ProducerConfig>(config);
-        _consumerDefaults = Config.Combine<ConsumerConfig>(config);
         _serdes = options.Serdes;
         _runtime = ClientRuntime.Create(config, options);
-        _log = _runtime.CreateLogger(ClientRuntime.LogCategory);
-        _warnings = config.Check();
-        foreach (ConfigProblem warning in _warnings) _log.SettingIsDoubtful(warning);
+        _settings = new InheritedSettings(config, _runtime);
         _connections = new BrokerConnections(_runtime);
         _metadata = new ClusterMetadata(_runtime, _connections);
-        // Callers of ProduceAsync usually await each record. They would wait for the lingering every time.
-        ProducerConfig? direct = _producerDefaults.IsSet("linger.ms") ? null : new() { LingerMs = 0 };
-        _direct = new DirectProducers(() => OpenProducer(ReadSettings(direct) with { TransactionalId = null }, null), _serdes);
+        _direct = new DirectProducers(() => OpenProducer(_settings.ReadForDirectProducer(), null), _serdes);
         Admin = new AdminClient(_runtime, _metadata, _connections);
     }
 
@@ -124,7 +114,7 @@ public sealed class KafkaClient : IAsyncDisposable
         StartFrom from = default,
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        ConsumerSettings settings = ReadSettings(new ConsumerConfig { GroupId = group });
+        ConsumerSettings settings = _settings.Read(new ConsumerConfig { GroupId = group });
         settings = settings with { ResetTimestamp = from.ToTimestamp(), WholeTopic = group is null ? topic : null };
         Consumer<string?, TValue> consumer = OpenConsumer<string?, TValue>(settings, null);
         await using ConfiguredAsyncDisposable closing = consumer.ConfigureAwait(false);
@@ -148,7 +138,7 @@ public sealed class KafkaClient : IAsyncDisposable
     {
         ISerializer<TKey> keys = options?.KeySerializer ?? _serdes.Get<TKey>();
         ISerializer<TValue> values = options?.ValueSerializer ?? _serdes.Get<TValue>();
-        ProducerCore core = OpenProducer(ReadSettings(config), options?.Partitioner);
+        ProducerCore core = OpenProducer(_settings.Read(config), options?.Partitioner);
         var producer = new Producer<TKey, TValue>(core, keys, values);
         return core.Transactions is null ? producer : new TransactionalProducer<TKey, TValue>(producer, core.Transactions);
     }
@@ -156,7 +146,7 @@ public sealed class KafkaClient : IAsyncDisposable
     /// <summary>Creates a consumer. What its settings don't say is taken from those of the client.</summary>
     /// <exception cref="ConfigException">Settings are wrong. The exception names all problems.</exception>
     public IConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(
-        ConsumerConfig? config = null, ConsumerOptions<TKey, TValue>? options = null) => OpenConsumer(ReadSettings(config), options);
+        ConsumerConfig? config = null, ConsumerOptions<TKey, TValue>? options = null) => OpenConsumer(_settings.Read(config), options);
 
     /// <summary>
     /// Creates a consumer and a producer that process records exactly once. The consumer always reads only committed records, and never
@@ -170,17 +160,7 @@ public sealed class KafkaClient : IAsyncDisposable
         ConsumerOptions<TKey, TValue>? consumerOptions = null,
         ProducerOptions<TOutKey, TOutValue>? producerOptions = null)
     {
-        var defaults = new ConsumerConfig { AutoOffsetReset = AutoOffsetReset.Earliest };
-        ConsumerSettings settings = ReadSettings(Config.Combine<ConsumerConfig>(consumer, _consumerDefaults, defaults));
-        settings = settings with
-        {
-            IsolationLevel = IsolationLevel.ReadCommitted,
-            CommitsAutomatically = false,
-            CommitsOnlyInTransactions = true,
-        };
-        if (settings.GroupId is null) throw new ArgumentException("A processor needs a group.id.", nameof(consumer));
-        if ((producer?.TransactionalId ?? _producerDefaults.TransactionalId) is null)
-            throw new ArgumentException("A processor needs a transactional.id.", nameof(producer));
+        ConsumerSettings settings = _settings.ReadForProcessor(consumer, producer);
         var output = (TransactionalProducer<TOutKey, TOutValue>)CreateProducer(producer, producerOptions);
         return new TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(OpenConsumer(settings, consumerOptions), output, _runtime);
     }
@@ -188,34 +168,8 @@ public sealed class KafkaClient : IAsyncDisposable
     private ProducerCore OpenProducer(ProducerSettings settings, PartitionerDelegate? partitioner) =>
         _producers.Open(() => new ProducerCore(settings, _runtime, _metadata, partitioner));
 
-    private ProducerSettings ReadSettings(ProducerConfig? config)
-    {
-        var combined = Config.Combine<ProducerConfig>(config, _producerDefaults);
-        SecurityChecks.ThrowIfDifferent(combined.Values, _producerDefaults.Values);
-        ProducerSettings settings = combined.ToProducerSettings();
-        ClientChecks.ThrowIfOtherBrokers(settings, _runtime.Settings);
-        LogWarnings(combined);
-        return settings;
-    }
-
     private Consumer<TKey, TValue> OpenConsumer<TKey, TValue>(ConsumerSettings settings, ConsumerOptions<TKey, TValue>? options) =>
         _consumers.Open(() => new Consumer<TKey, TValue>(settings, _runtime, _metadata, _connections, _serdes, options));
-
-    private ConsumerSettings ReadSettings(ConsumerConfig? config)
-    {
-        var combined = Config.Combine<ConsumerConfig>(config, _consumerDefaults);
-        SecurityChecks.ThrowIfDifferent(combined.Values, _consumerDefaults.Values);
-        ConsumerSettings settings = combined.ToConsumerSettings();
-        ClientChecks.ThrowIfOtherBrokers(settings, _runtime.Settings);
-        LogWarnings(combined);
-        return settings;
-    }
-
-    /// <summary>Leaves out the warnings that were logged when the client was created.</summary>
-    private void LogWarnings(Config config)
-    {
-        foreach (ConfigProblem warning in config.Check().Except(_warnings)) _log.SettingIsDoubtful(warning);
-    }
 
     /// <summary>Closes the consumers that are still open, lets the producers deliver their records, and closes the connections.</summary>
     /// <exception cref="DeliveryFailedException">Records were not delivered, and nobody has heard of that.</exception>
