@@ -13,7 +13,7 @@ namespace Sluice.Server.Network;
 internal sealed class WaitingRoom(Action<WaitingGuest> admit, Action<WaitingGuest> close) : LaneTimer
 {
     private const int TurnMs = 100;
-    private const int StrangersPerTurn = 3;
+    private const int StrangersPerTurn = 1;
     private const int KnownGuestsPerTurn = 256;
     private const int MaxGuests = 16_384;
 
@@ -64,7 +64,7 @@ internal sealed class WaitingRoom(Action<WaitingGuest> admit, Action<WaitingGues
             LinkedList<LinkedListNode<WaitingGuest>> same = _byOrigin[origin];
             int before = same.Count;
             if (same.Last is { Value.Value.IsKnown: true }) known -= AdmitNewest(same, known);
-            else strangers -= AdmitNewest(same, Math.Min(1, strangers));
+            else strangers -= AdmitNewest(same, strangers);
             if (same.Count == 0) _byOrigin.Remove(origin);
             else (same.Count < before ? _served : _turns).Enqueue(origin);
         }
