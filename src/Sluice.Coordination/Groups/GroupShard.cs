@@ -42,11 +42,11 @@ public sealed class GroupShard : CoordinatorShard
     /// <summary>Returns true if the groups of this node take so much memory that they may not take more.</summary>
     public Func<bool> IsMemoryUsedUp { get; init; } = static () => false;
 
-    /// <summary>The part of <see cref="HeldBytes"/> that the offsets of open transactions take.</summary>
-    public long PendingBytes { get; internal set; }
-
-    /// <summary>A transaction needs memory even to replace an offset. A reserve lets it go on while <see cref="IsMemoryUsedUp"/>.</summary>
-    public Func<bool> IsReserveUsedUp { get; init; } = static () => false;
+    /// <summary>
+    /// The memory for the offsets of open transactions, which the shards of a lane share. It is separate from <see cref="HeldBytes"/>, so
+    /// that these offsets can't block other commits, and a transaction can replace offsets while <see cref="IsMemoryUsedUp"/>.
+    /// </summary>
+    public FairShare PendingMemory { get; init; } = new(long.MaxValue);
 
     /// <summary>Returns true if a member is new, or says more than before, and there is no memory for that. Clients try again.</summary>
     internal bool LacksMemory(ConsumerGroupMemberMetadataValue member, ConsumerGroupMemberMetadataValue? before) =>
@@ -107,4 +107,7 @@ public sealed class GroupShard : CoordinatorShard
 
     /// <inheritdoc/>
     public override IEnumerable<PendingRequest> TakeWaiting() => _groups.Values.SelectMany(static group => group.TakeWaiting());
+
+    /// <inheritdoc/>
+    public override void OnClosed() => Offsets.Pending.CountIn(null);
 }

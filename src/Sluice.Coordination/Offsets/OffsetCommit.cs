@@ -23,7 +23,9 @@ internal sealed class OffsetCommit(
     private Func<Uuid, int, ErrorCode>? _checkPartition;
     private ErrorCode? _groupError;
     private bool? _isMemoryUsedUp;
-    private bool? _isReserveUsedUp;
+
+    /// <summary>True if the offsets belong to a transaction, and its user has no room for them.</summary>
+    public bool LacksPendingMemory { get; init; }
 
     /// <summary>Asks the group about a partition. It does not matter to the group if the partition does not exist.</summary>
     public void Check(TopicInfo? topic, int partition)
@@ -39,7 +41,7 @@ internal sealed class OffsetCommit(
         if (!Exists(topic, partition)) return ErrorCode.UnknownTopicOrPartition;
         if (_groupError is { } error and not ErrorCode.None) return error;
         if (metadata?.Length > _maxMetadataLength) return ErrorCode.OffsetMetadataTooLarge; // Kafka counts characters, too
-        if ((_isMemoryUsedUp ??= IsMemoryUsedUp()) && NeedsMemory(topic.Name, partition, metadata))
+        if (LacksPendingMemory || ((_isMemoryUsedUp ??= IsMemoryUsedUp()) && NeedsMemory(topic.Name, partition, metadata)))
             return ErrorCode.CoordinatorNotAvailable; // clients try again
         decision.Write(OffsetRecords.Create(groupId, topic.Name, new CommittedOffset(
             partition, offset, leaderEpoch, metadata ?? "", decision.NowMs, expireTimestampMs, topic.Id)));
@@ -57,8 +59,7 @@ internal sealed class OffsetCommit(
     }
 
     private bool NeedsMemory(string topic, int partition, string? metadata) =>
-        _offsets is null || !_offsets.TryFind(topic, partition, out CommittedOffset old) || metadata?.Length > old.Metadata.Length
-        || (committer.IsTransactional && (_isReserveUsedUp ??= shard.IsReserveUsedUp()));
+        _offsets is null || !_offsets.TryFind(topic, partition, out CommittedOffset old) || metadata?.Length > old.Metadata.Length;
 
     private ErrorCode CheckGroup()
     {

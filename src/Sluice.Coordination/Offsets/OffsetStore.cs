@@ -20,7 +20,6 @@ public sealed class OffsetStore
     public OffsetStore(GroupShard shard)
     {
         _shard = shard;
-        Pending = new PendingOffsets(shard);
         _cleaner = new OffsetCleaner(shard, this);
     }
 
@@ -34,7 +33,7 @@ public sealed class OffsetStore
     internal HashSet<string> Topics { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The offsets of open transactions.</summary>
-    internal PendingOffsets Pending { get; }
+    internal PendingOffsets Pending { get; } = new();
 
     public bool TryFind(string group, [NotNullWhen(true)] out GroupOffsets? offsets) => _groups.TryGetValue(group, out offsets);
 
@@ -151,6 +150,7 @@ public sealed class OffsetStore
     /// <summary>Makes the loaded offsets fit the topics that exist now.</summary>
     internal void OnLoaded(Decision decision)
     {
+        Pending.CountIn(_shard.PendingMemory);
         foreach ((string id, GroupOffsets group) in _groups)
         {
             if (!_shard.TryFind(id, out _)) _shard.Classic.CreateSimple(id); // otherwise nobody could see or delete its offsets

@@ -9,11 +9,15 @@ public static class TransactionalCommits
 {
     /// <summary>Writes the offsets. The caller has made sure that the shard's partition is part of the transaction.</summary>
     public static void Commit(
-        GroupShard shard, PendingRequest<TxnOffsetCommitResponse> to, TxnOffsetCommitRequest request, Decision decision)
+        GroupShard shard, PendingRequest<TxnOffsetCommitResponse> to, TxnOffsetCommitRequest request, string user, Decision decision)
     {
         decision.Producer = new ProducerIdentity(request.ProducerId, request.ProducerEpoch);
         var committer = new Committer(request.MemberId, request.GroupInstanceId, request.GenerationId, to.Version, IsTransactional: true);
-        var commit = new OffsetCommit(shard, request.GroupId, committer, expireTimestampMs: -1, decision);
+        var commit = new OffsetCommit(shard, request.GroupId, committer, expireTimestampMs: -1, decision)
+        {
+            LacksPendingMemory = !HasRoom(shard, request, user),
+        };
+        decision.Then(() => shard.Offsets.Pending.SetUser(request.ProducerId, user));
         foreach (TxnOffsetCommitRequestTopic topic in request.Topics.Where(topic => to.AllowsTopic?.Invoke(topic.Name) != false))
         {
             TopicInfo? info = decision.Cluster.FindTopic(topic.Name);
@@ -46,5 +50,13 @@ public static class TransactionalCommits
             response.Topics.Add(new() { Name = topic.Name, Partitions = partitions });
         }
         return response;
+    }
+
+    /// <summary>A request fits as a whole or not at all. A part of it would hold memory for a transaction that can't go on.</summary>
+    private static bool HasRoom(GroupShard shard, TxnOffsetCommitRequest request, string user)
+    {
+        long bytes = shard.Offsets.Pending.EstimateGrowth(request.ProducerId, request.GroupId, request.Topics.SelectMany(
+            static topic => topic.Partitions, static (topic, one) => (topic.Name, one.PartitionIndex, one.CommittedMetadata ?? "")));
+        return bytes == 0 || shard.PendingMemory.HasRoom(user, bytes);
     }
 }

@@ -1,3 +1,5 @@
+using Sluice.Coordination.Shards;
+
 namespace Sluice.Coordination.Transactions;
 
 /// <summary>

@@ -2,6 +2,7 @@ using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
 using Sluice.Metadata.Acls;
 using Sluice.Metadata.Images;
+using Sluice.Server.Network;
 using Sluice.Server.Telemetry;
 
 namespace Sluice.Server.Coordinators;
@@ -12,11 +13,18 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
 {
     public const string Topic = "__consumer_offsets";
 
+    private Dictionary<ProcessorLoop, FairShare> _pendingMemory = [];
     private TopicsImage? _topics;
     private AclRules? _acls; // they decide which topics a regular expression finds
 
     /// <summary>The number of lanes that have shards.</summary>
     public int LoopCount => Loops.Length;
+
+    public override void UseLoops(IReadOnlyList<ProcessorLoop> loops)
+    {
+        base.UseLoops(loops);
+        _pendingMemory = loops.ToDictionary(static loop => loop, _ => new FairShare(Services.MaxGroupBytes / loops.Count / 4));
+    }
 
     /// <summary>
     /// Lets each loop read its groups for the metrics, and pass them on with the number of the loop. Can be called from any thread.
@@ -48,8 +56,7 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
     protected override GroupShard CreateShard(ShardHost<GroupShard> host, LoopShards shards) => new()
     {
         IsMemoryUsedUp = () => HeldBytes(shards) > Services.MaxGroupBytes / Loops.Length,
-        IsReserveUsedUp = () =>
-            shards.Hosts.Values.Sum(static one => one.Shard?.PendingBytes ?? 0) > Services.MaxGroupBytes / Loops.Length / 4,
+        PendingMemory = _pendingMemory[shards.Loop],
     };
 
     /// <summary>Returns the memory that the groups of a loop take. Only for its lane.</summary>

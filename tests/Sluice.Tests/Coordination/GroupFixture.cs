@@ -44,6 +44,8 @@ internal sealed class GroupFixture
     /// <summary>If set, the groups may not take more memory.</summary>
     public bool IsMemoryUsedUp { get; set; }
 
+    public FairShare PendingMemory { get; } = new(100_000);
+
     /// <summary>If set, writes fail with this error.</summary>
     public ErrorCode WriteError { get; set; }
 
@@ -155,7 +157,7 @@ internal sealed class GroupFixture
         return starts[_random.NextInt(starts.Length)];
     }
 
-    private GroupShard CreateShard() => new() { IsMemoryUsedUp = () => IsMemoryUsedUp };
+    private GroupShard CreateShard() => new() { IsMemoryUsedUp = () => IsMemoryUsedUp, PendingMemory = PendingMemory };
 
     /// <summary>Runs a decision. Returns the error of the write.</summary>
     public ErrorCode Run(Action<GroupShard, Decision> decide)
@@ -174,7 +176,7 @@ internal sealed class GroupFixture
         foreach (CoordinatorRecord record in decision.Records)
         {
             Write(in record);
-            Shard.Apply(in record, producerId: -1);
+            Shard.Apply(in record, decision.Producer?.Id ?? -1);
         }
         decision.RunChanges();
         Notes.AddRange(decision.Notes);

@@ -1,3 +1,4 @@
+using Sluice.Coordination.Offsets;
 using Sluice.Protocol.Messages;
 using Xunit;
 
@@ -72,6 +73,7 @@ public sealed class OffsetTransactionTests
         _shard.Shard.OnTransactionEnded(Producer, isCommitted: true);
 
         Assert.Empty(_shard.Shard.Offsets.Groups);
+        Assert.Equal(0, _shard.PendingMemory.UsedBytes);
     }
 
     [Fact]
@@ -85,6 +87,49 @@ public sealed class OffsetTransactionTests
         _shard.Shard.OnTransactionEnded(Producer, isCommitted: false);
         _shard.Advance(_shard.Cluster.Settings.OffsetsRetentionCheckIntervalMs);
         Assert.False(_shard.Shard.TryFind("h", out _));
+    }
+
+    [Fact]
+    public void The_open_transactions_of_one_user_leave_room_for_other_users_and_for_plain_commits()
+    {
+        long held = _shard.Shard.HeldBytes;
+        ErrorCode[] errors = [.. Enumerable.Range(0, 200).Select(producer => CommitAs("greedy", producer))];
+
+        Assert.Equal([ErrorCode.None, ErrorCode.CoordinatorNotAvailable], errors.Distinct());
+        Assert.Equal(held, _shard.Shard.HeldBytes);
+        Assert.Equal(ErrorCode.None, CommitAs("modest", 200));
+        Assert.Equal(ErrorCode.None, CommitAs("greedy", 0)); // a repetition
+        for (int producer = 0; producer <= 200; producer++) _shard.Shard.OnTransactionEnded(producer, isCommitted: producer % 2 == 0);
+        Assert.Equal(0, _shard.PendingMemory.UsedBytes);
+    }
+
+    [Fact]
+    public void Offsets_from_the_log_are_never_refused_and_count_only_while_their_shard_is_open()
+    {
+        _shard.Shard.OnClosed();
+        for (int producer = 0; producer < 200; producer++) _shard.WriteInTransaction(producer, "g", "orders", 0, producer);
+        Assert.Equal(0, _shard.PendingMemory.UsedBytes);
+
+        _shard.Run(static (shard, decision) => shard.OnLoaded(decision));
+        Assert.True(_shard.PendingMemory.IsFull(0));
+        _shard.Shard.OnTransactionEnded(199, isCommitted: true);
+        Assert.Equal(199, _shard.Fetch("g", "orders", 0));
+
+        _shard.Shard.OnClosed();
+        Assert.Equal(0, _shard.PendingMemory.UsedBytes);
+    }
+
+    private ErrorCode CommitAs(string user, long producer)
+    {
+        var request = new TxnOffsetCommitRequest
+        {
+            GroupId = "g",
+            ProducerId = producer,
+            Topics = [new() { Name = "orders", Partitions = [new()] }],
+        };
+        var call = _shard.Send<TxnOffsetCommitResponse>(
+            (shard, to, decision) => TransactionalCommits.Commit(shard, to, request, user, decision));
+        return (ErrorCode)call.Response.Topics[0].Partitions[0].ErrorCode;
     }
 
     /// <summary>Fetches stable offsets of some partitions, or of all.</summary>

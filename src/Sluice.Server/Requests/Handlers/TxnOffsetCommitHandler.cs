@@ -62,6 +62,7 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
         }
         context.Held = new HeldMemory(groups.Lanes.Requests, bytes);
 
+        string user = context.Principal.ToString();
         var write = new TransactionalWrite(partition!, producer, sequence: 0, addsPartition: version >= FirstVersionThatAdds);
         var call = new ShardCall<GroupShard, TxnOffsetCommitResponse>(context, Decide, RefuseValid, context.Respond)
         {
@@ -79,7 +80,7 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
         // The shard also writes the markers, so none can come between this check and the offsets.
         void Decide(GroupShard shard, PendingRequest<TxnOffsetCommitResponse> to, Decision decision)
         {
-            if (write.IsAllowed) TransactionalCommits.Commit(shard, to, request, decision);
+            if (write.IsAllowed) TransactionalCommits.Commit(shard, to, request, user, decision);
             else decision.Respond(to, RefuseValid(ErrorCode.CoordinatorLoadInProgress));
         }
 

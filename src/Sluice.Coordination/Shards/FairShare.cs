@@ -1,12 +1,12 @@
 using Sluice.Base;
 
-namespace Sluice.Coordination.Transactions;
+namespace Sluice.Coordination.Shards;
 
 /// <summary>
 /// Memory that no single user can use up. Anybody may take from the first half. The second half is only for users who have less than a
 /// sixteenth of the whole. Used by one lane.
 /// </summary>
-internal sealed class FairShare(long limitBytes)
+public sealed class FairShare(long limitBytes)
 {
     private readonly Dictionary<string, long> _byUser = new(StringComparer.Ordinal);
 
