@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Sluice.Cli.Commands.Doctor;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Terminals.Tables;
@@ -39,11 +40,30 @@ internal sealed class ConfigCheck : FriendlyCommand
             BrokerSettings settings = SettingsLoader.LoadFile(file, [], Output.Nowhere);
             IEnumerable<SettingProblem> unused = settings.WithoutEffect.Select(name =>
                 new SettingProblem(name, "This version of Sluice does nothing with it.", settings.Properties.OriginOf(name)));
-            return ([], [.. settings.Warnings, .. unused]);
+            return ([], [.. settings.Warnings, .. unused, .. CheckSingleNode(settings)]);
         }
         catch (SettingsException e)
         {
             return (e.Problems, e.Warnings);
+        }
+    }
+
+    /// <summary>
+    /// A file doesn't say how many brokers there are, but a broker that is the only controller is usually alone. The minimum of in-sync
+    /// replicas doesn't matter, because it never counts as more than the replicas.
+    /// </summary>
+    private static IEnumerable<SettingProblem> CheckSingleNode(BrokerSettings settings)
+    {
+        if (settings.Roles != (ProcessRoles.Broker | ProcessRoles.Controller)) yield break;
+        if (settings.Quorum.Voters.Count > 1 || settings.Quorum.BootstrapServers.Count > 1) yield break;
+        foreach (CoordinatorTopic topic in (CoordinatorTopic[])[CoordinatorTopic.OfGroups, CoordinatorTopic.OfTransactions])
+        {
+            int factor = settings.Int(topic.FactorSetting);
+            if (factor == 1) continue;
+            yield return new SettingProblem(
+                topic.FactorSetting,
+                $"{topic.Users} need {factor} brokers to create {topic.Name}. If this node is the only one, set this to 1.",
+                settings.Properties.OriginOf(topic.FactorSetting));
         }
     }
 }
