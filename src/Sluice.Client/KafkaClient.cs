@@ -150,7 +150,8 @@ public sealed class KafkaClient : IAsyncDisposable
 
     /// <summary>
     /// Creates a consumer and a producer that process records exactly once. The consumer always reads only committed records, and never
-    /// commits by itself. Unless <c>auto.offset.reset</c> is set, a new group starts at the beginning.
+    /// commits by itself. Unless <c>auto.offset.reset</c> is set, a new group starts at the beginning. Unless
+    /// <c>allow.auto.create.topics</c> is set, it doesn't create the topics that it reads.
     /// </summary>
     /// <exception cref="ArgumentException"><c>group.id</c> or <c>transactional.id</c> is missing.</exception>
     /// <exception cref="ConfigException">Settings are wrong. The exception names all problems.</exception>

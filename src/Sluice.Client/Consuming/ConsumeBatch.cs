@@ -19,7 +19,8 @@ public sealed class ConsumeBatch<TKey, TValue> : IReadOnlyList<ConsumeResult<TKe
     public int Count => _records.Count;
 
     /// <summary>The positions behind the batch, one for each of its partitions. They are what a commit of the batch contains.</summary>
-    public IReadOnlyList<TopicPartitionOffset> Offsets =>
+    /// <remarks>Without automatic commits, they are also behind markers and aborted records that the consumer has passed.</remarks>
+    public IReadOnlyList<TopicPartitionOffset> Offsets => Origin is not null ? [.. Origin.Offsets] :
     [
         .. from partition in ByPartition()
            let last = partition.Last()

@@ -44,6 +44,9 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
 
     public Task Closed => _closed.Task;
 
+    /// <summary>Creates topics only if this consumer may.</summary>
+    public ClusterMetadata Metadata => _core.Metadata;
+
     public IReadOnlySet<TopicPartition> Assignment => _core.Assignment.Ids;
 
     public ConsumerGroupMetadata Group => _core.Group.Member;

@@ -26,6 +26,7 @@ internal sealed class ConsumerCore : IAsyncDisposable
         runtime = runtime with { Settings = settings };
         // With the metadata of the client, a topic that is deleted while this consumer reads it would come back.
         if (hasOwnRule) metadata = _ownMetadata = new ClusterMetadata(runtime, shared);
+        Metadata = metadata;
         Metrics = new ConsumerMetrics(settings, runtime);
         Assignment = new Assignment(settings.FetchMaxBytes) { Metrics = Metrics };
         _telemetry = runtime.Telemetry;
@@ -36,6 +37,8 @@ internal sealed class ConsumerCore : IAsyncDisposable
     }
 
     public TimeProvider Time { get; }
+
+    public ClusterMetadata Metadata { get; }
 
     public ConsumerMetrics Metrics { get; }
 

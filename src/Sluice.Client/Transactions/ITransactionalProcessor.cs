@@ -8,7 +8,7 @@ public interface ITransactionalProcessor<TKey, TValue, TOutKey, TOutValue> : IAs
     /// it aborts, and the records come again. Other failures abort too, and end the call. The next call goes on with the same records, or
     /// behind the record of a <see cref="DeserializationException"/>.
     /// </summary>
-    /// <param name="topics">What to read.</param>
+    /// <param name="topics">What to read. A topic that doesn't appear within <c>default.api.timeout.ms</c> ends the call.</param>
     /// <param name="process">Writes to the transaction, and must not end it. It can get a record more than once.</param>
     /// <param name="batches">How large the transactions are, or null for the defaults.</param>
     /// <param name="cancellationToken">

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Connections;
+using Sluice.Consuming;
 
 namespace Sluice.Transactions;
 
@@ -8,7 +9,7 @@ namespace Sluice.Transactions;
 /// the offsets. After a failure, the consumer's loop is left, because the next one begins with the batch that was not committed.
 /// </summary>
 internal sealed class TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
-    IConsumer<TKey, TValue> consumer, TransactionalProducer<TOutKey, TOutValue> producer, ClientRuntime runtime)
+    Consumer<TKey, TValue> consumer, TransactionalProducer<TOutKey, TOutValue> producer, ClientRuntime runtime)
     : ITransactionalProcessor<TKey, TValue, TOutKey, TOutValue>
 {
     /// <summary>One slow batch can be bad luck. One that is always too slow would be repeated forever.</summary>
@@ -31,8 +32,13 @@ internal sealed class TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
             throw new InvalidOperationException("The processor is already running. Create one for each loop.");
         try
         {
-            consumer.Subscribe([.. topics]);
+            string[] names = [.. topics];
+            consumer.Subscribe(names);
             await SettleAsync(cancellationToken).ConfigureAwait(false);
+
+            // This throws for a topic that doesn't appear. The group would wait for it forever.
+            await Task.WhenAll(names.Select(name => consumer.Metadata.CountPartitionsAsync(name, cancellationToken).AsTask()))
+                .ConfigureAwait(false);
             while (true)
             {
                 try

@@ -142,6 +142,22 @@ public sealed class TransactionalProcessorTests : ClusterTest
         await CopyAsync(Create("t"));
         Assert.Equal(["committed"], await ReadOutputAsync());
         Assert.Equal(4, Assert.Single(await Cluster.Group("g").GetCommittedAsync(Token)).Offset.Value);
+
+        var plain = Kafka.CreateConsumer<string, string>(
+            new() { GroupId = "plain", EnableAutoCommit = false, AutoOffsetReset = AutoOffsetReset.Earliest });
+        plain.Subscribe(Topic);
+        await (await plain.ConsumeBatchesAsync(null, Token).FirstAsync(Token)).CommitAsync(Token);
+        Assert.Equal(4, Assert.Single(await Cluster.Group("plain").GetCommittedAsync(Token)).Offset.Value);
+    }
+
+    [Fact]
+    public async Task A_misspelled_topic_is_not_created_and_ends_the_run()
+    {
+        var processor = Kafka.CreateTransactionalProcessor<string, string, string, string>(
+            new() { GroupId = "g", DefaultApiTimeoutMs = 300 }, new() { TransactionalId = "t" });
+        KafkaException failure = await Assert.ThrowsAnyAsync<KafkaException>(
+            () => processor.RunAsync("odrers", static (_, _, _) => default, Token).WaitAsync(Patience, Token));
+        Assert.Equal("SLU2004", failure.Error.Id);
     }
 
     /// <summary>Copies, and is told to stop during the last of the batches.</summary>
