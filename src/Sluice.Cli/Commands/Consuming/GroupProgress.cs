@@ -11,6 +11,7 @@ internal sealed class GroupProgress(ReadingPlan plan, CommandRun run) : IDisposa
 {
     private readonly Lock _lock = new(); // for the offsets
     private readonly Dictionary<TopicPartition, TopicPartitionOffset> _uncommitted = [];
+    private readonly Dictionary<TopicPartition, long> _reached = []; // by the group, in the partitions of this member
 
     /// <summary>An older commit must not overtake a newer one.</summary>
     private readonly SemaphoreSlim _turn = new(1);
@@ -22,7 +23,30 @@ internal sealed class GroupProgress(ReadingPlan plan, CommandRun run) : IDisposa
     /// <summary>Notes that a record is done, and so are those before it in its partition.</summary>
     public void Add(in ConsumeResult<byte[]?, byte[]?> record)
     {
-        lock (_lock) _uncommitted[record.TopicPartition] = record.TopicPartitionOffset with { Offset = record.Offset.Value + 1 };
+        lock (_lock) MoveTo(record.TopicPartitionOffset with { Offset = record.Offset.Value + 1 });
+    }
+
+    /// <summary>
+    /// Notes the markers and aborted records that the consumer has passed. It must not be reading, and all that it has returned must be
+    /// done, or beyond the end of the plan.
+    /// </summary>
+    public void AddPassed(Consumer consumer)
+    {
+        try
+        {
+            foreach (TopicPartition one in consumer.Assignment)
+            {
+                long next = Math.Min(consumer.GetPosition(one).Value, plan.Ends?.GetValueOrDefault(one) ?? long.MaxValue);
+                lock (_lock)
+                {
+                    if (_reached.TryGetValue(one, out long reached) && next > reached) MoveTo(new(one.Topic, one.Partition, next));
+                }
+            }
+        }
+        catch (InvalidOperationException)
+        {
+            // The group has just taken a partition away.
+        }
     }
 
     /// <summary>Commits what is new.</summary>
@@ -54,6 +78,12 @@ internal sealed class GroupProgress(ReadingPlan plan, CommandRun run) : IDisposa
 
     public void Dispose() => _turn.Dispose();
 
+    private void MoveTo(TopicPartitionOffset next)
+    {
+        _uncommitted[next.TopicPartition] = next;
+        _reached[next.TopicPartition] = next.Offset.Value;
+    }
+
     /// <summary>Another attempt could reach a new topic with the same name.</summary>
     private void ForgetDeleted(IReadOnlyDictionary<TopicPartition, ErrorCode> errors)
     {
@@ -74,10 +104,14 @@ internal sealed class GroupProgress(ReadingPlan plan, CommandRun run) : IDisposa
     {
         if (partitions.Count == 0) return;
         var committed = await consumer.GetCommittedAsync(partitions, stop);
+        lock (_lock)
+        {
+            foreach (TopicPartitionOffset one in committed.Values) _reached[one.TopicPartition] = one.Offset.Value;
+        }
         foreach (TopicPartition partition in partitions.Except(committed.Keys))
         {
             var start = new TopicPartitionOffset(partition.Topic, partition.Partition, plan.Starts.GetValueOrDefault(partition));
-            lock (_lock) _uncommitted[partition] = start;
+            lock (_lock) MoveTo(start);
             consumer.Seek(start);
         }
     }
@@ -92,7 +126,11 @@ internal sealed class GroupProgress(ReadingPlan plan, CommandRun run) : IDisposa
     {
         lock (_lock)
         {
-            foreach (TopicPartition partition in partitions) _uncommitted.Remove(partition);
+            foreach (TopicPartition partition in partitions)
+            {
+                _uncommitted.Remove(partition);
+                _reached.Remove(partition);
+            }
         }
         return ValueTask.CompletedTask;
     }

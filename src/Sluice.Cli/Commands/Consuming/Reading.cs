@@ -21,6 +21,7 @@ internal sealed class Reading(
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
 
     private readonly RecordEnds _ends = new(printer.Output);
+    private bool _hasUnwritten; // the consumer has returned records that have not gone out
 
     /// <summary>Reads, and commits at the end, also after a failure.</summary>
     public async Task RunAsync(TopicWatch topics)
@@ -36,6 +37,7 @@ internal sealed class Reading(
         catch (Exception e) when (e is OutputClosedException || (e is OperationCanceledException && end.IsCancellationRequested))
         {
             // Both are ordinary ends.
+            if (!_hasUnwritten) group?.AddPassed(consumer);
         }
         finally
         {
@@ -80,10 +82,13 @@ internal sealed class Reading(
 
     private void AddFlushed(ConsumeBatch<byte[]?, byte[]?> batch, GroupProgress progress)
     {
-        for (int i = 0, count = _ends.CountFlushed(); i < count; i++)
+        int count = _ends.CountFlushed();
+        for (int i = 0; i < count; i++)
         {
             if (!plan.IsBeyondEnd(batch[i].TopicPartition, batch[i].Offset)) progress.Add(batch[i]);
         }
+        _hasUnwritten = count < batch.Count;
+        if (!_hasUnwritten) progress.AddPassed(consumer);
     }
 
     /// <summary>
