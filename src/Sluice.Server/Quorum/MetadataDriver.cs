@@ -55,7 +55,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
         var addresses = new QuorumAddresses(services.Settings, () => node.Membership.Voters);
         if (services.Transport is { } transport) _raft.Connect(new RaftPeers(services, transport, Lane, addresses));
         _remote = new RemoteController(services, Lane, node, addresses, Decide);
-        _watch = new QuorumWatch(services, _raft);
+        _watch = new QuorumWatch(services, _raft, addresses);
         _requests = new WaitingRequests(services.MaxRequestBytes);
         _onFinished = work => _requests.Release(work.HeldBytes);
     }

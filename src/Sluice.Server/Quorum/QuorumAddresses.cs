@@ -11,6 +11,9 @@ internal sealed class QuorumAddresses(BrokerSettings settings, Func<VoterSet> vo
 {
     private (int Id, string Host, int Port)? _leader;
 
+    /// <summary>The listener of the controllers to which this node connects.</summary>
+    public string Listener => settings.Listeners.ControllerNames.Count > 0 ? settings.Listeners.ControllerNames[0] : "";
+
     /// <summary>Another member says where the leader listens.</summary>
     public void OnLeaderKnown(int id, string host, int port)
     {
@@ -41,8 +44,7 @@ internal sealed class QuorumAddresses(BrokerSettings settings, Func<VoterSet> vo
     /// <summary>Returns the address for the first listener of the controllers, or the next best.</summary>
     public (string Host, int Port)? Choose(IReadOnlyList<VoterEndpoint> endpoints)
     {
-        string listener = settings.Listeners.ControllerNames.Count > 0 ? settings.Listeners.ControllerNames[0] : "";
-        VoterEndpoint? best = endpoints.FirstOrDefault(one => one.Name == listener) ?? (endpoints.Count > 0 ? endpoints[0] : null);
+        VoterEndpoint? best = endpoints.FirstOrDefault(one => one.Name == Listener) ?? (endpoints.Count > 0 ? endpoints[0] : null);
         return best is null ? null : (best.Host, best.Port);
     }
 }

@@ -4,7 +4,7 @@ using Sluice.Storage.Disks;
 
 namespace Sluice.Server.Quorum;
 
-/// <summary>What the metadata lane logs about its files and the quorum: events 30 to 39.</summary>
+/// <summary>What the metadata lane logs about its files and the quorum: events 30 to 39, and 48.</summary>
 internal static partial class QuorumLogMessages
 {
     [LoggerMessage(30, LogLevel.Warning, "The metadata quorum reports: {Event}.")]
@@ -40,4 +40,9 @@ internal static partial class QuorumLogMessages
         + "disk was replaced, run kafka-metadata-quorum remove-controller with --controller-id {NodeId} and "
         + "--controller-directory-id {DirectoryId}, and then add-controller.")]
     public static partial void VoterHasOtherDirectory(this ILogger log, int nodeId, Uuid directoryId);
+
+    [LoggerMessage(48, LogLevel.Warning, "This node can't reach the active controller, node {NodeId}, because no controller tells its "
+        + "address for the listener {Listener}. Add that listener to advertised.listeners of each controller, and name all controllers "
+        + "in controller.quorum.bootstrap.servers.")]
+    public static partial void ControllerNotAdvertised(this ILogger log, int nodeId, string listener);
 }

@@ -18,17 +18,20 @@ internal sealed class QuorumWatch
 
     private readonly MetadataServices _services;
     private readonly RaftDriver _raft;
+    private readonly QuorumAddresses _addresses;
     private readonly ActionTimer _timer;
     private VoterSet? _voters;
     private Instant _changedAt; // when this node has last learned of a leader, or lost it
     private Instant _nextWarningAt;
+    private Instant _addressWarningAt = Instant.Never;
     private bool _hadLeader;
     private volatile bool _isLeaderSilent;
 
-    public QuorumWatch(MetadataServices services, RaftDriver raft)
+    public QuorumWatch(MetadataServices services, RaftDriver raft, QuorumAddresses addresses)
     {
         _services = services;
         _raft = raft;
+        _addresses = addresses;
         _timer = new ActionTimer(OnTimerDue);
     }
 
@@ -112,5 +115,17 @@ internal sealed class QuorumWatch
         }
         _isLeaderSilent = isSilent;
         lane.Arm(_timer, isSilent ? lane.Now.PlusMs(RecheckMs) : silentAt);
+        CheckAddress(lane.Now);
+    }
+
+    /// <summary>The bootstrap servers may go on naming a leader without its address. That leader never counts as silent.</summary>
+    private void CheckAddress(Instant now)
+    {
+        int leader = Node.LeaderId;
+        if (leader < 0 || leader == Self.Id || _addresses.Find(leader) is not null) _addressWarningAt = Instant.Never;
+        else if (_addressWarningAt == Instant.Never) _addressWarningAt = now.PlusMs(PatienceMs);
+        if (now < _addressWarningAt) return;
+        _services.Log.ControllerNotAdvertised(leader, _addresses.Listener);
+        _addressWarningAt = now.PlusMs(RepeatMs);
     }
 }

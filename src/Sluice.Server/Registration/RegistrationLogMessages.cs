@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Sluice.Server.Registration;
 
-/// <summary>What is logged about the registration of this node: events 45 to 48.</summary>
+/// <summary>What is logged about the registration of this node: events 45 to 47.</summary>
 internal static partial class RegistrationLogMessages
 {
     [LoggerMessage(45, LogLevel.Warning, "Node {NodeId} could not register as a {Role} and tries again: {Reason}")]

@@ -27,7 +27,7 @@ public sealed class SecondListenerTests
     [InlineData(true, "")]
     [InlineData(false, "")]
     [InlineData(false, "1@node-1:9094")]
-    public void A_caller_of_a_listener_that_is_not_advertised_is_never_sent_to_the_other_one(bool isDynamic, string voters) =>
+    public void A_caller_of_a_listener_that_is_not_advertised_is_told_so_and_not_sent_to_the_other_one(bool isDynamic, string voters) =>
         Assert.Equal(voters != "", TryJoin(1, isDynamic, voters, ("advertised.listeners", "CONTROLLER://node-1:9093")));
 
     private static bool TryJoin(int controllers, bool isDynamic, string voters, params (string, string)[] more)
@@ -50,6 +50,8 @@ public sealed class SecondListenerTests
 
         bool hasJoined = cluster.RunUntil(() => broker.IsServing, maxMs: 15_000);
         Assert.DoesNotContain(cluster.Log.Lines, static line => line.Contains("can't log in", StringComparison.Ordinal));
+        const string advice = "SECOND. Add that listener to advertised.listeners";
+        Assert.Equal(hasJoined ? 0 : 1, cluster.Log.Lines.Count(static line => line.Contains(advice, StringComparison.Ordinal)));
         return hasJoined;
     }
 }
