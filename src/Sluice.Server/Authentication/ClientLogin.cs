@@ -30,6 +30,7 @@ internal sealed class ClientLogin : IDisposable
     private ActionTimer? _deadline;
     private ActionTimer? _delay;
     private LoginWork? _work;
+    private LoginLanes _lanes;                // Those that got the latest work.
     private long _keptBytes;                  // What TLS and the mechanism may have kept of the client's messages.
     private int _steps;
     private bool _hasBackedOff;
@@ -37,7 +38,7 @@ internal sealed class ClientLogin : IDisposable
 
     public ClientLogin(ClientConnection connection, ListenerSecurity security, IConnection socket)
     {
-        (_connection, _security, _logins) = (connection, security, security.Logins);
+        (_connection, _security, _logins, _lanes) = (connection, security, security.Logins, security.Logins.Lanes);
         if (security.Mechanisms is { } mechanisms) _sasl = new SaslSession(mechanisms);
         _isLockedOut = security.Tls is { IsLocked: true }; // It is read first, because a lock ends after its stores were replaced.
         _certificates = security.Tls?.Server;
@@ -136,7 +137,7 @@ internal sealed class ClientLogin : IDisposable
     {
         EndPending();
         if (_delay is not null) Lane.Disarm(_delay);
-        _logins.Lanes.Cancel(_work, _sasl);
+        _lanes.Cancel(_work, _sasl);
     }
 
     /// <summary>Runs on a login lane, because the rules are regular expressions. No request reads the caller meanwhile.</summary>
@@ -228,13 +229,18 @@ internal sealed class ClientLogin : IDisposable
     private void LimitFrames() =>
         _connection.LimitFrames(_sasl is { ExpectsBareToken: true }, _sasl is { IsOpen: false } ? _security.MaxFrameBytes : int.MaxValue);
 
-    private void Compute(Action<Lane> compute, Action next) =>
-        _work = _logins.Lanes.Run(new LoginWork(Lane, _connection.ClientAddress, compute, failure =>
+    private void Compute(Action<Lane> compute, Action next)
+    {
+        _lanes = _certificates is { ClientAuth: not TlsClientAuth.None }
+            ? _logins.ChooseLanesForChain(Tls!.ReceivedHandshakeBytes, _security.Known.Contains(_connection.ClientAddress))
+            : _logins.Lanes;
+        _work = _lanes.Run(new LoginWork(Lane, _connection.ClientAddress, compute, failure =>
         {
             _work = null;
             if (failure is null) Continue(next);
             else _connection.Loop.OnFailed(_connection, failure);
         }), isUrgent: _steps++ is > 0 and <= MaxUrgentSteps);
+    }
 
     private void After(long delayMs, Action next)
     {

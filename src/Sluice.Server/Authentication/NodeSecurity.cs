@@ -185,15 +185,22 @@ internal sealed class NodeSecurity
         else Report(config, new(setting, $"{setting} forbids PLAIN without encryption. Use SASL_SSL or another mechanism."));
     }
 
+    private LoginLanes PlanLanes(string name, int count)
+    {
+        var owner = new LoginLanes();
+        for (int i = 0; i < count; i++) _wantedLanes.Add(($"{name}-{i}", owner));
+        return owner;
+    }
+
     /// <summary>Strangers get half of the descriptors and a quarter of the budget for buffers, so the rest is left for users.</summary>
     private LoginServices CreateServices(string name, int lanes, int descriptors)
     {
-        var owner = new LoginLanes();
-        for (int i = 0; i < lanes; i++) _wantedLanes.Add(($"{name}-{i}", owner));
         long maxBytes = new NetworkLimits(_settings.Network).MemoryBudget(_seams.MemoryBytes) / 4;
         var pending = new PendingLogins(descriptors / 2, _layers.Int(OwnSettings.LoginsPerAddress), maxBytes);
-        return new LoginServices(owner, pending, _seams.Loggers.Network)
+        return new LoginServices(PlanLanes(name, lanes), pending, _seams.Loggers.Network)
         {
+            NewAddressLanes = PlanLanes($"{name}-new", lanes),
+            LargeChainLanes = PlanLanes($"{name}-large", count: 1),
             TimeoutMs = _layers.Long(OwnSettings.LoginTimeoutMs),
             FailureDelayMs = _layers.Int("connection.failed.authentication.delay.ms"),
         };

@@ -29,6 +29,9 @@ public sealed partial class TlsConnection
     /// <summary>About how much memory the handshake has taken besides <see cref="HeldBytes"/>.</summary>
     public int HandshakeBytes => _engine is null ? 0 : EngineBytes + _handshakeBytes;
 
+    /// <summary>How much the peer has sent during the handshake, including what the next computation will handle.</summary>
+    public int ReceivedHandshakeBytes => _handshakeBytes + _input.Count;
+
     /// <summary>True once the handshake has succeeded.</summary>
     public bool IsEstablished => _engine is { IsEstablished: true };
 
