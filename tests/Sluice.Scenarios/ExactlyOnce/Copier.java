@@ -19,7 +19,8 @@ public class Copier implements ConsumerRebalanceListener {
         var producer = new KafkaProducer<>(writing, new StringSerializer(), new StringSerializer());
         producer.initTransactions();
         consumer.subscribe(List.of("records-" + (stage - 1)), new Copier());
-        for (int count = 1; ; count++) {
+        int count = 0;
+        while (true) {
             var records = consumer.poll(Duration.ofSeconds(1));
             if (records.isEmpty()) continue;
             producer.beginTransaction();
@@ -31,7 +32,8 @@ public class Copier implements ConsumerRebalanceListener {
                 producer.flush();
                 System.out.println("open");
                 producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
-                if (count % 40 != 0) {
+                // The first transaction is among those that are aborted, because the audit needs aborted records also in a short run.
+                if (count++ % 40 != 0) {
                     producer.commitTransaction();
                     continue;
                 }
