@@ -2,10 +2,10 @@ using System.Globalization;
 using Sluice.Load;
 using Sluice.Load.Loops;
 
-if (args is [HostileCrowd.Argument, .. string[] numbers])
+if (args is [HostileCrowd.Argument, .. string[] numbers, string variesHellos])
 {
     int[] parsed = Array.ConvertAll(numbers, number => int.Parse(number, CultureInfo.InvariantCulture));
-    return new HostileCrowd(port: parsed[0], addresses: parsed[1]).Run(connections: parsed[2]);
+    return new HostileCrowd(port: parsed[0], addresses: parsed[1], bool.Parse(variesHellos)).Run(connections: parsed[2]);
 }
 
 try

@@ -12,7 +12,10 @@ namespace Sluice.Load.Cells;
 /// to log in meanwhile. The node has the heap that .NET allows in a container of 1 GiB, and its peak memory is reported.
 /// </summary>
 /// <param name="Addresses">How many addresses the crowd has. A single one is that of the good client.</param>
-internal sealed record HostileCell(string Name, int Connections, int Addresses) : Cell(Name)
+/// <param name="VariesHellos">
+/// True if no two hellos are the same. A new client can't be told from such a crowd at its own address, so none is tried.
+/// </param>
+internal sealed record HostileCell(string Name, int Connections, int Addresses, bool VariesHellos = false) : Cell(Name)
 {
     public const double MostRatio = 2;
     public const int MemoryMiB = 1024;
@@ -31,6 +34,7 @@ internal sealed record HostileCell(string Name, int Connections, int Addresses) 
         private const int QuietSeconds = 6;
         private const int GatheringSeconds = 5;
         private const int HostileSeconds = 12; // The time for a login runs out once.
+        private const int LoginAttempts = 6;
         private const double P99 = 0.99;
 
         public void Warm(double seconds)
@@ -52,13 +56,11 @@ internal sealed record HostileCell(string Name, int Connections, int Addresses) 
             using QuietClient client = LogIn();
             double usual = Measure(client, QuietSeconds).Percentile(P99);
 
-            using Process crowd = HostileCrowd.Start(server.Node.SecureEndpoint.Port, cell.Addresses, cell.Connections);
+            using Process crowd = HostileCrowd.Start(server.Node.SecureEndpoint.Port, cell.Addresses, cell.Connections, cell.VariesHellos);
             using StreamWriter keepsCrowd = crowd.StandardInput;
             Measure(client, GatheringSeconds);
             LatencyHistogram latencies = Measure(client, HostileSeconds);
-            long start = Stopwatch.GetTimestamp();
-            using (QuietClient newcomer = LogIn()) newcomer.Run(1, PerSecond, new LatencyHistogram());
-            double loginMs = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
+            double loginMs = cell.VariesHellos ? 0 : MeasureLogin();
             ProcessReading cpu = ProcessReading.Of(node) - before, crowdCpu = ProcessReading.Of(crowd.Id);
 
             keepsCrowd.Close();
@@ -86,6 +88,24 @@ internal sealed record HostileCell(string Name, int Connections, int Addresses) 
             var latencies = new LatencyHistogram();
             client.Run((int)(seconds * PerSecond), PerSecond, latencies);
             return latencies;
+        }
+
+        private double MeasureLogin()
+        {
+            long start = Stopwatch.GetTimestamp();
+            for (int attempt = 1; ; attempt++)
+            {
+                try
+                {
+                    using QuietClient newcomer = LogIn();
+                    newcomer.Run(1, PerSecond, new LatencyHistogram());
+                    return Stopwatch.GetElapsedTime(start).TotalMilliseconds;
+                }
+                catch (IOException) when (attempt < LoginAttempts)
+                {
+                    Progress.Say($"{cell.Name}: the new client was closed, and connects again");
+                }
+            }
         }
 
         private QuietClient LogIn()

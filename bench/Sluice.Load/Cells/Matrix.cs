@@ -48,6 +48,7 @@ internal static class Matrix
         new ClosedLoopCell("tls-fetch-1m", true, 1 << 20, 4, 1, 1 << 10) { HasTls = true, WarmRequests = 2 << 10 },
         new HostileCell("hostile-many", 10_000, Addresses: 250) { AlsoUnit = "ms for a new client to log in", MostPairs = 5 },
         new HostileCell("hostile-same", 10_000, Addresses: 1) { AlsoUnit = "ms for a new client to log in", MostPairs = 5 },
+        new HostileCell("hostile-varied", 10_000, Addresses: 1, VariesHellos: true) { MostPairs = 5 },
         new TransactionCell("txn-8", 8, WarmFactor: 20) { Counted = "txn" },
         new TransactionCell("txn-1", 1, WarmFactor: 5) { Counted = "txn" },
         new TransactionCell("txn-cluster", 9, WarmFactor: 35) { Counted = "txn", Nodes = 3 },

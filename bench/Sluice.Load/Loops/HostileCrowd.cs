@@ -12,13 +12,14 @@ namespace Sluice.Load.Loops;
 /// closed. They have their own process with the lowest priority: a real attacker would neither take the cores of the node, nor pause the
 /// good client to collect garbage.
 /// </summary>
-internal sealed class HostileCrowd(int port, int addresses)
+internal sealed class HostileCrowd(int port, int addresses, bool variesHellos)
 {
     /// <summary>The first argument of that process.</summary>
     public const string Argument = "--be-hostile";
 
     private const int PauseMs = 1000;
 
+    private static readonly Range HelloRandom = 11..43;
     private static readonly byte[] Hello = RecordHello();
     private static readonly byte[] HalfHello = [0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3, .. new byte[250]];
     private static readonly byte[] UnfinishedFrame = [0, 0, 0xff, 0, 0, 18, .. new byte[60_000]];
@@ -52,10 +53,11 @@ internal sealed class HostileCrowd(int port, int addresses)
     }
 
     /// <summary>Starts the process. When its input is closed, it prints what it has done, and ends.</summary>
-    public static Process Start(int port, int addresses, int connections)
+    public static Process Start(int port, int addresses, int connections, bool variesHellos)
     {
         string program = Path.Combine(AppContext.BaseDirectory, "Sluice.Load");
-        return Process.Start(new ProcessStartInfo("chrt", ["--idle", "0", program, Argument, $"{port}", $"{addresses}", $"{connections}"])
+        string[] arguments = ["--idle", "0", program, Argument, $"{port}", $"{addresses}", $"{connections}", $"{variesHellos}"];
+        return Process.Start(new ProcessStartInfo("chrt", arguments)
         {
             RedirectStandardInput = true, RedirectStandardOutput = true,
             Environment = { ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0", ["DOTNET_TieredCompilation"] = "0" },
@@ -129,7 +131,11 @@ internal sealed class HostileCrowd(int port, int addresses)
         switch (kind)
         {
             case Kind.HalfHello: await stream.WriteAsync(HalfHello); break;
-            case Kind.ReplayedHello: await stream.WriteAsync(Hello); break;
+            case Kind.ReplayedHello:
+                byte[] hello = [.. Hello];
+                if (variesHellos) Random.Shared.NextBytes(hello.AsSpan(HelloRandom));
+                await stream.WriteAsync(hello);
+                break;
             case Kind.UnfinishedFrame: await stream.WriteAsync(UnfinishedFrame); break;
             case Kind.HugeFrame: await stream.WriteAsync(HugeFrame); break;
             case Kind.Garbage:

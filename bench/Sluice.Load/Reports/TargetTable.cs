@@ -25,6 +25,7 @@ internal sealed class TargetTable
     [
         ("parked", 0.05, "CPU-s in 10 s"), ("restart-clean", 5, "s to the first batch"), ("restart-killed", 15, "s to the first batch"),
         ("hostile-many", HostileCell.MostRatio, "× the usual p99"), ("hostile-same", HostileCell.MostRatio, "× the usual p99"),
+        ("hostile-varied", HostileCell.MostRatio, "× the usual p99"),
     ];
 
     private readonly List<(Cell Cell, IReadOnlyList<ServerRuns> Runs)> _results = [];

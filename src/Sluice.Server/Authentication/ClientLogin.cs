@@ -194,7 +194,7 @@ internal sealed class ClientLogin : IDisposable
             _connection.Caller = new Caller(user.Principal, _connection.ClientAddress, user.UsesDelegationToken);
         Count(_pending is null ? LoginOutcome.Renewed : LoginOutcome.Accepted);
         if (_sasl is not { CanRenew: true }) Count(LoginOutcome.AcceptedWithoutRenewal);
-        _security.Known.Add(_connection.ClientAddress);
+        _security.Known.OnLoggedIn(_connection.ClientAddress);
         EndPending();
     }
 

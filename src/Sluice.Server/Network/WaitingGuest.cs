@@ -26,23 +26,29 @@ internal sealed class WaitingGuest(IConnection socket, IPAddress address, Listen
 
     public (IPAddress Address, string Listener) Origin => (address, listener.Name);
 
-    public bool IsKnown => listener.Security!.Known.Contains(address);
+    public bool HasPass => listener.Security!.Known.HasPass(address);
 
     public LoginServices Logins => listener.Security!.Logins;
 
-    /// <summary>
-    /// Returns true if the first TLS record or request has arrived, which every client sends at once. The socket is asked less and less
-    /// often, so that thousands of silent connections cost few system calls.
-    /// </summary>
-    public bool HasSpoken() => _hasSpoken = _hasSpoken || (int.IsPow2(++_turns) && HasFirstMessage());
+    public void UsePass() => listener.Security!.Known.UsePass(address);
 
-    private bool HasFirstMessage()
+    /// <summary>
+    /// Returns true if the first TLS record or request has arrived, which every client sends at once. A repeated hello doesn't count. The
+    /// socket is asked less and less often, so that thousands of silent connections cost few system calls.
+    /// </summary>
+    public bool HasSpoken(RecentHellos hellos) => _hasSpoken = _hasSpoken || (int.IsPow2(++_turns) && HasFirstMessage(hellos));
+
+    private bool HasFirstMessage(RecentHellos hellos)
     {
         Span<byte> bytes = stackalloc byte[PeekBytes];
         int count = socket.Peek(bytes);
         if (count < TlsHeaderBytes) return false;
         if (bytes[0] == TlsHandshake)
-            return count >= Math.Min(TlsHeaderBytes + BinaryPrimitives.ReadUInt16BigEndian(bytes[3..]), PeekBytes);
+        {
+            int recordBytes = Math.Min(TlsHeaderBytes + BinaryPrimitives.ReadUInt16BigEndian(bytes[3..]), PeekBytes);
+            return count >= recordBytes && hellos.TryAdd(bytes[..recordBytes]);
+        }
+
         long size = BinaryPrimitives.ReadUInt32BigEndian(bytes);
         return size <= listener.Security!.MaxFrameBytes && count >= Math.Min(sizeof(int) + size, PeekBytes);
     }

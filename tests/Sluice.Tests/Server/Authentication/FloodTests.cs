@@ -41,7 +41,7 @@ public sealed class FloodTests
     }
 
     [Fact]
-    public void A_client_with_the_address_of_the_flood_goes_first_and_its_login_ends_the_wait_of_the_others()
+    public void A_client_with_the_address_of_the_flood_goes_first_and_its_login_lets_only_a_few_others_in()
     {
         SteppedClient[] flood = Flood(Strangers);
         long before = _node.NowMs;
@@ -50,8 +50,34 @@ public sealed class FloodTests
         _node.RunFor(200);
 
         Assert.InRange(_node.NowMs - before, 200, 500);
-        Assert.Equal(Strangers, CountServed(flood));
-        Assert.Equal(10, CountServed(Flood(10)));
+        Assert.InRange(CountServed(flood), 256 + 8, 300);
+        Assert.InRange(CountServed(Flood(10)), 0, 1);
+    }
+
+    [Fact]
+    public void Clients_that_log_in_keep_the_way_open_for_more_clients_of_their_address()
+    {
+        Flood(Strangers);
+        _node.Connect(from: "office").Settle();
+        _node.Connect(from: "office").LogIn("alice");
+        for (int i = 0; i < 5; i++) _node.Connect(from: "office").LogIn("alice");
+
+        SteppedClient[] clients = Flood(40, "office");
+        _node.RunFor(100);
+
+        Assert.Equal(40, CountServed(clients));
+    }
+
+    [Fact]
+    public void A_client_passes_repeated_TLS_hellos_even_if_they_are_newer()
+    {
+        KeepSilent(300);
+        SteppedClient[] client = Flood(1);
+        for (int i = 0; i < 50; i++) SendHello();
+
+        _node.RunFor(200);
+
+        Assert.Equal(1, CountServed(client));
     }
 
     [Fact]
@@ -97,14 +123,20 @@ public sealed class FloodTests
     public void The_limit_for_SASL_messages_does_not_keep_a_TLS_hello_waiting()
     {
         KeepSilent(300);
-        SteppedClient client = _node.Connect(from: "crowd");
 
-        client.SendRaw([0x16, 3, 1, 0x06, 0x00, .. new byte[0x600]]);
-        client.Settle();
+        SteppedClient client = SendHello();
         _node.RunFor(500);
 
         client.Pump();
         Assert.True(client.IsClosed); // by a loop, because this listener has no TLS
+    }
+
+    private SteppedClient SendHello()
+    {
+        SteppedClient client = _node.Connect(from: "crowd");
+        client.SendRaw([0x16, 3, 1, 0x06, 0x00, .. new byte[0x600]]);
+        client.Settle();
+        return client;
     }
 
     private void KeepSilent(int count)
