@@ -80,7 +80,7 @@ public abstract class Config : IEnumerable<KeyValuePair<string, string>>
     /// Returns a new configuration that takes each setting from the first source that has it. With a producer's configuration and that of
     /// its client, it has what applies to the producer. With only one source, it is a copy.
     /// </summary>
-    internal static TConfig Combine<TConfig>(params ReadOnlySpan<Config?> sources) where TConfig : Config, new()
+    public static TConfig Combine<TConfig>(params ReadOnlySpan<Config?> sources) where TConfig : Config, new()
     {
         var combined = new TConfig();
         foreach (Config? source in sources)

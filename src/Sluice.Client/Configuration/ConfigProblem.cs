@@ -1,3 +1,5 @@
+using Sluice.Configuration;
+
 namespace Sluice;
 
 /// <summary>Something that is wrong or doubtful in a configuration.</summary>
@@ -9,6 +11,10 @@ namespace Sluice;
 /// <param name="Suggestion">What to do, as a sentence, or null.</param>
 public sealed record ConfigProblem(string Id, string Key, string? Value, ConfigSeverity Severity, string Message, string? Suggestion)
 {
+    /// <summary>Returns a suggestion with the known name that was probably meant, or null if none is similar.</summary>
+    public static string? Suggest(string name, IEnumerable<string> known) =>
+        NearestName.Find(name, known) is { } nearest ? $"Did you mean {nearest}?" : null;
+
     /// <summary>Returns the message, the suggestion and the identifier as one line.</summary>
     public override string ToString() => Suggestion is null ? $"{Message} ({Id})" : $"{Message} {Suggestion} ({Id})";
 }

@@ -47,7 +47,8 @@ internal sealed class ProducerCore : IOpenClient
 
     public Task Closed => _closed.Task;
 
-    public ProducerStatus Status => new(_records.Memory.Used, _settings.BufferMemory, _unobserved.Count);
+    public ProducerStatus Status =>
+        new(_records.Memory.Used, _settings.BufferMemory, _unobserved.Count) { FatalError = Transactions?.FatalError };
 
     public IReadOnlyDictionary<string, double> GetMetrics() => _sender.Metrics.Read(_records.Memory);
 

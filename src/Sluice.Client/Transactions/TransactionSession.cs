@@ -23,6 +23,8 @@ internal sealed class TransactionSession(
     private bool _isVersion2;
     private bool _needsEpoch = true;
 
+    public Error? FatalError => Volatile.Read(ref _fatal)?.Error;
+
     public TimeSpan TransactionTimeout => TimeSpan.FromMilliseconds(settings.TransactionTimeoutMs);
 
     public async Task<OpenTransaction> BeginAsync(CancellationToken cancellationToken)

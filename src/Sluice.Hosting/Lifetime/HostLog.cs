@@ -1,0 +1,24 @@
+using Microsoft.Extensions.Logging;
+
+namespace Sluice.Hosting.Lifetime;
+
+/// <summary>What is logged about the start and the stop.</summary>
+internal static partial class HostLog
+{
+    public const string Category = "Sluice.Hosting";
+
+    [LoggerMessage(9100, LogLevel.Warning, "{Problem}")]
+    public static partial void SettingIsDoubtful(this ILogger log, ConfigProblem problem);
+
+    [LoggerMessage(9101, LogLevel.Information, "Created the topic {Topic}.")]
+    public static partial void TopicWasCreated(this ILogger log, string topic);
+
+    [LoggerMessage(9102, LogLevel.Warning, "The topics of {Client} are not ready. Its listeners wait while this is tried again. {Reason}")]
+    public static partial void TopicsAreNotReady(this ILogger log, string client, string reason);
+
+    [LoggerMessage(9103, LogLevel.Critical, "The host stops because a listener has failed.")]
+    public static partial void ListenerStopsHost(this ILogger log, Exception cause);
+
+    [LoggerMessage(9104, LogLevel.Error, "The producers of {Client} have not delivered all records before the host stopped.")]
+    public static partial void FlushHasFailed(this ILogger log, string client, Exception cause);
+}

@@ -1,0 +1,74 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Sluice.Hosting.Settings;
+
+namespace Sluice.Hosting.Lifetime;
+
+/// <summary>Creates the services of one client. The container owns and disposes them.</summary>
+internal sealed class HostedClient
+{
+    private readonly IServiceProvider _services;
+    private readonly StartProblems _problems;
+    private readonly ConcurrentQueue<(string? Name, Func<ProducerStatus> Status, Func<CancellationToken, Task> Flush)> _producers = [];
+
+    public HostedClient(SluiceBuilder builder, IServiceProvider services)
+    {
+        Builder = builder;
+        _services = services;
+        _problems = services.GetRequiredService<StartProblems>();
+        // The TimeProvider of the container is not used: tests often stop that clock, and the client would hang.
+        Options = new KafkaClientOptions { LoggerFactory = services.GetRequiredService<ILoggerFactory>(), Serdes = new SerdeRegistry() };
+        builder.ConfigureOptions?.Invoke(services, Options);
+        IEnumerable<string?> names = services.GetServices<SluiceBuilder>().Select(static other => other.Name);
+        Settings = new ClientSection(builder, services.GetRequiredService<IConfiguration>(), names, Override, _problems);
+        Topics = new RequiredTopics(this, services.GetRequiredService<ILoggerFactory>().CreateLogger(HostLog.Category));
+    }
+
+    public SluiceBuilder Builder { get; }
+
+    public KafkaClientOptions Options { get; }
+
+    public ClientSection Settings { get; }
+
+    public RequiredTopics Topics { get; }
+
+    public KafkaClient Client => field ??= _services.GetRequiredKeyedService<KafkaClient>(Builder.Name);
+
+    public KafkaClient CreateClient()
+    {
+        _problems.ThrowIfErrors();
+        return new KafkaClient(Settings.Client, Options);
+    }
+
+    public IProducer<TKey, TValue> CreateProducer<TKey, TValue>(string? name, ProducerOptions<TKey, TValue> options)
+    {
+        IProducer<TKey, TValue> producer = Client.CreateProducer(Settings.Producers[(name, typeof(IProducer<TKey, TValue>))], options);
+        _producers.Enqueue((name, () => producer.Status, producer.FlushAsync));
+        return producer;
+    }
+
+    public IConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(string? name, ConsumerOptions<TKey, TValue> options) =>
+        Client.CreateConsumer(Settings.Consumers[(name, typeof(IConsumer<TKey, TValue>))], options);
+
+    /// <summary>Creates all services now, so that a type without a serde fails the start and not the first request.</summary>
+    public void Open()
+    {
+        _ = Client;
+        foreach ((string? name, Type service) in Builder.Producers.Keys.Concat(Builder.Consumers.Keys))
+            _services.GetRequiredKeyedService(service, name ?? Builder.Name);
+    }
+
+    /// <summary>Producers of different types may have the same name.</summary>
+    public ProducerStatus[] GetProducerStatus(string? name) =>
+        [.. _producers.Where(producer => producer.Name == name).Select(static producer => producer.Status())];
+
+    public Task FlushAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(_producers.Select(async producer => await producer.Flush(cancellationToken).ConfigureAwait(false)));
+
+    private void Override(ClientConfig config)
+    {
+        foreach (ClientOverride change in _services.GetServices<ClientOverride>()) change(Builder.Name, config, Options);
+    }
+}

@@ -1,0 +1,92 @@
+using Microsoft.Extensions.Logging;
+using Sluice.Protocol;
+
+namespace Sluice.Hosting.Lifetime;
+
+/// <summary>Makes sure that the topics of <see cref="ISluiceBuilder.AddTopic"/> exist, also if the cluster comes after the host.</summary>
+internal sealed class RequiredTopics(HostedClient owner, ILogger log)
+{
+    private static readonly TimeSpan PatienceAtStart = TimeSpan.FromSeconds(10);
+
+    private volatile string? _problem;
+
+    /// <summary>Why the topics are not ready although the host has started, or null.</summary>
+    public string? Problem => _problem;
+
+    /// <summary>Tries once while the host starts.</summary>
+    /// <exception cref="KafkaException">The cluster has refused, and waiting won't help.</exception>
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (owner.Builder.Topics.Count == 0) return;
+        using var patience = new CancellationTokenSource(PatienceAtStart, owner.Options.TimeProvider);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        try
+        {
+            await EnsureAllAsync(either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            OnFailed("The cluster has not responded in time.");
+        }
+        catch (KafkaException failure) when (failure is BrokerUnreachableException or KafkaTimeoutException or { IsRetriable: true })
+        {
+            OnFailed(failure.Message);
+        }
+    }
+
+    /// <summary>Goes on trying if the start has not succeeded. Refusals are tried again too: an operator may remove the cause.</summary>
+    public async Task WaitAsync(CancellationToken cancellationToken)
+    {
+        while (_problem is not null)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), owner.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await EnsureAllAsync(cancellationToken).ConfigureAwait(false);
+                _problem = null;
+            }
+            catch (KafkaException failure)
+            {
+                OnFailed(failure.Message);
+            }
+        }
+    }
+
+    private void OnFailed(string reason)
+    {
+        if (reason != _problem) log.TopicsAreNotReady(owner.Builder.ConnectionName, reason);
+        _problem = reason;
+    }
+
+    private async Task EnsureAllAsync(CancellationToken cancellationToken)
+    {
+        await owner.Client.PingAsync(cancellationToken).ConfigureAwait(false); // Unlike the calls below, it doesn't wait for a broker.
+        foreach (NewTopic topic in owner.Builder.Topics)
+        {
+            if (!owner.Settings.AutoCreateTopics)
+            {
+                await CheckAsync(topic, cancellationToken).ConfigureAwait(false);
+                continue;
+            }
+            bool isNew = await owner.Client.Admin
+                .EnsureTopicAsync(topic.Name, topic.Partitions, topic.ReplicationFactor, topic.Configs, cancellationToken)
+                .ConfigureAwait(false);
+            if (isNew) log.TopicWasCreated(topic.Name);
+        }
+    }
+
+    private async Task CheckAsync(NewTopic topic, CancellationToken cancellationToken)
+    {
+        AdminResult<string, TopicDescription> found =
+            (await owner.Client.Admin.DescribeTopicsAsync([topic.Name], cancellationToken).ConfigureAwait(false))[0];
+        if (found.Error is { Code: ErrorCode.UnknownTopicOrPartition })
+        {
+            string missing = $"The topic {topic.Name} doesn't exist, and AutoCreateTopics is false. Create the topic.";
+            throw new KafkaException(new Error(found.Error.Code, "SLU5107", missing));
+        }
+        int count = found.EnsureSuccess().Partitions.Count;
+        if (count >= topic.Partitions) return;
+        string reason = $"The topic {topic.Name} needs {topic.Partitions} partitions, but has {count}. Add partitions to it.";
+        throw new KafkaException(new Error(ErrorCode.InvalidPartitions, "SLU5108", reason));
+    }
+}

@@ -1,0 +1,102 @@
+using Microsoft.Extensions.Configuration;
+
+namespace Sluice.Hosting.Settings;
+
+/// <summary>The settings of a client and its producers and consumers, from the section <c>Kafka</c> or <c>Kafka:{name}</c>.</summary>
+internal sealed class ClientSection
+{
+    private static readonly string[] OwnKeys =
+        ["Producer", "Producers", "Consumer", "Consumers", "Listeners", "Outbox", nameof(AutoCreateTopics), nameof(DisableHealthChecks)];
+
+    private readonly IConfigurationSection _section;
+    private readonly StartProblems _problems;
+    private readonly SettingLayers<ConsumerConfig> _consumer;
+
+    /// <param name="clients">The names of all clients of the host.</param>
+    /// <param name="overrides">Has the last word on the client's settings.</param>
+    public ClientSection(
+        SluiceBuilder builder, IConfiguration root, IEnumerable<string?> clients, Action<ClientConfig> overrides, StartProblems problems)
+    {
+        _problems = problems;
+        _section = root.GetSection(builder.Name is null ? "Kafka" : $"Kafka:{builder.Name}");
+        AutoCreateTopics = ReadFlag(nameof(AutoCreateTopics)) ?? true;
+        DisableHealthChecks = ReadFlag(nameof(DisableHealthChecks)) ?? false;
+        SettingLayers<ClientConfig> client = new SettingLayers<ClientConfig>(problems)
+            .Add(_section, [.. OwnKeys, .. builder.Name is null ? clients : []])
+            .AddConnectionString(root.GetSection($"ConnectionStrings:{builder.ConnectionName}"))
+            .Add(builder.Name is null ? "AddSluice" : $"AddKeyedSluice({builder.Name})", builder.ConfigureSettings + overrides);
+        Client = client.Check(_section.Path);
+        if (builder.ConnectionName != SluiceBuilder.DefaultName && (Client.BootstrapServers ?? Client.BootstrapControllers) is null)
+        {
+            // Only the usual name means localhost. Here, that would hide a misspelled name.
+            problems.AddError(
+                StartProblems.WrongConnectionString, $"ConnectionStrings:{builder.ConnectionName}", "The brokers are not set.",
+                $"Set this or {_section.Path}:BootstrapServers.");
+        }
+        SettingLayers<ProducerConfig> producer = client.Derive<ProducerConfig>().Add(_section.GetSection("Producer"));
+        Producer = producer.Check($"{_section.Path}:Producer");
+        Producers = ReadAll("Producer", producer, builder.Producers);
+        _consumer = client.Derive<ConsumerConfig>().Add(_section.GetSection("Consumer"));
+        ConsumerConfig consumer = _consumer.Check($"{_section.Path}:Consumer");
+        Consumers = ReadAll("Consumer", _consumer, builder.Consumers);
+        Client = Config.Combine<ClientConfig>(Without<ConsumerConfig>(Producer), Without<ProducerConfig>(consumer), Client);
+    }
+
+    public bool AutoCreateTopics { get; }
+
+    public bool DisableHealthChecks { get; }
+
+    /// <summary>It includes what only producers or only consumers have, so that this also applies to those that the code creates.</summary>
+    public ClientConfig Client { get; }
+
+    /// <summary>The defaults of all producers.</summary>
+    public ProducerConfig Producer { get; }
+
+    public Dictionary<(string? Name, Type Service), ProducerConfig> Producers { get; }
+
+    public Dictionary<(string? Name, Type Service), ConsumerConfig> Consumers { get; }
+
+    public IConfigurationSection Listeners => _section.GetSection("Listeners");
+
+    /// <summary>Begins the settings of a listener's consumer.</summary>
+    public SettingLayers<ConsumerConfig> DeriveConsumer() => _consumer.Derive<ConsumerConfig>();
+
+    /// <summary>Leaves out what the other kind of client has too, and the identities, which nothing should get by accident.</summary>
+    private static ClientConfig Without<TOther>(Config config) where TOther : Config, new()
+    {
+        var rest = new ClientConfig();
+        foreach ((string name, string value) in config.Except(Config.Combine<TOther>(config)))
+        {
+            if (name is not ("group.id" or "group.instance.id" or "transactional.id")) rest.Set(name, value);
+        }
+        return rest;
+    }
+
+    private Dictionary<(string? Name, Type Service), TConfig> ReadAll<TConfig>(
+        string kind, SettingLayers<TConfig> defaults, Dictionary<(string? Name, Type Service), Action<TConfig>?> registered)
+        where TConfig : Config, new()
+    {
+        IConfigurationSection named = _section.GetSection($"{kind}s");
+        _problems.AddUnused(named.GetChildren(), [.. registered.Keys.Select(static key => key.Name)]);
+        return registered.ToDictionary(static one => one.Key, one =>
+        {
+            SettingLayers<TConfig> layers = defaults.Derive<TConfig>();
+            if (one.Key.Name is { } name) layers.Add(named.GetSection(name));
+            string origin = $"Add{kind}({one.Key.Name})";
+            return layers.Add(origin, one.Value).Check(origin);
+        });
+    }
+
+    private bool? ReadFlag(string key)
+    {
+        try
+        {
+            return _section[key] is { } text ? SettingText.ToFlag(text) : null;
+        }
+        catch (FormatException wrong)
+        {
+            _problems.AddError(StartProblems.WrongSetting, $"{_section.Path}:{key}", wrong.Message);
+            return null;
+        }
+    }
+}

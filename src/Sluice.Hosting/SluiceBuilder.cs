@@ -1,0 +1,77 @@
+using Microsoft.Extensions.DependencyInjection;
+using Sluice.Hosting.Lifetime;
+
+namespace Sluice.Hosting;
+
+/// <summary>What the application has asked for one client. <see cref="HostedClient"/> reads it when the configuration is final.</summary>
+internal sealed class SluiceBuilder(IServiceCollection services, string? key) : ISluiceBuilder
+{
+    public const string DefaultName = "kafka";
+
+    public IServiceCollection Services => services;
+
+    public string? Name { get; } = key;
+
+    public string ConnectionName { get; set; } = key ?? DefaultName;
+
+    public Action<ClientConfig>? ConfigureSettings { get; set; }
+
+    public Action<IServiceProvider, KafkaClientOptions>? ConfigureOptions { get; private set; }
+
+    public Dictionary<(string? Name, Type Service), Action<ProducerConfig>?> Producers { get; } = [];
+
+    public Dictionary<(string? Name, Type Service), Action<ConsumerConfig>?> Consumers { get; } = [];
+
+    public List<NewTopic> Topics { get; } = [];
+
+    public HostedClient Resolve(IServiceProvider provider) => provider.GetRequiredKeyedService<HostedClient>(Name);
+
+    public ISluiceBuilder AddProducer<TKey, TValue>(
+        string? name, Action<ProducerConfig>? configure, Action<ProducerOptions<TKey, TValue>>? options)
+    {
+        Producers[(name, typeof(IProducer<TKey, TValue>))] = configure;
+        services.AddKeyedSingleton(name ?? Name, (provider, _) => Resolve(provider).CreateProducer(name, Create(options)));
+        return this;
+    }
+
+    public ISluiceBuilder AddConsumer<TKey, TValue>(
+        string? name, Action<ConsumerConfig>? configure, Action<ConsumerOptions<TKey, TValue>>? options)
+    {
+        Consumers[(name, typeof(IConsumer<TKey, TValue>))] = configure;
+        services.AddKeyedSingleton(name ?? Name, (provider, _) => Resolve(provider).CreateConsumer(name, Create(options)));
+        return this;
+    }
+
+    public ISluiceBuilder AddTopic(string name, int partitions, short replicationFactor, Action<Dictionary<string, string>>? configs)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        Topics.Add(new NewTopic(name, partitions, replicationFactor) { Configs = Create(configs) });
+        return this;
+    }
+
+    public ISluiceBuilder AddSerde<T>(ISerde<T> serde)
+    {
+        ArgumentNullException.ThrowIfNull(serde);
+        return ConfigureClient(options => options.Serdes.Add(serde));
+    }
+
+    public ISluiceBuilder ConfigureClient(Action<KafkaClientOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        return ConfigureClient((_, options) => configure(options));
+    }
+
+    public ISluiceBuilder ConfigureClient(Action<IServiceProvider, KafkaClientOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        ConfigureOptions += configure;
+        return this;
+    }
+
+    private static T Create<T>(Action<T>? configure) where T : new()
+    {
+        var value = new T();
+        configure?.Invoke(value);
+        return value;
+    }
+}
