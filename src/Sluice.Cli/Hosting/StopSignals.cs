@@ -21,6 +21,7 @@ internal sealed class StopSignals(TimeProvider time, Action<int> leaveAtOnce)
     private readonly List<PosixSignalRegistration> _registrations = [];
     private Action? _stop;
     private long _firstAt;
+    private volatile bool _ignoresCtrlC;
 
     /// <summary>The number of the first signal, or 0 if there was none.</summary>
     public int Signal { get; private set; }
@@ -58,9 +59,33 @@ internal sealed class StopSignals(TimeProvider time, Action<int> leaveAtOnce)
         stop();
     }
 
+    /// <summary>
+    /// Treats the end of a pipe like SIGTERM, so that this process ends with its parent, however that ends. Ctrl-C is left to the parent,
+    /// which gets it too and still needs the node while it stops.
+    /// </summary>
+    public void StopAtEndOf(Stream input)
+    {
+        _ignoresCtrlC = true;
+        new Thread(WaitForEnd) { IsBackground = true, Name = "until-eof" }.Start();
+
+        void WaitForEnd()
+        {
+            try
+            {
+                input.CopyTo(Stream.Null);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                // An input that can't be read has ended too.
+            }
+            OnSignal(PosixSignal.SIGTERM);
+        }
+    }
+
     /// <summary>Handles one signal. The runtime calls this on a thread of its own.</summary>
     public void OnSignal(PosixSignal signal)
     {
+        if (signal == PosixSignal.SIGINT && _ignoresCtrlC) return;
         int number = signal switch { PosixSignal.SIGHUP => 1, PosixSignal.SIGINT => 2, _ => 15 };
         Action? stop = null;
         bool isPressedAgain = false;

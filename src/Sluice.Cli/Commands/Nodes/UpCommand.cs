@@ -38,6 +38,11 @@ internal sealed class UpCommand(Output output)
         HelpName = "NAME=VALUE", Description = "Any setting of server.properties; wins over everything else. May be repeated.",
     };
 
+    private readonly Option<bool> _untilEof = new("--until-eof")
+    {
+        Description = "Stops when the standard input ends, and not on Ctrl-C. For programs that start a broker of their own.",
+    };
+
     private readonly Option<string?> _logLevel = LogLevelOption.Create();
 
     public static Command Create(Output output) => new UpCommand(output).Create();
@@ -53,7 +58,7 @@ internal sealed class UpCommand(Output output)
     {
         var command = new DocumentedCommand("up", "Starts a broker for development, without configuration. It runs until Ctrl-C.")
         {
-            Options = { _nodes, _data, _ephemeral, _port, _overrides, _logLevel },
+            Options = { _nodes, _data, _ephemeral, _port, _overrides, _untilEof, _logLevel },
             Examples =
             [
                 new("Start a broker on localhost:9092 that keeps its records", "sluice up"),
@@ -87,7 +92,7 @@ internal sealed class UpCommand(Output output)
         StartProfile.Begin();
 
         // The signals must be handled before the directory exists, so that it is deleted whenever they come.
-        StopSignals signals = StopSignals.Listen();
+        StopSignals signals = ListenForStop(parsed);
         using EphemeralDirectory? temporary = isEphemeral ? new EphemeralDirectory() : null;
         if (temporary is not null) flags.AddRange(UpSettings.ForDirectory(temporary.Path, "--ephemeral"));
         flags.AddRange(SettingsLoader.ParseOverrides(parsed.GetValue(_overrides) ?? []));
@@ -113,12 +118,19 @@ internal sealed class UpCommand(Output output)
 
     private int RunCluster(int nodes, string? data, bool isEphemeral, ParseResult parsed)
     {
-        StopSignals signals = StopSignals.Listen();
+        StopSignals signals = ListenForStop(parsed);
         using EphemeralDirectory? temporary = isEphemeral ? new EphemeralDirectory() : null;
         string folder = temporary?.Path ?? (data is null ? UpSettings.DefaultClusterDirectory() : Path.GetFullPath(data));
         return new UpCluster(signals, parsed.GetValue(_logLevel), output).Run(
             nodes, folder, UpSettings.FirstPort(parsed.GetValue(_port), nodes),
             [.. SettingsLoader.ParseOverrides(parsed.GetValue(_overrides) ?? [])]);
+    }
+
+    private StopSignals ListenForStop(ParseResult parsed)
+    {
+        StopSignals signals = StopSignals.Listen();
+        if (parsed.GetValue(_untilEof)) signals.StopAtEndOf(Console.OpenStandardInput());
+        return signals;
     }
 
     private static string[] Hints(ListenerEndpoint listener)
