@@ -218,6 +218,17 @@ internal sealed class Assignment(long maxFetchedBytes)
         }
     }
 
+    /// <summary>Takes back what the loop has read in part. Returns false if the partition was sought or removed.</summary>
+    public bool TryPutBack(FetchedRecords records)
+    {
+        lock (_lock)
+        {
+            if (!IsCurrent(records.Partition)) return false;
+            _fetched.Insert(0, records);
+            return true;
+        }
+    }
+
     /// <summary>Returns true if the loop may go on with records that it has taken.</summary>
     public bool IsWanted(FetchedRecords records)
     {

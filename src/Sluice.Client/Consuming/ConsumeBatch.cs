@@ -6,8 +6,15 @@ namespace Sluice;
 /// <summary>Records that an application processes together, at least one. Those of each partition are in their order.</summary>
 public sealed class ConsumeBatch<TKey, TValue> : IReadOnlyList<ConsumeResult<TKey, TValue>>
 {
-    private readonly IConsumer<TKey, TValue> _consumer;
+    private readonly IConsumer<TKey, TValue>? _consumer;
     private readonly List<ConsumeResult<TKey, TValue>> _records;
+
+    /// <summary>Creates a batch that belongs to no consumer, for example to test a handler. It copies the records.</summary>
+    public ConsumeBatch(ReadOnlySpan<ConsumeResult<TKey, TValue>> records)
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(records.Length, nameof(records));
+        _records = [.. records];
+    }
 
     internal ConsumeBatch(IConsumer<TKey, TValue> consumer, List<ConsumeResult<TKey, TValue>> records)
     {
@@ -38,7 +45,9 @@ public sealed class ConsumeBatch<TKey, TValue> : IReadOnlyList<ConsumeResult<TKe
         _records.GroupBy(static record => record.TopicPartition);
 
     /// <summary>Commits the whole batch.</summary>
-    public Task CommitAsync(CancellationToken cancellationToken = default) => _consumer.CommitAsync(Offsets, cancellationToken);
+    /// <exception cref="InvalidOperationException">The batch belongs to no consumer, as those of listeners do.</exception>
+    public Task CommitAsync(CancellationToken cancellationToken = default) => _consumer?.CommitAsync(Offsets, cancellationToken)
+        ?? throw new InvalidOperationException("This batch has no consumer. A listener commits by itself: remove this call.");
 
     public List<ConsumeResult<TKey, TValue>>.Enumerator GetEnumerator() => _records.GetEnumerator();
 

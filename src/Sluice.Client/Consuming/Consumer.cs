@@ -126,6 +126,22 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         }
     }
 
+    public async ValueTask<int> ConsumeManyAsync(
+        Memory<ConsumeResult<TKey, TValue>> buffer, TimeSpan timeout, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(buffer.Length, nameof(buffer));
+        using var limit = new CancellationTokenSource(timeout, _core.Time);
+        RecordLoop<TKey, TValue> loop = BeginLoop();
+        try
+        {
+            return await loop.ReadManyAsync(buffer, limit.Token, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            Volatile.Write(ref _isLooping, false);
+        }
+    }
+
     public Task CommitAsync(CancellationToken cancellationToken = default) => _core.Group.CommitPositionsAsync(cancellationToken);
 
     public Task CommitAsync(ConsumeResult<TKey, TValue> upToAndIncluding, CancellationToken cancellationToken = default)
@@ -157,6 +173,8 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
     public void Seek(StartFrom start) => _core.Seek(start);
 
     public Offset GetPosition(TopicPartition partition) => _core.GetPosition(partition);
+
+    public long? GetLag(TopicPartition partition) => _core.GetLag(partition);
 
     public void Pause(params ReadOnlySpan<TopicPartition> partitions) => _core.SetPaused(partitions.ToArray(), true);
 

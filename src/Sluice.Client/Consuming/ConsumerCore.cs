@@ -130,6 +130,11 @@ internal sealed class ConsumerCore : IAsyncDisposable
         return position >= 0 ? position : Offset.Unset;
     }
 
+    public long? GetLag(TopicPartition id) => Assignment.Read<long?>(all =>
+        all.GetValueOrDefault(id) is { Position: >= 0 and long position, ReadableEnd: >= 0 and long end }
+            ? Math.Max(0, end - position)
+            : null);
+
     public void SetPaused(TopicPartition[] partitions, bool isPaused) => Assignment.Change(all =>
     {
         foreach (TopicPartition id in partitions) Find(all, id).IsPaused = isPaused;

@@ -85,6 +85,14 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
     /// </summary>
     ValueTask<ConsumeResult<TKey, TValue>?> ConsumeOneAsync(TimeSpan timeout, CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Fills a buffer with records of one partition, and returns their number. It waits only for the first record, and returns 0 if none
+    /// comes within the time. Apart from that, this is like <see cref="ConsumeOneAsync"/>.
+    /// </summary>
+    /// <remarks>This is the cheapest way to read. It deserializes no records ahead, so nothing is wasted if you pause afterwards.</remarks>
+    ValueTask<int> ConsumeManyAsync(
+        Memory<ConsumeResult<TKey, TValue>> buffer, TimeSpan timeout, CancellationToken cancellationToken = default);
+
     /// <summary>Commits everything that was returned so far, the current record included.</summary>
     /// <remarks>While the consumer closes, this commits only what was processed, because the loop may have failed.</remarks>
     Task CommitAsync(CancellationToken cancellationToken = default);
@@ -111,6 +119,9 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
 
     /// <summary>Returns the offset of the next record of a partition, or <see cref="Offset.Unset"/> while it is unknown.</summary>
     Offset GetPosition(TopicPartition partition);
+
+    /// <summary>Returns how far the position is behind the end of a partition as of the last fetch, or null if that is unknown.</summary>
+    long? GetLag(TopicPartition partition);
 
     /// <summary>Returns no more records of these partitions until they are resumed.</summary>
     void Pause(params ReadOnlySpan<TopicPartition> partitions);

@@ -12,6 +12,9 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
 
     public int Count { get; private set; }
 
+    /// <summary>The most records that <see cref="Decode"/> decodes.</summary>
+    public int Limit { get; set => field = Math.Min(value, MaxResults); } = MaxResults;
+
     /// <summary>Why what follows the decoded records can't be read, or null.</summary>
     public ConsumeException? Failure { get; private set; }
 
@@ -35,6 +38,14 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
         }
     }
 
+    /// <summary>Copies the decoded records from an index on, as far as they fit, and returns their number.</summary>
+    public int CopyTo(int index, Span<ConsumeResult<TKey, TValue>> buffer)
+    {
+        int count = Math.Min(Count - index, buffer.Length);
+        _results.AsSpan(index, count).CopyTo(buffer);
+        return count;
+    }
+
     /// <summary>Forgets the decoded records, so that their memory can be collected.</summary>
     public void Clear()
     {
@@ -52,7 +63,7 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
         int read = 0;
         try
         {
-            while (Count < MaxResults && Failure is null && reader.Read())
+            while (Count < Limit && Failure is null && reader.Read())
             {
                 if (reader.Offset >= position) Failure = Add(id, in header, in reader);
                 read++;

@@ -88,6 +88,25 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         }
     }
 
+    /// <summary>Copies the next records of one response, and decodes no others. Returns 0 if there is none at the limit.</summary>
+    public async ValueTask<int> ReadManyAsync(
+        Memory<ConsumeResult<TKey, TValue>> buffer, CancellationToken limit, CancellationToken cancellationToken)
+    {
+        Begin();
+        try
+        {
+            assignment.SetAhead(true);
+            decoder.Limit = buffer.Length;
+            return await WaitForNextAsync(limit, cancellationToken).ConfigureAwait(false) ? TakeMany(_source!, buffer.Span) : 0;
+        }
+        finally
+        {
+            decoder.Limit = int.MaxValue;
+            assignment.SetAhead(false);
+            work.Leave();
+        }
+    }
+
     /// <summary>
     /// The loop has ended. What the application has in hand isn't processed, because it may have failed with it. So the next loop begins
     /// with it, except what was committed or stored in the meantime.
@@ -121,7 +140,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
             _version = assignment.Version;
             await work.DoInLoopAsync(cancellationToken).ConfigureAwait(false);
             assignment.ThrowIfFailed();
-            if (_source is not null && !assignment.IsWanted(_source)) FetchAgain();
+            if (_source is not null && !assignment.IsWanted(_source)) SetAside(_source);
             if (TryDecode(out NotReadyException? obstacle))
             {
                 if (_index + 1 == decoder.Count) throw PassFailure();
@@ -189,6 +208,32 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         Enter(partition);
     }
 
+    /// <summary>Gives the current record to the application, and those that follow it in its response.</summary>
+    private int TakeMany(FetchedRecords source, Span<ConsumeResult<TKey, TValue>> buffer)
+    {
+        int count = 0;
+        while (true)
+        {
+            int copied = decoder.CopyTo(_index, buffer[count..]);
+            count += copied;
+            _index += copied - 2;
+            Enter(source.Partition); // the last one that was copied
+            if (count == buffer.Length || decoder.Failure is not null) return count;
+            Forget(source);
+            decoder.Limit = buffer.Length - count;
+            try
+            {
+                decoder.Decode(source);
+            }
+            catch (NotReadyException)
+            {
+                // The next call gets it again.
+            }
+            if (decoder.Count == 0) return count;
+            _index = 0;
+        }
+    }
+
     private void Enter(AssignedPartition partition)
     {
         _index++;
@@ -214,6 +259,17 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         _inHand.Add(partition);
         Forget(_source);
         return failure;
+    }
+
+    /// <summary>Keeps the rest of a response until its partition is resumed, unless some of that is decoded already.</summary>
+    private void SetAside(FetchedRecords source)
+    {
+        if (_index + 1 == decoder.Count && decoder.Failure is null)
+        {
+            Forget(source);
+            if (assignment.TryPutBack(source)) _source = null;
+        }
+        if (_source is not null) FetchAgain();
     }
 
     /// <summary>Gives decoded records up. If their partition is only paused, they are fetched again later.</summary>
