@@ -1,0 +1,48 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>
+/// Notes the bytes of records on their way to the deserializers, if the order or another topic needs them. The consumer deserializes
+/// exactly the records that it returns, so both have the same indexes.
+/// </summary>
+internal sealed class ByteCapture(ListenerRuntime runtime)
+{
+    private readonly bool _copies = runtime.Options.Forwards;
+    private readonly bool _hasRetryTopics = runtime.Options.Retry.TopicDelays.Count > 0;
+    private readonly RecordBytes[] _records =
+        new RecordBytes[runtime.Options.Forwards || runtime.Options.Ordering == Ordering.PerKey ? runtime.Dispatcher.RunSize : 0];
+
+    private int _count;
+
+    public ReadOnlySpan<RecordBytes> Records => _records.AsSpan(0, _count);
+
+    public IDeserializer<T> Wrap<T>(IDeserializer<T> inner) => _records.Length == 0 ? inner : new Capturing<T>(this, inner);
+
+    public void Clear()
+    {
+        Array.Clear(_records, 0, _count);
+        _count = 0;
+    }
+
+    /// <summary>A deserializer may choose its schema by the topic, and knows nothing of retry topics.</summary>
+    private SerializationContext ToSource(SerializationContext context) =>
+        _hasRetryTopics && runtime.Routes.TryGetValue(context.Topic, out TopicRoute? route)
+            ? context with { Topic = route.Source }
+            : context;
+
+    private void Note(ReadOnlySpan<byte> data, bool isNull, MessageComponentType component)
+    {
+        byte[]? copy = _copies && !isNull ? data.ToArray() : null;
+        if (component == MessageComponentType.Key) _records[_count] = new RecordBytes(isNull ? null : RecordBytes.Hash(data), copy, null);
+        else _records[_count++].Value = copy;
+    }
+
+    private sealed class Capturing<T>(ByteCapture capture, IDeserializer<T> inner) : IDeserializer<T>
+    {
+        public T Deserialize(ReadOnlySpan<byte> data, bool isNull, SerializationContext context)
+        {
+            T result = inner.Deserialize(data, isNull, capture.ToSource(context));
+            capture.Note(data, isNull, context.Component);
+            return result;
+        }
+    }
+}

@@ -1,0 +1,260 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>
+/// Decides which job runs next, and which partitions have enough records. It has no I/O, clock or lock. Only the first job of a lane is
+/// ever scheduled, and lanes don't depend on the concurrency. So neither retries nor a new concurrency can change the order.
+/// </summary>
+internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
+{
+    private const int MaxRunSize = 512;
+
+    private readonly Queue<Job> _ready = new();
+    private readonly PriorityQueue<Job, TimeSpan> _delayed = new();
+    private readonly List<OwnedPartition> _abandoned = []; // given up while their handlers still run
+    private readonly List<Job> _held = []; // of partitions that came back, until those handlers have ended
+    private volatile int _turn;
+
+    public Dictionary<TopicPartition, OwnedPartition> Partitions { get; } = [];
+
+    public int Concurrency { get; set; } = options.Concurrency;
+
+    public bool IsPaused { get; set; }
+
+    /// <summary>When this changes, workers return their jobs after the current record. They read it without the lock.</summary>
+    public int Turn => _turn;
+
+    /// <summary>The number of slots in use. A job that waits for a time or for a broker has none.</summary>
+    public int Running { get; private set; }
+
+    public int InFlight { get; private set; }
+
+    public bool HasFreeSlot => Running < Concurrency;
+
+    public bool CanTake => HasFreeSlot && !IsPaused && _ready.Count > 0;
+
+    public TimeSpan? NextDue => _delayed.TryPeek(out _, out TimeSpan due) ? due : null;
+
+    /// <summary>The most records of a run.</summary>
+    public int RunSize { get; } = isBatch
+        ? options.Batch?.MaxRecords ?? options.Consumer.MaxPollRecords ?? 500
+        : Math.Clamp(options.MaxInFlight / 4, 1, MaxRunSize);
+
+    /// <summary>How many records to read next, from any partition that is not full.</summary>
+    public int Room => Math.Min(RunSize, Math.Max(Share, options.MaxInFlight - InFlight));
+
+    /// <summary>What each partition may have however much the others have, so that blocked ones can't starve it.</summary>
+    private int Share => Math.Max(isBatch ? RunSize : 1, options.MaxInFlight / (2 * Math.Max(1, Partitions.Count)));
+
+    public bool IsFull(OwnedPartition partition) =>
+        (InFlight >= options.MaxInFlight || partition.Route.IsRetry) && partition.InFlight >= Share;
+
+    /// <summary>Returns true if handlers from an earlier assignment of the partition still run.</summary>
+    public bool IsAbandoned(TopicPartition id) => _abandoned.Exists(partition => partition.Id == id);
+
+    public void EndTurn() => _turn++;
+
+    /// <summary>Takes over the next records of a partition, at most <see cref="RunSize"/>.</summary>
+    /// <param name="bytes">One for each record, or none.</param>
+    /// <param name="poison">Why the only record could not be deserialized, or null.</param>
+    public void Add<TKey, TValue>(
+        ReadOnlySpan<ConsumeResult<TKey, TValue>> records,
+        ReadOnlySpan<RecordBytes> bytes,
+        Exception? poison,
+        TimeSpan now,
+        DateTimeOffset utcNow)
+    {
+        OwnedPartition partition = Partitions[records[0].TopicPartition];
+        if (poison is not null || records[0].Offset < partition.ReadUpTo) CloseBatch(partition);
+        partition.OnRead(records[^1].Offset + 1, records[^1].LeaderEpoch);
+        partition.InFlight += records.Length;
+        InFlight += records.Length;
+        int used = 0;
+        if (partition.OpenBatch is { } batch)
+        {
+            used = Math.Min(records.Length, RunSize - batch.End);
+            ((TypedRun<TKey, TValue>)batch.Run).Append(records[..used], bytes.IsEmpty ? bytes : bytes[..used]);
+            batch.End += used;
+            if (batch.End == RunSize) CloseBatch(partition);
+            if (used == records.Length) return;
+        }
+        var run = new TypedRun<TKey, TValue>(partition) { Poison = poison };
+        run.Append(records[used..], bytes.IsEmpty ? bytes : bytes[used..]);
+        partition.Runs.Add(run);
+        CreateJobs(run, now, utcNow);
+    }
+
+    /// <summary>Makes the jobs ready whose time has come.</summary>
+    public void OnTime(TimeSpan now)
+    {
+        while (NextDue <= now) MakeReady(_delayed.Dequeue());
+    }
+
+    /// <summary>Gives a job and a slot to a worker, which calls <see cref="FreeSlot"/> and <see cref="Return"/> later.</summary>
+    public Job? Take()
+    {
+        while (CanTake)
+        {
+            Job job = _ready.Dequeue();
+            if (_abandoned.Count > 0 && IsAbandoned(job.Partition.Id))
+            {
+                _held.Add(job);
+                continue;
+            }
+            if (job.Partition.OpenBatch == job) job.Partition.OpenBatch = null;
+            job.Partition.Taken++;
+            Running++;
+            return job;
+        }
+        return null;
+    }
+
+    public void FreeSlot() => Running--;
+
+    /// <summary>Takes a job back. If it has records left, it stays the first of its lane.</summary>
+    public void Return(Job job)
+    {
+        OwnedPartition partition = job.Partition;
+        if (job.BlockedBy is { } cause) partition.BlockedJobs[job] = cause;
+        else if (partition.BlockedJobs.Count > 0) partition.BlockedJobs.Remove(job);
+        if (job.Start < job.End)
+        {
+            Schedule(job);
+        }
+        else
+        {
+            if (job.Next is { } next) Schedule(next);
+            else if (job.Lane is { } lane) partition.Lanes.Remove(lane);
+            job.Next = null; // a dead job in an old generation would keep all later ones from being collected
+            End(job);
+        }
+        if (--partition.Taken == 0 && partition.IsHalted && _abandoned.Remove(partition))
+        {
+            _held.ForEach(_ready.Enqueue);
+            _held.Clear();
+        }
+        CheckDrained(partition);
+    }
+
+    /// <summary>Lets a job go on without the records of its last call. They stay open until <see cref="Settle"/>.</summary>
+    public static Job Defer(Job job)
+    {
+        job.Run.OpenJobs++;
+        job.Partition.Unacknowledged++;
+        return job.Detach();
+    }
+
+    /// <summary>The application has acknowledged deferred records, or has failed with them.</summary>
+    public void Settle(Job deferred, Exception? failure)
+    {
+        deferred.Partition.Unacknowledged--;
+        if (failure is null)
+        {
+            deferred.Complete(deferred.Size);
+            End(deferred);
+        }
+        else
+        {
+            deferred.Fail(failure);
+            Enqueue(deferred);
+        }
+        CheckDrained(deferred.Partition);
+    }
+
+    /// <summary>Begins no more jobs of these partitions.</summary>
+    public void Halt(IEnumerable<OwnedPartition> partitions)
+    {
+        foreach (OwnedPartition partition in partitions)
+        {
+            partition.IsHalted = true;
+            CheckDrained(partition);
+        }
+        Job[] waiting = [.. _held, .. _ready, .. _delayed.UnorderedItems.Select(static item => item.Element)];
+        _held.Clear();
+        _ready.Clear();
+        _delayed.Clear();
+        Array.ForEach(waiting, Schedule);
+        EndTurn();
+    }
+
+    /// <summary>Forgets a halted partition.</summary>
+    public void Remove(OwnedPartition partition)
+    {
+        if (!Partitions.Remove(partition.Id)) return;
+        InFlight -= partition.InFlight;
+        partition.Runs.Clear();
+        partition.Lanes.Clear();
+        if (partition.Taken > 0) _abandoned.Add(partition);
+    }
+
+    private static void CheckDrained(OwnedPartition partition)
+    {
+        if (partition is { IsHalted: true, IsBusy: false }) partition.Drained.TrySetResult();
+    }
+
+    private void CreateJobs(Run run, TimeSpan now, DateTimeOffset utcNow)
+    {
+        TopicRoute route = run.Partition.Route;
+        int size = !route.IsRetry && (isBatch || options.Ordering == Ordering.PerPartition) ? run.Count : 1;
+        for (int i = 0; i < run.Count; i += size)
+        {
+            int? lane = options.Ordering switch
+            {
+                Ordering.None => null,
+                Ordering.PerKey when !isBatch => run.Bytes[i].KeyHash,
+                _ => 0,
+            };
+            var job = new Job(run, i, i + size, lane, isBatch);
+            if (route.IsRetry)
+            {
+                job.DueAt = now + FailureHeaders.ReadWait(run[i].Headers, utcNow, route.Delay);
+            }
+            else if (isBatch && size < RunSize && run.Poison is null)
+            {
+                run.Partition.OpenBatch = job;
+                if (options.Batch?.MaxWait > TimeSpan.Zero) job.DueAt = now + options.Batch.MaxWait;
+            }
+            run.OpenJobs++;
+            Enqueue(job);
+        }
+    }
+
+    private void CloseBatch(OwnedPartition partition)
+    {
+        if (partition.OpenBatch is not { } batch) return;
+        (partition.OpenBatch, batch.DueAt) = (null, TimeSpan.Zero);
+        if (_delayed.Remove(batch, out _, out _)) MakeReady(batch);
+    }
+
+    private void Enqueue(Job job)
+    {
+        Job? last = null;
+        if (job.Lane is { } lane)
+        {
+            job.Partition.Lanes.TryGetValue(lane, out last);
+            job.Partition.Lanes[lane] = job;
+        }
+        if (last is null) Schedule(job);
+        else last.Next = job;
+    }
+
+    private void Schedule(Job job)
+    {
+        if (job.Partition.IsHalted) return;
+        if (job.DueAt > TimeSpan.Zero) _delayed.Enqueue(job, job.DueAt);
+        else _ready.Enqueue(job);
+    }
+
+    private void MakeReady(Job job)
+    {
+        job.DueAt = TimeSpan.Zero;
+        _ready.Enqueue(job);
+    }
+
+    private void End(Job job)
+    {
+        Run run = job.Run;
+        if (--run.OpenJobs > 0 || !run.Partition.Runs.Remove(run)) return;
+        run.Partition.InFlight -= run.Count;
+        InFlight -= run.Count;
+    }
+}

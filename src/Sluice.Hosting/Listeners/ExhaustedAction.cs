@@ -1,0 +1,17 @@
+namespace Sluice.Hosting;
+
+/// <summary>What happens to a record that can't be deserialized, or whose attempts have all failed.</summary>
+public enum ExhaustedAction
+{
+    /// <summary>It is tried again without end, and the records that must follow it wait. Nothing is lost, and the order is kept.</summary>
+    BlockPartition,
+
+    /// <summary>It is written to the dead letter topic.</summary>
+    DeadLetter,
+
+    /// <summary>It is logged and dropped.</summary>
+    Skip,
+
+    /// <summary>The application stops. It gets the record again when it starts.</summary>
+    StopHost,
+}

@@ -1,0 +1,144 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>Does what the <see cref="RetryPolicy"/> decides. A record is done only after another topic has acknowledged it.</summary>
+internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver? observer) : IAsyncDisposable
+{
+    private static readonly TimeSpan CreationBackoff = TimeSpan.FromSeconds(1);
+
+    private readonly ListenerOptions _options = runtime.Options;
+    private readonly IProducer<byte[], byte[]>? _producer = runtime.Options.Forwards ? CreateProducer(runtime.Environment) : null;
+
+    /// <summary>Creates the retry and dead letter topics. It waits for the cluster, but goes on if that refuses.</summary>
+    public async Task CreateTopicsAsync(CancellationToken cancellationToken)
+    {
+        foreach (TopicRoute route in runtime.Routes.Values)
+        {
+            if ((route.IsRetry ? route.Topic : route.DeadLetters) is not { } topic) continue;
+            while (!await TryCreateAsync(topic, route.Source, cancellationToken).ConfigureAwait(false))
+                await Task.Delay(CreationBackoff, runtime.Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Deals with the failure of a job. Afterwards, the job is behind the record, or knows when to go on.</summary>
+    public Task HandleAsync(Job job)
+    {
+        if (job.Partition.Removal.IsCancellationRequested) return Task.CompletedTask; // the next owner gets the record
+        (Exception cause, TopicPartitionOffset position, TimeSpan now) = (job.Failure!, job.Position, runtime.Now);
+        switch (RetryPolicy.Apply(_options.Retry, job, MayRetry(job, cause), now))
+        {
+            case FailureStep.RetryTopic:
+                return MoveAsync(job, job.Partition.Route.Next!.Topic, job.Partition.Route.Next.Delay);
+            case FailureStep.DeadLetter:
+                return MoveAsync(job, job.Partition.Route.DeadLetters!, null);
+            case FailureStep.RetryInPlace:
+                runtime.OnRetry();
+                runtime.Log.AttemptFailed(runtime.Id, position, job.DueAt - now, cause.Message);
+                break;
+            case FailureStep.Block:
+                if (job.Failure is null) runtime.OnRetry();
+                runtime.Log.PartitionIsBlocked(runtime.Id, position, cause);
+                break;
+            case FailureStep.Skip:
+                runtime.Log.RecordWasSkipped(runtime.Id, position, cause);
+                break;
+            case FailureStep.StopHost:
+                runtime.Log.RecordStopsHost(runtime.Id, position, cause);
+                runtime.Environment.StopHost(cause);
+                break;
+        }
+        return Task.CompletedTask;
+    }
+
+    public ValueTask DisposeAsync() => _producer?.DisposeAsync() ?? default;
+
+    private static IProducer<byte[], byte[]> CreateProducer(ListenerEnvironment environment)
+    {
+        var config = new ProducerConfig();
+        foreach ((string key, string value) in environment.Producer ?? new ProducerConfig()) config.Set(key, value);
+        (config.Acks, config.LingerMs, config.TransactionalId) = (Acks.All, 0, null);
+        ISerde<byte[]> unchanged = new SerdeRegistry().Get<byte[]>();
+        return environment.Client.CreateProducer<byte[], byte[]>(config, new() { KeySerializer = unchanged, ValueSerializer = unchanged });
+    }
+
+    private bool MayRetry(Job job, Exception cause)
+    {
+        if (job.Run.Poison is not null || cause is KafkaException { Error.Id: ListenerErrors.GivenUpId }) return false;
+        try
+        {
+            return _options.Retry.ShouldRetry(cause);
+        }
+        catch (Exception failure)
+        {
+            runtime.OnTrouble("call ShouldRetry", failure);
+            return true;
+        }
+    }
+
+    /// <summary>Returns false if another attempt may succeed.</summary>
+    private async Task<bool> TryCreateAsync(string topic, string source, CancellationToken cancellationToken)
+    {
+        if (!_options.DeadLetter.AutoCreate) return true;
+        try
+        {
+            IAdminClient admin = runtime.Environment.Client.Admin;
+            var found = (await admin.DescribeTopicsAsync([source, topic], cancellationToken).ConfigureAwait(false))
+                .Where(static one => one.IsSuccess).ToDictionary(static one => one.Item, static one => one.Value!.Partitions.Count);
+            if (found.ContainsKey(topic)) return true;
+            await admin.EnsureTopicAsync(topic, found.GetValueOrDefault(source, -1), cancellationToken: cancellationToken)
+                .ConfigureAwait(false);
+            return true;
+        }
+        catch (KafkaException failure)
+        {
+            runtime.OnTrouble($"create the topic {topic}", failure);
+            return !(failure.IsRetriable || failure is BrokerUnreachableException or KafkaTimeoutException);
+        }
+    }
+
+    private async Task MoveAsync(Job job, string topic, TimeSpan? delay)
+    {
+        (Exception cause, RecordBytes bytes, CancellationToken removed) =
+            (job.Failure!, job.Run.Bytes[job.Start], job.Partition.Removal.Token);
+        var context = new MessageContext(runtime, job, Math.Max(0, job.Failures - 1));
+        try
+        {
+            if (job.BlockedBy is not null) await TryCreateAsync(topic, context.OriginalTopic, removed).ConfigureAwait(false);
+            Headers headers = FailureHeaders.Create(context, cause, _options.DeadLetter, runtime.Time.GetUtcNow(), delay);
+            await _producer!.ProduceAsync(topic, bytes.Key, bytes.Value, headers, removed).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            if (removed.IsCancellationRequested) return;
+            runtime.LastError = failure;
+            runtime.Log.PartitionIsBlocked(runtime.Id, job.Position, failure);
+            RetryPolicy.Block(_options.Retry, job, failure, runtime.Now);
+            return;
+        }
+        runtime.Log.RecordWasMoved(runtime.Id, job.Position, topic, cause);
+        if (delay is null) await OnDeadLetterAsync(job, bytes, context).ConfigureAwait(false);
+        else runtime.OnRetry();
+        job.Complete(1);
+    }
+
+    private async Task OnDeadLetterAsync(Job job, RecordBytes bytes, MessageContext context)
+    {
+        runtime.OnDeadLettered();
+        if (observer is null) return;
+        try
+        {
+            try
+            {
+                var record = new RawRecord(bytes.Key, bytes.Value, context.Headers, context.Timestamp);
+                await observer.OnDeadLetterAsync(record, job.Failure!, context, job.Partition.Removal.Token).ConfigureAwait(false);
+            }
+            finally
+            {
+                await context.EndScopeAsync().ConfigureAwait(false);
+            }
+        }
+        catch (Exception failure)
+        {
+            runtime.Log.FailureWasIgnored(runtime.Id, job.Position, failure);
+        }
+    }
+}

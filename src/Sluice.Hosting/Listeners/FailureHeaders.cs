@@ -1,0 +1,92 @@
+using System.Buffers.Binary;
+using System.Globalization;
+
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>
+/// The headers of records in retry and dead letter topics. The original timestamp is in milliseconds since 1970, and other times are in
+/// ISO 8601. Anybody may have written the headers that are read here.
+/// </summary>
+internal static class FailureHeaders
+{
+    private const string Topic = "sluice-original-topic";
+    private const string Partition = "sluice-original-partition";
+    private const string Offset = "sluice-original-offset";
+    private const string Timestamp = "sluice-original-timestamp";
+    private const string Group = "sluice-group";
+    private const string Attempt = "sluice-attempt";
+    private const string ErrorType = "sluice-error-type";
+    private const string ErrorMessage = "sluice-error-message";
+    private const string ErrorId = "sluice-error-id";
+    private const string FailedAt = "sluice-failed-at";
+    private const string RetryDue = "sluice-retry-due";
+    private const string StackTrace = "sluice-stack-trace";
+    private const string Spring = "kafka_dlt-";
+
+    // An exception must not make a record too large for its topic.
+    private const int MaxMessageLength = 1000;
+    private const int MaxStackTraceLength = 8000;
+
+    public static int ReadAttempts(Headers headers) => (int)Math.Clamp(ReadNumber(headers, Attempt) ?? 0, 0, int.MaxValue / 2);
+
+    /// <summary>Returns the time until a record is due. A wrong clock can't make it longer than the delay of its topic.</summary>
+    public static TimeSpan ReadWait(Headers headers, DateTimeOffset now, TimeSpan delay) =>
+        DateTimeOffset.TryParse(headers.GetString(RetryDue), CultureInfo.InvariantCulture, out DateTimeOffset due)
+            ? TimeSpan.FromTicks(Math.Clamp((due - now).Ticks, 0, delay.Ticks))
+            : TimeSpan.Zero;
+
+    /// <summary>Returns the application's headers, and those that describe this failure in place of an earlier one.</summary>
+    /// <param name="delay">That of the retry topic, or null for a dead letter.</param>
+    public static Headers Create(MessageContext record, Exception cause, DeadLetterOptions options, DateTimeOffset now, TimeSpan? delay)
+    {
+        Headers earlier = record.Topic == record.OriginalTopic ? Headers.Empty : record.Headers;
+        long partition = ReadNumber(earlier, Partition) ?? record.Partition;
+        long offset = ReadNumber(earlier, Offset) ?? record.Offset.Value;
+        long timestamp = ReadNumber(earlier, Timestamp) ?? record.Timestamp.UnixMilliseconds;
+        Error? error = (cause as KafkaException)?.Error;
+        string message = Shorten(error?.Reason ?? cause.Message, MaxMessageLength);
+        string type = cause.GetType().ToString();
+        bool isSpring = delay is null && options.HeaderStyle == HeaderStyle.SpringKafka;
+        var headers = new Headers(record.Headers.Where(static header => !DescribesFailure(header.Key)));
+        if (isSpring)
+        {
+            headers.Add(Spring + "original-topic", record.OriginalTopic).Add(Spring + "original-partition", ToBytes(partition)[4..])
+                .Add(Spring + "original-offset", ToBytes(offset)).Add(Spring + "original-timestamp", ToBytes(timestamp))
+                .Add(Spring + "original-timestamp-type", record.Timestamp.Type.ToString())
+                .Add(Spring + "original-consumer-group", record.GroupId)
+                .Add(Spring + "exception-fqcn", type).Add(Spring + "exception-message", message);
+        }
+        else
+        {
+            headers.Add(Topic, record.OriginalTopic).Add(Partition, ToText(partition)).Add(Offset, ToText(offset))
+                .Add(Timestamp, ToText(timestamp)).Add(Group, record.GroupId).Add(Attempt, ToText(record.Attempt))
+                .Add(ErrorType, type).Add(ErrorMessage, message).Add(FailedAt, ToText(now));
+            if (error is not null) headers.Add(ErrorId, error.Id);
+            if (delay is not null) headers.Add(RetryDue, ToText(now + delay.Value));
+        }
+        if (options.IncludeStackTrace)
+            headers.Add(isSpring ? Spring + "exception-stacktrace" : StackTrace, Shorten(cause.ToString(), MaxStackTraceLength));
+        return headers;
+    }
+
+    private static bool DescribesFailure(string name) => name.StartsWith(Spring, StringComparison.Ordinal)
+        || name is Topic or Partition or Offset or Timestamp or Group or Attempt or ErrorType or ErrorMessage or ErrorId or FailedAt
+            or RetryDue or StackTrace;
+
+    private static long? ReadNumber(Headers headers, string name) =>
+        long.TryParse(headers.GetString(name), CultureInfo.InvariantCulture, out long number) ? number : null;
+
+    private static string Shorten(string text, int length) =>
+        text.Length <= length ? text : text[..(char.IsLowSurrogate(text[length]) ? length - 1 : length)];
+
+    private static string ToText(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private static string ToText(DateTimeOffset time) => time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture);
+
+    private static byte[] ToBytes(long number)
+    {
+        byte[] bytes = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(bytes, number);
+        return bytes;
+    }
+}

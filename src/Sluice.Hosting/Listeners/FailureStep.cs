@@ -1,0 +1,13 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>What follows a failed attempt.</summary>
+internal enum FailureStep
+{
+    RetryInPlace,
+    Split,
+    RetryTopic,
+    DeadLetter,
+    Skip,
+    Block,
+    StopHost,
+}

@@ -1,0 +1,127 @@
+using System.Diagnostics;
+
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>Calls the handler with the records of a job. A record pays only for what the listener uses.</summary>
+/// <param name="onSettled">Called with the lock after a late acknowledgement.</param>
+internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, ListenerHandler<TKey, TValue> handler, Action onSettled)
+{
+    private readonly Dispatcher _dispatcher = runtime.Dispatcher;
+    private readonly AckMode _ackMode = runtime.Options.AckMode;
+    private readonly TimeSpan _timeout = runtime.Options.HandlerTimeout;
+
+    /// <summary>Goes on until the job or the turn has ended, or until the job has a failure.</summary>
+    public async ValueTask RunAsync(Job job, int turn)
+    {
+        ConsumeResult<TKey, TValue>[] records = ((TypedRun<TKey, TValue>)job.Run).Records;
+        CancellationToken removed = job.Partition.Removal.Token;
+        bool isPlain = handler is { IsBatch: false, NeedsContext: false } && _ackMode == AckMode.OnSuccess
+            && _timeout == Timeout.InfiniteTimeSpan && !ListenerTelemetry.ObservesCalls;
+        try
+        {
+            while (job.Start < job.End && job.Failure is null && turn == _dispatcher.Turn)
+            {
+                if (!isPlain)
+                {
+                    await CallAsync(job, records, removed).ConfigureAwait(false);
+                }
+                else if (CallUntilPending(job, records, turn, removed) is { } pending)
+                {
+                    await pending.ConfigureAwait(false);
+                    Complete(job, 1);
+                }
+            }
+        }
+        catch (Exception failure)
+        {
+            Fail(job, failure);
+        }
+    }
+
+    /// <summary>The hot path. Returns the first call that has not succeeded at once, or null.</summary>
+    private ValueTask? CallUntilPending(Job job, ConsumeResult<TKey, TValue>[] records, int turn, CancellationToken removed)
+    {
+        int first = job.Start;
+        try
+        {
+            while (job.Start < job.End && turn == _dispatcher.Turn)
+            {
+                ValueTask call = handler.HandleAsync(in records[job.Start], null, removed);
+                if (!call.IsCompletedSuccessfully) return call;
+                call.GetAwaiter().GetResult();
+                job.Complete(1);
+            }
+            return null;
+        }
+        finally
+        {
+            if (job.Start > first) runtime.OnProcessed(job.Start - first);
+        }
+    }
+
+    private async ValueTask CallAsync(Job job, ConsumeResult<TKey, TValue>[] records, CancellationToken removed)
+    {
+        var context = new MessageContext(runtime, job, job.Failures);
+        if (_ackMode == AckMode.OnReceive) job.Run.MarkDone(job.Start, job.Size);
+        using Activity? span = ListenerTelemetry.StartProcessing(runtime, job, handler.IsBatch);
+        long? start = ListenerTelemetry.StartMeasuring(runtime);
+        using CancellationTokenSource? limit = _timeout == Timeout.InfiniteTimeSpan ? null : new(_timeout, runtime.Time);
+        using CancellationTokenRegistration link =
+            limit is null ? default : removed.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), limit);
+        try
+        {
+            try
+            {
+                await InvokeAsync(job, records, context, limit?.Token ?? removed).ConfigureAwait(false);
+            }
+            finally
+            {
+                await context.EndScopeAsync().ConfigureAwait(false);
+            }
+        }
+        catch (Exception thrown)
+        {
+            if (context.HasOutcome) runtime.Log.FailureWasIgnored(runtime.Id, job.Position, thrown);
+            bool isLate = thrown is OperationCanceledException && limit is { IsCancellationRequested: true };
+            context.Nack(isLate && !removed.IsCancellationRequested ? ListenerErrors.TimedOut(_timeout, thrown) : thrown);
+        }
+        ListenerTelemetry.OnProcessed(runtime, job, span, start, context.Failure);
+        if (_ackMode == AckMode.Manual && !context.HasOutcome) Defer(job, context);
+        else if (context.Failure is { } failure) Fail(job, failure);
+        else Complete(job, job.Size);
+    }
+
+    private ValueTask InvokeAsync(Job job, ConsumeResult<TKey, TValue>[] records, MessageContext context, CancellationToken token) =>
+        handler.IsBatch
+            ? handler.HandleAsync(new ConsumeBatch<TKey, TValue>(records.AsSpan(job.Start, job.Size)), context, token)
+            : handler.HandleAsync(in records[job.Start], context, token);
+
+    private void Complete(Job job, int count)
+    {
+        runtime.OnProcessed(count);
+        job.Complete(count);
+    }
+
+    private void Fail(Job job, Exception failure)
+    {
+        if (!job.Partition.Removal.IsCancellationRequested) runtime.OnFailed(failure);
+        if (job.Start < job.End) job.Fail(failure); // a listener for spans can throw after the last record
+    }
+
+    private void Defer(Job job, MessageContext context)
+    {
+        Job deferred;
+        lock (runtime.Lock) deferred = Dispatcher.Defer(job);
+        context.AwaitOutcome(failure =>
+        {
+            if (deferred.Partition.Removal.IsCancellationRequested) return;
+            if (failure is null) runtime.OnProcessed(deferred.Size);
+            else runtime.OnFailed(failure);
+            lock (runtime.Lock)
+            {
+                _dispatcher.Settle(deferred, failure);
+                onSettled();
+            }
+        });
+    }
+}

@@ -1,0 +1,71 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>
+/// A part of a run that is handled in order. It belongs to the <see cref="Dispatcher"/>, or to the one worker that has taken it.
+/// </summary>
+internal sealed class Job(Run run, int start, int end, int? lane, bool isBatch)
+{
+    private int _suspectsEnd; // while a batch is split: the bad record is before this index
+
+    public Run Run { get; } = run;
+
+    public OwnedPartition Partition => Run.Partition;
+
+    /// <summary>The index of the next record.</summary>
+    public int Start { get; private set; } = start;
+
+    public int End { get; set; } = end;
+
+    /// <summary>The jobs of a partition that have the same lane run one after the other. Null waits for nothing.</summary>
+    public int? Lane { get; } = lane;
+
+    /// <summary>The job that follows in the lane.</summary>
+    public Job? Next { get; set; }
+
+    /// <summary>The job doesn't run before this time.</summary>
+    public TimeSpan DueAt { get; set; }
+
+    /// <summary>While this is set, the handler is not called: the failure has to be dealt with first.</summary>
+    public Exception? Failure { get; set; } = run.Poison;
+
+    /// <summary>How often the handler has failed with the next record.</summary>
+    public int Failures { get; private set; }
+
+    /// <summary>How often the next record has waited for another attempt.</summary>
+    public int Waits { get; set; }
+
+    /// <summary>Why the job can't get past the next record, or null.</summary>
+    public Exception? BlockedBy { get; set; }
+
+    /// <summary>The number of records for the next call of the handler.</summary>
+    public int Size => !isBatch ? 1 : Start < _suspectsEnd ? Math.Max(1, (_suspectsEnd - Start) / 2) : End - Start;
+
+    public TopicPartitionOffset Position => new(Partition.Id.Topic, Partition.Id.Partition, Run[Start].Offset);
+
+    public void Fail(Exception failure) => (Failure, Failures) = (failure, Failures + 1);
+
+    /// <summary>The bad record is among those of the last call. The next call gets the first half of them.</summary>
+    public void Narrow() => _suspectsEnd = Start + Size;
+
+    /// <summary>The next records are done.</summary>
+    public void Complete(int count)
+    {
+        Run.MarkDone(Start, count);
+        Pass(count);
+    }
+
+    /// <summary>Goes on behind the records of the last call, and returns a job for them.</summary>
+    public Job Detach()
+    {
+        var detached = new Job(Run, Start, Start + Size, Lane, isBatch) { Failures = Failures, Waits = Waits };
+        Pass(Size);
+        return detached;
+    }
+
+    private void Pass(int count)
+    {
+        Start += count;
+        (Failure, BlockedBy) = (null, null);
+        if (Start >= _suspectsEnd) (Failures, Waits) = (0, 0);
+    }
+}

@@ -1,0 +1,152 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>A listener as its host sees it: start, stop, control and health.</summary>
+internal abstract class Listener(ListenerRuntime runtime) : IListener
+{
+    private Task? _running;
+    private TimeSpan _lastJoined;
+
+    public string Id => Runtime.Id;
+
+    public ListenerRuntime Runtime { get; } = runtime;
+
+    public ListenerStatus Status
+    {
+        get
+        {
+            long nowMs = Runtime.Time.GetUtcNow().ToUnixTimeMilliseconds();
+            lock (Runtime.Lock)
+            {
+                (long? lag, long oldestMs) = (null, nowMs);
+                foreach (OwnedPartition partition in Partitions.Where(static one => !one.Route.IsRetry))
+                {
+                    RecordFacts? open = partition.FindOpen();
+                    if (FindUnread(partition.Id) is { } unread)
+                        lag = (lag ?? 0) + unread + Math.Max(0, (partition.ReadUpTo - open?.Offset) ?? 0);
+                    if (open?.Timestamp.UnixMilliseconds is >= 0 and long ms) oldestMs = Math.Min(oldestMs, ms);
+                }
+                TopicPartition[] blocked = [.. from one in Partitions where one.BlockedBy is not null orderby one.Id select one.Id];
+                return new ListenerStatus(
+                    State, Partitions.Count, Runtime.Dispatcher.InFlight, Runtime.Processed, Runtime.Failed, Runtime.DeadLettered, lag,
+                    blocked, Runtime.LastError)
+                {
+                    LagTime = TimeSpan.FromMilliseconds(nowMs - oldestMs),
+                };
+            }
+        }
+    }
+
+    protected StopSignals Stop { get; } = new(runtime.Time);
+
+    protected abstract bool IsJoined { get; }
+
+    private Dictionary<TopicPartition, OwnedPartition>.ValueCollection Partitions => Runtime.Dispatcher.Partitions.Values;
+
+    private string State => Runtime.Crash.Task.IsCompleted ? "Failed"
+        : _running is null or { IsCompleted: true } ? "Stopped"
+        : Stop.Requested.IsCancellationRequested ? "Stopping"
+        : Runtime.Dispatcher.IsPaused ? "Paused"
+        : IsJoined ? "Running" : "Joining";
+
+    /// <summary>The options must have no problems, and must not change any more.</summary>
+    public static Listener Create<TKey, TValue>(
+        string id, ListenerOptions options, ListenerHandler<TKey, TValue> handler, ListenerEnvironment environment) =>
+        new TypedListener<TKey, TValue>(new ListenerRuntime(id, options, environment, handler.IsBatch), handler);
+
+    /// <summary>Starts the listener in the background. It doesn't wait for a broker.</summary>
+    /// <exception cref="ConfigException">Settings of the consumer or the producer are wrong.</exception>
+    public void Start() => _running ??= Open();
+
+    /// <summary>Waits for running handlers, commits, and leaves the group.</summary>
+    /// <param name="cancellationToken">Ends the waiting for handlers. What is done by then is still committed.</param>
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        if (_running is null) return;
+        BeginStop();
+        using CancellationTokenRegistration impatience = cancellationToken.Register(Stop.EndDrain);
+        await _running.ConfigureAwait(false);
+    }
+
+    public Task PauseAsync(CancellationToken cancellationToken = default) => Change(static dispatcher => dispatcher.IsPaused = true);
+
+    public Task ResumeAsync(CancellationToken cancellationToken = default) => Change(static dispatcher => dispatcher.IsPaused = false);
+
+    public Task SetConcurrencyAsync(int handlers, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(handlers);
+        return Change(dispatcher => dispatcher.Concurrency = handlers);
+    }
+
+    public (HealthStatus Status, string Reason) CheckHealth()
+    {
+        Watch();
+        (ListenerStatus status, ListenerOptions options) = (Status, Runtime.Options);
+        if (status.State == "Failed") return (HealthStatus.Unhealthy, $"The listener has failed: {Runtime.Crash.Task.Result.Message}");
+        if (status.State is "Stopped" or "Stopping") return (HealthStatus.Unhealthy, "The listener is not running.");
+        lock (Runtime.Lock)
+        {
+            if (Partitions.FirstOrDefault(static one => one.IsStuck) is { } stuck)
+                return (HealthStatus.Unhealthy, $"The handler hangs at {stuck.FindCommittable()}, or has not called Ack.");
+            if (!IsJoined)
+            {
+                bool isLate = Runtime.Now - _lastJoined > options.MaxPollInterval;
+                return (isLate ? HealthStatus.Unhealthy : HealthStatus.Degraded, $"The listener has not joined {options.GroupId}.");
+            }
+        }
+        if (status.Blocked.Count > 0) return (HealthStatus.Degraded, $"The listener is blocked in {string.Join(", ", status.Blocked)}.");
+        if (status.Lag > options.LagDegraded) return (HealthStatus.Degraded, $"The listener is {status.Lag} records behind.");
+        if (status.LagTime > options.LagTimeDegraded)
+            return (HealthStatus.Degraded, $"The listener is {status.LagTime.TotalSeconds:F0} seconds behind.");
+        return (HealthStatus.Healthy, $"The listener is a member of {options.GroupId}.");
+    }
+
+    /// <summary>Creates the clients, and returns a task that ends when the listener has stopped.</summary>
+    protected abstract Task Open();
+
+    /// <summary>Returns how far the consumer is behind the end of a partition, or null.</summary>
+    protected abstract long? FindUnread(TopicPartition partition);
+
+    protected void BeginStop()
+    {
+        lock (Runtime.Lock)
+        {
+            Stop.Begin(Runtime.Options.DrainTimeout);
+            Runtime.Dispatcher.EndTurn();
+        }
+    }
+
+    /// <summary>Looks for partitions that are busy without progress. Looking now and then saves a timestamp for each record.</summary>
+    protected void Watch()
+    {
+        TimeSpan now = Runtime.Now;
+        List<TopicPartitionOffset> stuck = [];
+        lock (Runtime.Lock)
+        {
+            if (IsJoined) _lastJoined = now;
+            foreach (OwnedPartition partition in Partitions)
+            {
+                bool isBusy = partition.IsBusy || Runtime.Dispatcher.IsAbandoned(partition.Id);
+                TopicPartitionOffset? position = isBusy && partition.BlockedBy is null ? partition.FindCommittable() : null;
+                if (position?.Offset.Value is not { } offset) partition.Progress = null;
+                else if (partition.Progress?.Offset != offset) partition.Progress = (offset, now);
+                bool isStuck = now - partition.Progress?.Since > Runtime.Options.MaxPollInterval;
+                if (isStuck && !partition.IsStuck) stuck.Add(position!.Value);
+                partition.IsStuck = isStuck;
+            }
+        }
+        foreach (TopicPartitionOffset position in stuck) Runtime.Log.HandlerIsStuck(Id, position);
+    }
+
+    /// <summary>Running workers see the change after their current record, and more are started at the next tick.</summary>
+    private Task Change(Action<Dispatcher> change)
+    {
+        lock (Runtime.Lock)
+        {
+            change(Runtime.Dispatcher);
+            Runtime.Dispatcher.EndTurn();
+        }
+        return Task.CompletedTask;
+    }
+}

@@ -1,0 +1,11 @@
+using Microsoft.Extensions.Logging;
+
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>What a listener gets from its host.</summary>
+internal sealed record ListenerEnvironment(
+    KafkaClient Client, SerdeRegistry Serdes, IServiceProvider Services, ILoggerFactory Logs, TimeProvider Time, Action<Exception> StopHost)
+{
+    /// <summary>The settings for writing to retry and dead letter topics.</summary>
+    public ProducerConfig? Producer { get; init; }
+}

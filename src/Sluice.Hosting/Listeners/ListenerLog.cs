@@ -1,0 +1,41 @@
+using Microsoft.Extensions.Logging;
+
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>What listeners write to the log.</summary>
+internal static partial class ListenerLog
+{
+    [LoggerMessage(9000, LogLevel.Warning, "The listener {Listener} could not {Action}: {Reason}")]
+    public static partial void OperationFailed(this ILogger log, string listener, string action, string reason);
+
+    [LoggerMessage(9001, LogLevel.Warning, "The listener {Listener} failed with {Record}, and tries again in {Delay}: {Reason}")]
+    public static partial void AttemptFailed(this ILogger log, string listener, TopicPartitionOffset record, TimeSpan delay, string reason);
+
+    [LoggerMessage(9002, LogLevel.Error, "The listener {Listener} is blocked at {Record}. Remove the cause, or give the listener a dead "
+        + "letter topic that it can write to.")]
+    public static partial void PartitionIsBlocked(this ILogger log, string listener, TopicPartitionOffset record, Exception cause);
+
+    [LoggerMessage(9003, LogLevel.Warning, "The listener {Listener} failed with {Record}, and has written it to {Topic}.")]
+    public static partial void RecordWasMoved(
+        this ILogger log, string listener, TopicPartitionOffset record, string topic, Exception cause);
+
+    [LoggerMessage(9004, LogLevel.Error, "The listener {Listener} failed with {Record}, and has skipped it.")]
+    public static partial void RecordWasSkipped(this ILogger log, string listener, TopicPartitionOffset record, Exception cause);
+
+    [LoggerMessage(9005, LogLevel.Critical, "The listener {Listener} failed with {Record}, and stops the application.")]
+    public static partial void RecordStopsHost(this ILogger log, string listener, TopicPartitionOffset record, Exception cause);
+
+    [LoggerMessage(9006, LogLevel.Critical, "The listener {Listener} can't go on. Remove the cause and restart the application.")]
+    public static partial void ListenerCrashed(this ILogger log, string listener, Exception cause);
+
+    [LoggerMessage(9007, LogLevel.Warning, "The listener {Listener} gives up {Partition} although a handler still runs or an "
+        + "acknowledgement is missing. These records will be delivered again.")]
+    public static partial void DrainWasCutShort(this ILogger log, string listener, TopicPartition partition);
+
+    [LoggerMessage(9008, LogLevel.Error, "The listener {Listener} has been at {Record} for longer than max.poll.interval.ms. Its handler "
+        + "hangs, or has not called Ack.")]
+    public static partial void HandlerIsStuck(this ILogger log, string listener, TopicPartitionOffset record);
+
+    [LoggerMessage(9009, LogLevel.Error, "Code of the listener {Listener} has thrown after the outcome of {Record} was decided.")]
+    public static partial void FailureWasIgnored(this ILogger log, string listener, TopicPartitionOffset record, Exception cause);
+}

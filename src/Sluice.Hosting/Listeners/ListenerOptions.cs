@@ -1,0 +1,87 @@
+using Sluice.Hosting.Listeners;
+
+namespace Sluice.Hosting;
+
+/// <summary>The settings of a listener. With the defaults, records are handled in order, and none is lost.</summary>
+public sealed class ListenerOptions
+{
+    /// <summary>Timers can't wait much longer.</summary>
+    private static readonly TimeSpan MaxTime = TimeSpan.FromDays(49);
+
+    public IList<string> Topics { get; } = [];
+
+    public string? GroupId { get; set; }
+
+    /// <summary>The settings of the consumer. Unless <c>auto.offset.reset</c> is set, a new group starts at the beginning.</summary>
+    public ConsumerConfig Consumer { get; } = new();
+
+    /// <summary>How many calls of the handler may run at once in this process, over all partitions.</summary>
+    public int Concurrency { get; set; } = 1;
+
+    public Ordering Ordering { get; set; } = Ordering.PerPartition;
+
+    /// <summary>When this many deserialized records are in memory, the partitions that have the most are paused.</summary>
+    /// <remarks>The others go on. So there can be twice as many, or two more records or batches for each partition.</remarks>
+    public int MaxInFlight { get; set; } = 1000;
+
+    public AckMode AckMode { get; set; } = AckMode.OnSuccess;
+
+    public TimeSpan CommitInterval { get; set; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>After this time, the token of a handler is canceled. The next attempt still waits until the handler has ended.</summary>
+    public TimeSpan HandlerTimeout { get; set; } = Timeout.InfiniteTimeSpan;
+
+    /// <summary>How long running handlers and missing acknowledgements are awaited before partitions are given up.</summary>
+    public TimeSpan DrainTimeout { get; set; } = TimeSpan.FromSeconds(25);
+
+    /// <summary>For handlers of batches. Without it, a batch is what has arrived, up to <c>max.poll.records</c>.</summary>
+    /// <remarks>The records of a batch are always from one partition. A batch that keeps failing is split to find the bad record.</remarks>
+    public BatchOptions? Batch { get; set; }
+
+    public RetryOptions Retry { get; } = new();
+
+    public DeadLetterOptions DeadLetter { get; } = new();
+
+    public TraceLink TraceLink { get; set; } = TraceLink.ParentAndLink;
+
+    /// <summary>The health is degraded while <see cref="ListenerStatus.Lag"/> is above this.</summary>
+    public long? LagDegraded { get; set; }
+
+    /// <summary>The health is degraded while <see cref="ListenerStatus.LagTime"/> is above this.</summary>
+    public TimeSpan? LagTimeDegraded { get; set; }
+
+    internal bool HasDeadLetters => Retry.WhenExhausted == ExhaustedAction.DeadLetter;
+
+    /// <summary>True if records may be written to other topics, for which their bytes must be kept.</summary>
+    internal bool Forwards => HasDeadLetters || Retry.TopicDelays.Count > 0;
+
+    internal TimeSpan MaxPollInterval => TimeSpan.FromMilliseconds(Consumer.MaxPollIntervalMs ?? 300_000);
+
+    /// <summary>Returns a sentence for each setting that is wrong.</summary>
+    internal IEnumerable<string> FindProblems()
+    {
+        TimeSpan shortest = TimeSpan.FromMilliseconds(1);
+        string?[] problems =
+        [
+            Topics.Count == 0 ? "Topics is empty. Name at least one topic." : null,
+            string.IsNullOrEmpty(GroupId) ? "GroupId is missing." : null,
+            Check("Concurrency", Concurrency),
+            Check("MaxInFlight", MaxInFlight),
+            Check("Batch:MaxRecords", Batch?.MaxRecords),
+            Check("Retry:InPlaceAttempts", Retry.InPlaceAttempts),
+            Check("CommitInterval", CommitInterval, shortest),
+            HandlerTimeout == Timeout.InfiniteTimeSpan ? null : Check("HandlerTimeout", HandlerTimeout, shortest),
+            Check("DrainTimeout", DrainTimeout, TimeSpan.Zero),
+            Check("Batch:MaxWait", Batch?.MaxWait, TimeSpan.Zero),
+            Check("Retry:InPlaceBackoff", Retry.InPlaceBackoff, TimeSpan.Zero),
+            Check("Retry:MaxBlockBackoff", Retry.MaxBlockBackoff, shortest),
+            .. Retry.TopicDelays.Select(static delay => Check("Retry:TopicDelays", delay, TimeSpan.Zero)),
+        ];
+        return problems.OfType<string>().Concat(TopicRoute.FindProblems(this));
+    }
+
+    private static string? Check(string name, int? value) => value < 1 ? $"{name} is {value}, but must be at least 1." : null;
+
+    private static string? Check(string name, TimeSpan? value, TimeSpan least) =>
+        value < least || value > MaxTime ? $"{name} is {value}, but must be between {least.TotalMilliseconds} ms and 49 days." : null;
+}

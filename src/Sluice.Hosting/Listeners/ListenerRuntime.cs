@@ -1,0 +1,67 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>What the parts of one listener share.</summary>
+internal sealed class ListenerRuntime(string id, ListenerOptions options, ListenerEnvironment environment, bool isBatch)
+{
+    private readonly long _start = environment.Time.GetTimestamp();
+    private long _processed;
+    private long _failed;
+    private long _retries;
+    private long _deadLettered;
+
+    public string Id => id;
+
+    public ListenerOptions Options => options;
+
+    public ListenerEnvironment Environment => environment;
+
+    public TimeProvider Time => environment.Time;
+
+    public TimeSpan Now => Time.GetElapsedTime(_start);
+
+    public ILogger Log { get; } = environment.Logs.CreateLogger("Sluice.Listener");
+
+    public IServiceScopeFactory Scopes => field ??= environment.Services.GetRequiredService<IServiceScopeFactory>();
+
+    public Dictionary<string, TopicRoute> Routes { get; } = TopicRoute.CreateAll(options).ToDictionary(static route => route.Topic);
+
+    /// <summary>Guards the dispatcher with its partitions, and the workers. The application's code is never called with it.</summary>
+    public Lock Lock { get; } = new();
+
+    public Dispatcher Dispatcher { get; } = new(options, isBatch);
+
+    /// <summary>Ends with the exception after which the listener can't go on.</summary>
+    public TaskCompletionSource<Exception> Crash { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public Exception? LastError { get; set; }
+
+    public long Processed => Volatile.Read(ref _processed);
+
+    public long Failed => Volatile.Read(ref _failed);
+
+    public long Retries => Volatile.Read(ref _retries);
+
+    public long DeadLettered => Volatile.Read(ref _deadLettered);
+
+    public void OnProcessed(int records) => Interlocked.Add(ref _processed, records);
+
+    public void OnRetry() => Interlocked.Increment(ref _retries);
+
+    public void OnDeadLettered() => Interlocked.Increment(ref _deadLettered);
+
+    public void OnFailed(Exception failure)
+    {
+        LastError = failure;
+        Interlocked.Increment(ref _failed);
+    }
+
+    /// <summary>Something has failed that is tried again. The log doesn't get the same message twice in a row.</summary>
+    public void OnTrouble(string action, Exception failure)
+    {
+        if (LastError?.Message != failure.Message) Log.OperationFailed(id, action, failure.Message);
+        LastError = failure;
+    }
+}

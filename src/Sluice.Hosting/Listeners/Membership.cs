@@ -1,0 +1,163 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>The listener as a member of its group: it takes partitions, commits their offsets, and gives them up.</summary>
+internal sealed class Membership<TKey, TValue>
+{
+    /// <summary>The rest of the time that a rebalance may take is left for the commit.</summary>
+    private const double DrainPartOfRebalance = 0.8;
+
+    private readonly ListenerRuntime _runtime;
+    private readonly Dispatcher _dispatcher;
+    private readonly StopSignals _stop;
+
+    public Membership(ListenerRuntime runtime, IDeserializer<TKey> keys, IDeserializer<TValue> values, StopSignals stop)
+    {
+        (_runtime, _dispatcher, _stop) = (runtime, runtime.Dispatcher, stop);
+        var config = new ConsumerConfig();
+        foreach ((string key, string value) in runtime.Options.Consumer) config.Set(key, value);
+        (config.GroupId, config.EnableAutoCommit) = (runtime.Options.GroupId, false);
+        if (!config.IsSet("auto.offset.reset")) config.AutoOffsetReset = AutoOffsetReset.Earliest;
+        Consumer = runtime.Environment.Client.CreateConsumer(config, new ConsumerOptions<TKey, TValue>
+        {
+            KeyDeserializer = keys,
+            ValueDeserializer = values,
+            OnAssigned = (_, ids, token) => OnAssignedAsync(ids, token),
+            OnRevoked = (_, ids, _) => new ValueTask(ReleaseAsync(ids)),
+            OnLost = (_, ids, _) =>
+            {
+                Remove(Halt(ids));
+                return default;
+            },
+        });
+        Consumer.Subscribe([.. runtime.Routes.Keys]);
+    }
+
+    public IConsumer<TKey, TValue> Consumer { get; }
+
+    /// <summary>
+    /// Learns where the consumer has moved without a record. The caller has the lock, and no record may be on its way to the dispatcher.
+    /// </summary>
+    public void ReadPositions()
+    {
+        if (_runtime.Crash.Task.IsCompleted) return; // records may have been dropped on that way
+        foreach (OwnedPartition partition in _dispatcher.Partitions.Values) partition.OnRead(FindPosition(partition));
+    }
+
+    /// <summary>The caller has the lock.</summary>
+    public void SetPaused(OwnedPartition partition, bool isPaused)
+    {
+        partition.IsPaused = isPaused;
+        try
+        {
+            if (isPaused) Consumer.Pause(partition.Id);
+            else Consumer.Resume(partition.Id);
+        }
+        catch (InvalidOperationException)
+        {
+            // The client was disposed under the listener. The next read finds that out.
+        }
+    }
+
+    /// <summary>Commits the offsets that have changed. After a failure, the next call tries again.</summary>
+    public async Task CommitAsync()
+    {
+        var changes = new Dictionary<OwnedPartition, TopicPartitionOffset>();
+        DateTimeOffset start = _runtime.Time.GetUtcNow();
+        Exception? failure = null;
+        try
+        {
+            await BeginCommit(changes).ConfigureAwait(false);
+            lock (_runtime.Lock)
+            {
+                foreach ((OwnedPartition partition, TopicPartitionOffset next) in changes) partition.Committed = next;
+            }
+        }
+        catch (Exception thrown) when (thrown is KafkaException or OperationCanceledException or ObjectDisposedException)
+        {
+            _runtime.OnTrouble("commit", failure = thrown);
+        }
+        if (changes.Count > 0) ListenerTelemetry.OnCommitted(_runtime, changes.Values, start, failure);
+    }
+
+    /// <summary>Waits for the handlers of partitions, commits, and drops what is left. No read may return records meanwhile.</summary>
+    public async Task ReleaseAsync(IEnumerable<TopicPartition> ids)
+    {
+        OwnedPartition[] partitions = Halt(ids);
+        if (partitions.Length == 0) return;
+        TimeSpan limit = new[] { _runtime.Options.DrainTimeout, _runtime.Options.MaxPollInterval * DrainPartOfRebalance }.Min();
+        await Task.WhenAll(partitions.Select(static partition => partition.Drained.Task))
+            .WaitAsync(limit, _runtime.Time, _stop.DrainEnded).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (OwnedPartition partition in partitions)
+        {
+            if (!partition.Drained.Task.IsCompleted) _runtime.Log.DrainWasCutShort(_runtime.Id, partition.Id);
+        }
+        lock (_runtime.Lock) ReadPositions();
+        // The offsets are chosen before handlers are canceled, because one may return normally without having done its work.
+        Task commit = CommitAsync();
+        Remove(partitions);
+        await commit.ConfigureAwait(false);
+    }
+
+    /// <summary>The commit gets in line under the lock, so that it follows neither a newer one nor the loss of its partitions.</summary>
+    private Task BeginCommit(Dictionary<OwnedPartition, TopicPartitionOffset> changes)
+    {
+        lock (_runtime.Lock)
+        {
+            foreach (OwnedPartition partition in _dispatcher.Partitions.Values)
+            {
+                if (partition.FindCommittable() is not { } next || next == partition.Committed) continue;
+                if (next.Offset > FindPosition(partition)) continue; // the log was truncated or replaced just now
+                (changes[partition], partition.Committed) = (next, null);
+            }
+            return changes.Count == 0 ? Task.CompletedTask : Consumer.CommitAsync(changes.Values, _stop.GivenUp);
+        }
+    }
+
+    private long FindPosition(OwnedPartition partition)
+    {
+        try
+        {
+            return Math.Max(-1, Consumer.GetPosition(partition.Id));
+        }
+        catch (InvalidOperationException)
+        {
+            return -1; // the client was disposed under the listener
+        }
+    }
+
+    private async ValueTask OnAssignedAsync(IReadOnlyList<TopicPartition> ids, CancellationToken cancellationToken)
+    {
+        // A static member can inherit partitions of topics that it no longer wants, until the group has noticed that.
+        Consumer.Pause([.. ids.Where(id => !_runtime.Routes.ContainsKey(id.Topic))]);
+        OwnedPartition[] partitions =
+            [.. from id in ids where _runtime.Routes.ContainsKey(id.Topic) select new OwnedPartition(id, _runtime.Routes[id.Topic])];
+        TopicPartition[] retries = [.. from partition in partitions where partition.Route.IsRetry select partition.Id];
+        if (retries.Length > 0)
+        {
+            // Whatever auto.offset.reset says, all records of a retry topic are this group's unfinished work.
+            var committed = await Consumer.GetCommittedAsync(retries, cancellationToken).ConfigureAwait(false);
+            foreach (TopicPartition id in retries.Except(committed.Keys))
+                Consumer.Seek(new TopicPartitionOffset(id.Topic, id.Partition, Offset.Beginning));
+        }
+        lock (_runtime.Lock)
+        {
+            foreach (OwnedPartition partition in partitions) _dispatcher.Partitions.TryAdd(partition.Id, partition);
+        }
+    }
+
+    private OwnedPartition[] Halt(IEnumerable<TopicPartition> ids)
+    {
+        lock (_runtime.Lock)
+        {
+            OwnedPartition[] partitions = [.. ids.Select(_dispatcher.Partitions.GetValueOrDefault).OfType<OwnedPartition>()];
+            _dispatcher.Halt(partitions);
+            return partitions;
+        }
+    }
+
+    private void Remove(OwnedPartition[] partitions)
+    {
+        lock (_runtime.Lock) Array.ForEach(partitions, _dispatcher.Remove);
+        foreach (OwnedPartition partition in partitions) _ = partition.Removal.CancelAsync(); // handlers must not go on in this thread
+    }
+}

@@ -1,0 +1,4 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>A record without its key and value, for code that doesn't know their types.</summary>
+internal readonly record struct RecordFacts(long Offset, int LeaderEpoch, Timestamp Timestamp, Headers Headers, bool IsTombstone);

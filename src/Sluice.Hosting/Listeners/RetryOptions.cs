@@ -1,0 +1,25 @@
+namespace Sluice.Hosting;
+
+/// <summary>What a listener does when its handler fails: attempts in place, then retry topics, then <see cref="WhenExhausted"/>.</summary>
+public sealed class RetryOptions
+{
+    /// <summary>The attempts during which the record keeps its place in the order, the first one included.</summary>
+    public int InPlaceAttempts { get; set; } = 3;
+
+    /// <summary>The time before the second attempt. It doubles with each further one.</summary>
+    public TimeSpan InPlaceBackoff { get; set; } = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Each delay has a retry topic and gives one more attempt. Later records overtake a record that waits there.</summary>
+    public IList<TimeSpan> TopicDelays { get; } = [];
+
+    /// <summary>If this returns false, <see cref="WhenExhausted"/> applies at once.</summary>
+    public Func<Exception, bool> ShouldRetry { get; set; } = static _ => true;
+
+    public ExhaustedAction WhenExhausted { get; set; } = ExhaustedAction.BlockPartition;
+
+    /// <summary>The time between two attempts doesn't grow beyond this.</summary>
+    public TimeSpan MaxBlockBackoff { get; set; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>The names of the retry topics. A delay is written like <c>500ms</c>, <c>10s</c>, <c>1m</c> or <c>2h</c>.</summary>
+    public string TopicFormat { get; set; } = "{topic}.{group}.retry.{delay}";
+}

@@ -1,0 +1,60 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>Decides what becomes of a job that has failed. It has no I/O and no clock.</summary>
+internal static class RetryPolicy
+{
+    /// <summary>A blocked record must not keep a core busy, even if the attempts in place have no backoff.</summary>
+    private static readonly TimeSpan MinBlockBackoff = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>Prepares the job for its next step, and returns that. A record for another topic keeps its failure.</summary>
+    public static FailureStep Apply(RetryOptions options, Job job, bool mayRetry, TimeSpan now)
+    {
+        FailureStep step = Choose(options, job, mayRetry);
+        if (step != FailureStep.RetryInPlace) job.Narrow();
+        switch (step)
+        {
+            case FailureStep.RetryTopic or FailureStep.DeadLetter:
+                return step;
+            case FailureStep.Skip:
+                job.Complete(1);
+                return step;
+            case FailureStep.RetryInPlace:
+                Postpone(job, options.InPlaceBackoff, Max(options.InPlaceBackoff, options.MaxBlockBackoff), now);
+                break;
+            case FailureStep.Block:
+                Block(options, job, job.Failure!, now);
+                break;
+            case FailureStep.StopHost:
+                (job.BlockedBy, job.DueAt) = (job.Failure, TimeSpan.MaxValue);
+                break;
+        }
+        job.Failure = job.Run.Poison; // the handler never gets a record that could not be deserialized
+        return step;
+    }
+
+    public static void Block(RetryOptions options, Job job, Exception cause, TimeSpan now)
+    {
+        job.BlockedBy = cause;
+        Postpone(job, Max(options.InPlaceBackoff, MinBlockBackoff), options.MaxBlockBackoff, now);
+    }
+
+    private static FailureStep Choose(RetryOptions options, Job job, bool mayRetry)
+    {
+        TopicRoute route = job.Partition.Route;
+        if (mayRetry && !route.IsRetry && job.Failures < options.InPlaceAttempts) return FailureStep.RetryInPlace;
+        if (job.Size > 1) return FailureStep.Split;
+        if (mayRetry && route.Next is not null) return FailureStep.RetryTopic;
+        return options.WhenExhausted switch
+        {
+            ExhaustedAction.DeadLetter => FailureStep.DeadLetter,
+            ExhaustedAction.Skip => FailureStep.Skip,
+            ExhaustedAction.StopHost => FailureStep.StopHost,
+            _ => FailureStep.Block,
+        };
+    }
+
+    private static void Postpone(Job job, TimeSpan first, TimeSpan longest, TimeSpan now) =>
+        job.DueAt = now + TimeSpan.FromTicks((long)Math.Min(Math.ScaleB(first.Ticks, job.Waits++), longest.Ticks));
+
+    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
+}

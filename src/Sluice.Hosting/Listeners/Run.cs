@@ -1,0 +1,37 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>Records that follow each other in a partition. They stay in memory, and count as in flight, until all are done.</summary>
+internal abstract class Run(OwnedPartition partition)
+{
+    private bool[] _isDone = [];
+
+    public OwnedPartition Partition { get; } = partition;
+
+    public int Count { get; private set; }
+
+    /// <summary>Empty if neither the order nor another topic needs them.</summary>
+    public List<RecordBytes> Bytes { get; } = [];
+
+    /// <summary>Why the only record could not be deserialized, or null.</summary>
+    public Exception? Poison { get; init; }
+
+    /// <summary>The number of its jobs that have not ended.</summary>
+    public int OpenJobs { get; set; }
+
+    public abstract RecordFacts this[int index] { get; }
+
+    /// <summary>Needs no lock: only the owner of a record's job writes, and a commit that misses it is merely behind.</summary>
+    public void MarkDone(int start, int count)
+    {
+        for (int i = start; i < start + count; i++) Volatile.Write(ref _isDone[i], true);
+    }
+
+    /// <summary>Returns the first record that is not done, or null.</summary>
+    public RecordFacts? FindOpen() => _isDone.AsSpan(0, Count).IndexOf(false) is >= 0 and int index ? this[index] : null;
+
+    protected void OnAppended(int count, int capacity)
+    {
+        Array.Resize(ref _isDone, capacity);
+        Count += count;
+    }
+}

@@ -1,0 +1,33 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>The stages in which a listener stops. The sources are never disposed, because handlers can outlive the listener.</summary>
+internal sealed class StopSignals(TimeProvider time)
+{
+    /// <summary>With the default drain, this ends within the 30 seconds that a host has for stopping.</summary>
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(4);
+
+    /// <summary>Nothing more is read, and no more handlers begin.</summary>
+    public CancellationToken Requested => Request.Token;
+
+    /// <summary>Handlers are no longer awaited.</summary>
+    public CancellationToken DrainEnded => Drain.Token;
+
+    /// <summary>Brokers are no longer awaited.</summary>
+    public CancellationToken GivenUp => Leave.Token;
+
+    private CancellationTokenSource Request { get; } = new();
+
+    private CancellationTokenSource Drain { get; } = new(Timeout.InfiniteTimeSpan, time);
+
+    private CancellationTokenSource Leave { get; } = new(Timeout.InfiniteTimeSpan, time);
+
+    public void Begin(TimeSpan drainTimeout)
+    {
+        if (Request.IsCancellationRequested) return;
+        DrainEnded.Register(() => Leave.CancelAfter(LeaveTimeout));
+        Drain.CancelAfter(drainTimeout);
+        _ = Request.CancelAsync();
+    }
+
+    public void EndDrain() => _ = Drain.CancelAsync();
+}

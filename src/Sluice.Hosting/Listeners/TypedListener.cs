@@ -1,0 +1,80 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>Puts the parts of a listener together, and leads them from the start to the stop.</summary>
+internal sealed class TypedListener<TKey, TValue>(ListenerRuntime runtime, ListenerHandler<TKey, TValue> handler) : Listener(runtime)
+{
+    private IConsumer<TKey, TValue>? _consumer;
+
+    protected override bool IsJoined => _consumer?.Group.GenerationOrEpoch > 0;
+
+    protected override long? FindUnread(TopicPartition partition) => _consumer?.GetLag(partition);
+
+    protected override Task Open()
+    {
+        SerdeRegistry serdes = Runtime.Environment.Serdes;
+        var capture = new ByteCapture(Runtime);
+        var membership = new Membership<TKey, TValue>(
+            Runtime, capture.Wrap(handler.Keys ?? serdes.Get<TKey>()), capture.Wrap(handler.Values ?? serdes.Get<TValue>()), Stop);
+        _consumer = membership.Consumer;
+        return RunAsync(membership, new Intake<TKey, TValue>(Runtime, membership, capture), new FailedRecords(Runtime, handler.Observer));
+    }
+
+    private async Task RunAsync(Membership<TKey, TValue> membership, Intake<TKey, TValue> intake, FailedRecords failed)
+    {
+        using var workers = new Workers<TKey, TValue>(Runtime, intake, handler, failed, Stop.Requested);
+        ListenerTelemetry.Add(this);
+        try
+        {
+            await failed.CreateTopicsAsync(Stop.Requested).ConfigureAwait(false);
+            workers.Start();
+            await CommitUntilEndAsync(membership).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            if (!Stop.Requested.IsCancellationRequested) Runtime.Crash.TrySetResult(failure);
+        }
+        if (Runtime.Crash.Task.IsCompleted)
+            Runtime.Log.ListenerCrashed(Id, Runtime.LastError = await Runtime.Crash.Task.ConfigureAwait(false));
+        BeginStop();
+        await TryAsync("finish its records", DrainAsync(membership, workers)).ConfigureAwait(false);
+        await TryAsync("leave its group", membership.Consumer.CloseAsync(Stop.GivenUp)).ConfigureAwait(false);
+        Stop.EndDrain();
+        await TryAsync("close its producer", failed.DisposeAsync().AsTask()).ConfigureAwait(false);
+        ListenerTelemetry.Remove(this);
+    }
+
+    private async Task CommitUntilEndAsync(Membership<TKey, TValue> membership)
+    {
+        Task crash = Runtime.Crash.Task;
+        Task commit = Task.CompletedTask;
+        while (true)
+        {
+            await crash.WaitAsync(Runtime.Options.CommitInterval, Runtime.Time, Stop.Requested)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (crash.IsCompleted || Stop.Requested.IsCancellationRequested) return;
+            Watch();
+            if (!commit.IsCompleted) continue;
+            await commit.ConfigureAwait(false);
+            commit = membership.CommitAsync();
+        }
+    }
+
+    private async Task DrainAsync(Membership<TKey, TValue> membership, Workers<TKey, TValue> workers)
+    {
+        await workers.WaitForReadsAsync().ConfigureAwait(false);
+        await membership.ReleaseAsync(Runtime.Dispatcher.Partitions.Keys).ConfigureAwait(false);
+    }
+
+    /// <summary>No step of the stop may keep the next one from running.</summary>
+    private async Task TryAsync(string action, Task step)
+    {
+        try
+        {
+            await step.WaitAsync(Stop.GivenUp).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            Runtime.OnTrouble(action, failure);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>
+/// The loops that run jobs. There is no loop for reading: a worker that finds no job reads, and then handles what it has read. So with
+/// one handler, records never change threads, which would cost more than all the rest. If all workers are busy for a whole tick, another
+/// one reads, so that even a handler that blocks its thread can't keep the member from its group.
+/// </summary>
+internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+
+    private readonly ListenerRuntime _runtime;
+    private readonly Dispatcher _dispatcher;
+    private readonly Intake<TKey, TValue> _intake;
+    private readonly HandlerCalls<TKey, TValue> _calls;
+    private readonly FailedRecords _failed;
+    private readonly CancellationToken _stopping;
+    private readonly ITimer _timer;
+    private readonly TaskCompletionSource _readsEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TimeSpan _nextTick;
+    private TimeSpan _timerDue;
+    private int _ticksWithoutRead;
+    private int _lastInFlight;
+    private bool _isReading;
+    private bool _isWorkerComing;
+
+    public Workers(
+        ListenerRuntime runtime,
+        Intake<TKey, TValue> intake,
+        ListenerHandler<TKey, TValue> handler,
+        FailedRecords failed,
+        CancellationToken stopping)
+    {
+        (_runtime, _dispatcher, _intake, _failed, _stopping) = (runtime, runtime.Dispatcher, intake, failed, stopping);
+        _calls = new HandlerCalls<TKey, TValue>(runtime, handler, OnChanged);
+        _timer = runtime.Time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    private bool IsEnding => _stopping.IsCancellationRequested || _runtime.Crash.Task.IsCompleted;
+
+    private bool ShouldRead =>
+        !_isReading && (_ticksWithoutRead > 1 || (_dispatcher.HasFreeSlot && !_dispatcher.CanTake && !_intake.ShouldWait));
+
+    public void Start() => OnTimer();
+
+    /// <summary>After the stop was requested, waits until nobody reads.</summary>
+    public Task WaitForReadsAsync()
+    {
+        lock (_runtime.Lock) return _isReading ? _readsEnded.Task : Task.CompletedTask;
+    }
+
+    public void Dispose() => _timer.Dispose();
+
+    void IThreadPoolWorkItem.Execute() => _ = WorkAsync();
+
+    private void OnTimer()
+    {
+        lock (_runtime.Lock)
+        {
+            if (IsEnding) return;
+            TimeSpan now = _runtime.Now;
+            if (now >= _nextTick)
+            {
+                _nextTick = now + Tick;
+                if (!_isReading) _ticksWithoutRead++;
+                _dispatcher.EndTurn(); // a long job lets those of other partitions go first
+                _intake.Resume();
+            }
+            _dispatcher.OnTime(now);
+            SetTimer(_nextTick);
+            OnChanged();
+        }
+    }
+
+    private void SetTimer(TimeSpan due)
+    {
+        _timerDue = due;
+        double waitMs = Math.Ceiling(Math.Max(0, (due - _runtime.Now).TotalMilliseconds));
+        _timer.Change(TimeSpan.FromMilliseconds(waitMs), Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>Starts what has become possible. A new worker starts the next one, if there is more. The caller has the lock.</summary>
+    private void OnChanged()
+    {
+        if (IsEnding) return;
+        if (_dispatcher.InFlight != _lastInFlight) _intake.Resume();
+        _lastInFlight = _dispatcher.InFlight;
+        if (_dispatcher.NextDue is { } due && due < _timerDue) SetTimer(due);
+        if (_isWorkerComing || !(_dispatcher.CanTake || ShouldRead)) return;
+        _isWorkerComing = true;
+        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    }
+
+    private async Task WorkAsync()
+    {
+        lock (_runtime.Lock) _isWorkerComing = false;
+        Job? job = null;
+        bool reads = false;
+        while (TryContinue(ref job, ref reads, out int turn))
+        {
+            try
+            {
+                await (job is null ? _intake.ReadAsync(_stopping) : _calls.RunAsync(job, turn)).ConfigureAwait(false);
+                if (job?.Failure is not null) await RecoverAsync(Interlocked.Exchange(ref job, null)).ConfigureAwait(false);
+            }
+            catch (Exception failure)
+            {
+                _runtime.Crash.TrySetResult(failure);
+            }
+        }
+    }
+
+    /// <summary>Ends what a worker has done, and chooses what it does next: a job or a read. Returns false if there is neither.</summary>
+    private bool TryContinue(ref Job? job, ref bool reads, out int turn)
+    {
+        lock (_runtime.Lock)
+        {
+            turn = _dispatcher.Turn;
+            if (reads) (_isReading, _ticksWithoutRead) = (false, 0);
+            if (job is not null)
+            {
+                _dispatcher.FreeSlot();
+                _dispatcher.Return(job);
+            }
+            if (IsEnding)
+            {
+                if (reads) _readsEnded.TrySetResult();
+                return false;
+            }
+            if (_dispatcher.NextDue is not null && !_dispatcher.CanTake) _dispatcher.OnTime(_runtime.Now);
+            reads = ShouldRead;
+            _isReading |= reads;
+            job = reads ? null : _dispatcher.Take();
+            OnChanged();
+            return reads || job is not null;
+        }
+    }
+
+    /// <summary>Writing to another topic can take minutes. Meanwhile, the job holds up its lane, but has no slot.</summary>
+    private async Task RecoverAsync(Job job)
+    {
+        lock (_runtime.Lock)
+        {
+            _dispatcher.FreeSlot();
+            OnChanged();
+        }
+        try
+        {
+            await _failed.HandleAsync(job).ConfigureAwait(false);
+        }
+        finally
+        {
+            lock (_runtime.Lock) _dispatcher.Return(job);
+        }
+    }
+}
