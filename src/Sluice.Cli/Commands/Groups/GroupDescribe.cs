@@ -26,6 +26,8 @@ internal sealed class GroupDescribe : FriendlyCommand
         await using KafkaClient client = await run.ConnectAsync();
         GroupDescription group = await client.Admin.FindGroupAsync(run.Get(_group));
         GroupLag? lag = await run.TryReadAsync("offsets", limit => client.Admin.DescribeGroupLagAsync(group.Id, limit));
+        IReadOnlyList<TopicPartitionOffset>? committed =
+            lag is null ? null : await run.TryReadAsync("blocks", limit => client.Admin.ListGroupOffsetsAsync(group.Id, null, limit));
         run.Print(Table.OfDetails(
             ("group", group.Id),
             ("type", GroupRows.DescribeKind(group.Kind)),
@@ -34,7 +36,8 @@ internal sealed class GroupDescribe : FriendlyCommand
             ("coordinator", group.CoordinatorId),
             ("lag", GroupRows.SumLag(lag)),
             ("members", GroupRows.ListMembers(group)),
-            ("offsets", GroupRows.ListLag(lag is null ? [] : [lag]))));
+            ("offsets", GroupRows.ListLag(lag is null ? [] : [lag])),
+            ("blocked", GroupRows.ListBlocked(committed ?? []))));
         return ExitCode.Ok;
     }
 }

@@ -54,5 +54,17 @@ internal static class GroupRows
         return table;
     }
 
+    /// <summary>A listener of Sluice.Hosting that cannot get past a record says so in the metadata of its commit.</summary>
+    public static Table ListBlocked(IEnumerable<TopicPartitionOffset> committed)
+    {
+        var table = new Table("topic", "partition", "committed", "error");
+        foreach (TopicPartitionOffset one in committed)
+        {
+            if (one.Metadata?.Split(':', 2) is ["sluice-blocked", string error])
+                table.Add(one.Topic, one.Partition, one.Offset.Value, (Cell)error with { Tint = Tint.Red });
+        }
+        return table;
+    }
+
     private static Cell ToCell(Offset offset) => offset.IsSpecial ? default(Cell) : offset.Value;
 }
