@@ -7,6 +7,7 @@ using Sluice.Cli.Commands.Completion;
 using Sluice.Cli.Commands.Configs;
 using Sluice.Cli.Commands.Consuming;
 using Sluice.Cli.Commands.Contexts;
+using Sluice.Cli.Commands.DeadLetters;
 using Sluice.Cli.Commands.Doctor;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Groups;
@@ -31,6 +32,7 @@ internal static class SluiceCommand
         ("consume", static _ => new ConsumeCommand(isTail: false)),
         ("tail", static _ => new ConsumeCommand(isTail: true)),
         ("group", static _ => GroupCommands.Create()),
+        ("dlt", static _ => DltCommands.Create()),
         ("config", static _ => ConfigCommands.Create()),
         ("cluster", static _ => ClusterCommands.Create()),
         ("user", static _ => UserCommands.Create()),

@@ -157,7 +157,9 @@ public sealed class InterruptionTests(InterruptionTests.Broker broker) : IClassF
     /// <summary>One node for all tests.</summary>
     public sealed class Broker : IDisposable
     {
-        internal RealCluster Cluster { get; } = new(1, "offsets.topic.num.partitions=1");
+        internal RealCluster Cluster { get; } = new(
+            1, "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1", "transaction.state.log.replication.factor=1",
+            "transaction.state.log.min.isr=1");
 
         public void Dispose() => Cluster.Dispose();
     }

@@ -1,0 +1,88 @@
+using System.Runtime.CompilerServices;
+using Sluice.Cli.Commands.Lookups;
+
+namespace Sluice.Cli.Commands.DeadLetters;
+
+/// <summary>A dead-letter topic at one moment. Commands never touch what arrives later, such as records that fail again.</summary>
+/// <param name="Description">The topic.</param>
+/// <param name="Partitions">The bounds of each partition, and the first offset that waits for a replay.</param>
+internal sealed record DeadLetterTopic(TopicDescription Description, IReadOnlyList<FoundPosition> Partitions)
+{
+    private const int TicksPerCheck = 40;
+
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
+
+    public string Name => Description.Name;
+
+    /// <summary>The group whose offsets say how far the topic was replayed. It never has members.</summary>
+    public string ReplayGroup => $"sluice-replay.{Name}";
+
+    public long ReplayedCount => Partitions.Sum(static one => one.Offset - one.Start);
+
+    public long WaitingCount => Partitions.Sum(static one => one.End - one.Offset);
+
+    /// <summary>True if the name ends as those do that Sluice.Hosting and Spring choose.</summary>
+    public static bool IsUsualName(string name) => name.ToUpperInvariant() is [.., '.' or '-' or '_', 'D', 'L', 'T' or 'Q'];
+
+    public static async Task<DeadLetterTopic> FindAsync(IAdminClient admin, string name)
+    {
+        var topic = new DeadLetterTopic(await admin.FindTopicAsync(name), []);
+        TopicPartition[] partitions = SelectPartitions(topic.Description);
+        Dictionary<TopicPartition, long> replayed = (await admin.ListGroupOffsetsAsync(topic.ReplayGroup, partitions))
+            .ToDictionary(static one => one.TopicPartition, static one => one.Offset.Value);
+        IReadOnlyList<FoundPosition> starts = await Position.Start.FindAsync(admin, partitions, IsolationLevel.ReadCommitted);
+        return topic with { Partitions = [.. starts.Select(Skip)] };
+
+        // An offset beyond the end is that of records which are lost, and says nothing about those that are there now.
+        FoundPosition Skip(FoundPosition one) =>
+            replayed.TryGetValue(one.Partition, out long next) && next > one.Start && next <= one.End ? one with { Offset = next } : one;
+    }
+
+    /// <summary>Returns the topic as if nothing had been replayed.</summary>
+    public DeadLetterTopic Rewind() => this with { Partitions = [.. Partitions.Select(static one => one with { Offset = one.Start })] };
+
+    /// <summary>Reads the waiting records. It takes one partition after the other, so that "the first ten" are always the same.</summary>
+    public async IAsyncEnumerable<DeadLetter> ReadAsync(KafkaClient client, [EnumeratorCancellation] CancellationToken stop = default)
+    {
+        var config = new ConsumerConfig
+        {
+            EnableAutoCommit = false,
+            AllowAutoCreateTopics = false,
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+            IsolationLevel = IsolationLevel.ReadCommitted,
+        };
+        config.Set("fetch.max.wait.ms", "20"); // A fetch at the end of a partition delays the first one of the next.
+        await using var consumer = client.CreateConsumer<byte[]?, byte[]?>(config);
+        foreach (FoundPosition one in Partitions.Where(static one => one.Offset < one.End))
+        {
+            consumer.Assign(new TopicPartitionOffset(Name, one.Partition.Partition, one.Offset));
+
+            // The last offsets may be markers of transactions, or compacted away. Then only the position shows the end.
+            for (int ticks = 0; consumer.GetPosition(one.Partition).Value < one.End;)
+            {
+                if (await consumer.ConsumeOneAsync(Tick, stop) is { } record)
+                {
+                    if (record.Offset.Value < one.End) yield return new DeadLetter(record);
+                }
+                else if (++ticks % TicksPerCheck == 0)
+                {
+                    await CheckAsync(client.Admin).WaitAsync(stop);
+                }
+            }
+        }
+    }
+
+    /// <summary>Throws if the topic is gone or offline, or if another one has its name now.</summary>
+    public async Task CheckAsync(IAdminClient admin)
+    {
+        TopicDescription now = await admin.FindTopicAsync(Name);
+        if (now.Id != Description.Id) throw CommandFailedException.NotFound($"The topic \"{Name}\" was just deleted and created again.");
+        SelectPartitions(now);
+    }
+
+    private static TopicPartition[] SelectPartitions(TopicDescription topic) => topic.SelectPartitions([], _ =>
+        throw new CommandFailedException($"A partition of \"{topic.Name}\" has no leader.\n'sluice cluster health' shows what is down.")
+        {
+            Code = ExitCode.Unreachable,
+        });
+}

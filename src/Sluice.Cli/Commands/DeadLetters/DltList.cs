@@ -1,0 +1,39 @@
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Terminals.Tables;
+
+namespace Sluice.Cli.Commands.DeadLetters;
+
+/// <summary><c>sluice dlt list</c>.</summary>
+internal sealed class DltList : FriendlyCommand
+{
+    public DltList()
+        : base("list", "Lists the dead-letter topics, with the number of records that wait.", SharedFlags.Cluster | SharedFlags.Output)
+    {
+        Remarks = "It finds the topics whose names end with DLT or DLQ, such as orders.shipping.DLT and orders-dlt.";
+        Examples = [new("See whether anything has failed", "sluice dlt list")];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        await using KafkaClient client = await run.ConnectAsync();
+        string[] names = [.. (await client.Admin.ListTopicsAsync()).Where(DeadLetterTopic.IsUsualName)];
+        if (names.Length == 0) run.Say("There are no dead-letter topics. Their names end with DLT or DLQ, as in orders.shipping.DLT.");
+        if (run.Format == OutputFormat.Name) return run.PrintNames(names);
+        var table = new Table("topic", "waiting", "replayed");
+        int code = ExitCode.Ok;
+        foreach (string name in names)
+        {
+            try
+            {
+                DeadLetterTopic topic = await DeadLetterTopic.FindAsync(client.Admin, name);
+                table.Add(name, Cell.Count(topic.WaitingCount), Cell.Count(topic.ReplayedCount));
+            }
+            catch (Exception e) when (e is not KafkaTimeoutException && Failures.Explain(e) is { } failure)
+            {
+                code = run.Report(failure);
+            }
+        }
+        run.Print(table);
+        return code != ExitCode.Ok && table.Rows.Count > 0 ? ExitCode.PartlyDone : code;
+    }
+}

@@ -1,0 +1,85 @@
+using System.CommandLine;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.DeadLetters;
+
+/// <summary><c>sluice dlt replay</c>.</summary>
+internal sealed class DltReplay : FriendlyCommand
+{
+    private const SharedFlags Flags = SharedFlags.Cluster | SharedFlags.DryRun | SharedFlags.Yes;
+    private const string OtherGroups = "Every group that reads there gets them, also those that have processed them before.";
+
+    private readonly Argument<string> _topic = DltCommands.CreateTopicArgument();
+
+    private readonly Option<long?> _count = new("--count", "-n")
+    {
+        HelpName = "N", Description = "Sends only the first so many of the records that 'sluice dlt show' lists.",
+    };
+
+    private readonly Option<string?> _to = new("--to") { HelpName = "TOPIC", Description = "Sends all records to this topic instead." };
+
+    public DltReplay()
+        : base("replay", "Sends the waiting records back to the topics and partitions that they came from.", Flags)
+    {
+        Add(_topic);
+        Add(_count);
+        Add(_to);
+        Remarks = $"""
+            {OtherGroups}
+            The group sluice-replay.TOPIC remembers what was sent, for as long as the cluster keeps offsets (7 days by default).
+            Records that fail again wait for the next replay. After a kill, that one repeats up to {Replayer.BatchRecords} records.
+            """;
+        Examples =
+        [
+            new("Try a repaired listener with one record", "sluice dlt replay orders.shipping.DLT -n 1"),
+            new("Send the rest, without a question", "sluice dlt replay orders.shipping.DLT --yes"),
+        ];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        long count = DltCommands.ReadCount(run, _count) ?? long.MaxValue;
+        ChosenCluster cluster = run.ChooseCluster();
+
+        // The records have been in their topics before, so the client's limit of 1 MiB must not refuse them.
+        cluster.Properties.Set("acks", "all").Set("allow.auto.create.topics", "false").SetDefault("max.request.size", "33554432");
+        await using KafkaClient client = await cluster.ConnectAsync<ClientConfig>(run.Terminal);
+        var plan = new ReplayPlan(await DeadLetterTopic.FindAsync(client.Admin, run.Get(_topic)), run.Get(_to));
+        await plan.FillAsync(client, count);
+        if (plan.Count == 0) return plan.Obstacle is null ? run.Finish("No records are waiting.") : run.Report(plan.Obstacle);
+        if (plan.Obstacle is not null) run.Warn(plan.Obstacle.Message);
+        if (run.IsDryRun) return run.Finish($"Would send {plan.Describe()}. {OtherGroups}");
+        string consequence = $"This sends {plan.Describe()}. {OtherGroups}";
+        if (run.IsConfirmed) run.Say(consequence);
+        run.Confirm(consequence);
+
+        var replayer = new Replayer(client, plan);
+        int code = await SendAsync(run, replayer) ?? plan.Obstacle?.Code ?? ExitCode.Ok;
+        string advice = replayer.DoneCount == 0 ? "" : $" Tidy up with 'sluice dlt purge {plan.Source.Name} --replayed'.";
+        run.Say($"{(run.Terminal.Signal == 0 ? "" : "Stopped. ")}Replayed {HumanText.FormatCount(replayer.DoneCount, "record")}.{advice}");
+        if (replayer.DoubtfulCount > 0)
+            run.Say($"Up to {replayer.DoubtfulCount} more may have arrived. The next replay sends them again; -n 1 sends one at a time.");
+        return code != ExitCode.Ok && replayer.DoneCount > 0 ? ExitCode.PartlyDone : code;
+    }
+
+    /// <returns>The exit code of a failure, or null.</returns>
+    private static async Task<int?> SendAsync(CommandRun run, Replayer replayer)
+    {
+        CancellationToken stop = run.Terminal.ListenForStop();
+        try
+        {
+            using var bar = new ProgressBar(run.Terminal, HumanText.FormatCount);
+            await replayer.RunAsync(bar, stop);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // The summary says how far it has come.
+        }
+        catch (Exception e) when (Failures.Explain(e) is { } failure)
+        {
+            return run.Report(failure);
+        }
+        return null;
+    }
+}
