@@ -1,0 +1,46 @@
+using System.Data;
+using System.Data.Common;
+
+namespace Sluice.Outbox;
+
+/// <summary>Builds the commands of ADO.NET in one expression.</summary>
+internal static class Commands
+{
+    public static DbCommand CreateCommand(this DbConnection connection, string sql)
+    {
+        DbCommand command = connection.CreateCommand();
+        command.CommandText = sql;
+        return command;
+    }
+
+    public static DbCommand CreateCommand(this DbTransaction transaction, string sql)
+    {
+        ArgumentNullException.ThrowIfNull(transaction);
+        DbCommand command = transaction.Connection?.CreateCommand(sql)
+            ?? throw new InvalidOperationException("The transaction has ended. Add the event before you commit.");
+        command.Transaction = transaction;
+        return command;
+    }
+
+    public static DbCommand With(this DbCommand command, string name, string value) => command.With(name, DbType.String, value);
+
+    public static DbCommand With(this DbCommand command, string name, long? value) => command.With(name, DbType.Int64, value);
+
+    public static DbCommand With(this DbCommand command, string name, byte[]? value) => command.With(name, DbType.Binary, value);
+
+    public static DbCommand With(this DbCommand command, string name, bool value) => command.With(name, DbType.Boolean, value);
+
+    /// <summary>Runs the command, disposes of it, and returns how many rows it has changed.</summary>
+    public static async Task<int> RunAsync(this DbCommand command, CancellationToken cancellationToken)
+    {
+        using (command) return await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private static DbCommand With(this DbCommand command, string name, DbType type, object? value)
+    {
+        DbParameter parameter = command.CreateParameter();
+        (parameter.ParameterName, parameter.DbType, parameter.Value) = (name, type, value ?? DBNull.Value);
+        command.Parameters.Add(parameter);
+        return command;
+    }
+}

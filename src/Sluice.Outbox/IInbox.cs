@@ -1,0 +1,14 @@
+using System.Data.Common;
+
+namespace Sluice.Outbox;
+
+/// <summary>Remembers which events were processed, so that a repeated event changes the database only once.</summary>
+public interface IInbox
+{
+    /// <summary>Notes an event as processed, for <see cref="OutboxOptions.InboxRetention"/>.</summary>
+    /// <param name="transaction">The transaction that makes the changes for the event. If it is rolled back, so is the note.</param>
+    /// <param name="consumer">Who processes the event, such as a consumer group. Each one has its own notes.</param>
+    /// <param name="eventId">The header <see cref="OutboxHeaders.EventId"/>, or another text that only this event has.</param>
+    /// <returns>False if the event was processed before.</returns>
+    Task<bool> TryAddAsync(DbTransaction transaction, string consumer, string eventId, CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,29 @@
+using System.Data.Common;
+
+namespace Sluice.Outbox;
+
+/// <summary>Publishes events if and only if their database transaction commits. Many threads can use it at once.</summary>
+/// <remarks>
+/// An event is published at least once. The first copies of the events with the same topic and key are in the order of their commits.
+/// A further copy can come at any later time, and has the same <see cref="OutboxHeaders"/>.
+/// </remarks>
+public interface IOutbox
+{
+    /// <summary>Serializes an event and stores it as a part of the transaction. It needs no broker.</summary>
+    /// <remarks>
+    /// The call waits for other open transactions that have added an event with the same topic and key, as an update of a row does.
+    /// Events without a key don't wait, and have no order.
+    /// </remarks>
+    /// <returns>The id of the event.</returns>
+    /// <exception cref="ArgumentException">The event could never be sent. The transaction is unchanged.</exception>
+    Task<Guid> AddAsync<TKey, TValue>(
+        DbTransaction transaction,
+        string topic,
+        TKey? key,
+        TValue? value,
+        Headers? headers = null,
+        CancellationToken cancellationToken = default);
+
+    /// <summary>Asks the database what waits to be published.</summary>
+    Task<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+
+namespace Sluice.Outbox;
+
+/// <summary>
+/// Sends one batch of events. An event is sent only after the one before it with the same key was acknowledged. The producer's own order is
+/// not enough, because it goes on with later records when it gives one up.
+/// </summary>
+/// <param name="maySend">Is asked before each event. What isn't sent stays in the table.</param>
+internal sealed class OrderedSend(IProducer<byte[], byte[]> producer, Func<bool> maySend)
+{
+    public ConcurrentQueue<StoredEvent> Published { get; } = new();
+
+    public ConcurrentQueue<(StoredEvent Event, SendFailure Failure)> Failed { get; } = new();
+
+    public async Task RunAsync(List<StoredEvent> events)
+    {
+        ILookup<bool, StoredEvent> wasRefused = events.ToLookup(e => e.EarlierFailure is { BlocksTopic: false });
+        await Task.WhenAll(wasRefused[false].GroupBy(e => e.KeyHash ?? e.Sequence).Select(SendKeyAsync)).ConfigureAwait(false);
+        // A broker refuses a whole batch for one bad record. These events go one by one, so that the good ones get through.
+        foreach (StoredEvent refused in wasRefused[true])
+        {
+            if (!maySend() || await SendAsync(refused).ConfigureAwait(false) is { BlocksTopic: true }) return;
+        }
+    }
+
+    private async Task SendKeyAsync(IEnumerable<StoredEvent> events)
+    {
+        foreach (StoredEvent next in events)
+        {
+            if (!maySend() || await SendAsync(next).ConfigureAwait(false) is not null) return;
+        }
+    }
+
+    private async Task<SendFailure?> SendAsync(StoredEvent stored)
+    {
+        try
+        {
+            Headers headers = StoredHeaders.Read(stored.Headers);
+            headers.Add(OutboxHeaders.Sequence, stored.Sequence.ToString(CultureInfo.InvariantCulture));
+            await producer.ProduceAsync(stored.Topic, stored.Key, stored.Value, headers).ConfigureAwait(false);
+            Published.Enqueue(stored);
+            return null;
+        }
+        catch (Exception exception)
+        {
+            var failure = SendFailure.From(exception);
+            Failed.Enqueue((stored, failure));
+            return failure;
+        }
+    }
+}

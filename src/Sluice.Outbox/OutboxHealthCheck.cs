@@ -1,0 +1,21 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Sluice.Outbox;
+
+/// <summary>Is unhealthy only if the table can't be read. While events merely wait, the application can go on adding others.</summary>
+internal sealed class OutboxHealthCheck(OutboxOptions options) : IHealthCheck
+{
+    public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        OutboxStatus status = await new EventTable(options).GetStatusAsync(cancellationToken).ConfigureAwait(false);
+        Dictionary<string, object> data = new()
+        {
+            ["pending"] = status.Pending, ["failed"] = status.Failed, ["delay"] = status.Delay, ["relay"] = status.Relay ?? "none",
+        };
+        if (status.Failed > 0)
+            return HealthCheckResult.Degraded($"SLU5204 {status.Failed:N0} of the events could not be sent. {status.Error}", data: data);
+        return status.Delay > options.DelayDegraded
+            ? HealthCheckResult.Degraded($"An event has waited for {status.Delay.TotalSeconds:N0} s. Relay: {data["relay"]}.", data: data)
+            : HealthCheckResult.Healthy(data: data);
+    }
+}

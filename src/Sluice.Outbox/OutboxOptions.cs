@@ -1,0 +1,90 @@
+using System.Data.Common;
+
+namespace Sluice.Outbox;
+
+/// <summary>The settings of an outbox. Those of its producer are in the configuration section <c>Kafka:Producers:outbox</c>.</summary>
+public sealed class OutboxOptions
+{
+    /// <summary>How the names of the tables begin: <c>sluice_outbox</c>, <c>sluice_relay</c> and <c>sluice_inbox</c>.</summary>
+    public string TablePrefix { get; set; } = "sluice";
+
+    /// <summary>Whether the host creates missing tables when it starts. If not, run <see cref="GetSchemaScript"/> in a migration.</summary>
+    public bool CreateTables { get; set; } = true;
+
+    /// <summary>Whether this instance may become the relay, which publishes the events and cleans up the inbox.</summary>
+    public bool RunRelay { get; set; } = true;
+
+    /// <summary>The largest size of key, value and headers together. The default fits Kafka's default limits.</summary>
+    public int MaxEventBytes { get; set; } = 1_000_000;
+
+    /// <summary>How many events the relay reads at once. It reads fewer if they have more than 8 MiB.</summary>
+    public int BatchSize { get; set; } = 1000;
+
+    /// <summary>How often an idle relay looks for events. Those that are added in its own process wake it earlier.</summary>
+    public TimeSpan PollInterval { get; set; } = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The pause after a failure, both of an event and of the database.</summary>
+    public TimeSpan RetryInterval { get; set; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long the relay may be silent before another instance takes over.</summary>
+    public TimeSpan LeaseDuration { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long an event may wait before the health check is degraded.</summary>
+    public TimeSpan DelayDegraded { get; set; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>How long the inbox remembers an event. It should be longer than the topics keep it.</summary>
+    public TimeSpan InboxRetention { get; set; } = TimeSpan.FromDays(14);
+
+    internal DbDataSource Database { get; private set; } = null!;
+
+    internal SqlDialect Dialect { get; private set; } = null!;
+
+    /// <summary>Keeps the events in PostgreSQL. The outbox doesn't dispose of the data source.</summary>
+    /// <example><code>options.UsePostgreSql(NpgsqlDataSource.Create(connectionString))</code></example>
+    public OutboxOptions UsePostgreSql(DbDataSource database) => Use(database, SqlDialect.PostgreSql);
+
+    /// <summary>Keeps the events in SQLite. The outbox doesn't dispose of the data source.</summary>
+    /// <example><code>options.UseSqlite(SqliteFactory.Instance.CreateDataSource("Data Source=shop.db"))</code></example>
+    public OutboxOptions UseSqlite(DbDataSource database) => Use(database, SqlDialect.Sqlite);
+
+    /// <summary>Returns the SQL that creates the tables in the chosen database. It can be run more than once.</summary>
+    /// <exception cref="ConfigException">A setting is wrong.</exception>
+    public string GetSchemaScript()
+    {
+        Validate();
+        return Schema.GetScript(Dialect, TablePrefix);
+    }
+
+    internal void Validate()
+    {
+        List<ConfigProblem> problems = [];
+        Require(Database is not null, nameof(Database), "chosen with UsePostgreSql or UseSqlite");
+        Require(IsName(TablePrefix), nameof(TablePrefix), "1 to 40 lower-case letters, digits and '_', beginning with a letter");
+        Require(MaxEventBytes > 0, nameof(MaxEventBytes), "positive");
+        Require(BatchSize is > 0 and <= 10_000, nameof(BatchSize), "between 1 and 10,000");
+        Require(DelayDegraded > TimeSpan.Zero, nameof(DelayDegraded), "positive");
+        Require(InboxRetention > TimeSpan.Zero, nameof(InboxRetention), "positive");
+        RequireInterval(PollInterval, nameof(PollInterval));
+        RequireInterval(RetryInterval, nameof(RetryInterval));
+        RequireInterval(LeaseDuration, nameof(LeaseDuration));
+        if (problems.Count > 0) throw new ConfigException(problems);
+
+        void RequireInterval(TimeSpan time, string name) =>
+            Require(time is { TotalMilliseconds: >= 10, TotalDays: <= 1 }, name, "between 10 ms and one day");
+
+        void Require(bool holds, string name, string rule)
+        {
+            if (!holds) problems.Add(new("SLU5201", name, null, ConfigSeverity.Error, $"{name} of the outbox must be {rule}.", null));
+        }
+    }
+
+    private static bool IsName(string? text) => text is [>= 'a' and <= 'z', ..] and { Length: <= 40 }
+        && text.All(letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '_');
+
+    private OutboxOptions Use(DbDataSource database, SqlDialect dialect)
+    {
+        ArgumentNullException.ThrowIfNull(database);
+        (Database, Dialect) = (database, dialect);
+        return this;
+    }
+}

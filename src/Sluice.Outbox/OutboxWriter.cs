@@ -1,0 +1,89 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Data.Common;
+using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Sluice.Outbox;
+
+/// <summary>Turns the application's events into rows. It refuses what no broker would accept, while the caller can still react.</summary>
+internal sealed class OutboxWriter(OutboxOptions options, SerdeRegistry serdes, Action onAdded) : IOutbox
+{
+    private const int MaxPreparations = 8;
+
+    private readonly EventTable _table = new(options);
+
+    public async Task<Guid> AddAsync<TKey, TValue>(
+        DbTransaction transaction,
+        string topic,
+        TKey? key,
+        TValue? value,
+        Headers? headers = null,
+        CancellationToken cancellationToken = default)
+    {
+        ThrowIfInvalid(topic);
+        var id = Guid.CreateVersion7();
+        Headers all = Extend(headers, id);
+        byte[]? keyBytes = await SerializeAsync(key, new(MessageComponentType.Key, topic, all), cancellationToken).ConfigureAwait(false);
+        byte[]? bytes = await SerializeAsync(value, new(MessageComponentType.Value, topic, all), cancellationToken).ConfigureAwait(false);
+        var added = new StoredEvent(topic, keyBytes, bytes, StoredHeaders.Write(all), keyBytes is null ? null : Hash(topic, keyBytes));
+        if (added.Size > options.MaxEventBytes)
+        {
+            throw new ArgumentException(
+                $"SLU5202 An event of {added.Size:N0} bytes for \"{topic}\" exceeds MaxEventBytes={options.MaxEventBytes} of the outbox. "
+                    + "Split it, or raise this setting, max.request.size of the producer and max.message.bytes of the topic.",
+                nameof(value));
+        }
+        await _table.InsertAsync(transaction, added, cancellationToken).ConfigureAwait(false);
+        onAdded();
+        return id;
+    }
+
+    public Task<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default) => _table.GetStatusAsync(cancellationToken);
+
+    private static void ThrowIfInvalid(string topic)
+    {
+        if (topic is { Length: > 0 and <= 249 } and not ("." or "..")
+            && topic.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-')) return;
+        throw new ArgumentException(
+            $"SLU5203 \"{topic}\" is not the name of a topic. It must have 1 to 249 characters: ASCII letters, digits, '.', '_' and '-'.",
+            nameof(topic));
+    }
+
+    /// <summary>The headers may be those of a consumed event. The new event must not look like a copy of that one.</summary>
+    private static Headers Extend(Headers? headers, Guid id)
+    {
+        var all = new Headers((headers ?? Headers.Empty).Where(h => h.Key is not (OutboxHeaders.EventId or OutboxHeaders.Sequence)));
+        DistributedContextPropagator.Current.Inject(Activity.Current, all, static (carrier, name, text) =>
+        {
+            if (carrier is Headers target && !target.TryGetLast(name, out _)) target.Add(name, text);
+        });
+        return all.Add(OutboxHeaders.EventId, id.ToString());
+    }
+
+    /// <summary>All instances and versions that share a table must compute the same hash.</summary>
+    private static long Hash(string topic, byte[] key)
+    {
+        byte[] both = [.. Encoding.ASCII.GetBytes(topic), 0, .. key];
+        return BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(both));
+    }
+
+    private async ValueTask<byte[]?> SerializeAsync<T>(T? data, SerializationContext context, CancellationToken cancellationToken)
+    {
+        if (data is null) return null;
+        for (int preparations = 0; ; preparations++)
+        {
+            try
+            {
+                var bytes = new ArrayBufferWriter<byte>();
+                serdes.Get<T>().Serialize(data, bytes, context);
+                return bytes.WrittenSpan.ToArray();
+            }
+            catch (NotReadyException missing) when (preparations < MaxPreparations)
+            {
+                await missing.PrepareAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+}

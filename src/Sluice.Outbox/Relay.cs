@@ -1,0 +1,48 @@
+using System.Data.Common;
+using Microsoft.Extensions.Logging;
+
+namespace Sluice.Outbox;
+
+/// <summary>Moves events from the table to the brokers, one batch at a time: either the new ones, or those that have failed.</summary>
+internal sealed class Relay(
+    OutboxOptions options, IProducer<byte[], byte[]> producer, Func<bool> maySend, OutboxMetrics metrics, ILogger log, bool isForRetries)
+{
+    private readonly EventTable _table = new(options);
+    private int _limit = options.BatchSize;
+
+    /// <summary>True if the last batch was as large as it may be, so that more events probably wait.</summary>
+    public bool IsBehind { get; private set; }
+
+    /// <summary>Reads a batch, sends it, and stores the outcome. Returns true if that has taken events off this relay's hands.</summary>
+    public async Task<bool> PublishAsync(CancellationToken cancellationToken)
+    {
+        if (!maySend()) return false;
+        // One connection does it all. After a failover that has lost commits, the same sequence numbers could belong to other events.
+        using DbConnection connection = await options.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        List<StoredEvent> events = isForRetries
+            ? await _table.ReadFailedAsync(connection, _limit, cancellationToken).ConfigureAwait(false)
+            : await _table.ReadNewAsync(connection, _limit, cancellationToken).ConfigureAwait(false);
+        if (events.Count == 0) return false;
+        AdjustLimit(events);
+
+        var send = new OrderedSend(producer, maySend);
+        await send.RunAsync(events).WaitAsync(cancellationToken).ConfigureAwait(false);
+        metrics.OnSent(send.Published.Count, send.Failed.Count);
+        if (!send.Published.IsEmpty) await _table.DeleteAsync(connection, send.Published, cancellationToken).ConfigureAwait(false);
+        foreach (IGrouping<SendFailure, StoredEvent> alike in send.Failed.GroupBy(failed => failed.Failure, failed => failed.Event))
+            await _table.MarkFailedAsync(connection, alike, alike.Key, cancellationToken).ConfigureAwait(false);
+        if (isForRetries) return !send.Published.IsEmpty;
+
+        if (send.Failed.TryPeek(out var first))
+            log.SendFailed(send.Failed.Count, first.Event.Sequence, first.Event.Topic, first.Failure.Error);
+        return true;
+    }
+
+    /// <summary>The database also sends the rows that don't fit into a batch. So the relay asks for fewer while they are large.</summary>
+    private void AdjustLimit(List<StoredEvent> events)
+    {
+        bool isCut = events.Sum(e => e.Size) >= EventTable.MaxBatchBytes;
+        IsBehind = isCut || events.Count == _limit;
+        _limit = isCut ? events.Count : Math.Min(2 * _limit, options.BatchSize);
+    }
+}

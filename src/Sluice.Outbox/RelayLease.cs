@@ -1,0 +1,42 @@
+using System.Data.Common;
+using Microsoft.Extensions.Logging;
+
+namespace Sluice.Outbox;
+
+/// <summary>
+/// Chooses the instance that publishes. It is a row that expires, and not a lock, which a paused process would keep. The lease only avoids
+/// repeats: if two instances publish at once, no event is lost or overtaken.
+/// </summary>
+internal sealed class RelayLease(OutboxOptions options, ILogger log)
+{
+    private readonly string _table = $"{options.TablePrefix}_relay";
+    private readonly string _owner = $"{Environment.MachineName}/{Environment.ProcessId}/{Guid.NewGuid():N}";
+    private long _heldUntilMs; // in real time, because the database's clock is real also in tests
+
+    public bool IsHeld => Environment.TickCount64 < Volatile.Read(ref _heldUntilMs);
+
+    /// <summary>Extends the lease, or takes it if it is free. Returns true if this instance has just become the relay.</summary>
+    public async Task<bool> RenewAsync(CancellationToken cancellationToken)
+    {
+        using DbConnection connection = await options.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        long startMs = Environment.TickCount64, durationMs = (long)options.LeaseDuration.TotalMilliseconds;
+        bool isOwner = await connection.CreateCommand($"""
+            insert into {_table} (id, owner, expires_ms) values (1, @owner, {options.Dialect.NowMs} + @duration)
+            on conflict (id) do update set owner = excluded.owner, expires_ms = excluded.expires_ms
+            where {_table}.owner = excluded.owner or {_table}.expires_ms <= {options.Dialect.NowMs}
+            """).With("@owner", _owner).With("@duration", durationMs).RunAsync(cancellationToken).ConfigureAwait(false) == 1;
+        bool wasOwner = Interlocked.Exchange(ref _heldUntilMs, isOwner ? startMs + durationMs : 0) != 0;
+        if (isOwner && !wasOwner) log.BecameRelay(_owner);
+        if (wasOwner && !isOwner) log.LostLease();
+        return isOwner && !wasOwner;
+    }
+
+    /// <summary>Lets another instance take over before the lease would expire.</summary>
+    public async Task ReleaseAsync(CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _heldUntilMs, 0) == 0) return;
+        using DbConnection connection = await options.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        await connection.CreateCommand($"delete from {_table} where owner = @owner").With("@owner", _owner)
+            .RunAsync(cancellationToken).ConfigureAwait(false);
+    }
+}

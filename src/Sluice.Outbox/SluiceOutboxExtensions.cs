@@ -1,0 +1,74 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+using Sluice;
+using Sluice.Hosting;
+using Sluice.Outbox;
+
+namespace Microsoft.Extensions.Hosting;
+
+/// <summary>Adds an outbox to a host.</summary>
+public static class SluiceOutboxExtensions
+{
+    /// <summary>
+    /// Registers <see cref="IOutbox"/>, <see cref="IInbox"/>, the relay and the health check <c>sluice-outbox</c>. For a keyed client, the
+    /// services have its key, and the outbox needs a database or a <see cref="OutboxOptions.TablePrefix"/> of its own.
+    /// </summary>
+    /// <example><code>builder.AddSluice().AddOutbox(options => options.UsePostgreSql(dataSource));</code></example>
+    public static ISluiceBuilder AddOutbox(this ISluiceBuilder builder, Action<OutboxOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        return builder.AddOutbox((_, options) => configure(options));
+    }
+
+    /// <inheritdoc cref="AddOutbox(ISluiceBuilder, Action{OutboxOptions})"/>
+    public static ISluiceBuilder AddOutbox(this ISluiceBuilder builder, Action<IServiceProvider, OutboxOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(configure);
+        string? key = builder.Name;
+        string name = key is null ? "outbox" : $"outbox-{key}";
+        if (builder.Services.Any(service => service.ServiceType == typeof(OutboxOptions) && Equals(service.ServiceKey, key)))
+            throw new InvalidOperationException("The client already has an outbox. For a second one, add a client with AddKeyedSluice.");
+
+        Add(services =>
+        {
+            var options = new OutboxOptions();
+            configure(services, options);
+            options.Validate();
+            return options;
+        });
+        Add(services => new PollTimer(Get<OutboxOptions>(services).PollInterval));
+        Add<IInbox>(services => new Inbox(Get<OutboxOptions>(services)));
+        Add<IOutbox>(services =>
+            new OutboxWriter(Get<OutboxOptions>(services), Get<SerdeRegistry>(services), Get<PollTimer>(services).Wake));
+        builder.Services.AddSingleton<IHostedService>(services => new OutboxService(
+            Get<OutboxOptions>(services),
+            () => services.GetRequiredKeyedService<IProducer<byte[], byte[]>>(name),
+            Get<PollTimer>(services),
+            new OutboxMetrics(Get<OutboxOptions>(services), services.GetRequiredService<IMeterFactory>()),
+            services.GetRequiredService<ILoggerFactory>().CreateLogger("Sluice.Outbox")));
+        builder.Services.Configure<HealthCheckServiceOptions>(health => health.Registrations.Add(
+            new($"sluice-{name}", services => new OutboxHealthCheck(Get<OutboxOptions>(services)), HealthStatus.Unhealthy, ["ready"])));
+        return builder.AddProducer<byte[], byte[]>(name, ConfigureProducer);
+
+        void Add<T>(Func<IServiceProvider, T> create) where T : class =>
+            builder.Services.AddKeyedSingleton(key, (services, _) => create(services));
+
+        T Get<T>(IServiceProvider services) where T : class => services.GetRequiredKeyedService<T>(key);
+    }
+
+    private static void ConfigureProducer(ProducerConfig config)
+    {
+        // The guarantees depend on these, whatever the application has chosen for its other producers.
+        config.Acks = Acks.All;
+        config.TransactionalId = null;
+        if (config.Partitioner == Partitioner.RoundRobin) config.Partitioner = null;
+        // The next event of a key waits for the one before it, and the next batch for the slowest event.
+        config.LingerMs = 0;
+        config.MaxBlockMs ??= 5000;
+        config.RequestTimeoutMs ??= Math.Min(10_000, config.DeliveryTimeoutMs ?? int.MaxValue);
+        config.DeliveryTimeoutMs ??= config.RequestTimeoutMs;
+    }
+}
