@@ -1,4 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
+using Sluice.Hosting.Binding;
 
 namespace Sluice.Hosting;
 
@@ -28,6 +31,21 @@ public interface ISluiceBuilder
     /// <param name="name">The key of the service. Without one, it has the key of the client.</param>
     ISluiceBuilder AddConsumer<TKey, TValue>(
         string? name = null, Action<ConsumerConfig>? configure = null, Action<ConsumerOptions<TKey, TValue>>? options = null);
+
+    /// <summary>
+    /// Adds the listeners of a class: its <see cref="IMessageHandler{TKey, TValue}"/> or <see cref="IBatchHandler{TKey, TValue}"/>, or its
+    /// methods with <see cref="KafkaListenerAttribute"/>. The class becomes a scoped service unless you register it otherwise.
+    /// </summary>
+    /// <returns>A builder that sets up all listeners of the class.</returns>
+    [RequiresUnreferencedCode(HandlerMethod.NeedsReflection)]
+    [RequiresDynamicCode(HandlerMethod.NeedsReflection)]
+    ListenerBuilder AddListener<THandler>(Action<ListenerOptions>? configure = null) where THandler : class;
+
+    /// <summary>Adds every class and method that has a <see cref="KafkaListenerAttribute"/>.</summary>
+    /// <param name="assembly">Where to look, or null for the application's assembly.</param>
+    [RequiresUnreferencedCode(HandlerMethod.NeedsReflection)]
+    [RequiresDynamicCode(HandlerMethod.NeedsReflection)]
+    ISluiceBuilder AddListeners(Assembly? assembly = null);
 
     /// <summary>
     /// Creates a topic when the host starts, unless it exists or <c>Kafka:AutoCreateTopics</c> is false. The start fails if the topic is

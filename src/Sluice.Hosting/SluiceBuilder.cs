@@ -1,10 +1,13 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
+using Sluice.Hosting.Binding;
 using Sluice.Hosting.Lifetime;
 
 namespace Sluice.Hosting;
 
 /// <summary>What the application has asked for one client. <see cref="HostedClient"/> reads it when the configuration is final.</summary>
-internal sealed class SluiceBuilder(IServiceCollection services, string? key) : ISluiceBuilder
+internal sealed class SluiceBuilder(IServiceCollection services, string? key, string application) : ISluiceBuilder
 {
     public const string DefaultName = "kafka";
 
@@ -39,6 +42,25 @@ internal sealed class SluiceBuilder(IServiceCollection services, string? key) : 
     {
         Consumers[(name, typeof(IConsumer<TKey, TValue>))] = configure;
         services.AddKeyedSingleton(name ?? Name, (provider, _) => Resolve(provider).CreateConsumer(name, Create(options)));
+        return this;
+    }
+
+    [RequiresUnreferencedCode(HandlerMethod.NeedsReflection)]
+    [RequiresDynamicCode(HandlerMethod.NeedsReflection)]
+    public ListenerBuilder AddListener<THandler>(Action<ListenerOptions>? configure) where THandler : class
+    {
+        List<ListenerBuilder> listeners = ListenerClasses.Add(this, typeof(THandler));
+        listeners[0].Siblings = listeners[1..];
+        return configure is null ? listeners[0] : listeners[0].Configure(configure);
+    }
+
+    [RequiresUnreferencedCode(HandlerMethod.NeedsReflection)]
+    [RequiresDynamicCode(HandlerMethod.NeedsReflection)]
+    public ISluiceBuilder AddListeners(Assembly? assembly)
+    {
+        // Under WebApplicationFactory, the entry assembly is that of the tests, but the name is still that of the application.
+        assembly ??= Array.Find(AppDomain.CurrentDomain.GetAssemblies(), loaded => loaded.GetName().Name == application);
+        ListenerClasses.AddAll(this, assembly ?? Assembly.GetEntryAssembly() ?? throw new ArgumentNullException(nameof(assembly)));
         return this;
     }
 

@@ -50,11 +50,13 @@ public static class SluiceHostingExtensions
             // As the first, it reports all problems before another service fails over one, and it flushes after all others have stopped.
             services.Insert(0, ServiceDescriptor.Singleton<IHostedService, SluiceService>());
             services.AddSingleton<StartProblems>();
+            services.AddSingleton<ListenerRegistry>();
+            services.AddSingleton<IListenerRegistry>(static provider => provider.GetRequiredService<ListenerRegistry>());
             services.AddHealthChecks();
         }
         if (Array.Find(known, other => other.Name == name) is not { } client)
         {
-            services.AddSingleton(client = new SluiceBuilder(services, name));
+            services.AddSingleton(client = new SluiceBuilder(services, name, builder.Environment.ApplicationName));
             services.AddKeyedSingleton(name, (provider, _) => new HostedClient(client, provider));
             services.AddKeyedSingleton(name, (provider, _) => client.Resolve(provider).CreateClient());
             services.AddKeyedSingleton(name, (provider, _) => client.Resolve(provider).Client.Admin);

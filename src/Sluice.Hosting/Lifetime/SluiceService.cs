@@ -1,18 +1,122 @@
+using System.Runtime.InteropServices;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Sluice.Hosting.Health;
+using Sluice.Hosting.Listeners;
+using Sluice.Hosting.Settings;
 
 namespace Sluice.Hosting.Lifetime;
 
-/// <summary>Opens the clients and creates their topics before other services start, and flushes after they have stopped.</summary>
-internal sealed class SluiceService(IServiceProvider services, IEnumerable<SluiceBuilder> builders) : IHostedService
+/// <summary>
+/// Starts and stops everything. Topics come before the application's hosted services, and listeners after them. At the stop, listeners end
+/// first and producers last. So a handler can use every service, and every service can send records.
+/// </summary>
+internal sealed class SluiceService : IHostedLifecycleService, IAsyncDisposable
 {
-    private readonly HostedClient[] _clients = [.. builders.Select(builder => builder.Resolve(services))];
+    private readonly HostedClient[] _clients;
+    private readonly ILookup<HostedClient, Listener> _listeners;
+    private readonly IHostApplicationLifetime _lifetime;
+    private readonly ILogger _log;
+    private readonly CancellationTokenSource _stopping = new(); // It has no timer, and a host may be stopped after it was disposed.
+    private Task _lateStarts = Task.CompletedTask;
 
-    public Task StartAsync(CancellationToken cancellationToken)
+    /// <remarks>The clients are created here, so that the container disposes them after this service.</remarks>
+    /// <exception cref="ConfigException">Settings or listeners are wrong. The exception names all problems.</exception>
+    public SluiceService(
+        IServiceProvider services, ListenerRegistry registry, StartProblems problems, IHostApplicationLifetime lifetime,
+        ILoggerFactory logs)
     {
+        _lifetime = lifetime;
+        _log = logs.CreateLogger(HostLog.Category);
+        _clients = [.. services.GetServices<SluiceBuilder>().Select(builder => builder.Resolve(services))];
+        List<ListenerPlan> plans = new ListenerPlanner(_clients, services, problems).Plan(registry.Close());
+        problems.ThrowIfErrors();
+        foreach (ConfigProblem warning in problems.All) _log.SettingIsDoubtful(warning);
         foreach (HostedClient client in _clients) client.Open();
-        return Task.WhenAll(_clients.Select(client => client.Topics.StartAsync(cancellationToken)));
+        _listeners = plans.ToLookup(static plan => plan.Client, plan =>
+        {
+            HostedClient client = plan.Client;
+            var host = new ListenerEnvironment(client.Client, client.Options.Serdes, services, logs, client.Options.TimeProvider, StopHost);
+            return plan.Handler!.Create(plan.Id, plan.Options, host with { Producer = client.Settings.Producer });
+        });
+        registry.Listeners = [.. _listeners.SelectMany(static ofClient => ofClient)];
+        foreach (HostedClient client in _clients) HealthRegistrations.Add(services, client, _listeners[client]);
     }
 
-    public Task StopAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(_clients.Select(client => client.FlushAsync(cancellationToken)));
+    public Task StartingAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(_clients.Select(client => client.Topics.StartAsync(cancellationToken)));
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        foreach (HostedClient client in _clients)
+        {
+            if (client.Topics.Problem is null) StartListeners(client);
+            else _lateStarts = Task.WhenAll(_lateStarts, StartLaterAsync(client));
+        }
+        return Task.CompletedTask;
+    }
+
+    public async Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        await _stopping.CancelAsync().ConfigureAwait(false);
+        await _lateStarts.ConfigureAwait(false);
+        // The host ignores a second Ctrl+C. Here, it ends the wait for handlers.
+        var interrupted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var signal = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => interrupted.TrySetResult());
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task stopped = Task.WhenAll(from ofClient in _listeners from listener in ofClient select listener.StopAsync(patience.Token));
+        if (await Task.WhenAny(stopped, interrupted.Task).ConfigureAwait(false) != stopped)
+            await patience.CancelAsync().ConfigureAwait(false);
+        await stopped.ConfigureAwait(false);
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.WhenAll(_clients.Select(async client =>
+    {
+        try
+        {
+            await client.FlushAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is KafkaException or OperationCanceledException)
+        {
+            _log.FlushHasFailed(client.Builder.ConnectionName, failure);
+        }
+        catch (ObjectDisposedException)
+        {
+            // Disposing a producer has flushed it.
+        }
+    }));
+
+    /// <summary>If the host was not stopped, this ends the listeners without waiting for their handlers.</summary>
+    public ValueTask DisposeAsync() => new(StoppingAsync(new CancellationToken(canceled: true)));
+
+    private void StartListeners(HostedClient client)
+    {
+        foreach (Listener listener in _listeners[client]) listener.Start();
+    }
+
+    private async Task StartLaterAsync(HostedClient client)
+    {
+        try
+        {
+            await client.Topics.WaitAsync(_stopping.Token).ConfigureAwait(false);
+            StartListeners(client);
+        }
+        catch (Exception failure)
+        {
+            if (!_stopping.IsCancellationRequested) StopHost(failure);
+        }
+    }
+
+    private void StopHost(Exception cause)
+    {
+        _log.ListenerStopsHost(cause);
+        Environment.ExitCode = 1; // Otherwise, a supervisor would take the end for a success.
+        // This runs the application's callbacks, which must not hold up the listener that the stop waits for.
+        _ = Task.Run(_lifetime.StopApplication);
+    }
 }

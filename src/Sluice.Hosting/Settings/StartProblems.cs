@@ -16,8 +16,7 @@ internal sealed class StartProblems
 
     public IReadOnlyList<ConfigProblem> All => _all;
 
-    public static string? Suggest(string name, IEnumerable<string?> known) =>
-        ConfigProblem.Suggest(name, known.OfType<string>());
+    public static string? Suggest(string name, IEnumerable<string?> known) => ConfigProblem.Suggest(name, known.OfType<string>());
 
     public void Add(string path, ConfigProblem problem)
     {

@@ -1,0 +1,36 @@
+namespace Sluice.Hosting;
+
+/// <summary>
+/// Marks a listener: a method with parameters as for <c>MapTopic</c>, or a class that implements
+/// <see cref="IMessageHandler{TKey, TValue}"/> or <see cref="IBatchHandler{TKey, TValue}"/>. Add it to the host with
+/// <see cref="ISluiceBuilder.AddListener"/> or <see cref="ISluiceBuilder.AddListeners"/>.
+/// </summary>
+[AttributeUsage(AttributeTargets.Method | AttributeTargets.Class)]
+public sealed class KafkaListenerAttribute(params string[] topics) : Attribute
+{
+    public string[] Topics => topics;
+
+    /// <inheritdoc cref="ListenerBuilder.WithId"/>
+    public string? Id { get; set; }
+
+    /// <inheritdoc cref="ListenerBuilder.WithGroup"/>
+    public string? GroupId { get; set; }
+
+    /// <summary>The name of a keyed client, or null for the client to which the listener is added.</summary>
+    public string? Client { get; set; }
+
+    /// <summary>How many handlers may run at once.</summary>
+    public int Concurrency { get; set; } = 1;
+
+    public Ordering Ordering { get; set; }
+
+    public AckMode AckMode { get; set; }
+
+    internal void ApplyTo(ListenerBuilder listener)
+    {
+        if (Id is not null) listener.WithId(Id);
+        if (Client is not null) listener.WithClient(Client);
+        if (GroupId is not null) listener.WithGroup(GroupId);
+        listener.WithTopics(topics).WithConcurrency(Concurrency, Ordering).Configure(options => options.AckMode = AckMode);
+    }
+}

@@ -1,0 +1,35 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Options;
+using Sluice.Hosting.Lifetime;
+using Sluice.Hosting.Listeners;
+
+namespace Sluice.Hosting.Health;
+
+/// <summary>
+/// Adds the health checks of a client. That happens at the start, because topics are mapped after the container was built. None has the tag
+/// <c>live</c>: restarting an application doesn't bring a broker back.
+/// </summary>
+internal static class HealthRegistrations
+{
+    public static void Add(IServiceProvider services, HostedClient client, IEnumerable<Listener> listeners)
+    {
+        if (client.Settings.DisableHealthChecks) return;
+        HealthCheckServiceOptions options = services.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value;
+        Add($"sluice:{client.Builder.ConnectionName}", new ClientHealth(client));
+        foreach (string? name in client.Builder.Producers.Keys.Select(static producer => producer.Name).Distinct())
+        {
+            var check = new ProducerHealth(() => client.GetProducerStatus(name), client.Options.TimeProvider);
+            Add($"sluice-producer:{name ?? client.Builder.ConnectionName}", check);
+        }
+        foreach (Listener listener in listeners) Add($"sluice-listener:{listener.Id}", new ListenerHealth(listener));
+
+        void Add(string wanted, IHealthCheck check)
+        {
+            string name = wanted; // Two clients may have producers of the same name, and .NET refuses that for checks.
+            for (int i = 2; options.Registrations.Any(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase)); i++)
+                name = $"{wanted}:{i}";
+            options.Registrations.Add(new HealthCheckRegistration(name, check, null, ["ready", "sluice"]));
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Sluice.Hosting.Binding;
+using Sluice.Hosting.Settings;
+
+namespace Sluice.Hosting.Lifetime;
+
+/// <summary>A listener with its final options. The handler is null only if errors were reported.</summary>
+internal sealed record ListenerPlan(string Id, string Path, HostedClient Client, ListenerOptions Options, BoundHandler? Handler);
+
+/// <summary>Gives each listener its client, id, options and handler, and reports all that is wrong with them.</summary>
+internal sealed class ListenerPlanner(HostedClient[] clients, IServiceProvider services, StartProblems problems)
+{
+    public List<ListenerPlan> Plan(IReadOnlyList<ListenerBuilder> builders)
+    {
+        List<ListenerPlan> plans = [];
+        foreach (ListenerBuilder builder in builders)
+        {
+            if (FindClient(builder) is not { } client) continue;
+            bool hasNamesake = builders.Any(other => other != builder && other.Id is null && other.DefaultId == builder.DefaultId);
+            ListenerPlan plan = Plan(builder, client, hasNamesake);
+            Check(plan);
+            foreach (ListenerPlan earlier in plans) Compare(plan, earlier);
+            plans.Add(plan);
+        }
+        foreach (HostedClient client in clients)
+            problems.AddUnused(client.Settings.Listeners.GetChildren(), [.. from plan in plans where plan.Client == client select plan.Id]);
+        return plans;
+    }
+
+    private HostedClient? FindClient(ListenerBuilder builder)
+    {
+        if (Array.Find(clients, client => client.Builder.Name == builder.Client) is { } found) return found;
+        string call = builder.Client is null ? "AddSluice()" : $"AddKeyedSluice(\"{builder.Client}\")";
+        problems.AddError(
+            StartProblems.WrongListener, $"Listener {builder.Id ?? builder.DefaultId}", "Its client doesn't exist.",
+            $"Call {call}, or choose another client with WithClient.");
+        return null;
+    }
+
+    private ListenerPlan Plan(ListenerBuilder builder, HostedClient client, bool hasNamesake)
+    {
+        var options = new ListenerOptions { DeadLetter = { AutoCreate = client.Settings.AutoCreateTopics } };
+        try
+        {
+            builder.ApplyTo(options);
+        }
+        catch (FormatException wrong)
+        {
+            problems.AddError(StartProblems.WrongSetting, $"Listener {builder.Id ?? builder.DefaultId}", wrong.Message);
+        }
+        string id = builder.Id ?? (hasNamesake && options.GroupId is { } group ? $"{builder.DefaultId}.{group}" : builder.DefaultId);
+        IConfigurationSection section = client.Settings.Listeners.GetSection(id);
+        ListenerSection.Read(section, options, client.Settings.DeriveConsumer(), problems);
+        options.GroupId ??= ChooseGroup(id);
+        options.Consumer.GroupId = options.GroupId;
+        var site = new BindingSite(
+            client.Builder.Services, services, client.Options.Serdes,
+            (message, suggestion) => problems.AddError(StartProblems.WrongHandler, $"Listener {id}", message, suggestion));
+        return new ListenerPlan(id, section.Path, client, options, builder.Bind(site));
+    }
+
+    /// <summary>The group becomes a part of the names of retry topics, so it gets only the characters that those may have.</summary>
+    private string ChooseGroup(string id) => string.Concat(
+        $"{services.GetRequiredService<IHostEnvironment>().ApplicationName}.{id}"
+            .Select(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-' ? $"{letter}" : $"_{(int)letter:x}"));
+
+    private void Check(ListenerPlan plan)
+    {
+        foreach (string problem in plan.Options.FindProblems()) problems.AddError(StartProblems.WrongSetting, plan.Path, problem);
+        if (plan is { Options.AckMode: AckMode.Manual, Handler.TakesContext: false })
+        {
+            const string Message = "AckMode is Manual, but the handler can't acknowledge.";
+            problems.AddError(StartProblems.WrongListener, plan.Path, Message, "Give it a MessageContext, and call Ack.");
+        }
+        if (plan is { Options.Batch: not null, Handler.IsBatch: false })
+        {
+            const string Message = "Batch is set, but the handler takes single records.";
+            problems.AddError(StartProblems.WrongListener, plan.Path, Message, "Give it an IReadOnlyList of values or a ConsumeBatch.");
+        }
+    }
+
+    private void Compare(ListenerPlan plan, ListenerPlan other)
+    {
+        if (plan.Id.Equals(other.Id, StringComparison.OrdinalIgnoreCase))
+        {
+            problems.AddError(StartProblems.WrongListener, plan.Path, "Two listeners have this id.", "Give them different groups or ids.");
+        }
+        else if (plan.Client == other.Client && plan.Options.GroupId == other.Options.GroupId
+            && plan.Options.Topics.Intersect(other.Options.Topics).FirstOrDefault() is { } topic)
+        {
+            string message = $"{other.Id} reads {topic} in the same group, so each of the two gets only some of the records.";
+            problems.AddWarning(StartProblems.SharedGroup, plan.Path, message, "Give them different groups.");
+        }
+    }
+}

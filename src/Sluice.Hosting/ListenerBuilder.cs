@@ -1,0 +1,115 @@
+using Sluice.Hosting.Binding;
+
+namespace Sluice.Hosting;
+
+/// <summary>
+/// Sets up a listener before the host starts. This wins over attributes. The section <c>Kafka:Listeners:{id}</c> wins over both, so that
+/// operators can tune a listener without a new build.
+/// </summary>
+public sealed class ListenerBuilder
+{
+    private Action<ListenerOptions>? _configure;
+    private bool _wasRead;
+
+    internal ListenerBuilder(string defaultId, Func<BindingSite, BoundHandler?> bind)
+    {
+        DefaultId = defaultId;
+        Bind = bind;
+    }
+
+    internal string DefaultId { get; }
+
+    internal string? Id { get; private set; }
+
+    internal string? Client { get; private set; }
+
+    /// <summary>Returns null after it has reported problems.</summary>
+    internal Func<BindingSite, BoundHandler?> Bind { get; }
+
+    /// <summary>The class and method of a listener that was found by reflection. With it, none is added twice.</summary>
+    internal (Type Class, object Method)? Origin { get; init; }
+
+    /// <summary>The other listeners of the same class, which are set up together with this one.</summary>
+    internal List<ListenerBuilder> Siblings { get; set; } = [];
+
+    /// <summary>
+    /// Names the listener in the configuration, logs and health checks. The default is the topic of a function, or <c>Class</c>, or
+    /// <c>Class.Method</c>. If several listeners have the same default, their groups are appended, as in <c>orders.shipping</c>.
+    /// </summary>
+    public ListenerBuilder WithId(string id)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        ThrowIfStarted();
+        if (Siblings.Count > 0) throw new InvalidOperationException("The class has several listeners. Set Id in their attributes.");
+        Id = id;
+        return this;
+    }
+
+    /// <summary>Chooses a client of <c>AddKeyedSluice</c>, or with null that of <c>AddSluice</c>.</summary>
+    public ListenerBuilder WithClient(string? name)
+    {
+        ThrowIfStarted();
+        Client = name;
+        foreach (ListenerBuilder sibling in Siblings) sibling.WithClient(name);
+        return this;
+    }
+
+    /// <summary>Adds topics.</summary>
+    public ListenerBuilder WithTopics(params string[] topics) => Configure(options => Array.ForEach(topics, options.Topics.Add));
+
+    /// <summary>
+    /// Sets the group. The default is <c>Kafka:Consumer:GroupId</c>, or else <c>{application}.{id}</c>. Set it in production: if the name
+    /// changes, the listener reads everything again.
+    /// </summary>
+    public ListenerBuilder WithGroup(string groupId) => Configure(options => options.GroupId = groupId);
+
+    /// <summary>Sets how many handlers may run at once, and which records stay in order.</summary>
+    public ListenerBuilder WithConcurrency(int handlers, Ordering ordering = Ordering.PerPartition) =>
+        Configure(options => (options.Concurrency, options.Ordering) = (handlers, ordering));
+
+    /// <summary>Sets how often a record is tried.</summary>
+    /// <param name="inPlace">The attempts, including the first, during which the records behind it wait.</param>
+    /// <param name="topicDelays">One more attempt follows after each delay. Meanwhile, the record waits in a retry topic.</param>
+    public ListenerBuilder WithRetry(int inPlace = 3, params ReadOnlySpan<TimeSpan> topicDelays)
+    {
+        TimeSpan[] delays = [.. topicDelays];
+        return Configure(options =>
+        {
+            options.Retry.InPlaceAttempts = inPlace;
+            options.Retry.TopicDelays.Clear();
+            Array.ForEach(delays, options.Retry.TopicDelays.Add);
+        });
+    }
+
+    /// <summary>Moves a record to a dead letter topic after its last attempt. Without this, it blocks its partition.</summary>
+    public ListenerBuilder WithDeadLetter(Action<DeadLetterOptions>? configure = null) => Configure(options =>
+    {
+        options.Retry.WhenExhausted = ExhaustedAction.DeadLetter;
+        configure?.Invoke(options.DeadLetter);
+    });
+
+    /// <summary>Counts a record as processed only when <see cref="MessageContext.Ack"/> is called.</summary>
+    public ListenerBuilder WithManualAck() => Configure(static options => options.AckMode = AckMode.Manual);
+
+    /// <summary>Changes any option.</summary>
+    public ListenerBuilder Configure(Action<ListenerOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        ThrowIfStarted();
+        _configure += configure;
+        foreach (ListenerBuilder sibling in Siblings) sibling.Configure(configure);
+        return this;
+    }
+
+    /// <exception cref="FormatException">An attribute has a wrong time.</exception>
+    internal void ApplyTo(ListenerOptions options)
+    {
+        _wasRead = true;
+        _configure?.Invoke(options);
+    }
+
+    private void ThrowIfStarted()
+    {
+        if (_wasRead) throw new InvalidOperationException($"The listener {Id ?? DefaultId} can be set up only before the host starts.");
+    }
+}
