@@ -17,15 +17,12 @@ public sealed class PackageFolder : IDisposable
     {
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
         ProgramResult result = SluiceProgram.RunAs(
-            "dotnet", LeaveNoNodes, "pack", Path.Combine(Repository, "Sluice.slnx"), "--no-build", "-c", configuration,
+            "dotnet", LeaveNoNodes, "pack", Path.Combine(FindRepository(), "Sluice.slnx"), "--no-build", "-c", configuration,
             $"-p:PackageVersion={Version}", $"-p:PackageOutputPath={_directory.Path}");
         if (result.ExitCode == 0) return;
         _directory.Dispose();
         throw new InvalidOperationException($"dotnet pack failed with {result}");
     }
-
-    /// <summary>The directory with the sources.</summary>
-    public static string Repository { get; } = FindRepository();
 
     /// <summary>The IDs of all packages, sorted.</summary>
     public IReadOnlyList<string> Names =>
@@ -50,23 +47,6 @@ public sealed class PackageFolder : IDisposable
         using var readme = new StreamReader(archive.GetEntry("README.md")!.Open());
         return readme.ReadToEnd().Split("```csharp")[1].Split("```")[0];
     }
-
-    /// <summary>Lets <c>dotnet add package</c> find the packages when it runs in a directory.</summary>
-    public void Offer(string directory) => File.WriteAllText(Path.Combine(directory, "NuGet.Config"), $"""
-        <configuration>
-          <config>
-            <add key="globalPackagesFolder" value="{Path.Combine(directory, "packages")}" />
-          </config>
-          <packageSources>
-            <clear />
-            <add key="built" value="{_directory.Path}" />
-          </packageSources>
-          <fallbackPackageFolders>
-            <clear />
-            <add key="cache" value="{FindCache()}" />
-          </fallbackPackageFolders>
-        </configuration>
-        """);
 
     /// <summary>Installs a package into a new console project, and runs a program there.</summary>
     /// <param name="package">The ID of the package.</param>

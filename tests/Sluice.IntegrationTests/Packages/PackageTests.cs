@@ -3,8 +3,7 @@ using Xunit;
 namespace Sluice.IntegrationTests.Packages;
 
 /// <summary>What somebody gets who installs the packages.</summary>
-[Collection(nameof(PackageCollection))]
-public sealed class PackageTests(PackageFolder packages)
+public sealed class PackageTests(PackageFolder packages) : IClassFixture<PackageFolder>
 {
     [Theory]
     [InlineData("Sluice.Client", "0: Hello!")]
