@@ -86,6 +86,22 @@ public sealed class KafkaClient : IAsyncDisposable
     public Task<ConnectionDescription> CheckConnectionAsync(string host, int port, CancellationToken cancellationToken = default) =>
         ConnectionOpener.CheckAsync(_runtime, host, port, cancellationToken);
 
+    /// <summary>Adds addresses that are tried after those of <c>bootstrap.servers</c>, and are written like them.</summary>
+    /// <exception cref="ConfigException">An address is malformed.</exception>
+    public void AddBootstrapServers(string addresses)
+    {
+        ArgumentNullException.ThrowIfNull(addresses);
+        _runtime.AddServers(new ClientConfig { BootstrapServers = addresses }.ToClientSettings());
+    }
+
+    /// <summary>Replaces the user and the password for new connections. It has an effect only with PLAIN and SCRAM.</summary>
+    public void SetPassword(string user, string password)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(user);
+        ArgumentException.ThrowIfNullOrEmpty(password);
+        _runtime.Security.SetPassword(user, password);
+    }
+
     /// <summary>Sends a value without a key, and waits until the cluster has it.</summary>
     /// <exception cref="ProduceException">The record was not delivered.</exception>
     /// <exception cref="KafkaException">No broker can be reached, or the topic can't be used. The record was not sent.</exception>
@@ -138,7 +154,7 @@ public sealed class KafkaClient : IAsyncDisposable
     {
         ISerializer<TKey> keys = options?.KeySerializer ?? _serdes.Get<TKey>();
         ISerializer<TValue> values = options?.ValueSerializer ?? _serdes.Get<TValue>();
-        ProducerCore core = OpenProducer(_settings.Read(config), options?.Partitioner);
+        ProducerCore core = OpenProducer(_settings.Read(config) with { StickyTime = options?.StickyTime }, options?.Partitioner);
         var producer = new Producer<TKey, TValue>(core, keys, values);
         return core.Transactions is null ? producer : new TransactionalProducer<TKey, TValue>(producer, core.Transactions);
     }

@@ -22,6 +22,9 @@ public sealed class KafkaClientOptions
     /// <remarks>All connections share a token. If the function throws or takes a minute, the client tries again.</remarks>
     public Func<CancellationToken, ValueTask<OAuthToken>>? GetOAuthToken { get; set; }
 
+    /// <summary>Hears that connecting or logging in has failed, more rarely the longer that lasts. It must not block or throw.</summary>
+    public Action<Error>? OnConnectingFailed { get; set; }
+
     /// <summary>The meter and the activity source. Tests replace them, so that they don't see other clients.</summary>
     internal ClientTelemetry Telemetry { get; set; } = ClientTelemetry.Shared;
 }

@@ -44,6 +44,9 @@ internal sealed record ProducerSettings : ClientSettings
     /// <summary><c>partitioner.adaptive.partitioning.enable</c></summary>
     public bool AvoidsSlowPartitions { get; init; } = true;
 
+    /// <summary>See <see cref="ProducerOptions{TKey, TValue}.StickyTime"/>.</summary>
+    public TimeSpan? StickyTime { get; init; }
+
     /// <summary><c>delivery.timeout.ms</c></summary>
     public TimeSpan DeliveryTimeout { get; init; } = TimeSpan.FromMinutes(2);
 

@@ -88,7 +88,9 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
         {
             slot.OnAttempt(runtime.Time.GetTimestamp(), failure);
             // Callers repeat their requests in silence, some for minutes. So the reason is logged, but more and more rarely.
-            if (BitOperations.IsPow2(slot.Failures)) _log.ConnectingFailed(failure.Message, slot.Failures);
+            if (!BitOperations.IsPow2(slot.Failures)) throw;
+            _log.ConnectingFailed(failure.Message, slot.Failures);
+            runtime.OnConnectingFailed?.Invoke(failure.Error);
             throw;
         }
     }

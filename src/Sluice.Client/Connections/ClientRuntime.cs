@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Sluice.Configuration;
@@ -15,6 +16,7 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
     public const string LogCategory = "Sluice.Client";
 
     private readonly long _start = Time.GetTimestamp();
+    private readonly ConcurrentDictionary<BrokerAddress, bool> _addedServers = new(); // all copies share it
 
     private ILoggerFactory Loggers { get; } = Loggers;
 
@@ -23,11 +25,21 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
 
     public ClientSecurity Security { get; init; } = ClientSecurity.None;
 
+    public Action<Error>? OnConnectingFailed { get; init; }
+
+    /// <summary>Those of the settings, and those that the application has added.</summary>
+    public IEnumerable<BrokerAddress> BootstrapServers => Settings.BootstrapServers.Concat(_addedServers.Keys);
+
     /// <summary>The time since the client was created, by a clock that never jumps.</summary>
     public TimeSpan Uptime => Time.GetElapsedTime(_start);
 
     /// <summary>The wall clock, for the times of records.</summary>
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public void AddServers(ClientSettings source)
+    {
+        foreach (BrokerAddress address in source.BootstrapServers) _addedServers[address] = true;
+    }
 
     /// <summary>Creates a logger that never throws.</summary>
     public ILogger CreateLogger(string category) => new SafeLogger(Loggers.CreateLogger(category));
@@ -40,7 +52,7 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
             options.TimeProvider,
             options.LoggerFactory ?? NullLoggerFactory.Instance,
             options.Dial is { } dial ? new Dialer(dial) : TcpDialer.DialAsync)
-        { Telemetry = options.Telemetry };
+        { Telemetry = options.Telemetry, OnConnectingFailed = options.OnConnectingFailed };
         return runtime with { Security = ClientSecurity.Load(config.Values, options, runtime.CreateLogger(LogCategory)) };
     }
 }

@@ -113,7 +113,7 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
         catch (Exception failure) when (stream is null && failure is not OperationCanceledException)
 #pragma warning restore CA1031
         {
-            throw runtime.Settings.BootstrapServers.Contains(address)
+            throw runtime.BootstrapServers.Contains(address)
                 ? ClientErrors.CannotConnect(address, failure)
                 : ClientErrors.CannotConnectToAdvertised(address, failure);
         }

@@ -129,6 +129,16 @@ internal sealed class AssignedPartition
     /// <summary>The offset behind the last record that the consumer may read, at the last response; −1 before the first one.</summary>
     public long ReadableEnd { get; set; } = -1;
 
+    /// <summary>The high watermark at the last response; −1 before the first one since the last seek.</summary>
+    public long HighWatermark { get; set; } = -1;
+
+    public PartitionProgress Progress => new(
+        Id,
+        Position < 0 ? Offset.Unset.Value : Position,
+        ReadableEnd < 0 ? new(Offset.Unset, Offset.Unset) : new(LogStartOffset, Math.Max(HighWatermark, ReadableEnd)),
+        ReadableEnd < 0 ? Offset.Unset.Value : ReadableEnd,
+        IsAtEnd: HighWatermark >= 0 && Position >= ReadableEnd && !IsPaused);
+
     /// <summary>What was last committed, or null.</summary>
     public TopicPartitionOffset? Committed { get; set; }
 

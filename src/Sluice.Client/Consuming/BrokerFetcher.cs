@@ -186,6 +186,7 @@ internal sealed class BrokerFetcher(
         partition.CheckedBy = fetch.LeaderEpoch;
         partition.DoubtedUntil = null;
         partition.LogStartOffset = result.LogStartOffset;
+        partition.HighWatermark = result.HighWatermark;
         bool readsAll = settings.IsolationLevel == IsolationLevel.ReadUncommitted;
         partition.ReadableEnd = readsAll ? result.HighWatermark : result.LastStableOffset;
         if (result.PreferredReplica < 0) return true;

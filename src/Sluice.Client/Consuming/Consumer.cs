@@ -57,6 +57,8 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
 
     public Activity? StartProcessing(ConsumeBatch<TKey, TValue> batch) => _spans.StartProcessing(batch);
 
+    public IReadOnlyList<PartitionProgress> GetProgress() => _core.GetProgress();
+
     public void Subscribe(params ReadOnlySpan<string> topics)
     {
         if (topics.IsEmpty) throw new ArgumentException("Name at least one topic. To read none, call UnsubscribeAsync.", nameof(topics));

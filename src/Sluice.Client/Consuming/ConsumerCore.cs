@@ -115,6 +115,8 @@ internal sealed class ConsumerCore : IAsyncDisposable
             throw new InvalidOperationException("The consumer has nothing to read. Call Subscribe or Assign first.");
     }
 
+    public PartitionProgress[] GetProgress() => Assignment.Read(static all => all.Values.Select(static one => one.Progress).ToArray());
+
     public void Seek(TopicPartitionOffset position) => Assignment.Change(all =>
         all[position.TopicPartition] = Find(all, position.TopicPartition).Seek(position.Offset, position.LeaderEpoch));
 

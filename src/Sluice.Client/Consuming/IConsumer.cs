@@ -36,6 +36,9 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
     /// </summary>
     Activity? StartProcessing(ConsumeBatch<TKey, TValue> batch);
 
+    /// <summary>Tells how far each partition is read, by what the last fetches have said. It asks no broker.</summary>
+    IReadOnlyList<PartitionProgress> GetProgress();
+
     /// <summary>Reads these topics as a member of the group, instead of what was subscribed before. It joins when a loop begins.</summary>
     void Subscribe(params ReadOnlySpan<string> topics);
 

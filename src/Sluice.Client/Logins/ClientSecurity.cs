@@ -13,6 +13,16 @@ internal sealed record ClientSecurity(ClientCertificates? Certificates, ISaslCre
 {
     public static ClientSecurity None { get; } = new(null, null);
 
+    public ISaslCredential? Credential { get; private set; } = Credential;
+
+    public void SetPassword(string user, string password)
+    {
+        if (Credential?.Mechanism is not ("PLAIN" or "SCRAM-SHA-256" or "SCRAM-SHA-512")) return;
+        var texts = new Dictionary<string, string> { ["sasl.username"] = user, ["sasl.password"] = password };
+        Credential = SaslCredentials.Create(
+            Credential.Mechanism, new SecurityConfig(texts.GetValueOrDefault, ReadFile, static () => 0, new SystemRandom()));
+    }
+
     /// <summary>Reads the files that the settings name. It connects to nothing.</summary>
     /// <exception cref="ConfigException">A setting or a file can't be used.</exception>
     public static ClientSecurity Load(SettingValues values, KafkaClientOptions options, ILogger log)

@@ -18,7 +18,7 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
     {
         var failures = new Dictionary<string, string>();
         KafkaException? refusal = null;
-        foreach (BrokerAddress address in Choose(view).Concat(runtime.Settings.BootstrapServers).Distinct())
+        foreach (BrokerAddress address in Choose(view).Concat(runtime.BootstrapServers).Distinct())
         {
             try
             {

@@ -81,6 +81,10 @@ public interface IProducer<TKey, TValue> : IAsyncDisposable
     /// <exception cref="DeliveryFailedException">Records without a handler were not delivered since the last call.</exception>
     Task FlushAsync(CancellationToken cancellationToken = default);
 
+    /// <summary>Disposes the producer. When the token is canceled, it stops waiting and reports the remaining records as failed.</summary>
+    /// <exception cref="DeliveryFailedException">Records without a handler were not delivered.</exception>
+    Task CloseAsync(CancellationToken cancellationToken = default);
+
     /// <summary>
     /// Begins a transaction. The first call fences earlier producers with the same <c>transactional.id</c>, and aborts what they have left
     /// open. A producer with that setting takes records only through its transactions.

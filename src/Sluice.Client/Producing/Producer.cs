@@ -55,6 +55,8 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
     public ValueTask<ITransaction<TKey, TValue>> BeginTransactionAsync(CancellationToken cancellationToken = default) =>
         throw new InvalidOperationException("The producer has no transactions. Set transactional.id.");
 
+    public Task CloseAsync(CancellationToken cancellationToken = default) => core.CloseAsync(cancellationToken);
+
     public ValueTask DisposeAsync() => core.DisposeAsync();
 
     /// <summary>Does what <see cref="ProduceAsync"/> says, without a span.</summary>

@@ -87,18 +87,20 @@ internal sealed class ProducerCore : IOpenClient
         _unobserved.ThrowIfAny();
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(CloseAsync(CancellationToken.None));
+
+    public async Task CloseAsync(CancellationToken cancellationToken)
     {
         if (Interlocked.Exchange(ref _isDisposed, true)) return;
         try
         {
             Runtime.Telemetry.Remove(_records.Memory);
-            if (Transactions is not null) await Transactions.DisposeAsync().ConfigureAwait(false);
+            if (Transactions is not null) await Transactions.CloseAsync(cancellationToken).ConfigureAwait(false);
             // They have no more time than that, but a serializer that isn't ready can take longer.
-            await _waiting.WhenAppendedAsync().WaitAsync(_settings.MaxBlock, Runtime.Time)
+            await _waiting.WhenAppendedAsync().WaitAsync(_settings.MaxBlock, Runtime.Time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _records.Memory.Close(); // what a thread is just adding is either flushed too, or refused
-            await _sender.DisposeAsync().ConfigureAwait(false);
+            await _sender.CloseAsync(cancellationToken).ConfigureAwait(false);
         }
         finally
         {

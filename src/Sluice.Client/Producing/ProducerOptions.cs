@@ -14,4 +14,10 @@ public sealed class ProducerOptions<TKey, TValue>
     /// partition until a batch is full.
     /// </summary>
     public PartitionerDelegate? Partitioner { get; set; }
+
+    /// <summary>
+    /// How long records without a key go to the same partition at most. Without it, they move on after <c>batch.size</c> bytes, which
+    /// can take long if there are few.
+    /// </summary>
+    public TimeSpan? StickyTime { get; set; }
 }

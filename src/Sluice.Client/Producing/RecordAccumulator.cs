@@ -47,6 +47,7 @@ internal sealed class RecordAccumulator(ProducerSettings settings, ClientRuntime
         TopicQueues topic, int partition, in EncodedRecord record, long timestampMs, TimeSpan now, DeliveryHandler? handler, object? state)
     {
         bool isSticky = partition < 0;
+        if (isSticky && settings.StickyTime is { } limit) topic.ChangeStickyIfOlder(limit, now);
         if (isSticky) partition = topic.Sticky; // before the array is read, which the sender may just enlarge
         PartitionQueue queue = topic.Partitions[partition];
         AppendStatus status = queue.TryAppend(in record, timestampMs, now, canMove: isSticky, handler, state);

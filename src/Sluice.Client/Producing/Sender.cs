@@ -99,15 +99,18 @@ internal sealed class Sender : IAsyncDisposable
         }
     }
 
+    public ValueTask DisposeAsync() => new(CloseAsync(CancellationToken.None));
+
     /// <summary>Flushes, and ends the loop. What wasn't delivered until then is given up, so that nobody waits for it for ever.</summary>
-    public async ValueTask DisposeAsync()
+    public async Task CloseAsync(CancellationToken cancellationToken)
     {
         // Each batch has a time limit of its own, but a handler can block for ever.
         double limitMs = (_settings.DeliveryTimeout + _settings.RequestTimeout).TotalMilliseconds;
         using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(Math.Min(limitMs, int.MaxValue)), _runtime.Time);
         try
         {
-            await FlushAsync(limit.Token).ConfigureAwait(false);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+            await FlushAsync(either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
@@ -122,7 +125,8 @@ internal sealed class Sender : IAsyncDisposable
         {
             foreach (PartitionQueue partition in topic.Partitions) Expire(partition, TimeSpan.MaxValue);
         }
-        await _outcomes.WhenReportedAsync().WaitAsync(LastReports, _runtime.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _outcomes.WhenReportedAsync().WaitAsync(LastReports, _runtime.Time, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _timer.DisposeAsync().ConfigureAwait(false);
         _disposal.Dispose();
     }

@@ -12,6 +12,7 @@ internal sealed class TopicQueues
     private volatile PartitionQueue[] _partitions = [];
     private volatile int _sticky;
     private uint _turns;
+    private TimeSpan _stickySince;
 
     public TopicQueues(TopicView topic, ProducerSettings settings, BufferMemory memory)
     {
@@ -81,6 +82,13 @@ internal sealed class TopicQueues
         if (_partitions[other].Backlog < _partitions[next].Backlog) next = other;
         _partitions[next].OnSticky();
         _sticky = next;
+    }
+
+    public void ChangeStickyIfOlder(TimeSpan limit, TimeSpan now)
+    {
+        if (now - _stickySince < limit) return;
+        _stickySince = now;
+        ChangeSticky(_sticky);
     }
 
     /// <summary>Returns the next partition that has a leader, or −1 if none has.</summary>

@@ -103,13 +103,16 @@ internal sealed class TransactionSession(
         await aborting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(CloseAsync(CancellationToken.None));
+
+    public async Task CloseAsync(CancellationToken cancellationToken)
     {
-        if (_current is { } current) await AbandonAsync(current.Transaction).ConfigureAwait(false);
+        if (_current is { } current)
+            await AbandonAsync(current.Transaction).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _disposal.CancelAsync().ConfigureAwait(false);
-        await _turn.WaitAsync().ConfigureAwait(false);
+        await _turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
         _current?.Transaction.Fail(new ObjectDisposedException(typeof(IProducer<,>).Name)); // it may have begun meanwhile
-        await _offsetsTurn.WaitAsync().ConfigureAwait(false);
+        await _offsetsTurn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
         await _requests.DisposeAsync().ConfigureAwait(false);
     }
 

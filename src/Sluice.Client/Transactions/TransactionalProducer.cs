@@ -35,6 +35,8 @@ internal sealed class TransactionalProducer<TKey, TValue>(Producer<TKey, TValue>
 
     public Task FlushAsync(CancellationToken cancellationToken = default) => producer.FlushAsync(cancellationToken);
 
+    public Task CloseAsync(CancellationToken cancellationToken = default) => producer.CloseAsync(cancellationToken);
+
     public ValueTask DisposeAsync() => producer.DisposeAsync();
 
     private static InvalidOperationException NeedsTransaction() =>
