@@ -5,7 +5,16 @@ namespace Sluice.Confluent;
 /// <summary>What a client shares with those that depend on it.</summary>
 public class Handle
 {
-    public bool IsInvalid => Kafka is null;
+    public bool IsInvalid => Session is null;
 
-    internal KafkaClient Kafka { get; init; }
+    internal Session Session { get; init; }
+
+    /// <summary>Null for a consumer.</summary>
+    internal SharedProducer Producer { get; init; }
+
+    /// <summary>Null for a producer.</summary>
+    internal ConsumedPartitions Partitions { get; init; }
+
+    /// <exception cref="ObjectDisposedException">The client was disposed.</exception>
+    internal KafkaClient Kafka => Session.Kafka;
 }

@@ -32,6 +32,7 @@ internal static class Errors
         "SLU3001" or "SLU3002" => ErrorCode.Local_AutoOffsetReset,
         "SLU3003" => ErrorCode.Local_LogTruncation,
         "SLU3004" => ErrorCode.Local_BadMsg,
+        "SLU8010" or "SLU8011" or "SLU8012" => ErrorCode.Local_Ssl,
         _ when error.IsAuthenticationFailure => ErrorCode.Local_Authentication,
         _ when error.Code == Sluice.ErrorCode.NetworkException => ErrorCode.Local_Transport,
         _ => (ErrorCode)error.Code,

@@ -9,6 +9,10 @@ internal static class Positions
     public static Sluice.TopicPartitionOffset ToSluice(this TopicPartitionOffset one) =>
         new(one.TopicPartition.ToSluice().Topic, one.Partition, one.Offset.Value, one.LeaderEpoch ?? -1);
 
+    /// <summary>Leaves out special offsets, such as the positions of partitions from which nothing was read.</summary>
+    public static Sluice.TopicPartitionOffset[] ToCommittable(this IEnumerable<TopicPartitionOffset> all) =>
+        [.. all.Where(static one => one.Offset.Value >= 0).Select(ToSluice)];
+
     public static TopicPartition ToConfluent(this Sluice.TopicPartition one) => new(one.Topic, one.Partition);
 
     public static TopicPartitionOffset ToConfluent(this Sluice.TopicPartitionOffset one) =>

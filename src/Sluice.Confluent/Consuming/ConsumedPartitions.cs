@@ -1,0 +1,155 @@
+using System.Text.Json.Nodes;
+
+namespace Sluice.Confluent;
+
+/// <summary>
+/// The assignment as the application sees it, with its stored offsets. Partitions from the group that the application doesn't want stay
+/// paused in Sluice's consumer. Any thread may call it.
+/// </summary>
+internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner, bool storesOffsets, bool reportsEnds)
+{
+    private readonly Lock _lock = new(); // for everything below
+    private readonly Dictionary<Sluice.TopicPartition, ConsumedPartition> _all = [];
+    private readonly HashSet<Sluice.TopicPartition> _paused = []; // in librdkafka, a pause outlasts rebalances
+
+    /// <summary>It may be outdated at once, so it needs no lock.</summary>
+    public bool IsEmpty => _all.Count == 0;
+
+    public Sluice.TopicPartition[] Ids
+    {
+        get
+        {
+            lock (_lock) return [.. _all.Keys.Order()];
+        }
+    }
+
+    /// <summary>Removes and adds partitions, or changes nothing if it throws.</summary>
+    public void Change(IEnumerable<Sluice.TopicPartition> removed, Sluice.TopicPartitionOffset[] added, bool isMember)
+    {
+        lock (_lock)
+        {
+            HashSet<Sluice.TopicPartition> kept = [.. _all.Keys.Except(removed)];
+            HashSet<Sluice.TopicPartition> wanted = [.. kept, .. added.Select(static one => one.TopicPartition)];
+            if (wanted.Count < kept.Count + added.Length) throw Errors.Create(ErrorCode.Local_Conflict, "A partition is assigned twice.");
+            if (isMember) SeekAsMember(added);
+            else inner.Assign([.. kept.Select(static id => new Sluice.TopicPartitionOffset(id.Topic, id.Partition, Sluice.Offset.Stored)), .. added]);
+            foreach (Sluice.TopicPartition id in _all.Keys.Except(kept).ToArray()) _all.Remove(id);
+            foreach (Sluice.TopicPartitionOffset start in added) _all[start.TopicPartition] = new ConsumedPartition();
+            inner.Pause([.. inner.Assignment.Where(id => !wanted.Contains(id) || _paused.Contains(id))]);
+            inner.Resume([.. wanted.Except(_paused)]);
+        }
+    }
+
+    public void SetPaused(Sluice.TopicPartition[] ids, bool isPaused)
+    {
+        lock (_lock)
+        {
+            if (isPaused) _paused.UnionWith(ids);
+            else _paused.ExceptWith(ids);
+            if (isPaused) inner.Pause(Array.FindAll(ids, _all.ContainsKey));
+            else inner.Resume(Array.FindAll(ids, _all.ContainsKey));
+        }
+    }
+
+    /// <summary>Forgets the stored offset too: a commit must not pass the records that are read again.</summary>
+    public void Seek(Sluice.TopicPartitionOffset position)
+    {
+        lock (_lock)
+        {
+            _all[position.TopicPartition] = new ConsumedPartition { Committed = Find(position.TopicPartition).Committed };
+            inner.Seek(position with { LeaderEpoch = -1 }); // applications pass that of the record, not of the one before it
+        }
+    }
+
+    public TopicPartitionOffset FindPosition(Sluice.TopicPartition id)
+    {
+        lock (_lock) return Combine(id, (_all.GetValueOrDefault(id) ?? new ConsumedPartition()).Position).ToConfluent();
+    }
+
+    public void Store(Sluice.TopicPartitionOffset next)
+    {
+        if (storesOffsets) throw Errors.Create(ErrorCode.Local_InvalidArg, "To store offsets, set enable.auto.offset.store=false.");
+        lock (_lock) Find(next.TopicPartition).Stored = (next.Offset, next.LeaderEpoch);
+    }
+
+    public Sluice.TopicPartitionOffset[] FindUncommitted()
+    {
+        lock (_lock)
+        {
+            return [.. _all.Where(static one => one.Value.Stored.Offset > Math.Max(one.Value.Committed, -1))
+                .Select(static one => Combine(one.Key, one.Value.Stored))];
+        }
+    }
+
+    public void OnCommitted(Sluice.TopicPartitionOffset position)
+    {
+        lock (_lock) _all.GetValueOrDefault(position.TopicPartition)?.Committed = position.Offset;
+    }
+
+    /// <summary>The application gets a record. Returns true if an end may have to be reported next.</summary>
+    public bool OnConsumed(in Sluice.ConsumeResult<byte[], byte[]> record)
+    {
+        lock (_lock)
+        {
+            if (!_all.TryGetValue(record.TopicPartition, out ConsumedPartition? partition)) return false;
+            Advance(partition, record.Offset + 1, record.LeaderEpoch);
+            return reportsEnds && record.Offset + 1 >= partition.KnownEnd;
+        }
+    }
+
+    /// <summary>
+    /// Moves the positions behind the markers of transactions, and returns an end that has to be reported. No record may be on its way
+    /// to the application.
+    /// </summary>
+    public TopicPartitionOffset? CatchUp()
+    {
+        lock (_lock)
+        {
+            foreach (PartitionProgress progress in inner.GetProgress())
+            {
+                if (!_all.TryGetValue(progress.Partition, out ConsumedPartition? partition)) continue;
+                partition.KnownEnd = progress.End;
+                if (partition.Position.Offset >= 0 && progress.Position > partition.Position.Offset) Advance(partition, progress.Position, -1);
+                if (!reportsEnds || !progress.IsAtEnd || partition.ReportedEnd == progress.Position.Value) continue;
+                partition.ReportedEnd = progress.Position;
+                return new TopicPartitionOffset(progress.Partition.ToConfluent(), partition.ReportedEnd);
+            }
+            return null;
+        }
+    }
+
+    public JsonObject Describe()
+    {
+        IReadOnlyDictionary<string, double> metrics = inner.GetMetrics();
+        JsonObject json = Statistics.Describe(metrics);
+        lock (_lock)
+        {
+            json["cgrp"] = new JsonObject { ["assignment_size"] = _all.Count, ["rebalance_cnt"] = (long)metrics["rebalance-total"] };
+            foreach (PartitionProgress progress in inner.GetProgress())
+            {
+                if (_all.TryGetValue(progress.Partition, out ConsumedPartition? own)) Statistics.AddPartition(json, progress, own);
+            }
+        }
+        return json;
+    }
+
+    private static Sluice.TopicPartitionOffset Combine(Sluice.TopicPartition id, (long Offset, int Epoch) place) =>
+        new(id.Topic, id.Partition, place.Offset, place.Epoch);
+
+    private void Advance(ConsumedPartition partition, long next, int epoch)
+    {
+        if (next < partition.Position.Offset) partition.Committed = Offset.Unset; // the log was truncated or replaced
+        partition.Position = (next, epoch);
+        if (storesOffsets) partition.Stored = partition.Position;
+    }
+
+    private void SeekAsMember(Sluice.TopicPartitionOffset[] starts)
+    {
+        if (!inner.Assignment.IsSupersetOf(starts.Select(static one => one.TopicPartition)))
+            throw Errors.Create(ErrorCode.Local_State, "A member reads only partitions from its group. To choose others, don't subscribe.");
+        foreach (Sluice.TopicPartitionOffset start in starts) inner.Seek(start);
+    }
+
+    private ConsumedPartition Find(Sluice.TopicPartition id) =>
+        _all.GetValueOrDefault(id) ?? throw Errors.Create(ErrorCode.Local_State, $"{id} is not assigned to this consumer now.");
+}

@@ -1,0 +1,46 @@
+namespace Sluice.Confluent;
+
+/// <summary>Asks the brokers for offsets.</summary>
+internal sealed class OffsetQueries(IPartitionAdmin admin, Sluice.IConsumer<byte[], byte[]> inner, Sluice.IsolationLevel isolation)
+{
+    public List<TopicPartitionOffset> FindCommitted(TopicPartition[] partitions, Deadline deadline)
+    {
+        var found = deadline.Run(token => inner.GetCommittedAsync(partitions.Select(static one => one.ToSluice()), token));
+        return [.. partitions.Select(one => found.TryGetValue(one.ToSluice(), out var offset) ? offset.ToConfluent() : new(one, Offset.Unset))];
+    }
+
+    public WatermarkOffsets GetWatermarks(Sluice.TopicPartition id) => inner.GetProgress().Where(one => one.Partition == id)
+        .Select(static one => new WatermarkOffsets(one.Watermarks.Low.Value, one.Watermarks.High.Value))
+        .FirstOrDefault(new WatermarkOffsets(Offset.Unset, Offset.Unset));
+
+    public WatermarkOffsets QueryWatermarks(TopicPartition partition, Deadline deadline)
+    {
+        return new WatermarkOffsets(FindEdge(Offset.Beginning), FindEdge(Offset.End));
+
+        Offset FindEdge(long edge) => ((TopicPartitionOffset)List([partition], edge, deadline).Single()).Offset;
+    }
+
+    public List<TopicPartitionOffset> FindTimes(TopicPartitionTimestamp[] times, Deadline deadline)
+    {
+        var found = times.GroupBy(static one => one.Timestamp.UnixTimestampMs, static one => one.TopicPartition).ToDictionary(
+            static same => same.Key, same => List(same.Distinct(), same.Key, deadline).ToDictionary(static one => one.TopicPartition));
+        List<TopicPartitionOffsetError> results = [.. times.Select(one => found[one.Timestamp.UnixTimestampMs][one.TopicPartition])];
+        return results.Exists(static one => one.Error.IsError)
+            ? throw new TopicPartitionOffsetException(results)
+            : results.ConvertAll(static one => one.TopicPartitionOffset);
+    }
+
+    private IEnumerable<TopicPartitionOffsetError> List(IEnumerable<TopicPartition> partitions, long timeMs, Deadline deadline)
+    {
+        OffsetSpec at = timeMs == Offset.End.Value ? OffsetSpec.Latest
+            : timeMs < 0 ? OffsetSpec.Earliest
+            : OffsetSpec.At(new Sluice.Timestamp(timeMs, default).Utc);
+        return deadline.Run(token => admin.ListOffsetsAsync(partitions.Select(static one => one.ToSluice()), at, isolation, token))
+            .Select(static one => new TopicPartitionOffsetError(
+                one.Item.ToConfluent(),
+                Math.Max(one.Value?.Offset.Value ?? -1, Offset.End.Value),
+                one.Error?.Code == Sluice.ErrorCode.UnknownTopicOrPartition
+                    ? new Error(ErrorCode.Local_UnknownPartition, one.Error.Reason)
+                    : Errors.From(one.Error)));
+    }
+}
