@@ -8,8 +8,10 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
 {
     private const int MaxRunSize = 512;
 
-    private readonly Queue<Job> _ready = new();
-    private readonly PriorityQueue<Job, TimeSpan> _delayed = new();
+    /// <summary>One read has only one partition. A batch waits this long at least, for the others that have arrived with it.</summary>
+    private static readonly TimeSpan MinMergeWait = TimeSpan.FromMilliseconds(2);
+
+    private readonly JobQueue _queue = new();
     private readonly List<OwnedPartition> _abandoned = []; // given up while their handlers still run
     private readonly List<Job> _held = []; // of partitions that came back, until those handlers have ended
     private volatile int _turn;
@@ -30,9 +32,9 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
 
     public bool HasFreeSlot => Running < Concurrency;
 
-    public bool CanTake => HasFreeSlot && !IsPaused && _ready.Count > 0;
+    public bool CanTake => HasFreeSlot && !IsPaused && _queue.HasReady;
 
-    public TimeSpan? NextDue => _delayed.TryPeek(out _, out TimeSpan due) ? due : null;
+    public TimeSpan? NextDue => _queue.NextDue;
 
     /// <summary>The most records of a run.</summary>
     public int RunSize { get; } = isBatch
@@ -44,6 +46,8 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
 
     /// <summary>What each partition may have however much the others have, so that blocked ones can't starve it.</summary>
     private int Share => Math.Max(isBatch ? RunSize : 1, options.MaxInFlight / (2 * Math.Max(1, Partitions.Count)));
+
+    private bool Merges => isBatch && options.Batch?.PerPartition != true && Partitions.Count > 1;
 
     public bool IsFull(OwnedPartition partition) =>
         (InFlight >= options.MaxInFlight || partition.Route.IsRetry) && partition.InFlight >= Share;
@@ -75,33 +79,33 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
             ((TypedRun<TKey, TValue>)batch.Run).Append(records[..used], bytes.IsEmpty ? bytes : bytes[..used]);
             batch.End += used;
             if (batch.End == RunSize) CloseBatch(partition);
-            if (used == records.Length) return;
         }
-        var run = new TypedRun<TKey, TValue>(partition) { Poison = poison };
-        run.Append(records[used..], bytes.IsEmpty ? bytes : bytes[used..]);
-        partition.Runs.Add(run);
-        CreateJobs(run, now, utcNow);
+        if (used < records.Length)
+        {
+            var run = new TypedRun<TKey, TValue>(partition) { Poison = poison };
+            run.Append(records[used..], bytes.IsEmpty ? bytes : bytes[used..]);
+            partition.Runs.Add(run);
+            CreateJobs(run, now, utcNow);
+        }
+        if (Merges && InFlight >= RunSize) _queue.HurryIfEnough(RunSize);
     }
 
-    /// <summary>Makes the jobs ready whose time has come.</summary>
-    public void OnTime(TimeSpan now)
-    {
-        while (NextDue <= now) MakeReady(_delayed.Dequeue());
-    }
+    public void OnTime(TimeSpan now) => _queue.OnTime(now);
 
     /// <summary>Gives a job and a slot to a worker, which calls <see cref="FreeSlot"/> and <see cref="Return"/> later.</summary>
     public Job? Take()
     {
         while (CanTake)
         {
-            Job job = _ready.Dequeue();
+            Job job = _queue.Dequeue();
             if (_abandoned.Count > 0 && IsAbandoned(job.Partition.Id))
             {
                 _held.Add(job);
                 continue;
             }
-            if (job.Partition.OpenBatch == job) job.Partition.OpenBatch = null;
-            job.Partition.Taken++;
+            if (Merges && job.CanMerge && _abandoned.Count == 0) job.Companions = _queue.Gather(RunSize - job.Size, Concurrency - Running);
+            foreach (Job companion in job.Companions) OnTaken(companion, isMerged: true);
+            OnTaken(job, isMerged: job.Companions.Length > 0);
             Running++;
             return job;
         }
@@ -113,23 +117,25 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
     /// <summary>Takes a job back. If it has records left, it stays the first of its lane.</summary>
     public void Return(Job job)
     {
+        foreach (Job companion in job.Companions) Return(companion);
+        job.Companions = [];
         OwnedPartition partition = job.Partition;
         if (job.BlockedBy is { } cause) partition.BlockedJobs[job] = cause;
         else if (partition.BlockedJobs.Count > 0) partition.BlockedJobs.Remove(job);
         if (job.Start < job.End)
         {
-            Schedule(job);
+            _queue.Add(job);
         }
         else
         {
-            if (job.Next is { } next) Schedule(next);
+            if (job.Next is { } next) _queue.Add(next);
             else if (job.Lane is { } lane) partition.Lanes.Remove(lane);
             job.Next = null; // a dead job in an old generation would keep all later ones from being collected
             End(job);
         }
         if (--partition.Taken == 0 && partition.IsHalted && _abandoned.Remove(partition))
         {
-            _held.ForEach(_ready.Enqueue);
+            _held.ForEach(_queue.Add);
             _held.Clear();
         }
         CheckDrained(partition);
@@ -168,11 +174,8 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
             partition.IsHalted = true;
             CheckDrained(partition);
         }
-        Job[] waiting = [.. _held, .. _ready, .. _delayed.UnorderedItems.Select(static item => item.Element)];
-        _held.Clear();
-        _ready.Clear();
-        _delayed.Clear();
-        Array.ForEach(waiting, Schedule);
+        _held.RemoveAll(static job => job.Partition.IsHalted);
+        _queue.RemoveAll(static job => job.Partition.IsHalted);
         EndTurn();
     }
 
@@ -184,6 +187,13 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
         partition.Runs.Clear();
         partition.Lanes.Clear();
         if (partition.Taken > 0) _abandoned.Add(partition);
+    }
+
+    private static void OnTaken(Job job, bool isMerged)
+    {
+        if (job.Partition.OpenBatch == job) job.Partition.OpenBatch = null;
+        job.Partition.Taken++;
+        (job.IsMerged, job.DueAt) = (isMerged, TimeSpan.Zero);
     }
 
     private static void CheckDrained(OwnedPartition partition)
@@ -212,6 +222,7 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
             {
                 run.Partition.OpenBatch = job;
                 if (options.Batch?.MaxWait > TimeSpan.Zero) job.DueAt = now + options.Batch.MaxWait;
+                else if (Merges) job.DueAt = now + MinMergeWait;
             }
             run.OpenJobs++;
             Enqueue(job);
@@ -220,9 +231,8 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
 
     private void CloseBatch(OwnedPartition partition)
     {
-        if (partition.OpenBatch is not { } batch) return;
-        (partition.OpenBatch, batch.DueAt) = (null, TimeSpan.Zero);
-        if (_delayed.Remove(batch, out _, out _)) MakeReady(batch);
+        if (partition.OpenBatch is { } batch) _queue.Hurry(batch);
+        partition.OpenBatch = null;
     }
 
     private void Enqueue(Job job)
@@ -233,21 +243,8 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
             job.Partition.Lanes.TryGetValue(lane, out last);
             job.Partition.Lanes[lane] = job;
         }
-        if (last is null) Schedule(job);
+        if (last is null) _queue.Add(job);
         else last.Next = job;
-    }
-
-    private void Schedule(Job job)
-    {
-        if (job.Partition.IsHalted) return;
-        if (job.DueAt > TimeSpan.Zero) _delayed.Enqueue(job, job.DueAt);
-        else _ready.Enqueue(job);
-    }
-
-    private void MakeReady(Job job)
-    {
-        job.DueAt = TimeSpan.Zero;
-        _ready.Enqueue(job);
     }
 
     private void End(Job job)

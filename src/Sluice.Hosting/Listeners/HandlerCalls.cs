@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace Sluice.Hosting.Listeners;
 
@@ -24,11 +25,12 @@ internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, Listen
                 if (!isPlain)
                 {
                     await CallAsync(job, records, removed).ConfigureAwait(false);
+                    if (job.IsMerged) return;
                 }
                 else if (CallUntilPending(job, records, turn, removed) is { } pending)
                 {
                     await pending.ConfigureAwait(false);
-                    Complete(job, 1);
+                    Complete(job);
                 }
             }
         }
@@ -62,17 +64,17 @@ internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, Listen
     private async ValueTask CallAsync(Job job, ConsumeResult<TKey, TValue>[] records, CancellationToken removed)
     {
         var context = new MessageContext(runtime, job, job.Failures);
-        if (_ackMode == AckMode.OnReceive) job.Run.MarkDone(job.Start, job.Size);
+        if (_ackMode == AckMode.OnReceive) MarkDone(job);
         using Activity? span = ListenerTelemetry.StartProcessing(runtime, job, handler.IsBatch);
         long? start = ListenerTelemetry.StartMeasuring(runtime);
         using CancellationTokenSource? limit = _timeout == Timeout.InfiniteTimeSpan ? null : new(_timeout, runtime.Time);
-        using CancellationTokenRegistration link =
-            limit is null ? default : removed.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), limit);
+        using CancellationTokenSource? any = limit is null && !job.IsMerged ? null : CancellationTokenSource.CreateLinkedTokenSource(
+            [removed, limit?.Token ?? default, .. job.Companions.Select(static one => one.Partition.Removal.Token)]);
         try
         {
             try
             {
-                await InvokeAsync(job, records, context, limit?.Token ?? removed).ConfigureAwait(false);
+                await InvokeAsync(job, records, context, any?.Token ?? removed).ConfigureAwait(false);
             }
             finally
             {
@@ -83,43 +85,67 @@ internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, Listen
         {
             if (context.HasOutcome) runtime.Log.FailureWasIgnored(runtime.Id, job.Position, thrown);
             bool isLate = thrown is OperationCanceledException && limit is { IsCancellationRequested: true };
-            context.Nack(isLate && !removed.IsCancellationRequested ? ListenerErrors.TimedOut(_timeout, thrown) : thrown);
+            context.Nack(isLate ? ListenerErrors.TimedOut(_timeout, thrown) : thrown);
         }
+        // A handler that is canceled because of one partition may return without having done the work of the others.
+        if (job.IsMerged && any!.IsCancellationRequested && limit?.IsCancellationRequested != true)
+            context.Nack(new OperationCanceledException(any.Token));
         ListenerTelemetry.OnProcessed(runtime, job, span, start, context.Failure);
         if (_ackMode == AckMode.Manual && !context.HasOutcome) Defer(job, context);
         else if (context.Failure is { } failure) Fail(job, failure);
-        else Complete(job, job.Size);
+        else Complete(job);
     }
 
     private ValueTask InvokeAsync(Job job, ConsumeResult<TKey, TValue>[] records, MessageContext context, CancellationToken token) =>
         handler.IsBatch
-            ? handler.HandleAsync(new ConsumeBatch<TKey, TValue>(records.AsSpan(job.Start, job.Size)), context, token)
+            ? handler.HandleAsync(CreateBatch(job), context, token)
             : handler.HandleAsync(in records[job.Start], context, token);
 
-    private void Complete(Job job, int count)
+    private static ConsumeBatch<TKey, TValue> CreateBatch(Job job)
     {
-        runtime.OnProcessed(count);
-        job.Complete(count);
+        if (!job.IsMerged) return new(RecordsOf(job));
+        List<ConsumeResult<TKey, TValue>> records = [.. RecordsOf(job)];
+        foreach (Job companion in job.Companions) records.AddRange(RecordsOf(companion));
+        return new(CollectionsMarshal.AsSpan(records));
+    }
+
+    private static ReadOnlySpan<ConsumeResult<TKey, TValue>> RecordsOf(Job job) =>
+        ((TypedRun<TKey, TValue>)job.Run).Records.AsSpan(job.Start, job.Size);
+
+    private static void MarkDone(Job job)
+    {
+        job.Run.MarkDone(job.Start, job.Size);
+        foreach (Job companion in job.Companions) MarkDone(companion);
+    }
+
+    private void Complete(Job job)
+    {
+        runtime.OnProcessed(job.Size);
+        job.Complete(job.Size);
+        foreach (Job companion in job.Companions) Complete(companion);
     }
 
     private void Fail(Job job, Exception failure)
     {
         if (!job.Partition.Removal.IsCancellationRequested) runtime.OnFailed(failure);
-        if (job.Start < job.End) job.Fail(failure); // a listener for spans can throw after the last record
+        if (job.Start == job.End) return; // a listener for spans can throw after the last record
+        if (job.IsMerged) runtime.Log.AttemptFailed(runtime.Id, job.Position, TimeSpan.Zero, failure.Message);
+        job.Fail(failure);
+        foreach (Job companion in job.Companions) companion.Fail(failure);
     }
 
     private void Defer(Job job, MessageContext context)
     {
-        Job deferred;
-        lock (runtime.Lock) deferred = Dispatcher.Defer(job);
+        Job[] deferred;
+        lock (runtime.Lock) deferred = [Dispatcher.Defer(job), .. job.Companions.Select(Dispatcher.Defer)];
         context.AwaitOutcome(failure =>
         {
-            if (deferred.Partition.Removal.IsCancellationRequested) return;
-            if (failure is null) runtime.OnProcessed(deferred.Size);
+            if (Array.TrueForAll(deferred, static one => one.Partition.Removal.IsCancellationRequested)) return;
+            if (failure is null) runtime.OnProcessed(deferred.Sum(static one => one.Size));
             else runtime.OnFailed(failure);
             lock (runtime.Lock)
             {
-                _dispatcher.Settle(deferred, failure);
+                foreach (Job one in deferred) _dispatcher.Settle(one, failure);
                 onSettled();
             }
         });

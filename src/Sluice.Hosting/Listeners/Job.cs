@@ -42,7 +42,17 @@ internal sealed class Job(Run run, int start, int end, int? lane, bool isBatch)
 
     public TopicPartitionOffset Position => new(Partition.Id.Topic, Partition.Id.Partition, Run[Start].Offset);
 
-    public void Fail(Exception failure) => (Failure, Failures) = (failure, Failures + 1);
+    /// <summary>The jobs whose records are in the same batch, while a worker has this one.</summary>
+    public Job[] Companions { get; set; } = [];
+
+    /// <summary>The job shares its call of the handler with others.</summary>
+    public bool IsMerged { get; set; }
+
+    /// <summary>A job that has failed runs alone, so that it can't hold up other partitions.</summary>
+    public bool CanMerge => Failures == 0 && Failure is null && !Partition.Route.IsRetry;
+
+    /// <summary>If the batch was merged, the bad record may be in another job. So each of them is first tried alone.</summary>
+    public void Fail(Exception failure) => (Failure, Failures) = (IsMerged ? null : failure, Failures + 1);
 
     /// <summary>The bad record is among those of the last call. The next call gets the first half of them.</summary>
     public void Narrow() => _suspectsEnd = Start + Size;
@@ -57,7 +67,7 @@ internal sealed class Job(Run run, int start, int end, int? lane, bool isBatch)
     /// <summary>Goes on behind the records of the last call, and returns a job for them.</summary>
     public Job Detach()
     {
-        var detached = new Job(Run, Start, Start + Size, Lane, isBatch) { Failures = Failures, Waits = Waits };
+        var detached = new Job(Run, Start, Start + Size, Lane, isBatch) { Failures = Failures, Waits = Waits, IsMerged = IsMerged };
         Pass(Size);
         return detached;
     }

@@ -35,7 +35,7 @@ public sealed class ListenerOptions
     public TimeSpan DrainTimeout { get; set; } = TimeSpan.FromSeconds(25);
 
     /// <summary>For handlers of batches. Without it, a batch is what has arrived, up to <c>max.poll.records</c>.</summary>
-    /// <remarks>The records of a batch are always from one partition. A batch that keeps failing is split to find the bad record.</remarks>
+    /// <remarks>A batch that fails is split to find the bad record: at once by partition, and in halves if it keeps failing.</remarks>
     public BatchOptions? Batch { get; set; }
 
     public RetryOptions Retry { get; } = new();

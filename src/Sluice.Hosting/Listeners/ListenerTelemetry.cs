@@ -52,13 +52,14 @@ internal static class ListenerTelemetry
     {
         TagList tags = TagsOf(runtime, job);
         RecordFacts first = job.Run[job.Start];
-        if (isBatch) tags.Add("messaging.batch.message_count", job.Size);
+        Job[] jobs = [job, .. job.Companions];
+        if (isBatch) tags.Add("messaging.batch.message_count", jobs.Sum(static one => one.Size));
         else tags.Add("kafka.offset", first.Offset);
         if (!isBatch && first.IsTombstone) tags.Add("kafka.message.tombstone", true);
         TraceLink mode = runtime.Options.TraceLink;
-        ActivityLink[] links =
+        ActivityLink[] links = mode == TraceLink.None ? [] :
         [
-            .. Enumerable.Range(job.Start, mode == TraceLink.None ? 0 : job.Size).Select(index => FindOrigin(job.Run[index].Headers))
+            .. jobs.SelectMany(static one => Enumerable.Range(one.Start, one.Size), static (one, i) => FindOrigin(one.Run[i].Headers))
                 .Where(static origin => origin != default).Distinct().Take(MaxLinks).Select(static origin => new ActivityLink(origin)),
         ];
         ActivityContext parent = mode == TraceLink.ParentAndLink && !isBatch && links.Length > 0 ? links[0].Context : default;
@@ -90,6 +91,7 @@ internal static class ListenerTelemetry
     private static TagList TagsOf(ListenerRuntime runtime, Job job)
     {
         TagList tags = TagsOf(runtime, "process", "process", job.Partition.Id.Topic);
+        if (job.IsMerged) return tags;
         tags.Add("messaging.destination.partition.id", job.Partition.Id.Partition.ToString(CultureInfo.InvariantCulture));
         return tags;
     }

@@ -1,0 +1,42 @@
+using System.Globalization;
+using Sluice.Hosting;
+using Sluice.Hosting.Listeners;
+using Xunit;
+
+namespace Sluice.ApplicationTests.Listeners;
+
+/// <summary>What listeners decide, without a cluster.</summary>
+public sealed class DispatcherTests
+{
+    [Fact]
+    public void No_schedule_loses_reorders_or_starves_records()
+    {
+        int seeds = int.Parse(Environment.GetEnvironmentVariable("SLUICE_LISTENER_SEEDS") ?? "100", CultureInfo.InvariantCulture);
+        Assert.All(Enumerable.Range(0, seeds), static seed => new RandomSchedule(seed).Run());
+    }
+
+    [Fact]
+    public void After_a_truncation_old_records_do_not_commit_past_new_ones()
+    {
+        var dispatcher = new Dispatcher(new ListenerOptions(), isBatch: false);
+        var partition = new OwnedPartition(new TopicPartition("t", 0), new TopicRoute("t", "t", TimeSpan.Zero, null, null));
+        dispatcher.Partitions[partition.Id] = partition;
+        dispatcher.Add<int, int>([new() { Topic = "t", Offset = 100, LeaderEpoch = 1 }], [], null, default, default);
+        partition.OnRead(50);
+        Assert.Equal(new TopicPartitionOffset("t", 0, 50), partition.FindCommittable());
+        dispatcher.Add<int, int>([new() { Topic = "t", Offset = 50, LeaderEpoch = 2 }], [], null, default, default);
+        dispatcher.Take()!.Complete(1);
+        Assert.Equal(new TopicPartitionOffset("t", 0, 50, 2), partition.FindCommittable());
+    }
+
+    [Fact]
+    public void Equal_delays_have_different_topics_and_no_topic_feeds_itself()
+    {
+        var options = new ListenerOptions { Topics = { "t" }, GroupId = "g", Retry = { WhenExhausted = ExhaustedAction.DeadLetter } };
+        foreach (int seconds in (int[])[10, 10, 60]) options.Retry.TopicDelays.Add(TimeSpan.FromSeconds(seconds));
+        Assert.Equal(["t.g.retry.1m", "t.g.retry.10s-2", "t.g.retry.10s", "t"], TopicRoute.CreateAll(options).Select(one => one.Topic));
+        Assert.Empty(options.FindProblems());
+        options.DeadLetter.TopicFormat = "{topic}";
+        Assert.Single(options.FindProblems());
+    }
+}
