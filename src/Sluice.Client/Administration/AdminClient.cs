@@ -175,7 +175,11 @@ internal sealed class AdminClient : IAdminClient
 
     public Task<IReadOnlyList<TopicPartitionOffset>> ListGroupOffsetsAsync(
         string group, IEnumerable<TopicPartition>? partitions, CancellationToken cancellationToken) =>
-        _offsets.ListGroupOffsetsAsync(group, partitions, cancellationToken);
+        _offsets.ListGroupOffsetsAsync(group, partitions, stable: false, cancellationToken);
+
+    public Task<IReadOnlyList<TopicPartitionOffset>> ListStableGroupOffsetsAsync(
+        string group, IEnumerable<TopicPartition>? partitions, CancellationToken cancellationToken) =>
+        _offsets.ListGroupOffsetsAsync(group, partitions, stable: true, cancellationToken);
 
     public Task<IReadOnlyList<AdminResult<string, IReadOnlyList<TopicPartitionOffset>>>> ListOffsetsOfGroupsAsync(
         IEnumerable<string> groups, CancellationToken cancellationToken) => _offsets.ListOffsetsOfGroupsAsync(groups, cancellationToken);

@@ -9,7 +9,7 @@ internal sealed class GroupLagAdmin(AdminCalls calls, AdminRequests requests)
         GroupDescription description = await new GroupAdmin(together, requests).DescribeGroupAsync(group, cancellationToken)
             .ConfigureAwait(false);
         IReadOnlyList<TopicPartitionOffset> committed = await new GroupOffsetAdmin(together, requests)
-            .ListGroupOffsetsAsync(group, null, cancellationToken).ConfigureAwait(false);
+            .ListGroupOffsetsAsync(group, null, stable: false, cancellationToken).ConfigureAwait(false);
         IEnumerable<TopicPartition> all = committed.Select(static one => one.TopicPartition)
             .Concat(description.Members.SelectMany(static member => member.Partitions)).Distinct();
         IReadOnlyList<AdminResult<TopicPartition, PartitionOffset>> ends = await new PartitionAdmin(together, requests)

@@ -10,14 +10,15 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
     private const short LastVersionWithNames = 9; // of OffsetFetch and OffsetCommit; then come identifiers of topics
 
     public Task<IReadOnlyList<TopicPartitionOffset>> ListGroupOffsetsAsync(
-        string group, IEnumerable<TopicPartition>? wanted, CancellationToken cancellationToken)
+        string group, IEnumerable<TopicPartition>? wanted, bool stable, CancellationToken cancellationToken)
     {
         TopicPartition[]? asked = wanted is null ? null : [.. wanted];
         return calls.RunAsync<IReadOnlyList<TopicPartitionOffset>>(
             async token =>
             {
                 BrokerNode coordinator = await FindCoordinatorAsync(group, token).ConfigureAwait(false);
-                IReadOnlyList<TopicPartitionOffset> offsets = await FetchAsync(coordinator, group, asked, token).ConfigureAwait(false);
+                IReadOnlyList<TopicPartitionOffset> offsets = await FetchAsync(coordinator, group, asked, stable, token)
+                    .ConfigureAwait(false);
                 return [.. offsets.OrderBy(static one => one.TopicPartition)];
             },
             cancellationToken);
@@ -41,7 +42,7 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
         {
             try
             {
-                return new OffsetsResult(group, await FetchAsync(coordinator, group, null, token).ConfigureAwait(false));
+                return new OffsetsResult(group, await FetchAsync(coordinator, group, null, stable: false, token).ConfigureAwait(false));
             }
             catch (KafkaException failure)
             {
@@ -123,12 +124,12 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
     }
 
     private async Task<IReadOnlyList<TopicPartitionOffset>> FetchAsync(
-        BrokerNode coordinator, string group, TopicPartition[]? asked, CancellationToken cancellationToken)
+        BrokerNode coordinator, string group, TopicPartition[]? asked, bool stable, CancellationToken cancellationToken)
     {
         var response = await requests.SendAsync<OffsetFetchResponse>(
             coordinator,
             ApiKey.OffsetFetch,
-            version => OffsetFetches.Create(group, asked, requiresStable: false, version),
+            version => OffsetFetches.Create(group, asked, stable, version),
             cancellationToken,
             LastVersionWithNames).ConfigureAwait(false);
         return OffsetFetches.Read(

@@ -89,6 +89,8 @@ internal static class GroupReader
         member.MemberId, member.ClientId, member.ClientHost, protocolType == ConsumerType ? ReadAssignment(member.MemberAssignment) : [])
     {
         InstanceId = member.GroupInstanceId,
+        RawMetadata = member.MemberMetadata,
+        RawAssignment = member.MemberAssignment,
     };
 
     private static GroupMember Read(ConsumerGroupDescribeResponseMember member) =>

@@ -40,6 +40,10 @@ public interface IGroupAdmin
     Task<IReadOnlyList<TopicPartitionOffset>> ListGroupOffsetsAsync(
         string group, IEnumerable<TopicPartition>? partitions = null, CancellationToken cancellationToken = default);
 
+    /// <summary>Does what <see cref="ListGroupOffsetsAsync"/> does, but first waits for open transactions with such offsets.</summary>
+    Task<IReadOnlyList<TopicPartitionOffset>> ListStableGroupOffsetsAsync(
+        string group, IEnumerable<TopicPartition>? partitions = null, CancellationToken cancellationToken = default);
+
     /// <summary>Returns all committed offsets of several groups, each in the order in which its coordinator names them.</summary>
     Task<IReadOnlyList<AdminResult<string, IReadOnlyList<TopicPartitionOffset>>>> ListOffsetsOfGroupsAsync(
         IEnumerable<string> groups, CancellationToken cancellationToken = default);
