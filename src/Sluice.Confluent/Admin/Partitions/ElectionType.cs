@@ -1,0 +1,9 @@
+#nullable disable
+namespace Sluice.Confluent;
+
+/// <summary>Which replica shall become the leader.</summary>
+public enum ElectionType
+{
+    Preferred,
+    Unclean,
+}
