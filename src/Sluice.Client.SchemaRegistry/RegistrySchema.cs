@@ -7,4 +7,9 @@ public sealed record RegistrySchema(string Text, SchemaFormat Format)
 {
     /// <summary>Other schemas that this one uses.</summary>
     public IReadOnlyList<SchemaReference> References { get; init; } = [];
+
+    /// <summary>True if the registry shall normalize the schema before it stores or looks for it.</summary>
+    internal bool Normalize { get; init; }
+
+    internal bool NeedsEncryption { get; init; }
 }

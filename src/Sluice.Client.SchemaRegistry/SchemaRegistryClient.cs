@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text;
 using Sluice.Requests;
 
 namespace Sluice;
@@ -28,7 +29,7 @@ public sealed class SchemaRegistryClient : IDisposable
     {
         ArgumentNullException.ThrowIfNull(schema);
         var request = new RegistryRequest(
-            $"register a schema of \"{subject}\"", $"{PathOf(subject)}/versions", SchemaMessage.From(schema))
+            $"register a schema of \"{subject}\"", $"{PathOf(subject)}/versions{QueryOf(schema)}", SchemaMessage.From(schema))
         { Subject = subject };
         return (await _http.SendAsync(request, cancellationToken).ConfigureAwait(false)).Id;
     }
@@ -38,7 +39,7 @@ public sealed class SchemaRegistryClient : IDisposable
     public async Task<RegisteredSchema> FindAsync(string subject, RegistrySchema schema, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(schema);
-        var request = new RegistryRequest($"find a schema of \"{subject}\"", PathOf(subject), SchemaMessage.From(schema))
+        var request = new RegistryRequest($"find a schema of \"{subject}\"", PathOf(subject) + QueryOf(schema), SchemaMessage.From(schema))
         {
             Subject = subject,
             AdviceIfMissing = "Register the schema first, or use SchemaLookup.Latest if the registry has one that says the same.",
@@ -68,9 +69,23 @@ public sealed class SchemaRegistryClient : IDisposable
     /// <summary>Returns the schema with an ID if the client remembers it. Doesn't ask the registry.</summary>
     public bool TryGetSchema(int id, [NotNullWhen(true)] out RegistrySchema? schema) => _schemas.TryGet(id, out schema);
 
+    /// <summary>Makes any other call of the registry's API, with the same login and repetitions. Returns the response's body.</summary>
+    /// <param name="method">The method. The call must be harmless if it is repeated.</param>
+    /// <param name="path">The path and the query, such as <c>subjects?deleted=true</c>.</param>
+    /// <param name="json">The body of the request, if it has one.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    /// <exception cref="SchemaRegistryException">The registry refused the request, or something else failed.</exception>
+    public Task<string> SendAsync(HttpMethod method, string path, string? json = null, CancellationToken cancellationToken = default) =>
+        _http.SendAsync(
+            new RegistryRequest($"{method} {path}", $"./{path}") { Method = method, Json = json, AdviceIfMissing = "Check the name." },
+            Encoding.UTF8.GetString,
+            cancellationToken);
+
     public void Dispose() => _http.Dispose();
 
     private static string PathOf(string subject) => $"subjects/{Uri.EscapeDataString(subject)}";
+
+    private static string QueryOf(RegistrySchema schema) => schema.Normalize ? "?normalize=true" : "";
 
     private async Task<RegistrySchema> LoadSchemaAsync(int id)
     {

@@ -10,4 +10,7 @@ public sealed class SchemaRegistryException(Error error, Exception? innerExcepti
 
     /// <summary>What the registry responded, or null if it didn't.</summary>
     public HttpStatusCode? StatusCode { get; init; }
+
+    /// <summary>The registry's own number for the error, such as 40401 for an unknown subject, or null.</summary>
+    public int? RegistryCode { get; init; }
 }

@@ -69,6 +69,7 @@ public abstract class SchemaSerde<T> : ISerde<T>
     /// <summary>Finds a schema that the schema of the type uses, and registers it if the options say so.</summary>
     protected async Task<RegisteredSchema> FindAsync(string subject, RegistrySchema schema)
     {
+        schema = schema with { Normalize = _options.Normalize };
         if (_options.Lookup == SchemaLookup.Register) await _registry.RegisterAsync(subject, schema).ConfigureAwait(false);
         return await _registry.FindAsync(subject, schema).ConfigureAwait(false);
     }
@@ -104,7 +105,8 @@ public abstract class SchemaSerde<T> : ISerde<T>
 
     private async Task<int> FindIdAsync((string Topic, MessageComponentType Component) use)
     {
-        string subject = _options.SubjectNameStrategy switch
+        string? subject = _options.FindSubject is { } find ? await find(use.Topic, use.Component).ConfigureAwait(false) : null;
+        subject ??= _options.SubjectNameStrategy switch
         {
             SubjectNameStrategy.Record => RecordName,
             SubjectNameStrategy.TopicRecord => $"{use.Topic}-{RecordName}",
@@ -113,9 +115,10 @@ public abstract class SchemaSerde<T> : ISerde<T>
         if (_options.Lookup == SchemaLookup.Latest)
         {
             RegisteredSchema latest = await _registry.GetLatestAsync(subject).ConfigureAwait(false);
+            if (latest.Schema.NeedsEncryption) throw RegistryErrors.NeedsEncryption(subject);
             return Fits(latest.Schema) ? latest.Id : throw RegistryErrors.OtherSchema(subject, RecordName);
         }
-        RegistrySchema schema = await GetSchemaAsync().ConfigureAwait(false);
+        RegistrySchema schema = await GetSchemaAsync().ConfigureAwait(false) with { Normalize = _options.Normalize };
         return _options.Lookup == SchemaLookup.Register
             ? await _registry.RegisterAsync(subject, schema).ConfigureAwait(false)
             : (await _registry.FindAsync(subject, schema).ConfigureAwait(false)).Id;

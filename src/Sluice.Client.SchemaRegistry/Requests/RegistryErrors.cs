@@ -27,8 +27,9 @@ internal static class RegistryErrors
         Subject = request.Subject,
     };
 
-    public static SchemaRegistryException Refused(RegistryRequest request, Uri server, HttpStatusCode status, string reason)
+    public static SchemaRegistryException Refused(RegistryRequest request, Uri server, HttpStatusCode status, (string, int?) failure)
     {
+        (string reason, int? registryCode) = failure;
         (ErrorCode code, string id, string advice) = status switch
         {
             HttpStatusCode.Unauthorized => (
@@ -47,6 +48,7 @@ internal static class RegistryErrors
         {
             Subject = request.Subject,
             StatusCode = status,
+            RegistryCode = registryCode,
         };
     }
 
@@ -85,4 +87,12 @@ internal static class RegistryErrors
             $"The schema with the ID {id} isn't loaded yet. Await the method PrepareAsync of this exception, and read the record again.",
             IsRetriable: true),
         load);
+
+    public static SchemaRegistryException NeedsEncryption(string subject) => new(new Error(
+        ErrorCode.InvalidRecord,
+        "SLU7013",
+        $"A rule of \"{subject}\" says that records must be encrypted, which Sluice's serializers can't do. Use those of Confluent."))
+    {
+        Subject = subject,
+    };
 }

@@ -36,8 +36,11 @@ internal sealed class RegistryHttp : IDisposable
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", credentials);
     }
 
+    public Task<SchemaMessage> SendAsync(RegistryRequest request, CancellationToken cancellationToken) =>
+        SendAsync(request, static body => JsonSerializer.Deserialize(body, RegistryJson.Default.SchemaMessage), cancellationToken);
+
     /// <exception cref="SchemaRegistryException">The registry refused the request, or no server responded in time.</exception>
-    public async Task<SchemaMessage> SendAsync(RegistryRequest request, CancellationToken cancellationToken)
+    public async Task<T> SendAsync<T>(RegistryRequest request, Func<byte[], T?> read, CancellationToken cancellationToken)
     {
         long start = _time.GetTimestamp();
         TimeSpan pause = FirstPause;
@@ -46,7 +49,7 @@ internal sealed class RegistryHttp : IDisposable
             int server = _server;
             try
             {
-                return await TryAsync(request, _servers[server], cancellationToken).ConfigureAwait(false);
+                return await TryAsync(request, _servers[server], read, cancellationToken).ConfigureAwait(false);
             }
             catch (SchemaRegistryException failure) when (failure.IsRetriable && _time.GetElapsedTime(start) + pause < _limit)
             {
@@ -71,14 +74,14 @@ internal sealed class RegistryHttp : IDisposable
 
     private static HttpRequestMessage CreateMessage(RegistryRequest request, Uri server)
     {
-        var message = new HttpRequestMessage(request.Body is null ? HttpMethod.Get : HttpMethod.Post, new Uri(server, request.Path));
-        if (request.Body is null) return message;
-        message.Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(request.Body, RegistryJson.Default.SchemaMessage));
+        var message = new HttpRequestMessage(request.Method, new Uri(server, request.Path));
+        if (request.Json is null) return message;
+        message.Content = new StringContent(request.Json);
         message.Content.Headers.ContentType = new MediaTypeHeaderValue(MediaType);
         return message;
     }
 
-    private async Task<SchemaMessage> TryAsync(RegistryRequest request, Uri server, CancellationToken cancellationToken)
+    private async Task<T> TryAsync<T>(RegistryRequest request, Uri server, Func<byte[], T?> read, CancellationToken cancellationToken)
     {
         TimeSpan limit = _limit / 3;
         using var timeout = new CancellationTokenSource(limit, _time);
@@ -89,9 +92,8 @@ internal sealed class RegistryHttp : IDisposable
             using HttpResponseMessage response = await _http.SendAsync(message, either.Token).ConfigureAwait(false);
             byte[] body = await response.Content.ReadAsByteArrayAsync(either.Token).ConfigureAwait(false);
             if (!response.IsSuccessStatusCode)
-                throw RegistryErrors.Refused(request, server, response.StatusCode, FindReason(response, body));
-            return JsonSerializer.Deserialize(body, RegistryJson.Default.SchemaMessage)
-                ?? throw RegistryErrors.InvalidResponse(request, server, cause: null);
+                throw RegistryErrors.Refused(request, server, response.StatusCode, ReadFailure(response, body));
+            return read(body) ?? throw RegistryErrors.InvalidResponse(request, server, cause: null);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -107,17 +109,17 @@ internal sealed class RegistryHttp : IDisposable
         }
     }
 
-    private static string FindReason(HttpResponseMessage response, byte[] body)
+    private static (string Reason, int? Code) ReadFailure(HttpResponseMessage response, byte[] body)
     {
-        string? reason = null;
+        RegistryFailure? failure = null;
         try
         {
-            reason = JsonSerializer.Deserialize(body, RegistryJson.Default.RegistryFailure)?.Message;
+            failure = JsonSerializer.Deserialize(body, RegistryJson.Default.RegistryFailure);
         }
         catch (JsonException)
         {
             // Proxies respond with a page for people.
         }
-        return reason ?? response.ReasonPhrase ?? response.StatusCode.ToString();
+        return (failure?.Message ?? response.ReasonPhrase ?? response.StatusCode.ToString(), failure?.Code);
     }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Sluice.Requests;
 
 /// <summary>A question to the registry.</summary>
@@ -6,6 +8,10 @@ namespace Sluice.Requests;
 /// <param name="Body">What is posted, or null for a GET request.</param>
 internal sealed record RegistryRequest(string Purpose, string Path, SchemaMessage? Body = null)
 {
+    public HttpMethod Method { get; init; } = Body is null ? HttpMethod.Get : HttpMethod.Post;
+
+    public string? Json { get; init; } = Body is null ? null : JsonSerializer.Serialize(Body, RegistryJson.Default.SchemaMessage);
+
     public string? Subject { get; init; }
 
     /// <summary>What to do if the registry doesn't have it.</summary>

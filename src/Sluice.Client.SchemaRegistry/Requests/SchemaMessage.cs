@@ -14,6 +14,8 @@ internal sealed record SchemaMessage
 
     public SchemaReference[]? References { get; init; }
 
+    public SchemaRules? RuleSet { get; init; }
+
     public static SchemaMessage From(RegistrySchema schema) => new()
     {
         Schema = schema.Text,
@@ -34,5 +36,6 @@ internal sealed record SchemaMessage
     })
     {
         References = References ?? [],
+        NeedsEncryption = RuleSet?.Encrypts() ?? false,
     };
 }
