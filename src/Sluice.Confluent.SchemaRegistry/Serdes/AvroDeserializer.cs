@@ -1,0 +1,16 @@
+#nullable disable
+namespace Sluice.Confluent.SchemaRegistry.Serdes;
+
+/// <summary>Reads generic records, generated classes and primitive types from Avro.</summary>
+public class AvroDeserializer<T> : IAsyncDeserializer<T>
+{
+    private readonly ISerde<object> _serde;
+
+    public AvroDeserializer(ISchemaRegistryClient schemaRegistryClient, IEnumerable<KeyValuePair<string, string>> config = null) =>
+        _serde = AvroSerdes.Create(typeof(T), CachedSchemaRegistryClient.Unwrap(schemaRegistryClient), schema: null, options: null);
+
+    public async Task<T> DeserializeAsync(ReadOnlyMemory<byte> data, bool isNull, SerializationContext context) =>
+        isNull && default(T) is not null
+            ? throw new InvalidOperationException($"The record has null, which can't be read as {typeof(T).Name}.")
+            : (T)await _serde.ReadAsync(data, isNull, context).ConfigureAwait(false);
+}

@@ -1,0 +1,40 @@
+#nullable disable
+using Newtonsoft.Json;
+using NJsonSchema.NewtonsoftJson.Generation;
+using Settings = System.Collections.Generic.IEnumerable<System.Collections.Generic.KeyValuePair<string, string>>;
+
+namespace Sluice.Confluent.SchemaRegistry.Serdes;
+
+/// <summary>Reads objects with Newtonsoft.Json. If it has a registry, it checks them against the given schema or their own.</summary>
+public class JsonDeserializer<T>(
+    ISchemaRegistryClient schemaRegistryClient,
+    Schema schema,
+    Settings config = null,
+    NewtonsoftJsonSchemaGeneratorSettings jsonSchemaGeneratorSettings = null) : IAsyncDeserializer<T>
+    where T : class
+{
+    private readonly JsonSchemas _schemas = schemaRegistryClient is null || new JsonDeserializerConfig(config ?? []).Validate == false
+        ? null
+        : new JsonSchemas(schemaRegistryClient, schema);
+
+    public JsonDeserializer(Settings config = null, NewtonsoftJsonSchemaGeneratorSettings jsonSchemaGeneratorSettings = null)
+        : this(null, null, config, jsonSchemaGeneratorSettings)
+    {
+    }
+
+    public JsonDeserializer(
+        ISchemaRegistryClient schemaRegistryClient,
+        Settings config = null,
+        NewtonsoftJsonSchemaGeneratorSettings jsonSchemaGeneratorSettings = null)
+        : this(schemaRegistryClient, null, config, jsonSchemaGeneratorSettings)
+    {
+    }
+
+    public async Task<T> DeserializeAsync(ReadOnlyMemory<byte> data, bool isNull, SerializationContext context)
+    {
+        if (isNull) return null;
+        SerdeCalls.ReadId(data);
+        if (_schemas is not null) await _schemas.CheckAsync(data).ConfigureAwait(false);
+        return JsonConvert.DeserializeObject<T>(JsonSchemas.ReadText(data), jsonSchemaGeneratorSettings?.SerializerSettings);
+    }
+}
