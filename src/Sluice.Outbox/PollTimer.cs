@@ -3,8 +3,8 @@ using System.Threading.Channels;
 namespace Sluice.Outbox;
 
 /// <summary>
-/// Says when to look for events. ADO.NET doesn't tell when a transaction commits. So the relay looks soon after an event was added or found,
-/// and then doubles its pauses.
+/// Says when to look for events. ADO.NET doesn't tell when a transaction commits. So the relay looks soon after an event was added
+/// or found, and then doubles its pauses.
 /// </summary>
 internal sealed class PollTimer(TimeSpan longest)
 {

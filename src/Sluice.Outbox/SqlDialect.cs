@@ -3,7 +3,7 @@ namespace Sluice.Outbox;
 /// <summary>The pieces of SQL in which the databases differ.</summary>
 /// <param name="Sequence">The type of a primary key that grows in the order of the inserts, and never has the same value again.</param>
 /// <param name="Bytes">The type for bytes.</param>
-/// <param name="NowMs">The database's time, in milliseconds since 1970. The clocks of the instances may differ, so they aren't used.</param>
+/// <param name="NowMs">The database's time, in milliseconds since 1970. The clocks of the instances may differ.</param>
 /// <param name="FromLock">Makes a select wait for the lock <c>@hash</c>, unless that is null. The transaction then keeps it.</param>
 /// <param name="UseIndexes">Precedes queries. The size of an outbox changes too fast for the statistics of a query planner.</param>
 /// <param name="FindTable">Returns a row if the table <c>@name</c> exists.</param>
