@@ -1,6 +1,7 @@
 # The shell of one page (see Shell.cs). For each NAME on standard input, it runs $SESSION/NAME.sh and prints an exit code.
 # Pages run in this shell too, so its own variables begin with an underscore.
 set -o pipefail
+ulimit -c 0
 unset "${!KAFKA_@}" "${!XDG_@}" SLUICE_CONTEXT
 export HOME=$SESSION/home TMPDIR=$SESSION/tmp PATH=$SESSION/bin:$PATH no_proxy=localhost,127.0.0.1
 # The programs live for a second or two, so they are set up for a cheap start.
