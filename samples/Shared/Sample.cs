@@ -21,6 +21,7 @@ public sealed class Sample : IAsyncDisposable
         Builder.Logging.AddSimpleConsole(static console => console.SingleLine = true);
         Builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
         Builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None); // or each request starts an Activity
+        Builder.WebHost.UseSockets(static sockets => sockets.WaitForDataBeforeAllocatingBuffer = false); // saves a system call
 
         string? data = Builder.Configuration["data"];
         _keepsData = data is not null;

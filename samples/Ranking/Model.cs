@@ -1,0 +1,25 @@
+namespace Ranking;
+
+/// <summary>A completed order. The key of the record is the order's id, and the last record with an id counts.</summary>
+internal sealed record Order(string Product, int Quantity, DateTimeOffset CompletedAt)
+{
+    public const string Topic = "completed-orders";
+
+    /// <summary>Returns why the order can't be accepted, or null if it can.</summary>
+    public string? FindProblem(DateTimeOffset now) =>
+        Product is not { Length: > 0 and <= 64 } ? "The product must have 1 to 64 characters."
+        : Quantity < 1 ? "The quantity must be at least 1."
+        : CompletedAt == default || CompletedAt > now.AddSeconds(5) ? "completedAt must be a time that is not in the future."
+        : null;
+}
+
+internal sealed record Rank(string Product, long Score);
+
+/// <summary>The ranking, and what it was computed from.</summary>
+/// <param name="Top">The best products. Of two with the same score, the first by name is ahead.</param>
+/// <param name="Window">The number of the current window, counted from 1970.</param>
+/// <param name="Offsets">The next offset of each partition from which an order was read.</param>
+/// <param name="Counts">What has become of the records that this process has read.</param>
+internal sealed record Standing(Rank[] Top, long Window, Dictionary<int, long> Offsets, Counts Counts);
+
+internal record struct Counts(long Read, long Repeated, long Late, long TooOld);
