@@ -14,7 +14,7 @@ internal sealed class Check(KafkaClient kafka, CouponStore store)
         List<Coupon> coupons = await store.ListLatestAsync();
         Dictionary<string, HashSet<string>> users = coupons.ToDictionary(static coupon => coupon.Id, static _ => new HashSet<string>());
         await foreach (ConsumeResult<string, Claim> claim in kafka.ReadLogAsync<Claim>(Claim.Topic, token))
-            users.GetValueOrDefault(claim.Value.Coupon)?.Add(claim.Value.User);
+            users.GetValueOrDefault(claim.Value!.Coupon)?.Add(claim.Value.User);
 
         int decided = 0, allWinners = 0;
         foreach (Coupon coupon in coupons)

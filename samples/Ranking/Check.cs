@@ -11,7 +11,7 @@ internal sealed class Check(KafkaClient kafka, Scoreboard board)
         Standing standing = board.GetStanding();
         var orders = new Dictionary<string, Order?>();
         await foreach (ConsumeResult<string, Order> record in kafka.ReadLogAsync<Order>(Order.Topic, token))
-            if (record.Offset < standing.Offsets.GetValueOrDefault(record.Partition)) orders[record.Key] = record.Value;
+            if (record.Offset < standing.Offsets.GetValueOrDefault(record.Partition)) orders[record.Key ?? ""] = record.Value;
 
         IEnumerable<Rank> ranks =
             from order in orders.Values.OfType<Order>()

@@ -31,7 +31,7 @@ internal sealed class Scoreboard(TimeProvider time)
             {
                 // A listener that has lost its group for a while reads again from its last commit.
                 if (record.Offset < _offsets.GetValueOrDefault(record.Partition)) continue;
-                Apply(record.Key, record.Value);
+                Apply(record.Key ?? "", record.Value);
                 _offsets[record.Partition] = record.Offset + 1;
             }
         }
