@@ -83,7 +83,8 @@ public sealed class Headers : IReadOnlyList<Header>
             header = found.GetValueOrDefault();
             return found is not null;
         }
-        int index = List.FindLastIndex(candidate => candidate.Key == key);
+        int index = List.Count - 1; // A lambda would allocate on every call.
+        while (index >= 0 && List[index].Key != key) index--;
         if (index >= 0) header = List[index];
         return index >= 0;
     }
