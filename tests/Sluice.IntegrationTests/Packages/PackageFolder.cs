@@ -6,7 +6,7 @@ namespace Sluice.IntegrationTests.Packages;
 public sealed class PackageFolder : IDisposable
 {
     /// <summary>No published package has this version, so none can be taken instead.</summary>
-    private const string Version = "0.0.0";
+    public const string Version = "0.0.0";
 
     // Processes that the build leaves behind would keep its output open, and the test would wait for the end of that.
     private static readonly (string Name, string Value) LeaveNoNodes = ("MSBUILDDISABLENODEREUSE", "1");
@@ -52,8 +52,9 @@ public sealed class PackageFolder : IDisposable
     /// <param name="package">The ID of the package.</param>
     /// <param name="program">The content of Program.cs.</param>
     /// <param name="directory">The directory of the project, which doesn't exist yet.</param>
+    /// <param name="moreItems">Further references of the project, as XML.</param>
     /// <returns>The result of the program, or of the build if that failed.</returns>
-    public ProgramResult Run(string package, string program, string directory)
+    public ProgramResult Run(string package, string program, string directory, string moreItems = "")
     {
         Directory.CreateDirectory(directory);
         string project = Path.Combine(directory, "App.csproj");
@@ -73,6 +74,7 @@ public sealed class PackageFolder : IDisposable
               </PropertyGroup>
               <ItemGroup>
                 <PackageReference Include="{package}" Version="{Version}" />
+                {moreItems}
               </ItemGroup>
             </Project>
             """);
