@@ -45,7 +45,7 @@ internal sealed class HostedClient
     public IProducer<TKey, TValue> CreateProducer<TKey, TValue>(string? name, ProducerOptions<TKey, TValue> options)
     {
         IProducer<TKey, TValue> producer = Client.CreateProducer(Settings.Producers[(name, typeof(IProducer<TKey, TValue>))], options);
-        _producers.Enqueue((name, () => producer.Status, producer.FlushAsync));
+        _producers.Enqueue((name, () => producer.Status, token => FlushAsync(producer, token)));
         return producer;
     }
 
@@ -65,7 +65,20 @@ internal sealed class HostedClient
         [.. _producers.Where(producer => producer.Name == name).Select(static producer => producer.Status())];
 
     public Task FlushAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(_producers.Select(async producer => await producer.Flush(cancellationToken).ConfigureAwait(false)));
+        Task.WhenAll(_producers.Select(producer => producer.Flush(cancellationToken)));
+
+    private static async Task FlushAsync<TKey, TValue>(IProducer<TKey, TValue> producer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await producer.FlushAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            // The host's time is over. Otherwise, disposing the producer would wait for delivery.timeout.ms.
+            await producer.CloseAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     private void Override(ClientConfig config)
     {

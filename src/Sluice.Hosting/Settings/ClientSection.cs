@@ -61,13 +61,13 @@ internal sealed class ClientSection
     /// <summary>Begins the settings of a listener's consumer.</summary>
     public SettingLayers<ConsumerConfig> DeriveConsumer() => _consumer.Derive<ConsumerConfig>();
 
-    /// <summary>Leaves out what the other kind of client has too, and the identities, which nothing should get by accident.</summary>
+    /// <summary>Leaves out what affects the other kind of client too, and identities, which nothing should get by accident.</summary>
     private static ClientConfig Without<TOther>(Config config) where TOther : Config, new()
     {
         var rest = new ClientConfig();
         foreach ((string name, string value) in config.Except(Config.Combine<TOther>(config)))
         {
-            if (name is not ("group.id" or "group.instance.id" or "transactional.id")) rest.Set(name, value);
+            if (name is not ("group.id" or "group.instance.id" or "transactional.id" or "allow.auto.create.topics")) rest.Set(name, value);
         }
         return rest;
     }

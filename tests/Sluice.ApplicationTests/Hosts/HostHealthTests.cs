@@ -1,0 +1,81 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Sluice.Hosting.Health;
+using Sluice.Testing;
+using Xunit;
+
+namespace Sluice.ApplicationTests.Hosts;
+
+public sealed class HostHealthTests : TestHost
+{
+    [Fact]
+    public async Task An_outage_first_degrades_the_client_and_then_makes_it_unhealthy()
+    {
+        TestCluster cluster = await UseClusterAsync();
+        Builder.AddSluice();
+        await App.StartAsync(Token);
+        Assert.Contains("ready", (await WaitForHealthAsync("sluice:kafka", HealthStatus.Healthy)).Tags);
+        await cluster.Brokers[0].KillAsync();
+        await WaitForHealthAsync("sluice:kafka", HealthStatus.Degraded);
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(45), Token);
+        Assert.Contains("lastErrorId", (await WaitForHealthAsync("sluice:kafka", HealthStatus.Unhealthy)).Data);
+    }
+
+    [Fact]
+    public async Task A_blocked_listener_names_its_partition_and_the_error()
+    {
+        await UseClusterAsync();
+        Builder.AddSluice();
+        App.MapTopic("orders", static void () => throw new IOException()).WithRetry(1);
+        await App.StartAsync(Token);
+        await WaitForHealthAsync("sluice-listener:orders", HealthStatus.Healthy);
+        await Kafka.ProduceAsync("orders", "x", Token);
+        HealthReportEntry entry = await WaitForHealthAsync("sluice-listener:orders", HealthStatus.Degraded);
+        Assert.Equal("orders-0 IOException", $"{entry.Data["blocked"]} {entry.Data["lastErrorId"]}");
+    }
+
+    [Fact]
+    public async Task A_fenced_producer_is_unhealthy()
+    {
+        await UseClusterAsync();
+        Set("Kafka:Producers:old:TransactionalId=t", "Kafka:Producers:new:TransactionalId=t");
+        Builder.AddSluice().AddProducer<int, int>("old").AddProducer<int, int>("new");
+        await App.StartAsync(Token);
+        await using ITransaction<int, int> old = await Get<IProducer<int, int>>("old").BeginTransactionAsync(Token);
+        await old.ProduceAsync("orders", 1, 1, cancellationToken: Token);
+        await using ITransaction<int, int> next = await Get<IProducer<int, int>>("new").BeginTransactionAsync(Token);
+        await Assert.ThrowsAsync<ProducerFencedException>(async () => await old.CommitAsync(Token));
+        await WaitForHealthAsync("sluice-producer:old", HealthStatus.Unhealthy);
+        await WaitForHealthAsync("sluice-producer:new", HealthStatus.Healthy);
+    }
+
+    [Theory]
+    [InlineData(79, 0, HealthStatus.Healthy, HealthStatus.Healthy)]
+    [InlineData(80, 0, HealthStatus.Degraded, HealthStatus.Degraded)]
+    [InlineData(0, 1, HealthStatus.Degraded, HealthStatus.Healthy)]
+    public async Task A_full_buffer_degrades_a_producer_and_so_do_failures_for_a_minute(
+        int percent, int failures, HealthStatus now, HealthStatus later)
+    {
+        var clock = new StoppedClock();
+        var check = new ProducerHealth(() => [new ProducerStatus(percent, 100, failures)], clock);
+        Assert.Equal(now, (await check.CheckHealthAsync(new(), Token)).Status);
+        clock.Seconds = 61;
+        Assert.Equal(later, (await check.CheckHealthAsync(new(), Token)).Status);
+    }
+
+    [Fact]
+    public async Task The_checks_can_be_turned_off()
+    {
+        Set("Kafka:DisableHealthChecks=true");
+        Builder.AddSluice();
+        await App.StartAsync(Token);
+        Assert.Empty((await Get<HealthCheckService>().CheckHealthAsync(Token)).Entries);
+    }
+
+    private sealed class StoppedClock : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long GetTimestamp() => Seconds * TimestampFrequency;
+    }
+}
