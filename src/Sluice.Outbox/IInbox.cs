@@ -11,4 +11,9 @@ public interface IInbox
     /// <param name="eventId">The header <see cref="OutboxHeaders.EventId"/>, or another text that only this event has.</param>
     /// <returns>False if the event was processed before.</returns>
     Task<bool> TryAddAsync(DbTransaction transaction, string consumer, string eventId, CancellationToken cancellationToken = default);
+
+    /// <summary>Does what <see cref="TryAddAsync"/> does for each id in turn, with one statement for many of them.</summary>
+    /// <returns>The results, in the order of the ids.</returns>
+    Task<bool[]> TryAddAllAsync(
+        DbTransaction transaction, string consumer, IReadOnlyList<string> eventIds, CancellationToken cancellationToken = default);
 }

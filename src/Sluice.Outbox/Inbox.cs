@@ -6,17 +6,33 @@ namespace Sluice.Outbox;
 internal sealed class Inbox(OutboxOptions options) : IInbox
 {
     private const int RowsAtOnce = 5000;
+    private const int IdsAtOnce = 200;
 
     private readonly string _table = $"{options.TablePrefix}_inbox";
 
     public async Task<bool> TryAddAsync(
-        DbTransaction transaction, string consumer, string eventId, CancellationToken cancellationToken = default)
+        DbTransaction transaction, string consumer, string eventId, CancellationToken cancellationToken = default) =>
+        (await TryAddAllAsync(transaction, consumer, [eventId], cancellationToken).ConfigureAwait(false))[0];
+
+    public async Task<bool[]> TryAddAllAsync(
+        DbTransaction transaction, string consumer, IReadOnlyList<string> eventIds, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(consumer);
-        ArgumentException.ThrowIfNullOrEmpty(eventId);
-        DbCommand insert = transaction.CreateCommand(
-            $"insert into {_table} (consumer, event_id, added_ms) values (@consumer, @id, {options.Dialect.NowMs}) on conflict do nothing");
-        return await insert.With("@consumer", consumer).With("@id", eventId).RunAsync(cancellationToken).ConfigureAwait(false) == 1;
+        if (eventIds.Any(string.IsNullOrEmpty))
+            throw new ArgumentException("An event has no id. Check that it was published through an outbox.", nameof(eventIds));
+        HashSet<string> added = [];
+        // The ids are sorted, so that two calls with the same events can't deadlock.
+        foreach (string[] ids in eventIds.Order(StringComparer.Ordinal).Chunk(IdsAtOnce))
+        {
+            string rows = string.Join(',', ids.Select((_, i) => $"(@consumer, @id{i}, {options.Dialect.NowMs})"));
+            using DbCommand insert = transaction.CreateCommand(
+                $"insert into {_table} (consumer, event_id, added_ms) values {rows} on conflict do nothing returning event_id");
+            insert.With("@consumer", consumer);
+            for (int i = 0; i < ids.Length; i++) insert.With($"@id{i}", ids[i]);
+            using DbDataReader row = await insert.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+            while (await row.ReadAsync(cancellationToken).ConfigureAwait(false)) added.Add(row.GetString(0));
+        }
+        return [.. eventIds.Select(added.Remove)];
     }
 
     /// <summary>Forgets some events that are older than the retention. Returns true if there may be more of them.</summary>

@@ -196,6 +196,11 @@ public abstract class OutboxTests
         Assert.True(await TryAddAsync("billing"));
         Assert.True(await TryAddAsync("shipping"));
         Assert.False(await TryAddAsync("billing"));
+        await using (DbTransaction batch = await shop.BeginAsync())
+        {
+            bool[] isNew = await inbox.TryAddAllAsync(batch, "billing", ["3", "1", .. Enumerable.Repeat("2", 300)]);
+            Assert.Equal([true, false, true, .. new bool[299]], isNew);
+        }
 
         await shop.ExecuteAsync($"update {shop.Prefix}_inbox set added_ms = 0 where consumer = 'billing'");
         await shop.StartAsync();
