@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Xunit;
 using Xunit.Sdk;
 
@@ -27,6 +29,24 @@ public sealed class MistakeTests
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The pages are written for bash.");
         var failure = await Assert.ThrowsAsync<FailException>(() => PageRun.RunAsync(new Page("page.md", text), TimeSpan.FromMinutes(10)));
         Assert.StartsWith($"page.md{report}", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("other")]
+    [InlineData(Shell.Foreground)]
+    public async Task A_program_that_hangs_ends_with_its_page(string terminal)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "The pages are written for bash.");
+        using var giveUp = new CancellationTokenSource(TimeSpan.FromMinutes(10));
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        Socket connection;
+        using (var shell = new Shell(brokerPort: 1, webPort: 2))
+        {
+            _ = shell.RunAsync(terminal, $"nohup cat </dev/tcp/127.0.0.1/{((IPEndPoint)listener.LocalEndpoint).Port}", giveUp.Token);
+            connection = await listener.AcceptSocketAsync(giveUp.Token);
+        }
+        using (connection) Assert.Equal(0, await connection.ReceiveAsync(new byte[1], giveUp.Token));
     }
 
     [Theory]

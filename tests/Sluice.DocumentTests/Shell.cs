@@ -38,7 +38,8 @@ internal sealed class Shell : IDisposable
 
     public void Dispose()
     {
-        _bash.Kill(entireProcessTree: true);
+        // The shell kills each terminal as a group. To kill the tree instead would miss the programs whose parents end meanwhile.
+        using (var signal = Process.Start("bash", ["-c", $"kill {_bash.Id}"])) signal.WaitForExit();
         _bash.WaitForExit();
         _bash.Dispose();
         _directory.Dispose();

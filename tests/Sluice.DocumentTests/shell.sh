@@ -12,7 +12,15 @@ for _name in sluice kafka-console-{producer,consumer}.sh; do ln -s "$BUILT/sluic
 cd "$SESSION/work" || exit
 exec 2>"$SESSION/shell.out"
 _port=${SLUICE_BOOTSTRAP_SERVER#*:}
-trap 'for _job in $(jobs -p); do kill -9 -- "-$_job"; done' EXIT
+
+# The terminals, and a command that hangs, end with the shell.
+end_children() {
+  for _child in $(jobs -p) $(ps -A -o ppid= -o pid= | awk "\$1 == $$ { print \$2 }"); do
+    kill -9 -- "-$_child" || kill -9 "$_child"
+  done
+  wait
+} 2>/dev/null
+trap end_children EXIT
 
 # Runs a file up to its first failure. Its variables and its folder stay for the next one.
 run_file() {
