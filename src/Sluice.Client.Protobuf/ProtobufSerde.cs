@@ -16,6 +16,7 @@ public sealed class ProtobufSerde<T> : SchemaSerde<T>
 {
     private readonly MessageDescriptor _type = new T().Descriptor;
     private readonly MessageParser<T> _parser = new(() => new T());
+    private readonly bool _usesSpans = new T() is IBufferMessage; // false for classes from a protoc before 3.13
     private readonly byte[] _indexes;
 
     public ProtobufSerde(SchemaRegistryClient registry, SchemaSerdeOptions? options = null) : base(registry, options) =>
@@ -30,8 +31,13 @@ public sealed class ProtobufSerde<T> : SchemaSerde<T>
     protected override void Write(T data, IBufferWriter<byte> writer)
     {
         writer.Write(_indexes);
-        data.WriteTo(writer);
+        if (_usesSpans) data.WriteTo(writer);
+        else writer.Write(data.ToByteArray());
     }
 
-    protected override T Read(ReadOnlySpan<byte> data, int schemaId) => _parser.ParseFrom(data[MessageIndexes.SizeOf(data)..]);
+    protected override T Read(ReadOnlySpan<byte> data, int schemaId)
+    {
+        ReadOnlySpan<byte> message = data[MessageIndexes.SizeOf(data)..];
+        return _usesSpans ? _parser.ParseFrom(message) : _parser.ParseFrom(message.ToArray());
+    }
 }

@@ -1,5 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
+using Google.Protobuf.WellKnownTypes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -79,6 +82,32 @@ public sealed class SchemaRegistryTests : IAsyncLifetime
         var serializer = new JsonSerializer<Order>(_registry, schema);
         Assert.Equal([0, 0, 0, 0, 1, .. """{"n":9}"""u8], await serializer.SerializeAsync(new(9), Values));
         await Assert.ThrowsAsync<InvalidDataException>(() => serializer.SerializeAsync(new(10), Values));
+    }
+
+    [Fact]
+    public async Task Classes_from_an_old_protoc_are_written_and_read()
+    {
+        _responses["POST /subjects/t-value/versions"] = """{"id":1}""";
+        byte[] record = await new ProtobufSerializer<OldMessage>(_registry).SerializeAsync(new() { Time = { Seconds = 5 } }, Values);
+        Assert.Equal(5, (await new ProtobufDeserializer<OldMessage>().DeserializeAsync(record, isNull: false, Values)).Time.Seconds);
+    }
+
+    /// <summary>Works only with streams, and not with spans.</summary>
+    private sealed record OldMessage : IMessage<OldMessage>
+    {
+        public Duration Time { get; } = new();
+
+        public MessageDescriptor Descriptor => Duration.Descriptor;
+
+        public int CalculateSize() => Time.CalculateSize();
+
+        public void WriteTo(CodedOutputStream output) => Time.WriteTo(output);
+
+        public void MergeFrom(CodedInputStream input) => Time.MergeFrom(input);
+
+        public void MergeFrom(OldMessage message) => throw new NotSupportedException();
+
+        OldMessage IDeepCloneable<OldMessage>.Clone() => throw new NotSupportedException();
     }
 
     private sealed record Order([property: JsonProperty("n")] int Count);
