@@ -96,6 +96,7 @@ internal sealed class Session : IDisposable
 
     public int AddBrokers(string brokers)
     {
+        ArgumentNullException.ThrowIfNull(brokers);
         try
         {
             string[] addresses = Translation.ReadAddresses(brokers, _settings);

@@ -17,7 +17,7 @@ public class CreateAclReport : AdminValue
 
 /// <summary>The cluster could not create ACLs, or not all. <see cref="Results"/> has the details.</summary>
 public class CreateAclsException(List<CreateAclReport> results)
-    : KafkaException(AdminCalls.Summarize("create ACLs", results.Select(static one => one.Error)))
+    : AclsException(AdminCalls.Summarize("create ACLs", results.Select(static one => one.Error)), results)
 {
     public List<CreateAclReport> Results { get; } = results;
 }

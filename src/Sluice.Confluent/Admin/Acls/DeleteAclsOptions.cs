@@ -26,7 +26,7 @@ public class DeleteAclsReport : AdminValue
 
 /// <summary>The cluster could not delete ACLs, or not all. <see cref="Results"/> has the details.</summary>
 public class DeleteAclsException(List<DeleteAclsReport> results)
-    : KafkaException(AdminCalls.Summarize("delete ACLs", results.Select(static one => one.Error)))
+    : AclsException(AdminCalls.Summarize("delete ACLs", results.Select(static one => one.Error)), results)
 {
     public List<DeleteAclsReport> Results { get; } = results;
 }

@@ -26,7 +26,7 @@ public class DescribeAclsReport : AdminValue
 
 /// <summary>The cluster could not describe ACLs, or not all. <see cref="Result"/> has the details.</summary>
 public class DescribeAclsException(DescribeAclsReport result)
-    : KafkaException(AdminCalls.Summarize("describe ACLs", [result.Error]))
+    : AclsException(AdminCalls.Summarize("describe ACLs", [result.Error]), [result])
 {
     public DescribeAclsReport Result { get; } = result;
 }
