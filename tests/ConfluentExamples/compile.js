@@ -1,0 +1,72 @@
+const { execFileSync, spawnSync } = require('child_process');
+const fs = require('fs');
+const path = require('path');
+const { addresses } = require('./cluster');
+
+const libraries = path.resolve(__dirname, '../../src/Sluice.Confluent.SchemaRegistry/bin/Debug/net10.0');
+
+// These are all the changes to the examples.
+const changes = [
+  [/^(\uFEFF?using (?:\w+ = )?)Confluent(?:\.Kafka)?/gm, '$1Sluice.Confluent'],
+  // An example inside Confluent's namespace sees its types without a using.
+  [/^namespace Confluent\.Kafka\b/m, 'using Sluice.Confluent; $&'],
+  [/localhost:9092/g, addresses.plain],
+  [/<(ccloud|confluent cloud) bootstrap servers>/g, addresses.cloud],
+  [/<(ccloud key|confluent cloud key|oauthbearer_client_id)>/g, 'ada'],
+  [/<(ccloud secret|confluent cloud secret|oauthbearer_client_secret)>/g, 'secret'],
+  [/<token_endpoint_url>/g, `http://${addresses.registry}/token`],
+  [/https:\/\/raw\.githubusercontent\.com[^"\s]*/g, `http://${addresses.registry}/text`],
+  // ExactlyOnce was written for version 1 of its database, FASTER, and gets version 2 here.
+  ['store.Store.Iterate()', 'store.Session.Iterate()'],
+];
+
+// Only Web needs MSBuild, for its pages. Its project also fetches the packages of the other examples, and lists what they refer to.
+const project = `<Project Sdk="Microsoft.NET.Sdk.Web">
+  <PropertyGroup><TargetFramework>net10.0</TargetFramework><NuGetAudit>false</NuGetAudit></PropertyGroup>
+  <ItemGroup>
+    <Reference Include="${libraries}/*.dll" />
+    <PackageReference Include="Microsoft.FASTER.Core" Version="2.6.5" />
+    <PackageReference Include="RocksDbSharp" Version="6.2.2" />
+    <PackageReference Include="RocksDbNative" Version="6.2.2" />
+  </ItemGroup>
+  <Target Name="ListReferences" AfterTargets="Build">
+    <WriteLinesToFile File="../../references.rsp" Lines="@(ReferencePath->'-r:&quot;%(FullPath)&quot;')" Overwrite="true" />
+    <WriteLinesToFile File="../../compiler.txt" Lines="$(RoslynTargetsPath)/bincore/csc.dll" Overwrite="true" />
+  </Target>
+</Project>`;
+
+const filesIn = folder => fs.readdirSync(folder, { withFileTypes: true })
+  .flatMap(entry => entry.isDirectory() ? filesIn(`${folder}/${entry.name}`) : `${folder}/${entry.name}`);
+
+function dotnet(...args) {
+  const { status, stdout, stderr } = spawnSync('dotnet', args);
+  if (status !== 0) throw new Error(`It does not compile:\n${stdout}${stderr}`);
+}
+
+// Copies the examples into the current folder, and changes them.
+exports.copy = repository => {
+  execFileSync('git', ['-C', repository, 'archive', '-o', path.resolve('examples.tar'), 'HEAD', 'examples']);
+  execFileSync('tar', ['-xf', 'examples.tar', '--exclude', '*.props']);
+  for (const file of filesIn('examples').filter(name => /\.(cs|json)$/.test(name)))
+    fs.writeFileSync(file, changes.reduce((text, change) => text.replace(...change), fs.readFileSync(file, 'utf8')));
+  fs.writeFileSync('examples/Web/Web.csproj', project);
+  dotnet('build', 'examples/Web', '-o', 'out', '-v', 'q', '-nr:false', '--use-current-runtime', '-p:RunAnalyzers=false');
+  // RocksDbSharp asks for this library by a name that glibc has given up.
+  fs.copyFileSync(execFileSync('/sbin/ldconfig', ['-p']).toString().match(/\/\S+\/libdl\.so\.2/)[0], 'out/libdl.so');
+};
+
+// Returns the path of the program.
+exports.compile = name => {
+  const assembly = path.resolve(`out/${name}.dll`);
+  if (name === 'Web') return assembly;
+  const sources = filesIn(`examples/${name}`).filter(file => file.endsWith('.cs'));
+  if (filesIn(`examples/${name}`).some(file => fs.readFileSync(file).includes('<ImplicitUsings>enable'))) {
+    fs.writeFileSync('usings.cs', 'global using System; global using System.Threading.Tasks;');
+    sources.push('usings.cs');
+  }
+  if (fs.existsSync(`examples/${name}/appsettings.json`)) fs.copyFileSync(`examples/${name}/appsettings.json`, 'out/appsettings.json');
+  const compiler = fs.readFileSync('compiler.txt', 'utf8').trim();
+  dotnet(compiler, '-shared', '-nologo', '-warn:0', '@references.rsp', `-out:${assembly}`, ...sources);
+  fs.copyFileSync('out/Web.runtimeconfig.json', `out/${name}.runtimeconfig.json`);
+  return assembly;
+};
