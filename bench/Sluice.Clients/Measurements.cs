@@ -25,7 +25,7 @@ internal sealed class Measurements
     }
 
     /// <summary>Returns the median and the spread. The first run is left out, because the runtime compiles during it.</summary>
-    private static string Summarize(List<double> values, string format)
+    public static string Summarize(List<double> values, string format)
     {
         string[] sorted = [.. values.Skip(1).Order().Select(value => value.ToString(format, CultureInfo.InvariantCulture))];
         return $"{sorted[sorted.Length / 2]} ({sorted[0]}–{sorted[^1]})";

@@ -6,10 +6,15 @@ using Sluice;
 int runs = 5;
 if (args.Length is 0 or > 3 || (args.Length > 1 && !(int.TryParse(args[1], CultureInfo.InvariantCulture, out runs) && runs > 0)))
 {
-    Console.Error.WriteLine("usage: BOOTSTRAP [RUNS [RECORDS]], for example: localhost:9092 5 \"1 KiB, lz4\"");
+    Console.Error.WriteLine("usage: BOOTSTRAP [RUNS [RECORDS | listener]], for example: localhost:9092 5 \"1 KiB, lz4\"");
     return 2;
 }
 await using var kafka = new KafkaClient(args[0]);
+if (args is [_, _, "listener"])
+{
+    await ListenerComparison.RunAsync(kafka, args[0], runs);
+    return 0;
+}
 IBenchmarkedClient[] clients = [new SluiceClient(), new ConfluentClient()];
 Console.WriteLine("| Records | Work | CPU-s per million, Sluice | librdkafka | Thousands per second, Sluice | librdkafka |");
 Console.WriteLine("|---|---|---|---|---|---|");

@@ -100,7 +100,8 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
         {
             try
             {
-                await (job is null ? _intake.ReadAsync(_stopping) : _calls.RunAsync(job, turn)).ConfigureAwait(false);
+                if (job is null) await _intake.ReadAsync(_stopping).ConfigureAwait(false);
+                else await _calls.RunAsync(job, turn).ConfigureAwait(false);
                 if (job?.Failure is not null) await RecoverAsync(Interlocked.Exchange(ref job, null)).ConfigureAwait(false);
             }
             catch (Exception failure)
