@@ -154,7 +154,12 @@ public sealed class KafkaClient : IAsyncDisposable
     {
         ISerializer<TKey> keys = options?.KeySerializer ?? _serdes.Get<TKey>();
         ISerializer<TValue> values = options?.ValueSerializer ?? _serdes.Get<TValue>();
-        ProducerCore core = OpenProducer(_settings.Read(config) with { StickyTime = options?.StickyTime }, options?.Partitioner);
+        ProducerSettings settings = _settings.Read(config) with
+        {
+            StickyTime = options?.StickyTime,
+            RetriesRefusedLogins = options is { RetriesRefusedLogins: true },
+        };
+        ProducerCore core = OpenProducer(settings, options?.Partitioner);
         var producer = new Producer<TKey, TValue>(core, keys, values);
         return core.Transactions is null ? producer : new TransactionalProducer<TKey, TValue>(producer, core.Transactions);
     }

@@ -47,6 +47,9 @@ internal sealed record ProducerSettings : ClientSettings
     /// <summary>See <see cref="ProducerOptions{TKey, TValue}.StickyTime"/>.</summary>
     public TimeSpan? StickyTime { get; init; }
 
+    /// <summary>See <see cref="ProducerOptions{TKey, TValue}.RetriesRefusedLogins"/>.</summary>
+    public bool RetriesRefusedLogins { get; init; }
+
     /// <summary><c>delivery.timeout.ms</c></summary>
     public TimeSpan DeliveryTimeout { get; init; } = TimeSpan.FromMinutes(2);
 

@@ -71,7 +71,7 @@ internal sealed class BatchOutcomes(
     public void OnFailure(ProducerBatch batch, KafkaException failure, bool wasSent)
     {
         metadata.RefreshInBackground(batch.Partition.Topic);
-        if (!wasSent && failure.IsRetriable)
+        if (!wasSent && (failure.IsRetriable || (settings.RetriesRefusedLogins && failure.Error.IsAuthenticationFailure)))
         {
             // This is no attempt, so that a broker can be away for longer than the retries last. Connecting has pauses of its own.
             batch.LastError = failure.Error;

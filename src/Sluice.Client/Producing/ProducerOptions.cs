@@ -20,4 +20,7 @@ public sealed class ProducerOptions<TKey, TValue>
     /// can take long if there are few.
     /// </summary>
     public TimeSpan? StickyTime { get; set; }
+
+    /// <summary>Lets records in the buffer wait for <c>delivery.timeout.ms</c> if a login is refused, instead of failing at once.</summary>
+    public bool RetriesRefusedLogins { get; set; }
 }

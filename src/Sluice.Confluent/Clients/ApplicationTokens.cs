@@ -9,7 +9,18 @@ internal sealed class ApplicationTokens(Action? refresh)
     private readonly Channel<(OAuthToken? Token, string? Problem)> _news =
         Channel.CreateBounded<(OAuthToken?, string?)>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
 
+    private readonly Lock _asking = new(); // the application is asked by one thread at a time
     private volatile OAuthToken? _last;
+    private bool _hasAsked;
+
+    /// <summary>librdkafka asks at the first poll, also if no login needs a token yet.</summary>
+    public void AskForFirst()
+    {
+        lock (_asking)
+        {
+            if (!_hasAsked) Ask();
+        }
+    }
 
     public void Set(OAuthToken token)
     {
@@ -23,11 +34,20 @@ internal sealed class ApplicationTokens(Action? refresh)
 
     public async ValueTask<OAuthToken> GetAsync(CancellationToken cancellationToken)
     {
-        bool isNew = _news.Reader.TryRead(out var unread) && unread.Token is not null;
-        if ((isNew || refresh is null) && _last is { } last && IsValid(last)) return last;
-        refresh?.Invoke();
+        lock (_asking)
+        {
+            bool isNew = _news.Reader.TryRead(out var unread) && unread.Token is not null;
+            if ((isNew || refresh is null) && _last is { } last && IsValid(last)) return last;
+            Ask();
+        }
         (OAuthToken? token, string? problem) = await _news.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
         return token ?? throw Errors.Create(ErrorCode.Local_Authentication, problem ?? "");
+    }
+
+    private void Ask()
+    {
+        _hasAsked = true;
+        refresh?.Invoke();
     }
 
     private static bool IsValid(OAuthToken token) => token.ExpiresAt > TimeProvider.System.GetUtcNow();

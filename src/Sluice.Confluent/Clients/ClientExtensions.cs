@@ -14,5 +14,9 @@ public static class ClientExtensions
     }
 
     /// <summary>Says why there is no token. The error handler hears of it, and the client asks again later.</summary>
-    public static void OAuthBearerSetTokenFailure(this IClient client, string error) => client.Handle.Session.Tokens.Fail(error);
+    public static void OAuthBearerSetTokenFailure(this IClient client, string error)
+    {
+        client.Handle.Session.Tokens.Fail(error);
+        client.Handle.Session.Report(new Error(ErrorCode.Local_Authentication, $"The application has no OAuth token: {error}"));
+    }
 }

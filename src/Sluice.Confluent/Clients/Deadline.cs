@@ -9,7 +9,8 @@ internal readonly struct Deadline(TimeSpan limit)
 
     public TimeSpan Elapsed => TimeProvider.System.GetElapsedTime(_start);
 
-    public int LeftMs => limit < TimeSpan.Zero ? int.MaxValue : (int)Math.Clamp(Math.Ceiling((limit - Elapsed).TotalMilliseconds), 0, int.MaxValue);
+    public int LeftMs =>
+        limit < TimeSpan.Zero ? int.MaxValue : (int)Math.Clamp(Math.Ceiling((limit - Elapsed).TotalMilliseconds), 0, int.MaxValue);
 
     public bool HasPassed => LeftMs == 0;
 

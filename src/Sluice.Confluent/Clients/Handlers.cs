@@ -1,7 +1,8 @@
 namespace Sluice.Confluent;
 
 /// <summary>The handlers that all clients have, bound to their client.</summary>
-internal sealed record Handlers(Action<Error>? OnError, Action<LogMessage>? OnLog, Action<string>? OnStatistics, Action<string?>? OnTokenDue)
+internal sealed record Handlers(
+    Action<Error>? OnError, Action<LogMessage>? OnLog, Action<string>? OnStatistics, Action<string?>? OnTokenDue)
 {
     public static Handlers Bind<T>(
         T client, Action<T, Error>? error, Action<T, LogMessage>? log, Action<T, string>? statistics, Action<T, string?>? token)

@@ -11,6 +11,7 @@ internal sealed class Session : IDisposable
     private readonly Handlers _handlers;
     private readonly KafkaClient _kafka;
     private readonly ApplicationTokens? _tokens;
+    private readonly IReadOnlyList<ConfigProblem> _warnings;
     private readonly string _type;
     private readonly int _statisticsMs;
     private Timer? _statistics;
@@ -37,7 +38,7 @@ internal sealed class Session : IDisposable
             shared.AllowAutoCreateTopics = CreatesTopics = createsTopics;
             Sluice.Config own = isConsumer ? shared : settings.ToSluice<Sluice.ProducerConfig>();
             own.Validate();
-            foreach (ConfigProblem warning in own.Check()) Log.Write(SyslogLevel.Warning, "CONFWARN", warning.ToString());
+            _warnings = own.Check();
             _kafka = new KafkaClient(shared, options);
         }
         catch (ConfigException wrong)
@@ -45,7 +46,6 @@ internal sealed class Session : IDisposable
             throw wrong.ToConfluent();
         }
         Library.CountHandles(1);
-        Log.Write(SyslogLevel.Debug, "INIT", $"{Name} uses {settings.Values["bootstrap.servers"]}.");
     }
 
     public string Name { get; }
@@ -71,6 +71,9 @@ internal sealed class Session : IDisposable
     /// <param name="describe">Returns the statistics of the producer or consumer.</param>
     public void Start(Func<JsonObject> describe)
     {
+        foreach (ConfigProblem warning in _warnings) Log.Write(SyslogLevel.Warning, "CONFWARN", warning.ToString());
+        Log.Write(SyslogLevel.Debug, "INIT", $"{Name} uses {_settings.Values["bootstrap.servers"]}.");
+        if (_tokens is not null) Events.Add(_tokens.AskForFirst);
         if (_handlers.OnError is not null) _ = ProbeAsync(); // health checks wait for errors without sending anything
         if (_statisticsMs == 0 || _handlers.OnStatistics is not { } handler) return;
         long start = TimeProvider.System.GetTimestamp();
@@ -130,8 +133,10 @@ internal sealed class Session : IDisposable
     /// <summary>Unsigned tokens are made only if the settings ask for them.</summary>
     private static ApplicationTokens? CreateTokens(Settings settings, Action<string?>? handler)
     {
-        bool hasSource = settings.TakeFlag("enable.sasl.oauthbearer.unsecure.jwt", false) || settings.Has("sasl.oauthbearer.method", "oidc");
-        if (!Translation.UsesSasl(settings) || !settings.Has("sasl.mechanism", "OAUTHBEARER") || (hasSource && handler is null)) return null;
+        bool hasSource = settings.TakeFlag("enable.sasl.oauthbearer.unsecure.jwt", false)
+            || settings.Has("sasl.oauthbearer.method", "oidc");
+        if (!Translation.UsesSasl(settings) || !settings.Has("sasl.mechanism", "OAUTHBEARER")) return null;
+        if (hasSource && handler is null) return null;
         string? text = settings.Take("sasl.oauthbearer.config");
         return new ApplicationTokens(handler is null ? null : () => handler(text));
     }

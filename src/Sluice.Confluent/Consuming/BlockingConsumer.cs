@@ -59,7 +59,8 @@ internal sealed class BlockingConsumer : IDisposable
     private bool IsMember => _topics.Length > 0;
 
     /// <summary>Returns a record, or null at the end of a partition or of the time.</summary>
-    public Sluice.ConsumeResult<byte[], byte[]>? Consume(Deadline deadline, out TopicPartitionOffset? end, CancellationToken cancellationToken)
+    public Sluice.ConsumeResult<byte[], byte[]>? Consume(
+        Deadline deadline, out TopicPartitionOffset? end, CancellationToken cancellationToken)
     {
         ThrowIfInCallback();
         // The first round needs no timer.
@@ -129,7 +130,8 @@ internal sealed class BlockingConsumer : IDisposable
     public void Dispose()
     {
         Commits.Dispose();
-        _inner.CloseAsync(new CancellationToken(canceled: true)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
+        _inner.CloseAsync(new CancellationToken(canceled: true))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
         Session.Dispose();
     }
 
@@ -175,7 +177,8 @@ internal sealed class BlockingConsumer : IDisposable
         }
         catch (Sluice.KafkaException failure)
         {
-            throw ConsumeException.WithoutRecord(Errors.From(failure), (failure as Sluice.ConsumeException)?.Position?.ToConfluent(), failure);
+            TopicPartitionOffset? place = (failure as Sluice.ConsumeException)?.Position?.ToConfluent();
+            throw ConsumeException.WithoutRecord(Errors.From(failure), place, failure);
         }
         cancellationToken.WaitHandle.WaitOne(wait);
         return null;

@@ -32,7 +32,7 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
             HashSet<Sluice.TopicPartition> wanted = [.. kept, .. added.Select(static one => one.TopicPartition)];
             if (wanted.Count < kept.Count + added.Length) throw Errors.Create(ErrorCode.Local_Conflict, "A partition is assigned twice.");
             if (isMember) SeekAsMember(added);
-            else inner.Assign([.. kept.Select(static id => new Sluice.TopicPartitionOffset(id.Topic, id.Partition, Sluice.Offset.Stored)), .. added]);
+            else inner.Assign([.. kept.Select(static id => Combine(id, (Offset.Stored, -1))), .. added]);
             foreach (Sluice.TopicPartition id in _all.Keys.Except(kept).ToArray()) _all.Remove(id);
             foreach (Sluice.TopicPartitionOffset start in added) _all[start.TopicPartition] = new ConsumedPartition();
             inner.Pause([.. inner.Assignment.Where(id => !wanted.Contains(id) || _paused.Contains(id))]);
@@ -51,12 +51,13 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
         }
     }
 
-    /// <summary>Forgets the stored offset too: a commit must not pass the records that are read again.</summary>
+    /// <summary>As in librdkafka, the stored offset stays until the next record.</summary>
     public void Seek(Sluice.TopicPartitionOffset position)
     {
         lock (_lock)
         {
-            _all[position.TopicPartition] = new ConsumedPartition { Committed = Find(position.TopicPartition).Committed };
+            ConsumedPartition before = Find(position.TopicPartition);
+            _all[position.TopicPartition] = new ConsumedPartition { Stored = before.Stored, Committed = before.Committed };
             inner.Seek(position with { LeaderEpoch = -1 }); // applications pass that of the record, not of the one before it
         }
     }
@@ -109,7 +110,8 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
             {
                 if (!_all.TryGetValue(progress.Partition, out ConsumedPartition? partition)) continue;
                 partition.KnownEnd = progress.End;
-                if (partition.Position.Offset >= 0 && progress.Position > partition.Position.Offset) Advance(partition, progress.Position, -1);
+                if (partition.Position.Offset >= 0 && progress.Position > partition.Position.Offset)
+                    Advance(partition, progress.Position, -1);
                 if (!reportsEnds || !progress.IsAtEnd || partition.ReportedEnd == progress.Position.Value) continue;
                 partition.ReportedEnd = progress.Position;
                 return new TopicPartitionOffset(progress.Partition.ToConfluent(), partition.ReportedEnd);

@@ -35,7 +35,8 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
 
     private BlockingConsumer Core => _core.Session.IfOpen(_core);
 
-    public ConsumeResult<TKey, TValue>? Consume(CancellationToken cancellationToken = default) => Consume(Deadline.Never, cancellationToken);
+    public ConsumeResult<TKey, TValue>? Consume(CancellationToken cancellationToken = default) =>
+        Consume(Deadline.Never, cancellationToken);
 
     public ConsumeResult<TKey, TValue>? Consume(TimeSpan timeout) => Consume(new Deadline(timeout), CancellationToken.None);
 

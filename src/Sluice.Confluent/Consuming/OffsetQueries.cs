@@ -6,7 +6,8 @@ internal sealed class OffsetQueries(IPartitionAdmin admin, Sluice.IConsumer<byte
     public List<TopicPartitionOffset> FindCommitted(TopicPartition[] partitions, Deadline deadline)
     {
         var found = deadline.Run(token => inner.GetCommittedAsync(partitions.Select(static one => one.ToSluice()), token));
-        return [.. partitions.Select(one => found.TryGetValue(one.ToSluice(), out var offset) ? offset.ToConfluent() : new(one, Offset.Unset))];
+        return [.. partitions.Select(
+            one => found.TryGetValue(one.ToSluice(), out var offset) ? offset.ToConfluent() : new(one, Offset.Unset))];
     }
 
     public WatermarkOffsets GetWatermarks(Sluice.TopicPartition id) => inner.GetProgress().Where(one => one.Partition == id)

@@ -29,7 +29,8 @@ internal static class Subscriptions
         {
             session.Events.AddNotice(() =>
             {
-                if (isCurrent()) throw ConsumeException.WithoutRecord(Errors.From(topic.Error), new(topic.Item, Partition.Any, Offset.Unset));
+                if (!isCurrent()) return;
+                throw ConsumeException.WithoutRecord(Errors.From(topic.Error), new(topic.Item, Partition.Any, Offset.Unset));
             });
         }
     }

@@ -81,9 +81,9 @@ public enum ErrorCode
     StaleCtrlEpoch = 11,
     OffsetMetadataTooLarge = 12,
     NetworkException = 13,
+    GroupLoadInProgress = 14,
     [Obsolete("Use GroupLoadInProgress.")]
     GroupLoadInProress = GroupLoadInProgress,
-    GroupLoadInProgress = 14,
     GroupCoordinatorNotAvailable = 15,
     NotCoordinatorForGroup = 16,
     TopicException = 17,

@@ -11,7 +11,7 @@ internal sealed class Backlog(KafkaClient kafka, ProducerLimits limits)
     public void Send(Delivery delivery)
     {
         Task? attempt = Has(delivery.Record.Topic) ? null : delivery.EnqueueAsync();
-        if (attempt is { IsCompleted: true } && attempt.Exception?.InnerException is not Sluice.KafkaException { IsRetriable: true })
+        if (attempt is { IsCompleted: true } && !MayPass(attempt.Exception?.InnerException))
         {
             attempt.GetAwaiter().GetResult();
             return;
@@ -19,6 +19,9 @@ internal sealed class Backlog(KafkaClient kafka, ProducerLimits limits)
         delivery.Detach();
         Add(delivery.Record.Topic, new Waiting(delivery, attempt, new Deadline(limits.DeliveryTime)));
     }
+
+    private static bool MayPass(Exception? failure) =>
+        failure is Sluice.KafkaException { IsRetriable: true } or KafkaAuthenticationException;
 
     private bool Has(string topic)
     {
@@ -88,8 +91,7 @@ internal sealed class Backlog(KafkaClient kafka, ProducerLimits limits)
     }
 
     /// <summary>A topic is missing only if a broker has said so since the record came.</summary>
-    private bool MayWait(Exception failure, TimeSpan age) => !limits.IsTransactional
-        && failure is Sluice.KafkaException { IsRetriable: true }
+    private bool MayWait(Exception failure, TimeSpan age) => !limits.IsTransactional && MayPass(failure)
         && !(kafka.Status is { LastError: null } status && status.LastMetadata > TimeProvider.System.GetUtcNow() - age + limits.TopicTime);
 
     private readonly record struct Waiting(Delivery Delivery, Task? Attempt, Deadline Deadline);

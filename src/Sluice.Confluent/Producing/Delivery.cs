@@ -34,7 +34,11 @@ internal class Delivery(SharedProducer producer, ProducerRecord<byte[], byte[]> 
 
     /// <summary>Reports a record that was never sent.</summary>
     public void Fail(Error error) => End(
-        new() { Result = new(Record.Topic, Record.Partition ?? -1, Sluice.Offset.Unset, default), Status = Sluice.PersistenceStatus.NotPersisted },
+        new DeliveryReport
+        {
+            Result = new(Record.Topic, Record.Partition ?? -1, Sluice.Offset.Unset, default),
+            Status = Sluice.PersistenceStatus.NotPersisted,
+        },
         error);
 
     public static Error Purge(Sluice.Error abort) =>

@@ -115,7 +115,8 @@ internal sealed class Producer<TKey, TValue> : IProducer<TKey, TValue>
         if (shared.Send(delivery) is { } error) throw new ProduceException<TKey, TValue>(error, DescribeUnsent(target, message, error));
     }
 
-    private async ValueTask<ProducerRecord<byte[], byte[]>> SerializeAsync(TopicPartition target, Message<TKey, TValue> message, bool mayWait)
+    private async ValueTask<ProducerRecord<byte[], byte[]>> SerializeAsync(
+        TopicPartition target, Message<TKey, TValue> message, bool mayWait)
     {
         Timestamp time = message.Timestamp;
         if (time.Type != TimestampType.CreateTime && time != Timestamp.Default)

@@ -27,6 +27,7 @@ internal sealed class SharedProducer : IDisposable
         ReportFields = settings.TakeFields(ConfigPropertyNames.Producer.DeliveryReportFields);
         bool polls = settings.TakeFlag(ConfigPropertyNames.Producer.EnableBackgroundPoll, true);
         Session = new Session(settings, handlers, isConsumer: false);
+        options.RetriesRefusedLogins = true;
         Inner = Session.Kafka.CreateProducer(settings.ToSluice<Sluice.ProducerConfig>(), options);
         Transactions = new Transactions(this, _limits.IsTransactional);
         _backlog = new Backlog(Session.Kafka, _limits);
@@ -104,6 +105,7 @@ internal sealed class SharedProducer : IDisposable
         }
         while (Volatile.Read(ref _unreported) > 0 && !deadline.HasPassed && !cancellationToken.IsCancellationRequested);
         end.Cancel();
+        if (_unreported == 0) Serve(deadline); // errors and requests for tokens
         return Volatile.Read(ref _unreported);
     }
 

@@ -22,7 +22,19 @@ internal static class ClusterCalls
             };
         });
 
-    public static Metadata GetMetadata(Handle handle, string? topic, TimeSpan timeout) => handle.CallAsync(timeout, async (admin, token) =>
+    public static Metadata GetMetadata(Handle handle, string? topic, TimeSpan timeout)
+    {
+        try
+        {
+            return Find(handle, topic, timeout);
+        }
+        catch (KafkaException late) when (late.Error.Code == ErrorCode.Local_TimedOut && handle.Kafka.Status.OpenConnections == 0)
+        {
+            throw new KafkaException(new Error(ErrorCode.Local_Transport, $"No broker could be reached within {timeout}."), late);
+        }
+    }
+
+    private static Metadata Find(Handle handle, string? topic, TimeSpan timeout) => handle.CallAsync(timeout, async (admin, token) =>
     {
         IEnumerable<TopicMetadata> topics = topic is null
             ? from one in await admin.DescribeAllTopicsAsync(token).ConfigureAwait(false)

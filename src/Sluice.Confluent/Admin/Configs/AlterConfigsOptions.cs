@@ -11,7 +11,7 @@ public class AlterConfigsOptions
 /// <summary>The outcome for one resource.</summary>
 public class AlterConfigsReport
 {
-    public ConfigResource ConfigResource { get; set; }
+    public ConfigResource ConfigResource;
     public Error Error { get; set; }
 }
 

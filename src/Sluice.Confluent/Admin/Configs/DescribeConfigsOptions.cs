@@ -10,14 +10,14 @@ public class DescribeConfigsOptions
 /// <summary>The settings of a resource.</summary>
 public class DescribeConfigsResult
 {
-    public ConfigResource ConfigResource { get; set; }
+    public ConfigResource ConfigResource;
     public Dictionary<string, ConfigEntryResult> Entries { get; set; }
 }
 
 /// <summary>What is known after a call that had errors.</summary>
 public class DescribeConfigsReport
 {
-    public ConfigResource ConfigResource { get; set; }
+    public ConfigResource ConfigResource;
     public Dictionary<string, ConfigEntryResult> Entries { get; set; }
     public Error Error { get; set; }
 }

@@ -11,13 +11,13 @@ public class IncrementalAlterConfigsOptions
 /// <summary>A resource that was changed.</summary>
 public class IncrementalAlterConfigsResult
 {
-    public ConfigResource ConfigResource { get; set; }
+    public ConfigResource ConfigResource;
 }
 
 /// <summary>What is known after a call that had errors.</summary>
 public class IncrementalAlterConfigsReport
 {
-    public ConfigResource ConfigResource { get; set; }
+    public ConfigResource ConfigResource;
     public Error Error { get; set; }
 }
 
