@@ -33,8 +33,9 @@ const countsWords = (...stages) => async (start, sluice) => {
   await start(plain, 'del').end();
   await start(plain, 'gen').end(/Wrote all input lines/);
   const programs = stages.map(stage => start(plain, stage, 'one'));
-  await programs.at(-1).see(/ river 3\n lock 2\n gate 1\n/);
-  await programs.at(-1).see(/Committed AggregateWords .* [1-6] words/);
+  // ExactlyOnceOldBroker commits only when a record arrives.
+  for (const output of [/ river 3\n/, / lock 2\n/, / gate 1\n/, /Committed AggregateWords .* [1-9]\d* words/])
+    await programs.at(-1).see(output, () => sluice('produce', 'lines', 'more'));
   for (const program of programs) await program.interrupt().end();
 };
 
