@@ -13,6 +13,8 @@ builder.AddSluice()
     .AddTopic(Decision.Topic, partitions: 1)
     .AddProducer<string, Claim>(configure: static config =>
     {
+        config.LingerMs = 10; // fewer and larger requests to the broker
+
         // If the buffer is full or the broker is away, users are soon told to try again.
         config.MaxBlockMs = 1000;
         config.RequestTimeoutMs = 5000;

@@ -12,7 +12,7 @@ public sealed class HttpLoad(Uri server, Func<long, LoadRequest> createRequest)
 
     public long Count { get; init; } = long.MaxValue;
 
-    public int Connections { get; init; } = 400;
+    public int Connections { get; init; } = 500;
 
     /// <summary>Gets the number of each request, and the status of its last response.</summary>
     public Action<long, int>? OnResponse { get; init; }

@@ -26,7 +26,7 @@ internal sealed class CouponWorkload() : Workload(perSecond: 2000, connections: 
         List<Decision> rows = await evidence.QueryAsync(
             "select coupon, user_id, won from claims", static row => new Decision(row.GetString(0), row.GetString(1), row.GetBoolean(2)));
         Claim[] logged = [.. log.Select(static record => record.Value)], stored = [.. rows.Select(static row => row.Claim)];
-        AssertNone("accepted claims that are not in the log", Accepted.Select(CreateClaim).Except(logged));
+        AssertNone("accepted claims that are not in the log", FindLost(Accepted.Select(CreateClaim), logged));
         AssertNone("claims without a decision", logged.Except(stored));
         AssertNone("decisions without a claim", stored.Except(logged));
         AssertNone("claims with two decisions", stored.CountBy(static claim => claim).Where(static count => count.Value > 1));

@@ -11,8 +11,9 @@ internal sealed class RankingWorkload() : Workload(perSecond: 1000, connections:
     public override async Task<string> JudgeAsync(Evidence evidence, params Uri[] servers)
     {
         List<Logged<Order>> log = await evidence.ReadAsync<Order>("completed-orders");
-        AssertNone("accepted orders that are not in the log", Accepted.Select(static number => (GetId(number), GetProduct(number)))
-            .Except(log.Select(static record => (record.Key, record.Value.Product))));
+        AssertNone("accepted orders that are not in the log", FindLost(
+            Accepted.Select(static number => (GetId(number), GetProduct(number))),
+            log.Select(static record => (record.Key, record.Value.Product))));
         Order[] orders = [.. log.GroupBy(static record => record.Key, static (_, versions) => versions.Last().Value)];
 
         // Orders fade, and mistakes fade with them. So only catching up is waited for: a wrong ranking is no assertion to try again.

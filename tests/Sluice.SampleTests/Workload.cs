@@ -37,6 +37,14 @@ internal abstract class Workload(int perSecond, int connections)
 
     protected abstract LoadRequest CreateRequest(long number);
 
+    /// <summary>Each accepted request needs a record of its own. Otherwise, a repeated request would hide that one was lost.</summary>
+    protected static IEnumerable<T> FindLost<T>(IEnumerable<T> accepted, IEnumerable<T> logged)
+        where T : notnull
+    {
+        Dictionary<T, int> records = logged.CountBy(static one => one).ToDictionary();
+        return accepted.CountBy(static one => one).Where(one => one.Value > records.GetValueOrDefault(one.Key)).Select(one => one.Key);
+    }
+
     protected static void AssertNone<T>(string what, IEnumerable<T> items)
     {
         if (items.ToList() is [var first, ..] all) Assert.Fail($"There are {all.Count} {what}, for example {first}.");
