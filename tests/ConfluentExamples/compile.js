@@ -18,6 +18,9 @@ const changes = [
   [/https:\/\/raw\.githubusercontent\.com[^"\s]*/g, `http://${addresses.registry}/text`],
   // ExactlyOnce was written for version 1 of its database, FASTER, and gets version 2 here.
   ['store.Store.Iterate()', 'store.Session.Iterate()'],
+  // Its twelve databases must be open within ten seconds, or one of its threads reads a dictionary that another one changes.
+  ['size: 1L << 20', 'size: 1L << 10'],
+  ['new LogSettings {', '$& PageSizeBits = 14, MemorySizeBits = 20,'],
 ];
 
 // Only Web needs MSBuild, for its pages. Its project also fetches the packages of the other examples, and lists what they refer to.
