@@ -36,10 +36,10 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
 
     public TimeSpan? NextDue => _queue.NextDue;
 
-    /// <summary>The most records of a run.</summary>
+    /// <summary>The most records of a run. Runs are shorter if one slow record can keep many that are done in memory.</summary>
     public int RunSize { get; } = isBatch
         ? options.Batch?.MaxRecords ?? options.Consumer.MaxPollRecords ?? 500
-        : Math.Clamp(options.MaxInFlight / 4, 1, MaxRunSize);
+        : Math.Clamp(options.MaxInFlight / (options.Ordering == Ordering.PerPartition ? 2 : 4), 1, MaxRunSize);
 
     /// <summary>How many records to read next, from any partition that is not full.</summary>
     public int Room => Math.Min(RunSize, Math.Max(Share, options.MaxInFlight - InFlight));
@@ -253,5 +253,6 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
         if (--run.OpenJobs > 0 || !run.Partition.Runs.Remove(run)) return;
         run.Partition.InFlight -= run.Count;
         InFlight -= run.Count;
+        if (!run.HasContexts) run.Recycle();
     }
 }

@@ -20,8 +20,11 @@ public sealed class MessageContext
     private object? _outcome; // null, Acknowledged, an exception, or the callback that waits for one of these
     private object? _scope; // null, the scope, or Ended
 
-    internal MessageContext(ListenerRuntime runtime, Job job, int failures) =>
+    internal MessageContext(ListenerRuntime runtime, Job job, int failures)
+    {
         (_runtime, _run, _index, _failures) = (runtime, job.Run, job.Start, failures);
+        _run.HasContexts = true;
+    }
 
     public string Topic => _run.Partition.Id.Topic;
 

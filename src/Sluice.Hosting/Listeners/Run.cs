@@ -18,7 +18,13 @@ internal abstract class Run(OwnedPartition partition)
     /// <summary>The number of its jobs that have not ended.</summary>
     public int OpenJobs { get; set; }
 
+    /// <summary>A context refers to the records, and the application may keep it for as long as it likes.</summary>
+    public bool HasContexts { get; set; }
+
     public abstract RecordFacts this[int index] { get; }
+
+    /// <summary>Lets a later run use the memory of the records, which is still in the processor's cache.</summary>
+    public abstract void Recycle();
 
     /// <summary>Needs no lock: only the owner of a record's job writes, and a commit that misses it is merely behind.</summary>
     public void MarkDone(int start, int count)

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Sluice.Hosting.Listeners;
 
 /// <summary>A run with its keys and values.</summary>
@@ -17,10 +19,21 @@ internal sealed class TypedRun<TKey, TValue>(OwnedPartition partition) : Run(par
         }
     }
 
+    public override void Recycle()
+    {
+        ArrayPool<ConsumeResult<TKey, TValue>>.Shared.Return(_records, clearArray: true);
+        _records = [];
+    }
+
     /// <summary>Adds records. No handler may have seen the run yet.</summary>
     public void Append(ReadOnlySpan<ConsumeResult<TKey, TValue>> records, ReadOnlySpan<RecordBytes> bytes)
     {
-        if (Count + records.Length > _records.Length) Array.Resize(ref _records, Math.Max(Count + records.Length, 2 * Count));
+        if (Count + records.Length > _records.Length)
+        {
+            ConsumeResult<TKey, TValue>[] larger = ArrayPool<ConsumeResult<TKey, TValue>>.Shared.Rent(Count + records.Length);
+            _records.AsSpan(0, Count).CopyTo(larger);
+            _records = larger;
+        }
         records.CopyTo(_records.AsSpan(Count));
         Bytes.AddRange(bytes);
         OnAppended(records.Length, _records.Length);

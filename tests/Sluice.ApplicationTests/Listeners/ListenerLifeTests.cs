@@ -28,6 +28,7 @@ public sealed class ListenerLifeTests : ListenerFixture
         calls.Last().Context.Ack();
         await UntilCommittedAsync(3);
         Assert.Equal((3, 2, false), (listener.Status.Processed, calls.Last().Context.Attempt, calls.First().Scoped.CanRead));
+        Assert.Equal(2, first[2].Offset.Value); // a context outlives its record
     }
 
     [Fact]
