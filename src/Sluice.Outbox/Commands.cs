@@ -16,6 +16,8 @@ internal static class Commands
     public static DbCommand CreateCommand(this DbTransaction transaction, string sql)
     {
         ArgumentNullException.ThrowIfNull(transaction);
+        // Npgsql 9 accepts a command for a transaction that has ended, and commits it by itself. But it throws here.
+        _ = transaction.IsolationLevel;
         DbCommand command = transaction.Connection?.CreateCommand(sql)
             ?? throw new InvalidOperationException("The transaction has ended. Add the event before you commit.");
         command.Transaction = transaction;

@@ -71,6 +71,9 @@ internal sealed class EventTable(OutboxOptions options)
 
     private static string Among(IEnumerable<StoredEvent> events) => $"sequence in ({string.Join(',', events.Select(e => e.Sequence))})";
 
+    /// <summary>In SQLite, a column that was corrected by hand may hold text. That must not be taken for null.</summary>
+    private static byte[]? GetBytes(DbDataReader row, int column) => row.IsDBNull(column) ? null : row.GetFieldValue<byte[]>(column);
+
     private async Task<List<StoredEvent>> ReadAsync(DbConnection connection, string query, CancellationToken cancellationToken)
     {
         List<StoredEvent> events = [];
@@ -78,7 +81,7 @@ internal sealed class EventTable(OutboxOptions options)
         using DbDataReader row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
         for (long bytes = 0; bytes < MaxBatchBytes && await row.ReadAsync(cancellationToken).ConfigureAwait(false);)
         {
-            events.Add(new(row.GetString(0), row[1] as byte[], row[2] as byte[], (byte[])row[3], row[4] as long?)
+            events.Add(new(row.GetString(0), GetBytes(row, 1), GetBytes(row, 2), GetBytes(row, 3)!, row[4] as long?)
             {
                 Sequence = row.GetInt64(5),
                 EarlierFailure = row[6] is string error ? new(error, row.GetBoolean(7)) : null,

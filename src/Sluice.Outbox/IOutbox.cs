@@ -16,6 +16,7 @@ public interface IOutbox
     /// </remarks>
     /// <returns>The id of the event.</returns>
     /// <exception cref="ArgumentException">The event could never be sent. The transaction is unchanged.</exception>
+    /// <exception cref="InvalidOperationException">The transaction has ended.</exception>
     Task<Guid> AddAsync<TKey, TValue>(
         DbTransaction transaction,
         string topic,

@@ -6,6 +6,7 @@ namespace Sluice.Outbox;
 public sealed class OutboxOptions
 {
     /// <summary>How the names of the tables begin: <c>sluice_outbox</c>, <c>sluice_relay</c> and <c>sluice_inbox</c>.</summary>
+    /// <remarks>For a client with the key <c>eu-west</c>, the default is <c>sluice_eu_west</c>. Each cluster needs its own.</remarks>
     public string TablePrefix { get; set; } = "sluice";
 
     /// <summary>Whether the host creates missing tables when it starts. If not, run <see cref="GetSchemaScript"/> in a migration.</summary>

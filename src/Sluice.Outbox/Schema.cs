@@ -27,7 +27,11 @@ internal static class Schema
             added_ms bigint not null,
             primary key (consumer, event_id));
         create index if not exists {prefix}_inbox_added on {prefix}_inbox (added_ms);
-        create table if not exists {prefix}_relay (id integer primary key, owner text not null, expires_ms bigint not null);
+        create table if not exists {prefix}_relay (
+            id integer primary key,
+            owner text not null,
+            renewed_ms bigint not null,
+            expires_ms bigint not null);
         """;
 
     /// <summary>Creates the tables unless they exist. Several instances may do that at once.</summary>

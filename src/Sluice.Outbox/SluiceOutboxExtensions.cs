@@ -13,7 +13,7 @@ public static class SluiceOutboxExtensions
 {
     /// <summary>
     /// Registers <see cref="IOutbox"/>, <see cref="IInbox"/>, the relay and the health check <c>sluice-outbox</c>. For a keyed client, the
-    /// services have its key, and the outbox needs a database or a <see cref="OutboxOptions.TablePrefix"/> of its own.
+    /// services have its key, and so has the default of <see cref="OutboxOptions.TablePrefix"/>.
     /// </summary>
     /// <example><code>builder.AddSluice().AddOutbox(options => options.UsePostgreSql(dataSource));</code></example>
     public static ISluiceBuilder AddOutbox(this ISluiceBuilder builder, Action<OutboxOptions> configure)
@@ -35,6 +35,8 @@ public static class SluiceOutboxExtensions
         Add(services =>
         {
             var options = new OutboxOptions();
+            // A relay sends all rows of its table to its own cluster, so two clients must not share one.
+            if (key is not null) options.TablePrefix += $"_{key.ToLowerInvariant().Replace('-', '_').Replace('.', '_')}";
             configure(services, options);
             options.Validate();
             return options;
@@ -51,13 +53,17 @@ public static class SluiceOutboxExtensions
             services.GetRequiredService<ILoggerFactory>().CreateLogger("Sluice.Outbox")));
         builder.Services.Configure<HealthCheckServiceOptions>(health => health.Registrations.Add(
             new($"sluice-{name}", services => new OutboxHealthCheck(Get<OutboxOptions>(services)), HealthStatus.Unhealthy, ["ready"])));
-        return builder.AddProducer<byte[], byte[]>(name, ConfigureProducer);
+        return builder.AddProducer<byte[], byte[]>(name, ConfigureProducer, KeepBytes);
 
         void Add<T>(Func<IServiceProvider, T> create) where T : class =>
             builder.Services.AddKeyedSingleton(key, (services, _) => create(services));
 
         T Get<T>(IServiceProvider services) where T : class => services.GetRequiredKeyedService<T>(key);
     }
+
+    /// <summary>The rows are serialized already. A serde that the application has for bytes must not change them.</summary>
+    private static void KeepBytes(ProducerOptions<byte[], byte[]> options) =>
+        options.KeySerializer = options.ValueSerializer = SerdeRegistry.Default.Get<byte[]>();
 
     private static void ConfigureProducer(ProducerConfig config)
     {

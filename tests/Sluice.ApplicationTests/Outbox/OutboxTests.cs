@@ -217,5 +217,42 @@ public abstract class OutboxTests
         }
     }
 
+    [Fact]
+    public async Task Nothing_can_be_added_after_a_rollback()
+    {
+        await using Shop shop = await OpenAsync();
+        var inbox = (await shop.StartAsync()).Services.GetRequiredService<IInbox>();
+        DbTransaction undone = await shop.BeginAsync();
+        await undone.RollbackAsync();
+        Exception? failure = await Record.ExceptionAsync(() => shop.Outbox.AddAsync(undone, "orders", "a", "undone"));
+
+        Assert.Empty(await shop.DrainAsync());
+        Assert.IsType<InvalidOperationException>(failure);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => inbox.TryAddAsync(undone, "billing", "1"));
+    }
+
+    [Fact]
+    public async Task A_value_that_was_corrected_by_hand_is_sent()
+    {
+        await using Shop shop = await OpenAsync();
+        await shop.StartAsync(options => options.RunRelay = false);
+        await shop.CommitAsync("a1");
+        await shop.ExecuteAsync($"update {shop.Prefix}_outbox set value = 'corrected'");
+        await shop.StartAsync();
+
+        Assert.Equal(["corrected"], await shop.DrainAsync());
+    }
+
+    [Fact]
+    public async Task The_lease_of_a_dead_relay_ends_although_the_clock_was_set_back()
+    {
+        await using Shop shop = await OpenAsync();
+        await shop.StartAsync(options => options.RunRelay = false);
+        await shop.CreateLease().RenewAsync(default);
+        await shop.ExecuteAsync($"update {shop.Prefix}_relay set renewed_ms = renewed_ms + 86400000, expires_ms = expires_ms + 86400000");
+
+        Assert.True(await shop.CreateLease().RenewAsync(default));
+    }
+
     private protected abstract Task<Shop> OpenAsync();
 }

@@ -33,7 +33,7 @@ internal sealed class Shop(TestCluster cluster, Action<OutboxOptions> useDatabas
         while (!await condition()) await Task.Delay(20, limit.Token);
     }
 
-    public async Task<IHost> StartAsync(Action<OutboxOptions>? configure = null)
+    public async Task<IHost> StartAsync(Action<OutboxOptions>? configure = null, Action<HostApplicationBuilder>? extend = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration["Kafka:Producers:outbox:RequestTimeoutMs"] = "600000"; // A timeout would add repeats.
@@ -45,6 +45,7 @@ internal sealed class Shop(TestCluster cluster, Action<OutboxOptions> useDatabas
             configure?.Invoke(options);
         });
         builder.Services.UseTestCluster(cluster);
+        extend?.Invoke(builder);
         IHost host = builder.Build();
         _hosts.Add(host);
         await host.StartAsync();

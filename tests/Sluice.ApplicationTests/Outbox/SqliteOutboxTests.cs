@@ -1,6 +1,10 @@
+using System.Buffers;
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Sluice.Outbox;
+using Sluice.Testing;
 using Xunit;
 
 namespace Sluice.ApplicationTests.Outbox;
@@ -30,11 +34,47 @@ public sealed class SqliteOutboxTests : OutboxTests, IDisposable
         Assert.Equal(["a1"], await shop.DrainAsync());
     }
 
+    [Fact]
+    public async Task Clients_that_share_a_database_publish_to_their_own_clusters()
+    {
+        await using TestCluster other = await TestCluster.StartAsync(options => options.Topic("orders"));
+        await using Shop shop = await OpenAsync();
+        IHost host = await shop.StartAsync(options => options.TablePrefix = new OutboxOptions().TablePrefix, builder =>
+            builder.AddKeyedSluice("EU-west").AddOutbox(UseFile).Services.UseTestCluster(other, "EU-west"));
+        var keyed = host.Services.GetRequiredKeyedService<IOutbox>("EU-west");
+        DbTransaction transaction = await shop.BeginAsync();
+        await shop.Outbox.AddAsync(transaction, "orders", "a", "here");
+        await keyed.AddAsync(transaction, "orders", "a", "there");
+        await transaction.CommitAsync();
+
+        Assert.Equal(["here"], await shop.DrainAsync());
+        Assert.Equal("there", Assert.Single(await other.Topic("orders").WaitForAsync<string>(1, Shop.Patience)).Value);
+    }
+
+    [Fact]
+    public async Task A_serde_for_bytes_is_applied_once_and_only_to_bytes()
+    {
+        await using Shop shop = await OpenAsync();
+        await shop.StartAsync(extend: builder => builder.AddSluice().AddSerde(new Envelope()));
+        DbTransaction transaction = await shop.BeginAsync();
+        await shop.Outbox.AddAsync(transaction, "orders", "a", "text");
+        await shop.Outbox.AddAsync(transaction, "orders", "a", "bytes"u8.ToArray());
+        await transaction.CommitAsync();
+
+        Assert.Equal(["text", "#bytes"], await shop.DrainAsync());
+    }
+
     public void Dispose() => _folder.Delete(recursive: true);
 
-    private protected override Task<Shop> OpenAsync()
+    private protected override Task<Shop> OpenAsync() => Shop.OpenAsync(UseFile);
+
+    private void UseFile(OutboxOptions options) =>
+        options.UseSqlite(SqliteFactory.Instance.CreateDataSource($"Data Source={_folder}/shop.db;Pooling=false;Default Timeout=600"));
+
+    private sealed class Envelope : ISerde<byte[]>
     {
-        DbDataSource file = SqliteFactory.Instance.CreateDataSource($"Data Source={_folder}/shop.db;Pooling=false;Default Timeout=600");
-        return Shop.OpenAsync(options => options.UseSqlite(file));
+        public void Serialize(byte[] data, IBufferWriter<byte> writer, SerializationContext context) => writer.Write([(byte)'#', .. data]);
+
+        public byte[] Deserialize(ReadOnlySpan<byte> data, bool isNull, SerializationContext context) => data[1..].ToArray();
     }
 }
