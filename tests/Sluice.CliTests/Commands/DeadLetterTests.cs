@@ -20,6 +20,17 @@ public sealed class DeadLetterTests(InterruptionTests.Broker broker) : IClassFix
     }
 
     [Fact]
+    public void Purge_refuses_a_retry_topic()
+    {
+        Run("topic create orders.retry.10s -p 1");
+        Run("produce orders.retry.10s due -H sluice-original-topic:orders -H sluice-retry-due:2030-01-01");
+
+        Assert.Equal(1, Confirm("dlt purge orders.retry.10s", "orders.retry.10s", static () => { }));
+
+        Assert.Equal("due\n", Run("consume orders.retry.10s"));
+    }
+
+    [Fact]
     public void Replay_leaves_the_records_that_come_back_for_the_next_run()
     {
         Fill("circle", 600);

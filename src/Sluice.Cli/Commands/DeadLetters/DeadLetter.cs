@@ -42,6 +42,9 @@ internal sealed class DeadLetter(ConsumeResult<byte[]?, byte[]?> record)
             ? time
             : null;
 
+    /// <summary>True in a retry topic of Sluice.Hosting, whose records have the same headers, but have not been given up.</summary>
+    public bool AwaitsRetry => FindText("retry-due") is not null;
+
     /// <summary>About how many bytes the record holds.</summary>
     public long Size => (record.Key?.Length ?? 0L) + (record.Value?.Length ?? 0) + record.Headers.Sum(static one => one.Value.Length);
 

@@ -54,7 +54,7 @@ internal sealed class DltPurge : FriendlyCommand
     {
         if (DeadLetterTopic.IsUsualName(topic.Name)) return;
         DeadLetter? first = await topic.Rewind().ReadAsync(client).FirstOrDefaultAsync();
-        if (first?.OriginalTopic is { } origin && origin != topic.Name) return;
+        if (first is { OriginalTopic: { } origin, AwaitsRetry: false } && origin != topic.Name) return;
         throw new CommandFailedException($"Nothing was deleted, because \"{topic.Name}\" doesn't look like a dead-letter topic.\n"
             + "'sluice dlt list' shows those, and 'sluice topic trim' deletes records of any topic.");
     }
