@@ -30,7 +30,16 @@ internal sealed class CouponStore(DbDataSource database, bool isPostgreSql)
     public async Task CreateTablesAsync()
     {
         await using DbConnection connection = await database.OpenConnectionAsync();
+        await using DbTransaction transaction = await connection.BeginTransactionAsync();
+        if (isPostgreSql)
+        {
+            // One claim with a name that the database can't store would block its partition.
+            if (await connection.QueryAsync("show server_encoding", static row => row.GetString(0)) is not ["UTF8"])
+                throw new InvalidOperationException("The database must use UTF-8. Create one with 'createdb -E UTF8 -T template0 NAME'.");
+            await connection.ExecuteAsync("select pg_advisory_xact_lock(1)"); // Two instances may start at once.
+        }
         await connection.ExecuteAsync(Tables);
+        await transaction.CommitAsync();
     }
 
     /// <summary>Creates a coupon unless it exists, and returns its stock.</summary>
