@@ -28,6 +28,9 @@ internal sealed record ConsumerSettings : ClientSettings
     /// <summary>What replaces <c>auto.offset.reset</c> for <see cref="KafkaClient.ConsumeAsync"/>, or null.</summary>
     public long? ResetTimestamp { get; init; }
 
+    /// <inheritdoc cref="ConsumerOptions{TKey, TValue}.TopicsFromBeginning"/>
+    public IReadOnlyCollection<string> TopicsFromBeginning { get; init; } = [];
+
     /// <summary>The topic whose new partitions are added to the fixed ones, for <see cref="KafkaClient.ConsumeAsync"/>, or null.</summary>
     public string? WholeTopic { get; init; }
 

@@ -237,7 +237,7 @@ internal sealed class BrokerFetcher(
             assignment.Update(partition.ForgetSource);
             Fail(fetch, ConsumeErrors.Refused(partition.Id, result.Error));
         }
-        else if (OffsetReset.FindTimestamp(settings, runtime.Time) is not { } timestamp)
+        else if (OffsetReset.FindTimestamp(settings, partition.Id.Topic, runtime.Time) is not { } timestamp)
         {
             Fail(fetch, ConsumeErrors.OutOfRange(partition.Id, fetch.Offset, result.LogStartOffset, result.HighWatermark));
         }
@@ -272,7 +272,7 @@ internal sealed class BrokerFetcher(
     {
         AssignedPartition partition = fetch.Partition;
         long next = Math.Clamp(endOffset, 0, fetch.Offset);
-        if (endOffset < fetch.Offset && OffsetReset.FindTimestamp(settings, runtime.Time) is null)
+        if (endOffset < fetch.Offset && OffsetReset.FindTimestamp(settings, partition.Id.Topic, runtime.Time) is null)
             Fail(fetch, ConsumeErrors.Truncated(partition.Id, fetch.Offset, endOffset));
         else if (assignment.OnProblem(partition, fetch.Offset, () => partition.Start(next)) && next < fetch.Offset)
             _log.LogWasTruncated(partition.Id, fetch.Offset, next);

@@ -31,6 +31,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         ConsumerOptions<TKey, TValue>? options)
     {
         options ??= new ConsumerOptions<TKey, TValue>();
+        settings = settings with { TopicsFromBeginning = [.. options.TopicsFromBeginning] };
         var callbacks = new RebalanceCallbacks(Bind(options.OnAssigned), Bind(options.OnRevoked), Bind(options.OnLost));
         var decoder = new RecordDecoder<TKey, TValue>(
             options.KeyDeserializer ?? serdes.Get<TKey>(), options.ValueDeserializer ?? serdes.Get<TValue>());

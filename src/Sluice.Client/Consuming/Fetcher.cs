@@ -149,10 +149,11 @@ internal sealed class Fetcher : IAsyncDisposable
             IReadOnlyDictionary<TopicPartition, TopicPartitionOffset> committed = _committed is null
                 ? new Dictionary<TopicPartition, TopicPartitionOffset>()
                 : await _committed([.. partitions.Select(static one => one.Id)], _disposal.Token).ConfigureAwait(false);
-            long? reset = OffsetReset.FindTimestamp(_settings, _runtime.Time);
+            long? FindReset(AssignedPartition partition) => OffsetReset.FindTimestamp(_settings, partition.Id.Topic, _runtime.Time);
             foreach (AssignedPartition partition in partitions)
             {
-                if (partition.IsOfNewTopic && reset is not null) _runtime.CreateLogger("Sluice.Consumer").TopicWasReplaced(partition.Id);
+                if (partition.IsOfNewTopic && FindReset(partition) is not null)
+                    _runtime.CreateLogger("Sluice.Consumer").TopicWasReplaced(partition.Id);
             }
             End(partitions, partition =>
             {
@@ -161,8 +162,8 @@ internal sealed class Fetcher : IAsyncDisposable
                     partition.Start(position.Offset, position.LeaderEpoch);
                     partition.Committed = position;
                 }
-                else if (reset is null) Fail(partition, ConsumeErrors.NoOffset(partition.Id));
-                else partition.StartAtTimestamp(partition.IsOfNewTopic ? OffsetReset.Beginning : reset.Value);
+                else if (FindReset(partition) is not { } reset) Fail(partition, ConsumeErrors.NoOffset(partition.Id));
+                else partition.StartAtTimestamp(partition.IsOfNewTopic ? OffsetReset.Beginning : reset);
             });
         }
 #pragma warning disable CA1031 // The application gets what it must know.

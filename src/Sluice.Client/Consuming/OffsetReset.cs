@@ -9,8 +9,9 @@ internal static class OffsetReset
     public const long End = -1;
 
     /// <summary>Returns what to ask the leader for, or null if the application wants an exception.</summary>
-    public static long? FindTimestamp(ConsumerSettings settings, TimeProvider time) => settings.AutoOffsetReset switch
+    public static long? FindTimestamp(ConsumerSettings settings, string topic, TimeProvider time) => settings.AutoOffsetReset switch
     {
+        _ when settings.TopicsFromBeginning.Contains(topic) => Beginning,
         _ when settings.ResetTimestamp is { } timestamp => timestamp,
         AutoOffsetReset.Earliest => Beginning,
         AutoOffsetReset.Latest => End,

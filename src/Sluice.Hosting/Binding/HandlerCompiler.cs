@@ -147,15 +147,25 @@ internal sealed class HandlerCompiler(HandlerMethod handler, HandlerParameters p
     private Expression ToValueTask(Expression call)
     {
         Type type = call.Type;
-        if (type == typeof(ValueTask)) return call;
-        if (Is(type, typeof(ValueTask<>))) return Call(nameof(BoundCalls.DropResultAsync), type.GenericTypeArguments, call);
-        if (type.IsAssignableTo(typeof(Task))) return Expression.New(typeof(ValueTask).GetConstructor([typeof(Task)])!, call);
-        if (handler.Method.IsDefined(typeof(StateMachineAttribute)) || type.GetMethod(nameof(Task.GetAwaiter), []) is not null)
+        if (IsTask(type)
+            ? type.GenericTypeArguments.Any(IsPending)
+            : IsPending(type) || handler.Method.IsDefined(typeof(StateMachineAttribute)))
         {
             site.Report(
                 $"The handler returns {Show(type)} before it is done, so records would be committed too early.",
-                "Return Task or ValueTask.");
+                "Await all of its work, and return Task or ValueTask.");
         }
+        if (type == typeof(ValueTask)) return call;
+        if (Is(type, typeof(ValueTask<>))) return Call(nameof(BoundCalls.DropResultAsync), type.GenericTypeArguments, call);
+        if (type.IsAssignableTo(typeof(Task))) return Expression.New(typeof(ValueTask).GetConstructor([typeof(Task)])!, call);
         return Expression.Block(call, Expression.Default(typeof(ValueTask)));
     }
+
+    private static bool IsTask(Type type) =>
+        type == typeof(ValueTask) || Is(type, typeof(ValueTask<>)) || type.IsAssignableTo(typeof(Task));
+
+    /// <summary>Returns true if a result stands for work that somebody still has to await, or contains such results.</summary>
+    private static bool IsPending(Type type) => type.GetMethod(nameof(Task.GetAwaiter), []) is not null
+        || Is(type, typeof(IAsyncEnumerable<>))
+        || (type.IsArray ? IsPending(type.GetElementType()!) : type.GenericTypeArguments.Any(IsPending));
 }

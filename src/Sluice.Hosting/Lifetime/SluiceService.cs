@@ -38,7 +38,8 @@ internal sealed class SluiceService : IHostedLifecycleService, IAsyncDisposable
         {
             HostedClient client = plan.Client;
             var host = new ListenerEnvironment(client.Client, client.Options.Serdes, services, logs, client.Options.TimeProvider, StopHost);
-            return plan.Handler!.Create(plan.Id, plan.Options, host with { Producer = client.Settings.Producer });
+            host = host with { Producer = client.Settings.Producer, ApplicationStopping = lifetime.ApplicationStopping };
+            return plan.Handler!.Create(plan.Id, plan.Options, host);
         });
         registry.Listeners = [.. _listeners.SelectMany(static ofClient => ofClient)];
         foreach (HostedClient client in _clients) HealthRegistrations.Add(services, client, _listeners[client]);

@@ -23,6 +23,11 @@ internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver
     public Task HandleAsync(Job job)
     {
         if (job.Partition.Removal.IsCancellationRequested) return Task.CompletedTask; // the next owner gets the record
+        if (runtime.Environment.ApplicationStopping.IsCancellationRequested)
+        {
+            job.DueAt = TimeSpan.MaxValue; // The stop may be the cause, so the record is left to the next owner too.
+            return Task.CompletedTask;
+        }
         (Exception cause, TopicPartitionOffset position, TimeSpan now) = (job.Failure!, job.Position, runtime.Now);
         switch (RetryPolicy.Apply(_options.Retry, job, MayRetry(job, cause), now))
         {
@@ -84,7 +89,8 @@ internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver
             var found = (await admin.DescribeTopicsAsync([source, topic], cancellationToken).ConfigureAwait(false))
                 .Where(static one => one.IsSuccess).ToDictionary(static one => one.Item, static one => one.Value!.Partitions.Count);
             if (found.ContainsKey(topic)) return true;
-            await admin.EnsureTopicAsync(topic, found.GetValueOrDefault(source, -1), cancellationToken: cancellationToken)
+            TimeSpan? delay = runtime.Routes.GetValueOrDefault(topic)?.Delay;
+            await FailureTopics.CreateAsync(admin, topic, source, found.GetValueOrDefault(source, -1), delay, cancellationToken)
                 .ConfigureAwait(false);
             return true;
         }

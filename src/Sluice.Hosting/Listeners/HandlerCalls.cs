@@ -75,6 +75,8 @@ internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, Listen
             try
             {
                 await InvokeAsync(job, records, context, any?.Token ?? removed).ConfigureAwait(false);
+                // A handler that is canceled, by its time limit or for one of its partitions, may return without having done its work.
+                if (!context.HasOutcome) any?.Token.ThrowIfCancellationRequested();
             }
             finally
             {
@@ -83,13 +85,10 @@ internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, Listen
         }
         catch (Exception thrown)
         {
-            if (context.HasOutcome) runtime.Log.FailureWasIgnored(runtime.Id, job.Position, thrown);
+            if (context.Failure is not null) runtime.Log.FailureWasIgnored(runtime.Id, job.Position, thrown);
             bool isLate = thrown is OperationCanceledException && limit is { IsCancellationRequested: true };
-            context.Nack(isLate ? ListenerErrors.TimedOut(_timeout, thrown) : thrown);
+            context.OnThrown(isLate ? ListenerErrors.TimedOut(_timeout, thrown) : thrown);
         }
-        // A handler that is canceled because of one partition may return without having done the work of the others.
-        if (job.IsMerged && any!.IsCancellationRequested && limit?.IsCancellationRequested != true)
-            context.Nack(new OperationCanceledException(any.Token));
         ListenerTelemetry.OnProcessed(runtime, job, span, start, context.Failure);
         if (_ackMode == AckMode.Manual && !context.HasOutcome) Defer(job, context);
         else if (context.Failure is { } failure) Fail(job, failure);

@@ -29,6 +29,7 @@ public sealed class ListenerOptions
     public TimeSpan CommitInterval { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>After this time, the token of a handler is canceled. The next attempt still waits until the handler has ended.</summary>
+    /// <remarks>The attempt has then failed even if the handler returns, unless it has acknowledged by hand.</remarks>
     public TimeSpan HandlerTimeout { get; set; } = Timeout.InfiniteTimeSpan;
 
     /// <summary>How long running handlers and missing acknowledgements are awaited before partitions are given up.</summary>

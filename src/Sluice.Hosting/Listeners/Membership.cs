@@ -6,9 +6,13 @@ internal sealed class Membership<TKey, TValue>
     /// <summary>The rest of the time that a rebalance may take is left for the commit.</summary>
     private const double DrainPartOfRebalance = 0.8;
 
+    /// <summary>How often offsets are committed that haven't changed. Old ones can expire while the application restarts.</summary>
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromMinutes(10);
+
     private readonly ListenerRuntime _runtime;
     private readonly Dispatcher _dispatcher;
     private readonly StopSignals _stop;
+    private TimeSpan _renewalDue;
 
     public Membership(ListenerRuntime runtime, IDeserializer<TKey> keys, IDeserializer<TValue> values, StopSignals stop)
     {
@@ -21,7 +25,12 @@ internal sealed class Membership<TKey, TValue>
         {
             KeyDeserializer = keys,
             ValueDeserializer = values,
-            OnAssigned = (_, ids, token) => OnAssignedAsync(ids, token),
+            TopicsFromBeginning = [.. from route in runtime.Routes.Values where route.IsRetry select route.Topic],
+            OnAssigned = (_, ids, _) =>
+            {
+                OnAssigned(ids);
+                return default;
+            },
             OnRevoked = (_, ids, _) => new ValueTask(ReleaseAsync(ids)),
             OnLost = (_, ids, _) =>
             {
@@ -103,9 +112,11 @@ internal sealed class Membership<TKey, TValue>
     {
         lock (_runtime.Lock)
         {
+            bool renews = _runtime.Now >= _renewalDue;
+            if (renews) _renewalDue = _runtime.Now + RenewalInterval;
             foreach (OwnedPartition partition in _dispatcher.Partitions.Values)
             {
-                if (partition.FindCommittable() is not { } next || next == partition.Committed) continue;
+                if (partition.FindCommittable() is not { } next || (next == partition.Committed && !renews)) continue;
                 if (next.Offset > FindPosition(partition)) continue; // the log was truncated or replaced just now
                 (changes[partition], partition.Committed) = (next, null);
             }
@@ -125,20 +136,12 @@ internal sealed class Membership<TKey, TValue>
         }
     }
 
-    private async ValueTask OnAssignedAsync(IReadOnlyList<TopicPartition> ids, CancellationToken cancellationToken)
+    private void OnAssigned(IReadOnlyList<TopicPartition> ids)
     {
         // A static member can inherit partitions of topics that it no longer wants, until the group has noticed that.
         Consumer.Pause([.. ids.Where(id => !_runtime.Routes.ContainsKey(id.Topic))]);
         OwnedPartition[] partitions =
             [.. from id in ids where _runtime.Routes.ContainsKey(id.Topic) select new OwnedPartition(id, _runtime.Routes[id.Topic])];
-        TopicPartition[] retries = [.. from partition in partitions where partition.Route.IsRetry select partition.Id];
-        if (retries.Length > 0)
-        {
-            // Whatever auto.offset.reset says, all records of a retry topic are this group's unfinished work.
-            var committed = await Consumer.GetCommittedAsync(retries, cancellationToken).ConfigureAwait(false);
-            foreach (TopicPartition id in retries.Except(committed.Keys))
-                Consumer.Seek(new TopicPartitionOffset(id.Topic, id.Partition, Offset.Beginning));
-        }
         lock (_runtime.Lock)
         {
             foreach (OwnedPartition partition in partitions) _dispatcher.Partitions.TryAdd(partition.Id, partition);

@@ -7,6 +7,7 @@ namespace Sluice.Hosting;
 /// <remarks>
 /// Only the first call of <see cref="Ack"/>, <see cref="Nack"/> or <see cref="DeadLetter"/> counts. Calls are also ignored after the
 /// handler has thrown, and after the partition was given up: the record is delivered again, with another context.
+/// A handler that throws has failed even if it has called <see cref="Ack"/>.
 /// </remarks>
 public sealed class MessageContext
 {
@@ -91,6 +92,13 @@ public sealed class MessageContext
     internal void AwaitOutcome(Action<Exception?> callback)
     {
         if (Interlocked.CompareExchange(ref _outcome, callback, null) is { } outcome) callback(outcome as Exception);
+    }
+
+    /// <summary>An exception outweighs an acknowledgement: what came after that, such as flushing a file, has failed.</summary>
+    internal void OnThrown(Exception failure)
+    {
+        Settle(failure);
+        Interlocked.CompareExchange(ref _outcome, failure, Acknowledged);
     }
 
     internal ValueTask EndScopeAsync() =>

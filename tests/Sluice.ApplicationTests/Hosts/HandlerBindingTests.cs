@@ -59,6 +59,9 @@ public sealed class HandlerBindingTests : TestHost
             (static ([FromKeyedServices("k")] Order order) => { }, "with the key k"),
             (static async void (int value) => await Task.Yield(), "before it is done"),
             (static (int value) => Task.CompletedTask.ConfigureAwait(false), "before it is done"),
+            (static (int value) => Task.FromResult(Task.Delay(value)), "before it is done"),
+            (static (IReadOnlyList<int> batch) => batch.Select(static value => Task.Delay(value)), "before it is done"),
+            (static (IReadOnlyList<int> batch) => batch.ToAsyncEnumerable(), "before it is done"),
             (static (int value) => { }, "can't acknowledge"),
         ];
         for (int i = 0; i < wrong.Length; i++) App.MapTopic($"t{i}", wrong[i].Handler).WithManualAck();

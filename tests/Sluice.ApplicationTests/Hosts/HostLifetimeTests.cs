@@ -39,6 +39,23 @@ public sealed class HostLifetimeTests : TestHost
         Assert.Equal("Stopped", $"{Get<IListenerRegistry>()["news"].Status.State}");
     }
 
+    [Fact]
+    public async Task No_record_is_given_up_while_the_application_stops()
+    {
+        TestCluster cluster = await UseClusterAsync();
+        Builder.AddSluice();
+        App.MapTopic("orders", static (IHostApplicationLifetime lifetime) =>
+        {
+            lifetime.StopApplication();
+            lifetime.ApplicationStopping.ThrowIfCancellationRequested();
+        }).Configure(static options => (options.Retry.InPlaceAttempts, options.Retry.WhenExhausted) = (1, ExhaustedAction.Skip));
+        await App.StartAsync(Token);
+        await Kafka.ProduceAsync("orders", 1, Token);
+        while (Get<IListenerRegistry>()["orders"].Status.Failed == 0) await Task.Delay(10, Token);
+        await App.StopAsync(Token);
+        Assert.Equal(0, (await cluster.Group("Shop.orders").GetCommittedAsync()).Sum(static one => one.Offset.Value));
+    }
+
     [Theory]
     [InlineData("orders", true, "partitions")]
     [InlineData("orders", false, "needs 2 partitions")]

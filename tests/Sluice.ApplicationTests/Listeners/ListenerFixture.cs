@@ -19,6 +19,9 @@ public abstract class ListenerFixture : IAsyncLifetime
 
     protected KafkaClient Client { get; private set; } = null!;
 
+    /// <summary>The clock of listeners, if it is not that of the cluster.</summary>
+    protected TimeProvider? Time { get; set; }
+
     protected ConcurrentQueue<int?> Seen { get; } = new();
 
     protected TaskCompletionSource<Exception> HostStop { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -88,7 +91,7 @@ public abstract class ListenerFixture : IAsyncLifetime
     {
         ServiceProvider services = new ServiceCollection().AddScoped(static _ => new MemoryStream()).BuildServiceProvider();
         var listener = Listener.Create(
-            "test", Options, handler, new(Client, new(), services, NullLoggerFactory.Instance, Cluster.Time, HostStop.SetResult));
+            "test", Options, handler, new(Client, new(), services, NullLoggerFactory.Instance, Time ?? Cluster.Time, HostStop.SetResult));
         _listeners.Add(listener);
         listener.Start();
         return listener;
