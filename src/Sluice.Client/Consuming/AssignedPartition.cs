@@ -137,7 +137,8 @@ internal sealed class AssignedPartition
         Position < 0 ? Offset.Unset.Value : Position,
         ReadableEnd < 0 ? new(Offset.Unset, Offset.Unset) : new(LogStartOffset, Math.Max(HighWatermark, ReadableEnd)),
         ReadableEnd < 0 ? Offset.Unset.Value : ReadableEnd,
-        IsAtEnd: HighWatermark >= 0 && Position >= ReadableEnd && !IsPaused);
+        IsAtEnd: HighWatermark >= 0 && Position >= ReadableEnd && !IsPaused,
+        Committed?.Offset ?? Offset.Unset);
 
     /// <summary>What was last committed, or null.</summary>
     public TopicPartitionOffset? Committed { get; set; }

@@ -139,6 +139,8 @@ internal sealed class BrokerFetcher(
         assignment.Update(() =>
         {
             foreach (PlannedFetch idle in planned.Values) TryConfirm(idle);
+            // After a seek or a rebalance, only a new session makes the broker tell again where they end.
+            if (planned.Values.Any(static idle => idle.Partition.HighWatermark < 0)) _session.Reset();
         });
     }
 

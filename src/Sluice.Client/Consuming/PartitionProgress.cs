@@ -6,5 +6,6 @@ namespace Sluice;
 /// <param name="Watermarks">What the partition has.</param>
 /// <param name="End">How far this consumer may read. With <c>read_committed</c>, that is before the first open transaction.</param>
 /// <param name="IsAtEnd">True if the partition is being fetched, and the application has got everything.</param>
+/// <param name="Committed">The offset of the group, as this consumer has last read or written it.</param>
 public readonly record struct PartitionProgress(
-    TopicPartition Partition, Offset Position, WatermarkOffsets Watermarks, Offset End, bool IsAtEnd);
+    TopicPartition Partition, Offset Position, WatermarkOffsets Watermarks, Offset End, bool IsAtEnd, Offset Committed);

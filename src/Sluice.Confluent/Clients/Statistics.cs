@@ -68,12 +68,12 @@ internal static class Statistics
             ["next_offset"] = progress.Position.Value,
             ["app_offset"] = own.Position.Offset,
             ["stored_offset"] = own.Stored.Offset,
-            ["committed_offset"] = own.Committed,
+            ["committed_offset"] = progress.Committed.Value,
             ["eof_offset"] = own.ReportedEnd,
             ["lo_offset"] = progress.Watermarks.Low.Value,
             ["hi_offset"] = progress.Watermarks.High.Value,
             ["ls_offset"] = progress.End.Value,
-            ["consumer_lag"] = FindLag(own.Committed),
+            ["consumer_lag"] = FindLag(progress.Committed.Value),
             ["consumer_lag_stored"] = FindLag(own.Stored.Offset),
         };
 

@@ -8,6 +8,7 @@ internal sealed class Settings
     private static readonly Dictionary<string, string> Aliases = new()
     {
         ["auto.commit.enable"] = "enable.auto.commit",
+        ["compression.codec"] = "compression.type",
         ["max.in.flight"] = "max.in.flight.requests.per.connection",
         ["message.timeout.ms"] = "delivery.timeout.ms",
         ["metadata.broker.list"] = "bootstrap.servers",

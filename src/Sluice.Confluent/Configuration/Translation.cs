@@ -17,6 +17,7 @@ internal static class Translation
         "socket.blocking.max.ms", "socket.max.fails", "socket.nagle.disable", "socket.receive.buffer.bytes", "socket.send.buffer.bytes",
         "sticky.partitioning.linger.ms", "topic.metadata.propagation.max.ms", "topic.metadata.refresh.fast.cnt",
         "topic.metadata.refresh.fast.interval.ms", "topic.metadata.refresh.sparse", ConfigPropertyNames.CancellationDelayMaxMs,
+        "enable.auto.offset.store", "enable.partition.eof", "socket.keepalive.enable",
     ];
 
     /// <summary>Each of these settings is supported only with librdkafka's default.</summary>
@@ -38,6 +39,10 @@ internal static class Translation
         settings.Values.TryAdd("client.id", "rdkafka"); // quotas may depend on it
         settings.Values.TryAdd("socket.connection.setup.timeout.ms", "30000");
         settings.Values.TryAdd("request.timeout.ms", settings.Take("socket.timeout.ms") ?? "60000");
+        if (settings.Values.ContainsKey("check.crcs")) settings.Set("check.crcs", settings.TakeFlag("check.crcs", true));
+        // librdkafka takes the same levels for all codecs.
+        if (settings.TakeNumber("compression.level", -1, least: -1) is >= 0 and int level)
+            settings.Set("compression.level", Math.Clamp(level, 1, settings.Has("compression.type", "gzip") ? 9 : 12));
         int refresh = settings.TakeNumber("topic.metadata.refresh.interval.ms", 300_000, least: -1);
         int age = settings.TakeNumber("metadata.max.age.ms", 900_000);
         settings.Set("metadata.max.age.ms", refresh > 0 ? Math.Min(refresh, age) : age);

@@ -26,7 +26,7 @@ internal sealed class BlockingConsumer : IDisposable
         settings.Set("enable.auto.commit", false);
         settings.Values.TryAdd("isolation.level", "read_committed");
         settings.Values.TryAdd("group.protocol", "classic");
-        if (settings.Has("group.protocol", "classic")) settings.Values.TryAdd("partition.assignment.strategy", "range,roundrobin");
+        if (settings.Has("group.protocol", "classic")) ConfigureClassic(settings);
         Session = new Session(settings, common, isConsumer: true);
         _inner = Session.Kafka.CreateConsumer(null, new ConsumerOptions<byte[], byte[]>
         {
@@ -133,6 +133,15 @@ internal sealed class BlockingConsumer : IDisposable
         _inner.CloseAsync(new CancellationToken(canceled: true))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
         Session.Dispose();
+    }
+
+    /// <summary>Sluice's consumer needs up to two heartbeats to notice that nobody polls, so they must be short against that.</summary>
+    private static void ConfigureClassic(Settings settings)
+    {
+        settings.Values.TryAdd("partition.assignment.strategy", "range,roundrobin");
+        int pollMs = settings.TakeNumber("max.poll.interval.ms", 300_000);
+        settings.Set("max.poll.interval.ms", pollMs);
+        settings.Set("heartbeat.interval.ms", Math.Min(settings.TakeNumber("heartbeat.interval.ms", 3000), Math.Max(pollMs / 20, 100)));
     }
 
     /// <summary>With <c>Stored</c>, Sluice's consumer would go on where it is. The epoch is usually that of the record itself.</summary>

@@ -21,9 +21,8 @@ internal sealed class Commits(
     public List<TopicPartitionOffset> Commit(Sluice.TopicPartitionOffset[]? offsets)
     {
         CommittedOffsets outcome = CommitAsync(offsets).GetAwaiter().GetResult();
-        if (outcome.Error.IsError) throw new KafkaException(outcome.Error);
-        return outcome.Offsets.Any(static one => one.Error.IsError)
-            ? throw new TopicPartitionOffsetException([.. outcome.Offsets])
+        return outcome.Error.IsError
+            ? throw new KafkaException(outcome.Error)
             : [.. outcome.Offsets.Select(static one => one.TopicPartitionOffset)];
     }
 
@@ -46,7 +45,7 @@ internal sealed class Commits(
         }
         catch (CommitFailedException some) when (some.Partitions.Count > 0 && some.Partitions.Count < offsets.Length)
         {
-            return Settle(offsets, Errors.None, some);
+            return Settle(offsets, Errors.From(some), some);
         }
         catch (Exception failure) when (failure is Sluice.KafkaException or ObjectDisposedException)
         {

@@ -8,6 +8,9 @@ namespace Sluice.Confluent;
 /// </summary>
 internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner, bool storesOffsets, bool reportsEnds)
 {
+    /// <summary>For librdkafka, this offset minus N means the last N records.</summary>
+    private const long Tail = -2000;
+
     private readonly Lock _lock = new(); // for everything below
     private readonly Dictionary<Sluice.TopicPartition, ConsumedPartition> _all = [];
     private readonly HashSet<Sluice.TopicPartition> _paused = []; // in librdkafka, a pause outlasts rebalances
@@ -26,6 +29,7 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
     /// <summary>Removes and adds partitions, or changes nothing if it throws.</summary>
     public void Change(IEnumerable<Sluice.TopicPartition> removed, Sluice.TopicPartitionOffset[] added, bool isMember)
     {
+        Array.ForEach(added, ThrowIfTail);
         lock (_lock)
         {
             HashSet<Sluice.TopicPartition> kept = [.. _all.Keys.Except(removed)];
@@ -54,6 +58,7 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
     /// <summary>As in librdkafka, the stored offset stays until the next record.</summary>
     public void Seek(Sluice.TopicPartitionOffset position)
     {
+        ThrowIfTail(position);
         lock (_lock)
         {
             ConsumedPartition before = Find(position.TopicPartition);
@@ -77,7 +82,11 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
     {
         lock (_lock)
         {
-            return [.. _all.Where(static one => one.Value.Stored.Offset > Math.Max(one.Value.Committed, -1))
+            // A slow worker must not take back what an earlier owner has committed. What is ahead may be of a log that is gone.
+            Dictionary<Sluice.TopicPartition, long> passed = inner.GetProgress()
+                .Where(static one => one.Committed.Value >= 0 && one.Committed.Value <= one.Position.Value)
+                .ToDictionary(static one => one.Partition, static one => one.Committed.Value);
+            return [.. _all.Where(one => one.Value.Stored.Offset > Math.Max(one.Value.Committed, passed.GetValueOrDefault(one.Key, -1)))
                 .Select(static one => Combine(one.Key, one.Value.Stored))];
         }
     }
@@ -137,6 +146,12 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
 
     private static Sluice.TopicPartitionOffset Combine(Sluice.TopicPartition id, (long Offset, int Epoch) place) =>
         new(id.Topic, id.Partition, place.Offset, place.Epoch);
+
+    private static void ThrowIfTail(Sluice.TopicPartitionOffset start)
+    {
+        if (start.Offset.Value <= Tail)
+            throw Errors.Create(ErrorCode.Local_InvalidArg, "An offset can't count from the end. Subtract from QueryWatermarkOffsets.");
+    }
 
     private void Advance(ConsumedPartition partition, long next, int epoch)
     {

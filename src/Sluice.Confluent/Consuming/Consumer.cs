@@ -70,7 +70,11 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
 
     public List<TopicPartitionOffset> Commit() => Core.Commits.Commit(null);
 
-    public void Commit(IEnumerable<TopicPartitionOffset>? offsets) => Core.Commits.Commit(offsets?.ToCommittable());
+    public void Commit(IEnumerable<TopicPartitionOffset>? offsets)
+    {
+        TopicPartitionOffset[]? all = offsets?.ToArray();
+        if (all is not []) Core.Commits.Commit(all?.ToCommittable());
+    }
 
     public void Commit(ConsumeResult<TKey, TValue> result) => Commit([result.Next]);
 

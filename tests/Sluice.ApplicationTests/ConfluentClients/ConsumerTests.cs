@@ -74,6 +74,12 @@ public sealed class ConsumerTests(Broker broker)
         Compare(() => theirs.Commit()[0], () => ours.Commit()[0]);
         Compare(() => theirs.Commit()[0], () => ours.Commit()[0]);
         Compare(() => theirs.GetWatermarkOffsets(their), () => ours.GetWatermarkOffsets(our));
+        Do(() => theirs.Seek(new(their, Real.Offset.End)), () => ours.Seek(new(our, Offset.End)));
+        Read(1);
+        Do(() => theirs.Seek(new(their, 2)), () => ours.Seek(new(our, 2)));
+        Read(1);
+        Do(() => theirs.Commit([]), () => ours.Commit([]));
+        Do(() => theirs.Commit([new(topic, 5, 1), new(their, 2)]), () => ours.Commit([new(topic, 5, 1), new(our, 2)]));
         Do(() => theirs.Pause([their]), () => ours.Pause([our]));
         Do(theirs.Unassign, ours.Unassign);
         Do(() => theirs.Assign(their), () => ours.Assign(our));
@@ -156,6 +162,57 @@ public sealed class ConsumerTests(Broker broker)
         Until(() => consumer.Consume(10) is null && (int?)last?["topics"]![topic]!["partitions"]!["0"]!["consumer_lag"] == 2);
         consumer.Resume(consumer.Assignment);
         Assert.Equal("b", consumer.Consume(Patience).Message.Value);
+    }
+
+    [Fact]
+    public async Task What_an_earlier_owner_has_committed_counts_for_the_lag_and_is_not_taken_back()
+    {
+        string topic = await broker.FillAsync("a", "b", "c");
+        using (var earlier = broker.Consumer(topic).Build()) earlier.Commit([new(topic, 0, 2)]);
+        JsonNode? last = null;
+        using var consumer = broker.Consumer(topic, "enable.auto.offset.store=false statistics.interval.ms=20")
+            .SetStatisticsHandler((_, json) => last = JsonNode.Parse(json)).Build();
+        consumer.Assign(new TopicPartition(topic, 0));
+        Assert.Equal("c", consumer.Consume(Patience).Message.Value);
+
+        consumer.StoreOffset(new TopicPartitionOffset(topic, 0, 1));
+
+        Assert.Equal(ErrorCode.Local_NoOffset, Refusal(() => consumer.Commit()));
+        Until(() => consumer.Consume(10) is null && (int?)last?["topics"]![topic]?["partitions"]!["0"]!["consumer_lag"] == 1);
+    }
+
+    [Fact]
+    public async Task A_consumer_that_stops_polling_leaves_also_if_its_heartbeats_are_rare()
+    {
+        string topic = await broker.FillAsync("a");
+        bool hasLeft = false;
+        using var consumer = broker
+            .Consumer(topic, "max.poll.interval.ms=2000 heartbeat.interval.ms=200000 session.timeout.ms=600000 log_level=4")
+            .SetLogHandler((_, line) => hasLeft |= line.Facility == "MAXPOLL").Build();
+        consumer.Subscribe(topic);
+
+        Observe(() => consumer.Consume(Patience)); // on a slow machine, it may already be late
+
+        Until(() => hasLeft);
+    }
+
+    [Fact]
+    public void An_offset_that_counts_from_the_end_is_not_taken_for_the_committed_one()
+    {
+        using var consumer = broker.Consumer("tail").Build();
+
+        Assert.Equal(ErrorCode.Local_InvalidArg, Refusal(() => consumer.Assign(new TopicPartitionOffset("any", 0, -2002))));
+    }
+
+    [Theory]
+    [InlineData("enable.partition.eof=true enable.auto.offset.store=false")]
+    [InlineData("compression.codec=gzip compression.level=12")]
+    [InlineData("compression.type=lz4 compression.level=0")]
+    [InlineData("check.crcs=t socket.keepalive.enable=1")]
+    public void Settings_that_librdkafka_accepts_can_be_shared_with_a_producer(string settings)
+    {
+        broker.Consumer("sharing", settings).Build().Dispose();
+        broker.Producer(settings).Build().Dispose();
     }
 
     private static string Observe(Func<object?> call)
