@@ -68,7 +68,7 @@ internal sealed class OwnBroker(string directory) : IAsyncDisposable
             _ = _process.StandardOutput.BaseStream.CopyToAsync(Stream.Null);
             return;
         }
-        throw new InvalidOperationException("The sample's broker did not start. It has printed the reason above.");
+        throw new IOException("The broker did not start. It has printed the reason above.");
     }
 
     private async Task StopAsync()

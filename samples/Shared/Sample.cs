@@ -21,6 +21,8 @@ public sealed class Sample : IAsyncDisposable
         Builder.Logging.AddSimpleConsole(static console => console.SingleLine = true);
         Builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
         Builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None); // or each request starts an Activity
+        Builder.Logging.AddFilter("Microsoft.AspNetCore.Http.RequestDelegateFactory", LogLevel.Debug); // says why a request gets 400
+        Builder.Logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.Critical); // or a failed start is printed twice
         Builder.WebHost.UseSockets(static sockets => sockets.WaitForDataBeforeAllocatingBuffer = false); // saves a system call
 
         string? data = Builder.Configuration["data"];
@@ -34,8 +36,7 @@ public sealed class Sample : IAsyncDisposable
     public bool UsesPostgreSql => Builder.Configuration["postgres"] is not null;
 
     /// <summary>The database that <c>--postgres</c> names, or else a file of SQLite.</summary>
-    public DbDataSource Database =>
-        _database ??= UsesPostgreSql ? NpgsqlDataSource.Create(Builder.Configuration["postgres"]!) : CreateSqlite();
+    public DbDataSource Database => _database ??= UsesPostgreSql ? CreatePostgreSql() : CreateSqlite();
 
     /// <summary>The sample's own broker, or null if <c>--kafka</c> names another.</summary>
     internal OwnBroker? Broker { get; private set; }
@@ -43,6 +44,8 @@ public sealed class Sample : IAsyncDisposable
     /// <summary>Reads the command line, and starts a broker if it names none.</summary>
     public static async Task<Sample> StartAsync(string[] args)
     {
+        Usage.Check(args);
+        AppDomain.CurrentDomain.UnhandledException += Usage.OnUnhandledException;
         var sample = new Sample(args);
         ConfigurationManager settings = sample.Builder.Configuration;
         if (settings["kafka"] is null) sample.Broker = await OwnBroker.StartAsync(Path.Combine(sample._directory, "sluice"));
@@ -68,6 +71,18 @@ public sealed class Sample : IAsyncDisposable
         if (_database is not null) await _database.DisposeAsync();
         SqliteConnection.ClearAllPools();
         if (!_keepsData) Directory.Delete(_directory, recursive: true);
+    }
+
+    private NpgsqlDataSource CreatePostgreSql()
+    {
+        try
+        {
+            return NpgsqlDataSource.Create(Builder.Configuration["postgres"]!);
+        }
+        catch (ArgumentException wrong)
+        {
+            throw new FormatException("--postgres must have the form \"Host=localhost;Username=me;Password=secret\".", wrong);
+        }
     }
 
     private DbDataSource CreateSqlite()
