@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -17,8 +18,20 @@ internal sealed class OutboxService(
     private readonly CancellationTokenSource _aborted = new(); // nothing is waited for
     private readonly List<Task> _loops = [];
 
-    public Task StartingAsync(CancellationToken cancellationToken) =>
-        options.CreateTables ? Schema.CreateAsync(options, cancellationToken) : Task.CompletedTask;
+    public async Task StartingAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (options.CreateTables) await Schema.CreateAsync(options, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DbException failure)
+        {
+            throw new InvalidOperationException(
+                "SLU5205 The outbox could not create its tables. Check the database, and that UsePostgreSql or UseSqlite fits it. If a "
+                    + $"migration creates them, set CreateTables to false. {failure.Message}",
+                failure);
+        }
+    }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -79,11 +79,12 @@ internal sealed class HandlerParameters
         if (Is(type, typeof(ConsumeBatch<,>))) return ParameterSource.Batch;
         if (Is(type, typeof(IReadOnlyList<>)))
             return Is(type.GenericTypeArguments[0], typeof(ConsumeResult<,>)) ? ParameterSource.Batch : ParameterSource.Values;
-        if (Is(type, typeof(IEnumerable<>)) && !_site.IsService(type.GenericTypeArguments[0]))
+        if ((Is(type, typeof(IEnumerable<>)) && !_site.IsService(type.GenericTypeArguments[0]))
+            || (Is(type, typeof(List<>)) && !_site.IsService(type)))
         {
-            // The container would pass an empty list, and the records would count as processed.
+            // The container would pass an empty IEnumerable. A List is a batch in Spring, but here each record would be read as one.
             _site.Report(
-                $"The parameter {Show(parameter)} would always be empty.",
+                $"The parameter {Show(parameter)} could mean a batch or one value.",
                 "Use IReadOnlyList for a batch, or an array for a value that is a list.");
         }
         return _site.IsService(type) ? ParameterSource.Service : ParameterSource.Value;

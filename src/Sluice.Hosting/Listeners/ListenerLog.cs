@@ -5,6 +5,9 @@ namespace Sluice.Hosting.Listeners;
 /// <summary>What listeners write to the log.</summary>
 internal static partial class ListenerLog
 {
+    [LoggerMessage(9020, LogLevel.Information, "The listener {Listener} was assigned {Partitions}.")]
+    public static partial void PartitionsWereAssigned(this ILogger log, string listener, IReadOnlyList<TopicPartition> partitions);
+
     [LoggerMessage(9000, LogLevel.Warning, "The listener {Listener} could not {Action}: {Reason}")]
     public static partial void OperationFailed(this ILogger log, string listener, string action, string reason);
 

@@ -146,6 +146,7 @@ internal sealed class Membership<TKey, TValue>
         {
             foreach (OwnedPartition partition in partitions) _dispatcher.Partitions.TryAdd(partition.Id, partition);
         }
+        if (ids.Count > 0) _runtime.Log.PartitionsWereAssigned(_runtime.Id, ids);
     }
 
     private OwnedPartition[] Halt(IEnumerable<TopicPartition> ids)

@@ -6,7 +6,7 @@ namespace Sluice.Hosting.Settings;
 internal sealed class ClientSection
 {
     private static readonly string[] OwnKeys =
-        ["Producer", "Producers", "Consumer", "Consumers", "Listeners", "Outbox", nameof(AutoCreateTopics), nameof(DisableHealthChecks)];
+        ["Producer", "Producers", "Consumer", "Consumers", "Listeners", nameof(AutoCreateTopics), nameof(DisableHealthChecks)];
 
     private readonly IConfigurationSection _section;
     private readonly StartProblems _problems;
@@ -22,6 +22,7 @@ internal sealed class ClientSection
         AutoCreateTopics = ReadFlag(nameof(AutoCreateTopics)) ?? true;
         DisableHealthChecks = ReadFlag(nameof(DisableHealthChecks)) ?? false;
         SettingLayers<ClientConfig> client = new SettingLayers<ClientConfig>(problems)
+            .Add(_section.Path, AutoCreateTopics ? null : static config => config.Set("allow.auto.create.topics", "false"))
             .Add(_section, [.. OwnKeys, .. builder.Name is null ? clients : []])
             .AddConnectionString(root.GetSection($"ConnectionStrings:{builder.ConnectionName}"))
             .Add(builder.Name is null ? "AddSluice" : $"AddKeyedSluice({builder.Name})", builder.ConfigureSettings + overrides);

@@ -35,4 +35,7 @@ internal static partial class GroupLog
 
     [LoggerMessage(208, LogLevel.Error, "{Group}: {Reason}")]
     public static partial void Failed(this ILogger log, string group, string reason);
+
+    [LoggerMessage(209, LogLevel.Warning, "The topic {Topic} doesn't exist yet. Check its name. The consumer reads it once it is created.")]
+    public static partial void TopicIsMissing(this ILogger log, string topic);
 }

@@ -14,6 +14,7 @@ internal sealed class GroupTopics(
     private const short VersionWithIds = 12; // of Metadata: a request can name a topic by its id alone
 
     private readonly ConcurrentDictionary<Uuid, MetadataResponseTopic> _byId = new();
+    private string[] _missing = []; // at the last look, so that each is logged once
 
     /// <summary>
     /// Returns the names of the topics of a subscription, in their order. Topics that don't exist are created if that is allowed.
@@ -33,6 +34,9 @@ internal sealed class GroupTopics(
             if (error is ErrorCode.TopicAuthorizationFailed or ErrorCode.InvalidTopicException)
                 throw ClientErrors.UnusableTopic(topic.Name!, error);
         }
+        string[] missing = [.. from one in response.Topics where one.ErrorCode == (short)ErrorCode.UnknownTopicOrPartition select one.Name];
+        foreach (string topic in missing.Except(_missing)) runtime.CreateLogger("Sluice.Consumer").TopicIsMissing(topic);
+        _missing = missing;
         return [.. subscription.Topics.Distinct().Order(StringComparer.Ordinal)];
     }
 
