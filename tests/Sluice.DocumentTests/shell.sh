@@ -100,6 +100,8 @@ dotnet() {
     "run --project src/Sluice.Cli -c Release -- "*) sluice "${@:7}" ;;
     "run -c Release --project samples/"*) ls "$REPOSITORY/$5"/*.csproj ;;
     "publish src/Sluice.Cli -c Release -o "*) mkdir -p "$6" && ln -s "$BUILT/sluice" "$6" ;;
+    "pack "*) ls "$REPOSITORY/$2" && mkdir "${5#*=}" ;;
+    "nuget add source "*) ls "$4" ;;
     "test --solution "*) ls "$REPOSITORY/$3" ;;
     "new console -o "* | "new web -o "* | "new worker -o "*) mkdir "$4" ;;
     "add package Sluice"*) ls "$REPOSITORY/src/$3/PACKAGE.md" ;;
