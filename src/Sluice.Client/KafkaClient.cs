@@ -193,13 +193,21 @@ public sealed class KafkaClient : IAsyncDisposable
     private Consumer<TKey, TValue> OpenConsumer<TKey, TValue>(ConsumerSettings settings, ConsumerOptions<TKey, TValue>? options) =>
         _consumers.Open(() => new Consumer<TKey, TValue>(settings, _runtime, _metadata, _connections, _serdes, options));
 
+    /// <summary>Lets all producers of this client, including that of <c>ProduceAsync</c>, deliver the records that they have.</summary>
+    /// <exception cref="DeliveryFailedException">Records were not delivered, and nobody has heard of that.</exception>
+    public Task FlushAsync(CancellationToken cancellationToken = default) =>
+        Task.WhenAll(_producers.ToArray().Select(producer => ((ProducerCore)producer).FlushAsync(cancellationToken)));
+
     /// <summary>Closes the consumers that are still open, lets the producers deliver their records, and closes the connections.</summary>
     /// <exception cref="DeliveryFailedException">Records were not delivered, and nobody has heard of that.</exception>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(CloseAsync(CancellationToken.None));
+
+    /// <summary>Does what <see cref="DisposeAsync"/> does, but gives up records and commits when the token is canceled.</summary>
+    public async Task CloseAsync(CancellationToken cancellationToken = default)
     {
-        Task consumers = _consumers.CloseAsync(); // first, because their callbacks may send records
+        Task consumers = _consumers.CloseAsync(cancellationToken); // first, because their callbacks may send records
         await consumers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Task producers = _producers.CloseAsync();
+        Task producers = _producers.CloseAsync(cancellationToken);
         await producers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _metadata.Dispose();
         await _connections.DisposeAsync().ConfigureAwait(false);

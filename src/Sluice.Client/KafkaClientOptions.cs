@@ -25,6 +25,10 @@ public sealed class KafkaClientOptions
     /// <summary>Hears that connecting or logging in has failed, more rarely the longer that lasts. It must not block or throw.</summary>
     public Action<Error>? OnConnectingFailed { get; set; }
 
+    /// <summary>Returns false while brokers must not create a topic on its first use. It must not block or throw.</summary>
+    /// <remarks>Other topics that the client looks for at the same moment are not created either.</remarks>
+    public Func<string, bool>? MayCreateTopic { get; set; }
+
     /// <summary>The meter and the activity source. Tests replace them, so that they don't see other clients.</summary>
     internal ClientTelemetry Telemetry { get; set; } = ClientTelemetry.Shared;
 }

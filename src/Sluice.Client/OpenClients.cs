@@ -5,6 +5,8 @@ internal interface IOpenClient : IAsyncDisposable
 {
     /// <summary>Ends when the first call to dispose the client has ended, and never fails. Later calls don't wait for that.</summary>
     Task Closed { get; }
+
+    Task CloseAsync(CancellationToken cancellationToken);
 }
 
 /// <summary>
@@ -30,15 +32,19 @@ internal sealed class OpenClients
         }
     }
 
-    /// <summary>Disposes all at the same time, and waits also for those that the application is just disposing.</summary>
-    public Task CloseAsync()
+    public IOpenClient[] ToArray()
     {
-        IOpenClient[] open;
-        lock (_lock) (_isClosed, open) = (true, [.. _open]);
-        return Task.WhenAll(open.Select(static async client =>
+        lock (_lock) return [.. _open];
+    }
+
+    /// <summary>Closes all at the same time, and waits also for those that the application is just closing.</summary>
+    public Task CloseAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock) _isClosed = true;
+        return Task.WhenAll(ToArray().Select(async client =>
         {
-            await client.DisposeAsync().ConfigureAwait(false);
-            await client.Closed.ConfigureAwait(false);
+            await client.CloseAsync(cancellationToken).ConfigureAwait(false);
+            await client.Closed.WaitAsync(cancellationToken).ConfigureAwait(false);
         }));
     }
 

@@ -49,7 +49,7 @@ public interface ISluiceBuilder
 
     /// <summary>
     /// Creates a topic when the host starts, unless it exists or <c>Kafka:AutoCreateTopics</c> is false. The start fails if the topic is
-    /// still missing or has fewer partitions. If no broker responds, the host starts anyway, and the listeners wait for the topic.
+    /// still missing or has fewer partitions. If no broker responds, the host starts anyway, and listeners and records wait for it.
     /// </summary>
     /// <param name="partitions">The number of partitions, or −1 for the default of the cluster.</param>
     /// <param name="replicationFactor">How many brokers have each partition, or −1 for the default of the cluster.</param>

@@ -56,8 +56,9 @@ internal sealed class OutboxService(
         using CancellationTokenRegistration abort = cancellationToken.Register(_aborted.Cancel);
         await _stopping.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(_loops).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        // If this fails, the lease expires.
-        await _lease.ReleaseAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // If this fails, the lease expires. The driver of SQLite waits for a lock in the caller's thread, and ignores the token.
+        await Task.Run(() => _lease.ReleaseAsync(cancellationToken), cancellationToken).WaitAsync(cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 using Sluice;
+using Sluice.Connections;
 using Sluice.Hosting;
 using Sluice.Outbox;
 
@@ -50,7 +51,7 @@ public static class SluiceOutboxExtensions
             () => services.GetRequiredKeyedService<IProducer<byte[], byte[]>>(name),
             Get<PollTimer>(services),
             new OutboxMetrics(Get<OutboxOptions>(services), services.GetRequiredService<IMeterFactory>()),
-            services.GetRequiredService<ILoggerFactory>().CreateLogger("Sluice.Outbox")));
+            new SafeLogger(services.GetRequiredService<ILoggerFactory>().CreateLogger("Sluice.Outbox"))));
         builder.Services.Configure<HealthCheckServiceOptions>(health => health.Registrations.Add(
             new($"sluice-{name}", services => new OutboxHealthCheck(Get<OutboxOptions>(services)), HealthStatus.Unhealthy, ["ready"])));
         return builder.AddProducer<byte[], byte[]>(name, ConfigureProducer, KeepBytes);

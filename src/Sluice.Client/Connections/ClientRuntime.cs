@@ -27,6 +27,8 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
 
     public Action<Error>? OnConnectingFailed { get; init; }
 
+    public Func<string, bool>? MayCreateTopic { get; init; }
+
     /// <summary>Those of the settings, and those that the application has added.</summary>
     public IEnumerable<BrokerAddress> BootstrapServers => Settings.BootstrapServers.Concat(_addedServers.Keys);
 
@@ -52,7 +54,7 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
             options.TimeProvider,
             options.LoggerFactory ?? NullLoggerFactory.Instance,
             options.Dial is { } dial ? new Dialer(dial) : TcpDialer.DialAsync)
-        { Telemetry = options.Telemetry, OnConnectingFailed = options.OnConnectingFailed };
+        { Telemetry = options.Telemetry, OnConnectingFailed = options.OnConnectingFailed, MayCreateTopic = options.MayCreateTopic };
         return runtime with { Security = ClientSecurity.Load(config.Values, options, runtime.CreateLogger(LogCategory)) };
     }
 }

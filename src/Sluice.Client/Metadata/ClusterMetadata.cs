@@ -132,6 +132,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     /// <summary>Asks for topics without remembering them; null for all. Brokers and topics are in the response only once.</summary>
     public async Task<MetadataResponse> RequestAsync(IEnumerable<string>? topics, bool createsTopics, CancellationToken cancellationToken)
     {
+        if (runtime.MayCreateTopic is { } mayCreate && topics?.All(mayCreate) == false) createsTopics = false;
         var request = new MetadataRequest
         {
             Topics = topics is null ? null : [.. topics.Select(static name => new MetadataRequestTopic { Name = name })],

@@ -37,9 +37,10 @@ internal sealed class EventQueue
 
     public Action? Take() => _calls.TryDequeue(out Action? call) ? call : null;
 
+    /// <summary>Runs the calls that are there now. Further ones may come faster than the application handles them.</summary>
     public void RunAll()
     {
-        while (Take() is { } call) call();
+        for (int left = IsEmpty ? 0 : Count; left > 0 && Take() is { } call; left--) call();
     }
 
     /// <summary>Blocks until something is true or the time is over. Whoever makes it true calls <see cref="Wake"/>.</summary>

@@ -21,4 +21,7 @@ internal static partial class HostLog
 
     [LoggerMessage(9104, LogLevel.Error, "The producers of {Client} have not delivered all records before the host stopped.")]
     public static partial void FlushHasFailed(this ILogger log, string client, Exception cause);
+
+    [LoggerMessage(9110, LogLevel.Warning, "The consumers of {Client} have not committed and left their groups before the host stopped.")]
+    public static partial void ClosingHasFailed(this ILogger log, string client, Exception cause);
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Sluice.Connections;
 using Sluice.Hosting.Settings;
 
 namespace Sluice.Hosting.Lifetime;
@@ -11,7 +12,8 @@ internal sealed class HostedClient
 {
     private readonly IServiceProvider _services;
     private readonly StartProblems _problems;
-    private readonly ConcurrentQueue<(string? Name, Func<ProducerStatus> Status, Func<CancellationToken, Task> Flush)> _producers = [];
+    private readonly ConcurrentQueue<(string? Name, Func<ProducerStatus> Status)> _producers = [];
+    private readonly ConcurrentQueue<Func<CancellationToken, Task>> _closeConsumers = [];
 
     public HostedClient(SluiceBuilder builder, IServiceProvider services)
     {
@@ -23,7 +25,9 @@ internal sealed class HostedClient
         builder.ConfigureOptions?.Invoke(services, Options);
         IEnumerable<string?> names = services.GetServices<SluiceBuilder>().Select(static other => other.Name);
         Settings = new ClientSection(builder, services.GetRequiredService<IConfiguration>(), names, Override, _problems);
-        Topics = new RequiredTopics(this, services.GetRequiredService<ILoggerFactory>().CreateLogger(HostLog.Category));
+        Topics = new RequiredTopics(this, new SafeLogger(services.GetRequiredService<ILoggerFactory>().CreateLogger(HostLog.Category)));
+        Func<string, bool>? mayCreate = Options.MayCreateTopic;
+        Options.MayCreateTopic = name => !Topics.IsAwaited(name) && mayCreate?.Invoke(name) != false;
     }
 
     public SluiceBuilder Builder { get; }
@@ -45,12 +49,16 @@ internal sealed class HostedClient
     public IProducer<TKey, TValue> CreateProducer<TKey, TValue>(string? name, ProducerOptions<TKey, TValue> options)
     {
         IProducer<TKey, TValue> producer = Client.CreateProducer(Settings.Producers[(name, typeof(IProducer<TKey, TValue>))], options);
-        _producers.Enqueue((name, () => producer.Status, token => FlushAsync(producer, token)));
+        _producers.Enqueue((name, () => producer.Status));
         return producer;
     }
 
-    public IConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(string? name, ConsumerOptions<TKey, TValue> options) =>
-        Client.CreateConsumer(Settings.Consumers[(name, typeof(IConsumer<TKey, TValue>))], options);
+    public IConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(string? name, ConsumerOptions<TKey, TValue> options)
+    {
+        IConsumer<TKey, TValue> consumer = Client.CreateConsumer(Settings.Consumers[(name, typeof(IConsumer<TKey, TValue>))], options);
+        _closeConsumers.Enqueue(consumer.CloseAsync);
+        return consumer;
+    }
 
     /// <summary>Creates all services now, so that a type without a serde fails the start and not the first request.</summary>
     public void Open()
@@ -64,19 +72,20 @@ internal sealed class HostedClient
     public ProducerStatus[] GetProducerStatus(string? name) =>
         [.. _producers.Where(producer => producer.Name == name).Select(static producer => producer.Status())];
 
-    public Task FlushAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(_producers.Select(producer => producer.Flush(cancellationToken)));
+    public Task CloseConsumersAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(_closeConsumers.Select(close => close(cancellationToken)));
 
-    private static async Task FlushAsync<TKey, TValue>(IProducer<TKey, TValue> producer, CancellationToken cancellationToken)
+    /// <summary>While the host has time, the client stays open for services that send something when they are disposed.</summary>
+    public async Task FlushAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await producer.FlushAsync(cancellationToken).ConfigureAwait(false);
+            await Client.FlushAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (OperationCanceledException)
+        finally
         {
-            // The host's time is over. Otherwise, disposing the producer would wait for delivery.timeout.ms.
-            await producer.CloseAsync(cancellationToken).ConfigureAwait(false);
+            // Otherwise, disposing the client would wait for delivery.timeout.ms.
+            if (cancellationToken.IsCancellationRequested) await Client.CloseAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 

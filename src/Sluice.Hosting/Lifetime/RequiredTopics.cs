@@ -13,6 +13,9 @@ internal sealed class RequiredTopics(HostedClient owner, ILogger log)
     /// <summary>Why the topics are not ready although the host has started, or null.</summary>
     public string? Problem => _problem;
 
+    /// <summary>True if a topic may still be missing. An early record must not create it with the defaults of the cluster.</summary>
+    public bool IsAwaited(string name) => _problem is not null && owner.Builder.Topics.Exists(topic => topic.Name == name);
+
     /// <summary>Tries once while the host starts.</summary>
     /// <exception cref="KafkaException">The cluster has refused, and waiting won't help.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Sluice.Connections;
 using Sluice.Hosting.Health;
 using Sluice.Hosting.Listeners;
 using Sluice.Hosting.Settings;
@@ -28,7 +29,7 @@ internal sealed class SluiceService : IHostedLifecycleService, IAsyncDisposable
         ILoggerFactory logs)
     {
         _lifetime = lifetime;
-        _log = logs.CreateLogger(HostLog.Category);
+        _log = new SafeLogger(logs.CreateLogger(HostLog.Category));
         _clients = [.. services.GetServices<SluiceBuilder>().Select(builder => builder.Resolve(services))];
         List<ListenerPlan> plans = new ListenerPlanner(_clients, services, problems).Plan(registry.Close());
         problems.ThrowIfErrors();
@@ -78,6 +79,14 @@ internal sealed class SluiceService : IHostedLifecycleService, IAsyncDisposable
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.WhenAll(_clients.Select(async client =>
     {
+        try
+        {
+            await client.CloseConsumersAsync(cancellationToken).ConfigureAwait(false); // first, because callbacks may send records
+        }
+        catch (Exception failure)
+        {
+            _log.ClosingHasFailed(client.Builder.ConnectionName, failure);
+        }
         try
         {
             await client.FlushAsync(cancellationToken).ConfigureAwait(false);

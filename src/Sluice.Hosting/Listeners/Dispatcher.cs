@@ -8,6 +8,9 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
 {
     private const int MaxRunSize = 512;
 
+    /// <summary>The buffer for a batch is allocated at the start, so a setting that means "no limit" needs one.</summary>
+    private const int MaxBatchSize = 100_000;
+
     /// <summary>One read has only one partition. A batch waits this long at least, for the others that have arrived with it.</summary>
     private static readonly TimeSpan MinMergeWait = TimeSpan.FromMilliseconds(2);
 
@@ -38,7 +41,7 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
 
     /// <summary>The most records of a run. Runs are shorter if one slow record can keep many that are done in memory.</summary>
     public int RunSize { get; } = isBatch
-        ? options.Batch?.MaxRecords ?? options.Consumer.MaxPollRecords ?? 500
+        ? Math.Min(options.Batch?.MaxRecords ?? options.Consumer.MaxPollRecords ?? 500, MaxBatchSize)
         : Math.Clamp(options.MaxInFlight / (options.Ordering == Ordering.PerPartition ? 2 : 4), 1, MaxRunSize);
 
     /// <summary>How many records to read next, from any partition that is not full.</summary>

@@ -1,8 +1,10 @@
 namespace Sluice.Hosting.Listeners;
 
 /// <summary>Does what the <see cref="RetryPolicy"/> decides. A record is done only after another topic has acknowledged it.</summary>
-internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver? observer) : IAsyncDisposable
+internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver? observer)
 {
+    private const int MaxRecordBytes = 32 << 20;
+
     private static readonly TimeSpan CreationBackoff = TimeSpan.FromSeconds(1);
 
     private readonly ListenerOptions _options = runtime.Options;
@@ -54,13 +56,18 @@ internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver
         return Task.CompletedTask;
     }
 
-    public ValueTask DisposeAsync() => _producer?.DisposeAsync() ?? default;
+    /// <summary>Gives up what is still on its way. It was not committed, so it is read again.</summary>
+    public Task CloseAsync() => _producer?.CloseAsync(new CancellationToken(canceled: true)) ?? Task.CompletedTask;
 
     private static IProducer<byte[], byte[]> CreateProducer(ListenerEnvironment environment)
     {
         var config = new ProducerConfig();
         foreach ((string key, string value) in environment.Producer ?? new ProducerConfig()) config.Set(key, value);
         (config.Acks, config.LingerMs, config.TransactionalId) = (Acks.All, 0, null);
+
+        // Whatever was read must fit, and it may have fitted into its topic only because it was compressed.
+        config.MaxRequestSize = Math.Max(config.MaxRequestSize ?? 0, (int)Math.Min(config.BufferMemory ?? MaxRecordBytes, MaxRecordBytes));
+        config.CompressionType ??= CompressionType.Gzip;
         ISerde<byte[]> unchanged = new SerdeRegistry().Get<byte[]>();
         return environment.Client.CreateProducer<byte[], byte[]>(config, new() { KeySerializer = unchanged, ValueSerializer = unchanged });
     }

@@ -35,7 +35,9 @@ public sealed class ListenerOptions
     /// <summary>How long running handlers and missing acknowledgements are awaited before partitions are given up.</summary>
     public TimeSpan DrainTimeout { get; set; } = TimeSpan.FromSeconds(25);
 
-    /// <summary>For handlers of batches. Without it, a batch is what has arrived, up to <c>max.poll.records</c>.</summary>
+    /// <summary>
+    /// For handlers of batches. Without it, a batch is what has arrived, up to <c>max.poll.records</c>. None has more than 100,000 records.
+    /// </summary>
     /// <remarks>A batch that fails is split to find the bad record: at once by partition, and in halves if it keeps failing.</remarks>
     public BatchOptions? Batch { get; set; }
 

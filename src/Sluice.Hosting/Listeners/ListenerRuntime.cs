@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Sluice.Connections;
 
 namespace Sluice.Hosting.Listeners;
 
@@ -22,7 +23,7 @@ internal sealed class ListenerRuntime(string id, ListenerOptions options, Listen
 
     public TimeSpan Now => Time.GetElapsedTime(_start);
 
-    public ILogger Log { get; } = environment.Logs.CreateLogger("Sluice.Listener");
+    public ILogger Log { get; } = new SafeLogger(environment.Logs.CreateLogger("Sluice.Listener"));
 
     public IServiceScopeFactory Scopes => field ??= environment.Services.GetRequiredService<IServiceScopeFactory>();
 

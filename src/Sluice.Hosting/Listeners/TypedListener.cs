@@ -34,12 +34,16 @@ internal sealed class TypedListener<TKey, TValue>(ListenerRuntime runtime, Liste
             if (!Stop.Requested.IsCancellationRequested) Runtime.Crash.TrySetResult(failure);
         }
         if (Runtime.Crash.Task.IsCompleted)
-            Runtime.Log.ListenerCrashed(Id, Runtime.LastError = await Runtime.Crash.Task.ConfigureAwait(false));
+        {
+            Exception cause = await Runtime.Crash.Task.ConfigureAwait(false);
+            Runtime.Log.ListenerCrashed(Id, Runtime.LastError = cause);
+            Runtime.Environment.StopHost(cause); // Nothing would restart a process that lives on without its listener.
+        }
         BeginStop();
         await TryAsync("finish its records", DrainAsync(membership, workers)).ConfigureAwait(false);
         await TryAsync("leave its group", membership.Consumer.CloseAsync(Stop.GivenUp)).ConfigureAwait(false);
         Stop.EndDrain();
-        await TryAsync("close its producer", failed.DisposeAsync().AsTask()).ConfigureAwait(false);
+        await TryAsync("close its producer", failed.CloseAsync()).ConfigureAwait(false);
         ListenerTelemetry.Remove(this);
     }
 

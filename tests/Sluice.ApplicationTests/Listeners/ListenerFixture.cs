@@ -91,7 +91,8 @@ public abstract class ListenerFixture : IAsyncLifetime
     {
         ServiceProvider services = new ServiceCollection().AddScoped(static _ => new MemoryStream()).BuildServiceProvider();
         var listener = Listener.Create(
-            "test", Options, handler, new(Client, new(), services, NullLoggerFactory.Instance, Time ?? Cluster.Time, HostStop.SetResult));
+            "test", Options, handler,
+            new(Client, new(), services, NullLoggerFactory.Instance, Time ?? Cluster.Time, e => HostStop.TrySetResult(e)));
         _listeners.Add(listener);
         listener.Start();
         return listener;

@@ -131,12 +131,12 @@ public sealed class ListenerLifeTests : ListenerFixture
     }
 
     [Fact]
-    public async Task A_listener_whose_client_is_gone_says_so()
+    public async Task A_listener_whose_client_is_gone_stops_the_host()
     {
         Listener listener = Listen();
         await UntilAsync(() => listener.Status.Partitions == 2);
         await Client.DisposeAsync();
-        await UntilAsync(() => listener.Status.State == "Failed");
+        await UntilAsync(() => listener.Status.State == "Failed" && HostStop.Task.IsCompleted);
     }
 
     [Fact]

@@ -2,7 +2,9 @@ using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Sluice.ApplicationTests.Hosts;
 using Sluice.Outbox;
 using Sluice.Testing;
 
@@ -38,6 +40,7 @@ internal sealed class Shop(TestCluster cluster, Action<OutboxOptions> useDatabas
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration["Kafka:Producers:outbox:RequestTimeoutMs"] = "600000"; // A timeout would add repeats.
         builder.Services.AddHealthChecks();
+        builder.Logging.AddProvider(new BrokenLog());
         builder.AddSluice().AddOutbox(options =>
         {
             useDatabase(options);

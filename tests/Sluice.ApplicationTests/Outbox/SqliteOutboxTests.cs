@@ -64,6 +64,19 @@ public sealed class SqliteOutboxTests : OutboxTests, IDisposable
         Assert.Equal(["text", "#bytes"], await shop.DrainAsync());
     }
 
+    [Fact]
+    public async Task A_locked_database_does_not_outlast_the_time_for_the_stop()
+    {
+        await using Shop shop = await OpenAsync();
+        var host = await shop.StartAsync();
+        await shop.CommitAsync("a1");
+        await shop.DrainAsync();
+        await using DbTransaction writer = await shop.BeginAsync();
+        using var time = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+
+        await Task.Run(() => host.StopAsync(time.Token)).WaitAsync(Shop.Patience / 2);
+    }
+
     public void Dispose() => _folder.Delete(recursive: true);
 
     private protected override Task<Shop> OpenAsync() => Shop.OpenAsync(UseFile);
