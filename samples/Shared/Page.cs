@@ -9,7 +9,11 @@ internal sealed class Page<TState>(WebApplication app, OwnBroker? broker, LoadSw
 {
     public void Map(Func<CancellationToken, Task<Verdict>> check)
     {
-        app.UseFileServer();
+        // All samples have the same address, so a browser must not keep the page of one for the next.
+        app.UseFileServer(new FileServerOptions
+        {
+            StaticFileOptions = { OnPrepareResponse = static file => file.Context.Response.Headers.CacheControl = "no-store" },
+        });
         app.MapGet("/sample/state", (CancellationToken token) => getState(token));
         app.MapGet("/sample/events", (CancellationToken token) => TypedResults.ServerSentEvents(WatchAsync(token)));
         app.MapGet("/sample/check", (CancellationToken token) => check(token));

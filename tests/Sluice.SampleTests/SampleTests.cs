@@ -36,6 +36,7 @@ public sealed class SampleTests
         Assert.True(verdict.Holds, verdict.Text);
         foreach (string path in (string[])["/", "/sample.js", "/sample.css", "/sample/state"])
             Assert.NotEmpty(await http.GetStringAsync(path));
+        Assert.True((await http.GetAsync("/")).Headers.CacheControl?.NoStore, "A browser would show this page for the next sample.");
         await sample.KillAsync();
     }
 }

@@ -57,7 +57,13 @@ export function watch(onState) {
   };
 
   const events = new EventSource('sample/events');
-  events.onerror = () => say('status', 'bad', '● The application is down');
+  events.onerror = () => {
+    say('status', 'bad', '● The application is down');
+    events.onmessage = () => { // What comes back at this address may be another sample.
+      events.close();
+      location.reload();
+    };
+  };
   events.onmessage = event => {
     const { broker, isBrokerReady, isLoadOn, state, problem } = JSON.parse(event.data);
     show({ load: isLoadOn ? 'Stop the load' : 'Start the load' });
