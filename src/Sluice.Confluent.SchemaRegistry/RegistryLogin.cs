@@ -11,9 +11,15 @@ internal sealed class RegistryLogin(SchemaRegistryConfig config, IAuthentication
     : DelegatingHandler(Connect(config, proxy))
 {
     private const int MaxTokenBytes = 1 << 20;
+    private const BearerAuthCredentialsSource Azure = BearerAuthCredentialsSource.OAuthBearerAzureIMDS;
+    private const string AzureUrl = "http://169.254.169.254/metadata/identity/oauth2/token";
 
     // The certificates in the configuration are those of the registry, and not those of the issuer of tokens.
-    private readonly HttpClient _issuer = new(new SocketsHttpHandler { Proxy = proxy }) { MaxResponseContentBufferSize = MaxTokenBytes };
+    private readonly HttpClient _issuer = new(new SocketsHttpHandler { Proxy = proxy, UseProxy = !UsesAzure(config) })
+    {
+        MaxResponseContentBufferSize = MaxTokenBytes,
+    };
+    private readonly Uri? _azureUrl = UsesAzure(config) ? GetAzureUrl(config) : null;
     private Token? _token;
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -23,7 +29,7 @@ internal sealed class RegistryLogin(SchemaRegistryConfig config, IAuthentication
         request.Headers.Authorization = provider?.GetAuthenticationHeader() ?? config switch
         {
             { BearerAuthCredentialsSource: BearerAuthCredentialsSource.StaticToken } => new("Bearer", config.BearerAuthToken),
-            { BearerAuthCredentialsSource: BearerAuthCredentialsSource.OAuthBearer } =>
+            { BearerAuthCredentialsSource: BearerAuthCredentialsSource.OAuthBearer or Azure } =>
                 new("Bearer", await GetTokenAsync(cancellationToken).ConfigureAwait(false)),
             { BasicAuthCredentialsSource: AuthCredentialsSource.SaslInherit } =>
                 Encode($"{config.Get("sasl.username")}:{config.Get("sasl.password")}"),
@@ -44,6 +50,13 @@ internal sealed class RegistryLogin(SchemaRegistryConfig config, IAuthentication
     }
 
     private static AuthenticationHeaderValue Encode(string user) => new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(user)));
+
+    private static bool UsesAzure(SchemaRegistryConfig config) => config.BearerAuthCredentialsSource == Azure;
+
+    private static Uri GetAzureUrl(SchemaRegistryConfig config) => config.BearerAuthTokenEndpointQuery is { } query
+        ? new UriBuilder(config.BearerAuthTokenEndpointUrl ?? AzureUrl) { Query = query }.Uri
+        : new Uri(config.BearerAuthTokenEndpointUrl
+            ?? throw new ArgumentException("Azure's metadata service needs a query. Set BearerAuthTokenEndpointQuery."));
 
     private static SocketsHttpHandler Connect(SchemaRegistryConfig config, IWebProxy? proxy)
     {
@@ -79,12 +92,15 @@ internal sealed class RegistryLogin(SchemaRegistryConfig config, IAuthentication
             ["scope"] = config.BearerAuthScope,
         };
         using var body = new FormUrlEncodedContent(form.Where(static one => one.Value is not null));
-        using var response = await _issuer.PostAsync(config.BearerAuthTokenEndpointUrl, body, cancellationToken).ConfigureAwait(false);
+        using var request = _azureUrl is null
+            ? new HttpRequestMessage(HttpMethod.Post, config.BearerAuthTokenEndpointUrl) { Content = body }
+            : new HttpRequestMessage(HttpMethod.Get, _azureUrl) { Headers = { { "Metadata", "true" } } };
+        using var response = await _issuer.SendAsync(request, cancellationToken).ConfigureAwait(false);
         JsonNode? json = response.IsSuccessStatusCode
             ? JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false))
             : null;
         string value = (json as JsonObject)?["access_token"]?.ToString() ?? throw new UnauthorizedAccessException(
-            $"{config.BearerAuthTokenEndpointUrl} gave no token ({(int)response.StatusCode}). Check the client's ID, secret and scope.");
+            $"{request.RequestUri} gave no token ({(int)response.StatusCode}). Check the client's ID, secret and scope, or the query.");
         int seconds = int.TryParse(json!["expires_in"]?.ToString(), out int given) ? given : 0;
         _token = new Token(value, DateTime.UtcNow.AddSeconds(0.8 * seconds));
         return value;

@@ -102,6 +102,12 @@ public class SchemaRegistryConfig : Config
         set => SetObject(Prefix + "bearer.auth.token.endpoint.url", value);
     }
 
+    public string BearerAuthTokenEndpointQuery
+    {
+        get => Get(Prefix + "bearer.auth.token.endpoint.query");
+        set => SetObject(Prefix + "bearer.auth.token.endpoint.query", value);
+    }
+
     private T? GetSource<T>(string key) where T : struct, Enum =>
         Get(key) is { } text ? Enum.Parse<T>(text.Replace("_", "", StringComparison.Ordinal), ignoreCase: true) : null;
 }
@@ -118,5 +124,6 @@ public enum BearerAuthCredentialsSource
 {
     StaticToken,
     OAuthBearer,
-    Custom = 3,
+    OAuthBearerAzureIMDS,
+    Custom,
 }

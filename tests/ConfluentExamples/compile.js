@@ -16,6 +16,10 @@ const changes = [
   [/<(ccloud secret|confluent cloud secret|oauthbearer_client_secret)>/g, 'secret'],
   [/<token_endpoint_url>/g, `http://${addresses.registry}/token`],
   [/https:\/\/raw\.githubusercontent\.com[^"\s]*/g, `http://${addresses.registry}/text`],
+  ['api-version=&resource=&client_id=', 'api-version=2025-04-07&resource=api://kafka&client_id=ada'],
+  [/(SaslOauthbearer|BearerAuth)\w+\.\w*AzureIMDS,/g, `$& $1TokenEndpointUrl = "http://${addresses.registry}/azure",`],
+  // OAuthOIDCAzureIMDS forgets to tell its consumer where tokens come from.
+  [/azureIMDSQueryParams[^]*new ConsumerConfig/, '$&(new Dictionary<string, string>(commonConfig))'],
   // ExactlyOnce was written for version 1 of its database, FASTER, and gets version 2 here.
   ['store.Store.Iterate()', 'store.Session.Iterate()'],
   // Its twelve databases must be open within ten seconds, or one of its threads reads a dictionary that another one changes.
@@ -64,7 +68,7 @@ exports.compile = name => {
   if (name === 'Web') return assembly;
   const sources = filesIn(`examples/${name}`).filter(file => file.endsWith('.cs'));
   if (filesIn(`examples/${name}`).some(file => fs.readFileSync(file).includes('<ImplicitUsings>enable'))) {
-    fs.writeFileSync('usings.cs', 'global using System; global using System.Threading.Tasks;');
+    fs.writeFileSync('usings.cs', 'global using System; global using System.Collections.Generic; global using System.Threading.Tasks;');
     sources.push('usings.cs');
   }
   if (fs.existsSync(`examples/${name}/appsettings.json`)) fs.copyFileSync(`examples/${name}/appsettings.json`, 'out/appsettings.json');

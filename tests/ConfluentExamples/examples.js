@@ -5,7 +5,6 @@ const { addresses: { plain, tls, sasl, registry, web } } = require('./cluster');
 const { token } = require('./registry');
 
 const encrypts = 'it encrypts fields with keys from AWS, Azure, Google or Vault, by rules that Sluice does not have';
-const azure = 'it needs the metadata service of a machine in Azure, which Sluice cannot ask';
 
 exports.leftOut = {
   AvroGenericEncryption: encrypts,
@@ -14,8 +13,6 @@ exports.leftOut = {
   ProtobufEncryption: encrypts,
   AvroGenericMigration: 'it migrates records by rules in JSONata, which Sluice does not have',
   OAuthBearerAws: 'it needs the token service of AWS, which Sluice cannot ask',
-  OAuthOIDCAzureIMDS: azure,
-  SchemaRegistryOAuthAzureIMDS: azure,
 };
 
 // These examples read only what is written after they have joined their group, so the name is typed until it comes back.
@@ -111,6 +108,7 @@ exports.checks = {
     await example.see(/Produced message .*@0, (.*)\nReceived message .*@0: \1/);
     await example.interrupt().end();
   },
+  OAuthOIDCAzureIMDS: start => exports.checks.OAuthOIDC(start),
   async OAuthProducer(start) {
     const producer = start(sasl, 'tokens', 'principal=ada scope=all');
     await producer.see(/Refreshing the token[^]*Produced message .*@7/); // by then, its first token has expired
@@ -123,6 +121,8 @@ exports.checks = {
   Protobuf: echoes('protobuf', /user name: Ada.*color: green/),
   SchemaRegistryOAuth: start =>
     start('', registry, 'ada', 'secret', 'all', `http://${registry}/token`, 'cluster', 'pool', token).end(/(cluster, pool\n){3}/),
+  SchemaRegistryOAuthAzureIMDS: start =>
+    start('--schema.registry.url', registry, '--uami.client.id', 'ada').end(/Subjects: \[lsrc-XXXXX, pool-XXXXX]/),
   TlsAuth: start => start(tls, 'secure', 'auth', '../../certificate.pem', '../../keys.p12', 'secret').type('hello').end(/Wrote 'hello'/),
   async Web(start, sluice) {
     await sluice('topic', 'create', 'request_times');

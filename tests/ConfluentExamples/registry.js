@@ -1,4 +1,4 @@
-// What the examples need over HTTP: a schema registry that checks no schemas, an issuer of tokens, and a text whose words they count.
+// What the examples need over HTTP: a schema registry that checks no schemas, two issuers of tokens, and a text whose words they count.
 const http = require('http');
 const { text } = require('stream/consumers');
 const { addresses } = require('./cluster');
@@ -13,11 +13,13 @@ const token = exports.token = [{ alg: 'none' }, { sub: 'ada', iat: now, exp: now
 const versionsOf = subject => schemas.filter(one => one.subject === subject);
 const find = (subject, body) => versionsOf(subject).find(one => one.schema === JSON.parse(body).schema);
 
-// A route gets what its pattern captures, the body and the headers. If it returns nothing, the response is 404.
+// A route gets what its pattern captures, the body, the headers and the URL. If it returns nothing, the response is 404.
 const routes = {
   'GET /text': () => 'river lock river\nriver gate lock',
   'POST /token': (body, { authorization }) => (authorization === `Basic ${btoa('ada:secret')}` || body.includes('client_secret=secret'))
     && { access_token: token, token_type: 'Bearer', expires_in: 3600 },
+  'GET /azure': (_, { metadata }, url) => metadata === 'true' && /\?api-version=.+&resource=.+&client_id=ada$/.test(url)
+    && { access_token: token, token_type: 'Bearer', expires_in: '3600' },
   'GET /subjects': (_, headers) => headers.authorization === `Bearer ${token}`
     && [headers['target-sr-cluster'], headers['confluent-identity-pool-id']],
   'GET /schemas/ids/(.+)': id => schemas[id - 1],
@@ -39,7 +41,7 @@ const routes = {
 async function respond(request, response) {
   const line = `${request.method} ${decodeURIComponent(request.url.split('?')[0])}`;
   const route = Object.keys(routes).find(pattern => line.match(`^${pattern}$`));
-  const result = route && routes[route](...line.match(route).slice(1), await text(request), request.headers);
+  const result = route && routes[route](...line.match(route).slice(1), await text(request), request.headers, request.url);
   response.writeHead(result ? 200 : 404, { 'Content-Type': 'application/json' });
   response.end(typeof result === 'string' ? result : JSON.stringify(result || { error_code: 40401, message: `Nothing for ${line}` }));
 }

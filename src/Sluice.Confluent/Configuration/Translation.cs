@@ -24,8 +24,7 @@ internal static class Translation
     private static readonly (string Name, string Value)[] Fixed =
     [
         ("enable.gapless.guarantee", "false"), ("group.protocol.type", "consumer"), ("offset.store.method", "broker"),
-        ("queuing.strategy", "fifo"), ("sasl.oauthbearer.metadata.authentication.type", "none"), ("ssl.ca.certificate.stores", "Root"),
-        ("ssl.engine.id", "dynamic"),
+        ("queuing.strategy", "fifo"), ("ssl.ca.certificate.stores", "Root"), ("ssl.engine.id", "dynamic"),
     ];
 
     /// <summary>Translates what all clients have.</summary>

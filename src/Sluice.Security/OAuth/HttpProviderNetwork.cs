@@ -14,7 +14,7 @@ public sealed class HttpProviderNetwork : IProviderNetwork
             AllowAutoRedirect = request.Form is null,
             MaxAutomaticRedirections = 5,
             ConnectTimeout = TimeSpan.FromMilliseconds(request.ConnectTimeoutMs),
-            UseProxy = !request.Url.IsLoopback,
+            UseProxy = !request.Url.IsLoopback && !request.IsForMetadataService,
         };
         string? refusal = null;
         if (request.Tls is { } tls) handler.SslOptions = tls.CreateOptions(request.Url.IdnHost, reason => refusal = reason);
@@ -23,6 +23,7 @@ public sealed class HttpProviderNetwork : IProviderNetwork
         using var message = new HttpRequestMessage(request.Form is null ? HttpMethod.Get : HttpMethod.Post, request.Url);
         message.Headers.Add("Accept", "application/json");
         message.Headers.Add("User-Agent", "Sluice");
+        if (request.IsForMetadataService) message.Headers.Add("Metadata", "true");
         if (request.Authorization is not null) message.Headers.Add("Authorization", request.Authorization);
         if (request.Form is not null) message.Content = new FormUrlEncodedContent(request.Form);
         try

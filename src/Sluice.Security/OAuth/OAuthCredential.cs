@@ -35,6 +35,7 @@ public sealed class OAuthCredential : ISaslCredential
 
     private static Func<bool, BearerToken> ChooseSource(OAuthSettings settings)
     {
+        if (AzureMetadata.IsChosen(settings)) return new ProviderTokens(settings).Fetch;
         const string secured = "OAuthBearerLoginCallbackHandler";
         string? handler = settings.JavaClass("sasl.login.callback.handler.class", secured, "OAuthBearerUnsecuredLoginCallbackHandler");
         if (handler != secured && settings.Text("sasl.oauthbearer.method") != "oidc" && UnsecuredTokens.AreConfigured(settings))

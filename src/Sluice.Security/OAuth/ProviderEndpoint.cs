@@ -24,7 +24,8 @@ public sealed class ProviderEndpoint
     public ProviderEndpoint(OAuthSettings settings, string urlSetting, string backoffSetting, string maxBackoffSetting)
     {
         (_config, _setting) = (settings.Config, urlSetting);
-        string? text = settings.Text(urlSetting);
+        IsMetadataService = urlSetting == ProviderTokens.UrlSetting && AzureMetadata.IsChosen(settings);
+        string? text = IsMetadataService ? AzureMetadata.GetUrl(settings) : settings.Text(urlSetting);
         // Java also takes file:/path, and paths that are relative.
         if (text is ['f', 'i', 'l', 'e', ':', .. var path and not ['/', '/', ..]])
             text = path.StartsWith('/') ? $"file://{path}" : $"{new Uri(Environment.CurrentDirectory + "/")}{path}";
@@ -40,6 +41,8 @@ public sealed class ProviderEndpoint
     }
 
     public bool IsFile => _url.IsFile;
+
+    internal bool IsMetadataService { get; }
 
     /// <summary>The pause after the first failure. Each further pause is twice as long.</summary>
     public int BackoffMs { get; }
@@ -81,6 +84,7 @@ public sealed class ProviderEndpoint
             {
                 Url = _url,
                 Form = form,
+                IsForMetadataService = IsMetadataService,
                 Authorization = authorization,
                 Tls = _tls,
                 ConnectTimeoutMs = _connectTimeoutMs,

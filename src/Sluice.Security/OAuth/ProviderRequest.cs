@@ -13,6 +13,9 @@ public sealed class ProviderRequest
     /// <summary>The value of the header with this name, or null.</summary>
     public string? Authorization { get; init; }
 
+    /// <summary>The metadata service of Azure requires a header, and refuses requests that come through a proxy.</summary>
+    public bool IsForMetadataService { get; init; }
+
     /// <summary>Null if the authorities of the system are trusted.</summary>
     public TlsClientSettings? Tls { get; init; }
 

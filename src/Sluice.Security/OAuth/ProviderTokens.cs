@@ -28,7 +28,7 @@ internal sealed class ProviderTokens
         _endpoint = new ProviderEndpoint(settings, UrlSetting, "sasl.login.retry.backoff.ms", "sasl.login.retry.backoff.max.ms");
         string? retriever = settings.JavaClass("sasl.oauthbearer.jwt.retriever.class",
             "DefaultJwtRetriever", "ClientCredentialsJwtRetriever", "JwtBearerJwtRetriever", "FileJwtRetriever");
-        if (_endpoint.IsFile) return;
+        if (_endpoint.IsFile || _endpoint.IsMetadataService) return;
         if ((settings.Text("sasl.oauthbearer.scope") ?? settings.Option("scope")) is { } scope) _form["scope"] = scope;
         string? id = settings.Text(IdSetting) ?? settings.Option("clientId");
         if (retriever == "JwtBearerJwtRetriever" || settings.Text("sasl.oauthbearer.grant.type") == JwtBearer)
@@ -55,7 +55,7 @@ internal sealed class ProviderTokens
     public BearerToken Fetch(bool retries)
     {
         long nowMs = _nowMs();
-        byte[] body = _endpoint.Fetch(retries, CreateForm, _authorization);
+        byte[] body = _endpoint.Fetch(retries, _endpoint.IsMetadataService ? null : CreateForm, _authorization);
         // Another program replaces the file, so it is read for each login.
         if (_endpoint.IsFile) return new BearerToken(Encoding.UTF8.GetString(body).Trim());
         string token = (JwtText.FindText(body, "access_token") ?? JwtText.FindText(body, "id_token"))?.Trim()

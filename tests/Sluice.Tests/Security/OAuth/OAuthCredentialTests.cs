@@ -27,6 +27,23 @@ public sealed class OAuthCredentialTests
         Assert.Equal(("client_credentials", "read"), (request.Form!["grant_type"], request.Form["scope"]));
     }
 
+    [Theory]
+    [InlineData("", "other=1,query=a=b&c=d", "http://169.254.169.254/metadata/identity/oauth2/token?a=b&c=d")]
+    [InlineData("http://host/token?old=1", "query=a=b", "http://host/token?old=1&a=b")]
+    [InlineData("http://host/token?a=b", "", "http://host/token?a=b")]
+    public void A_machine_in_Azure_gets_a_token_without_a_secret(string url, string config, string expected)
+    {
+        OAuthCredential credential = Create("metadata.authentication.type=azure_imds", $"token.endpoint.url={url}", $"config={config}");
+        Assert.Contains("Bearer one", FirstMessage(credential));
+        ProviderRequest request = Assert.Single(_provider.Requests);
+        Assert.Equal(expected, request.Url.AbsoluteUri);
+        Assert.True(request is { IsForMetadataService: true, Form: null, Authorization: null });
+    }
+
+    [Fact]
+    public void A_machine_in_Azure_needs_a_query_or_a_URL() =>
+        Assert.Throws<SecurityConfigException>(() => Create("metadata.authentication.type=azure_imds", "token.endpoint.url="));
+
     [Fact]
     public void A_token_is_kept_for_most_of_its_life_and_to_its_end_if_the_provider_fails()
     {
