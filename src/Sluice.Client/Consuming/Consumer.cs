@@ -58,8 +58,6 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
 
     public Activity? StartProcessing(ConsumeBatch<TKey, TValue> batch) => _spans.StartProcessing(batch);
 
-    public IReadOnlyList<PartitionProgress> GetProgress() => _core.GetProgress();
-
     public void Subscribe(params ReadOnlySpan<string> topics)
     {
         if (topics.IsEmpty) throw new ArgumentException("Name at least one topic. To read none, call UnsubscribeAsync.", nameof(topics));
@@ -177,7 +175,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
 
     public Offset GetPosition(TopicPartition partition) => _core.GetPosition(partition);
 
-    public long? GetLag(TopicPartition partition) => _core.GetLag(partition);
+    public PartitionProgress? GetProgress(TopicPartition partition) => _core.GetProgress(partition);
 
     public void Pause(params ReadOnlySpan<TopicPartition> partitions) => _core.SetPaused(partitions.ToArray(), true);
 

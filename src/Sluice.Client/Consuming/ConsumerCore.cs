@@ -115,8 +115,6 @@ internal sealed class ConsumerCore : IAsyncDisposable
             throw new InvalidOperationException("The consumer has nothing to read. Call Subscribe or Assign first.");
     }
 
-    public PartitionProgress[] GetProgress() => Assignment.Read(static all => all.Values.Select(static one => one.Progress).ToArray());
-
     public void Seek(TopicPartitionOffset position) => Assignment.Change(all =>
         all[position.TopicPartition] = Find(all, position.TopicPartition).Seek(position.Offset, position.LeaderEpoch));
 
@@ -132,10 +130,7 @@ internal sealed class ConsumerCore : IAsyncDisposable
         return position >= 0 ? position : Offset.Unset;
     }
 
-    public long? GetLag(TopicPartition id) => Assignment.Read<long?>(all =>
-        all.GetValueOrDefault(id) is { Position: >= 0 and long position, ReadableEnd: >= 0 and long end }
-            ? Math.Max(0, end - position)
-            : null);
+    public PartitionProgress? GetProgress(TopicPartition id) => Assignment.Read(all => all.GetValueOrDefault(id)?.Progress);
 
     public void SetPaused(TopicPartition[] partitions, bool isPaused) => Assignment.Change(all =>
     {

@@ -36,9 +36,6 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
     /// </summary>
     Activity? StartProcessing(ConsumeBatch<TKey, TValue> batch);
 
-    /// <summary>Tells how far each partition is read, by what the last fetches have said. It asks no broker.</summary>
-    IReadOnlyList<PartitionProgress> GetProgress();
-
     /// <summary>Reads these topics as a member of the group, instead of what was subscribed before. It joins when a loop begins.</summary>
     void Subscribe(params ReadOnlySpan<string> topics);
 
@@ -123,8 +120,8 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
     /// <summary>Returns the offset of the next record of a partition, or <see cref="Offset.Unset"/> while it is unknown.</summary>
     Offset GetPosition(TopicPartition partition);
 
-    /// <summary>Returns how far the position is behind the end of a partition as of the last fetch, or null if that is unknown.</summary>
-    long? GetLag(TopicPartition partition);
+    /// <summary>Returns how far a partition is read as of the last fetch, or null if it is not assigned. It asks no broker.</summary>
+    PartitionProgress? GetProgress(TopicPartition partition);
 
     /// <summary>Returns no more records of these partitions until they are resumed.</summary>
     void Pause(params ReadOnlySpan<TopicPartition> partitions);

@@ -8,4 +8,8 @@ namespace Sluice;
 /// <param name="IsAtEnd">True if the partition is being fetched, and the application has got everything.</param>
 /// <param name="Committed">The offset of the group, as this consumer has last read or written it.</param>
 public readonly record struct PartitionProgress(
-    TopicPartition Partition, Offset Position, WatermarkOffsets Watermarks, Offset End, bool IsAtEnd, Offset Committed);
+    TopicPartition Partition, Offset Position, WatermarkOffsets Watermarks, Offset End, bool IsAtEnd, Offset Committed)
+{
+    /// <summary>How far <see cref="Position"/> is from <see cref="End"/>, or null while one of them is unknown.</summary>
+    public long? Lag => Position.IsSpecial || End.IsSpecial ? null : Math.Max(0, End.Value - Position.Value);
+}

@@ -14,12 +14,9 @@ internal readonly record struct PartitionDistance(TopicPartition Id, long Lag, l
         var found = new List<PartitionDistance>(partitions.Count);
         foreach (AssignedPartition partition in partitions.Values)
         {
-            long position = partition.Position;
-            if (position < 0 || partition.ReadableEnd < 0) continue;
-            found.Add(new PartitionDistance(
-                partition.Id,
-                Math.Max(0, partition.ReadableEnd - position),
-                Math.Max(0, position - Math.Max(0, partition.LogStartOffset)))); // old brokers don't tell it
+            if (partition.Progress is not { Lag: { } lag, Position.Value: long position }) continue;
+            long start = Math.Max(0, partition.LogStartOffset); // old brokers don't tell it
+            found.Add(new PartitionDistance(partition.Id, lag, Math.Max(0, position - start)));
         }
         return found;
     });

@@ -82,13 +82,15 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
     {
         lock (_lock)
         {
-            // A slow worker must not take back what an earlier owner has committed. What is ahead may be of a log that is gone.
-            Dictionary<Sluice.TopicPartition, long> passed = inner.GetProgress()
-                .Where(static one => one.Committed.Value >= 0 && one.Committed.Value <= one.Position.Value)
-                .ToDictionary(static one => one.Partition, static one => one.Committed.Value);
-            return [.. _all.Where(one => one.Value.Stored.Offset > Math.Max(one.Value.Committed, passed.GetValueOrDefault(one.Key, -1)))
+            return [.. _all.Where(one => one.Value.Stored.Offset > Math.Max(one.Value.Committed, FindPassed(one.Key)))
                 .Select(static one => Combine(one.Key, one.Value.Stored))];
         }
+
+        // A slow worker must not take back what an earlier owner has committed. What is ahead may be of a log that is gone.
+        long FindPassed(Sluice.TopicPartition id) =>
+            inner.GetProgress(id) is { Committed.Value: >= 0 and long committed } known && committed <= known.Position.Value
+                ? committed
+                : -1;
     }
 
     public void OnCommitted(Sluice.TopicPartitionOffset position)
@@ -115,9 +117,9 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
     {
         lock (_lock)
         {
-            foreach (PartitionProgress progress in inner.GetProgress())
+            foreach ((Sluice.TopicPartition id, ConsumedPartition partition) in _all)
             {
-                if (!_all.TryGetValue(progress.Partition, out ConsumedPartition? partition)) continue;
+                if (inner.GetProgress(id) is not { } progress) continue;
                 partition.KnownEnd = progress.End;
                 if (partition.Position.Offset >= 0 && progress.Position > partition.Position.Offset)
                     Advance(partition, progress.Position, -1);
@@ -136,9 +138,9 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
         lock (_lock)
         {
             json["cgrp"] = new JsonObject { ["assignment_size"] = _all.Count, ["rebalance_cnt"] = (long)metrics["rebalance-total"] };
-            foreach (PartitionProgress progress in inner.GetProgress())
+            foreach ((Sluice.TopicPartition id, ConsumedPartition partition) in _all)
             {
-                if (_all.TryGetValue(progress.Partition, out ConsumedPartition? own)) Statistics.AddPartition(json, progress, own);
+                if (inner.GetProgress(id) is { } progress) Statistics.AddPartition(json, progress, partition);
             }
         }
         return json;

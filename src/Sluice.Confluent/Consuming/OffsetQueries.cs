@@ -10,9 +10,9 @@ internal sealed class OffsetQueries(IPartitionAdmin admin, Sluice.IConsumer<byte
             one => found.TryGetValue(one.ToSluice(), out var offset) ? offset.ToConfluent() : new(one, Offset.Unset))];
     }
 
-    public WatermarkOffsets GetWatermarks(Sluice.TopicPartition id) => inner.GetProgress().Where(one => one.Partition == id)
-        .Select(static one => new WatermarkOffsets(one.Watermarks.Low.Value, one.Watermarks.High.Value))
-        .FirstOrDefault(new WatermarkOffsets(Offset.Unset, Offset.Unset));
+    public WatermarkOffsets GetWatermarks(Sluice.TopicPartition id) => inner.GetProgress(id)?.Watermarks is { } known
+        ? new WatermarkOffsets(known.Low.Value, known.High.Value)
+        : new WatermarkOffsets(Offset.Unset, Offset.Unset);
 
     public WatermarkOffsets QueryWatermarks(TopicPartition partition, Deadline deadline)
     {

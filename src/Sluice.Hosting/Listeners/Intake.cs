@@ -96,7 +96,7 @@ internal sealed class Intake<TKey, TValue>(ListenerRuntime runtime, Membership<T
             {
                 _dispatcher.Add<TKey, TValue>(_buffer.AsSpan(0, count), bytes, poison, now, runtime.Time.GetUtcNow());
                 _othersHaveRecords = _dispatcher.IsFull(_last)
-                    && _dispatcher.Partitions.Values.Any(other => other != _last && _consumer.GetLag(other.Id) is not 0);
+                    && _dispatcher.Partitions.Values.Any(other => other != _last && _consumer.GetProgress(other.Id)?.Lag is not 0);
             }
             if (count == 0 || now >= _positionsDue)
             {

@@ -7,7 +7,7 @@ internal sealed class TypedListener<TKey, TValue>(ListenerRuntime runtime, Liste
 
     protected override bool IsJoined => _consumer?.Group.GenerationOrEpoch > 0;
 
-    protected override long? FindUnread(TopicPartition partition) => _consumer?.GetLag(partition);
+    protected override long? FindUnread(TopicPartition partition) => _consumer?.GetProgress(partition)?.Lag;
 
     protected override Task Open()
     {
