@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Sluice.Hosting.Listeners;
 
 namespace Sluice.Hosting.Binding;
 
@@ -8,8 +9,6 @@ internal sealed class BindingSite(
     IServiceCollection registered, IServiceProvider services, SerdeRegistry serdes, Action<string, string?> report)
 {
     public IServiceProvider Services => services;
-
-    public SerdeRegistry Serdes => serdes;
 
     public bool HasProblems { get; private set; }
 
@@ -37,13 +36,11 @@ internal sealed class BindingSite(
         RecordCall<TKey, TValue>? onRecord, BatchCall<TKey, TValue>? onBatch, bool needsContext, Type? observer = null)
     {
         observer ??= IsService(typeof(IDeadLetterObserver)) ? typeof(IDeadLetterObserver) : null;
-        var handler = new DelegateHandler<TKey, TValue>(onRecord, onBatch)
+        _ = (FindSerde<TKey>(), FindSerde<TValue>()); // This reports those that are missing.
+        var handler = new ListenerHandler<TKey, TValue>(onRecord, onBatch)
         {
-            IsBatch = onBatch is not null,
             NeedsContext = needsContext,
             Observer = observer is null ? null : new ScopedObserver(observer),
-            Keys = FindSerde<TKey>(),
-            Values = FindSerde<TValue>(),
         };
         return HasProblems ? null : new BoundHandler<TKey, TValue>(handler);
     }

@@ -5,6 +5,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.DependencyInjection;
+using Sluice.Hosting.Listeners;
 using static Sluice.Hosting.Binding.HandlerParameters;
 
 namespace Sluice.Hosting.Binding;

@@ -14,7 +14,7 @@ internal sealed class TypedListener<TKey, TValue>(ListenerRuntime runtime, Liste
         SerdeRegistry serdes = Runtime.Environment.Serdes;
         var capture = new ByteCapture(Runtime);
         var membership = new Membership<TKey, TValue>(
-            Runtime, capture.Wrap(handler.Keys ?? serdes.Get<TKey>()), capture.Wrap(handler.Values ?? serdes.Get<TValue>()), Stop);
+            Runtime, capture.Wrap(serdes.Get<TKey>()), capture.Wrap(serdes.Get<TValue>()), Stop);
         _consumer = membership.Consumer;
         return RunAsync(membership, new Intake<TKey, TValue>(Runtime, membership, capture), new FailedRecords(Runtime, handler.Observer));
     }

@@ -71,12 +71,12 @@ public abstract class ListenerFixture : IAsyncLifetime
         UntilAsync(async () => (await GetCommittedAsync(partition)).Offset.Value == offset);
 
     /// <summary>Starts a listener without contexts that notes the values for which it doesn't fail.</summary>
-    private protected Listener Listen(Func<int?, bool>? fails = null) => Start(new Handler((records, _, _) =>
+    private protected Listener Listen(Func<int?, bool>? fails = null) => Start(needsContext: false, (records, _, _) =>
     {
         if (fails?.Invoke(records[0].Value) == true) throw new FormatException("bad");
         Seen.Enqueue(records[0].Value);
         return Task.CompletedTask;
-    }));
+    });
 
     private protected Listener Listen(Action<int?[], MessageContext> handle) => Listen((records, context, _) =>
     {
@@ -85,10 +85,17 @@ public abstract class ListenerFixture : IAsyncLifetime
     });
 
     private protected Listener Listen(Func<ConsumeResult<Ignore, int?>[], MessageContext, CancellationToken, Task> handle) =>
-        Start(new Handler(handle) { NeedsContext = true, IsBatch = Options.Batch is not null, Observer = this as IDeadLetterObserver });
+        Start(needsContext: true, handle);
 
-    private Listener Start(Handler handler)
+    private Listener Start(bool needsContext, Func<ConsumeResult<Ignore, int?>[], MessageContext, CancellationToken, Task> handle)
     {
+        var handler = new ListenerHandler<Ignore, int?>(
+            (in record, context, token) => new(handle([record], context, token)),
+            needsContext && Options.Batch is not null ? (batch, context, token) => new(handle([.. batch], context, token)) : null)
+        {
+            NeedsContext = needsContext,
+            Observer = needsContext ? this as IDeadLetterObserver : null,
+        };
         ServiceProvider services = new ServiceCollection().AddScoped(static _ => new MemoryStream()).BuildServiceProvider();
         var listener = Listener.Create(
             "test", Options, handler,
@@ -96,17 +103,5 @@ public abstract class ListenerFixture : IAsyncLifetime
         _listeners.Add(listener);
         listener.Start();
         return listener;
-    }
-
-    private sealed class Handler(Func<ConsumeResult<Ignore, int?>[], MessageContext, CancellationToken, Task> handle)
-        : ListenerHandler<Ignore, int?>
-    {
-        public override ValueTask HandleAsync(
-            in ConsumeResult<Ignore, int?> record, MessageContext? context, CancellationToken cancellationToken) =>
-            new(handle([record], context!, cancellationToken));
-
-        public override ValueTask HandleAsync(
-            ConsumeBatch<Ignore, int?> batch, MessageContext? context, CancellationToken cancellationToken) =>
-            new(handle([.. batch], context!, cancellationToken));
     }
 }
