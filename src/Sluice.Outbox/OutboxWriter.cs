@@ -22,7 +22,7 @@ internal sealed class OutboxWriter(OutboxOptions options, SerdeRegistry serdes, 
         Headers? headers = null,
         CancellationToken cancellationToken = default)
     {
-        ThrowIfInvalid(topic);
+        if (NewTopic.FindNameProblem(topic) is { } problem) throw new ArgumentException($"SLU5203 {problem}", nameof(topic));
         var id = Guid.CreateVersion7();
         Headers all = Extend(headers, id);
         byte[]? keyBytes = await SerializeAsync(key, new(MessageComponentType.Key, topic, all), cancellationToken).ConfigureAwait(false);
@@ -41,15 +41,6 @@ internal sealed class OutboxWriter(OutboxOptions options, SerdeRegistry serdes, 
     }
 
     public Task<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default) => _table.GetStatusAsync(cancellationToken);
-
-    private static void ThrowIfInvalid(string topic)
-    {
-        if (topic is { Length: > 0 and <= 249 } and not ("." or "..")
-            && topic.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-')) return;
-        throw new ArgumentException(
-            $"SLU5203 \"{topic}\" is not the name of a topic. It must have 1 to 249 characters: ASCII letters, digits, '.', '_' and '-'.",
-            nameof(topic));
-    }
 
     /// <summary>The headers may be those of a consumed event. The new event must not look like a copy of that one.</summary>
     private static Headers Extend(Headers? headers, Guid id)

@@ -15,11 +15,13 @@ internal static class TopicName
     public static bool IsValid(string? name) =>
         name is { Length: > 0 and <= MaxLength } and not ("." or "..") && !name.AsSpan().ContainsAnyExcept(Legal);
 
+    public static string? FindProblem(string? name) => IsValid(name) ? null : $"\"{name}\" is not the name of a topic. {Rule}";
+
     /// <summary>For calls that only set something.</summary>
     /// <exception cref="ArgumentException">The name is not valid.</exception>
     public static void ThrowIfInvalid(string name, string parameter)
     {
-        if (!IsValid(name)) throw new ArgumentException($"\"{name}\" is not the name of a topic. {Rule}", parameter);
+        if (FindProblem(name) is { } problem) throw new ArgumentException(problem, parameter);
     }
 
     /// <summary>For calls that a broker would refuse.</summary>

@@ -10,8 +10,6 @@ namespace Sluice.Hosting.Listeners;
 /// <param name="DeadLetters">The dead letter topic, or null.</param>
 internal sealed record TopicRoute(string Topic, string Source, TimeSpan Delay, TopicRoute? Next, string? DeadLetters)
 {
-    private const int MaxNameLength = 249;
-
     public bool IsRetry { get; } = Topic != Source;
 
     public static IEnumerable<TopicRoute> CreateAll(ListenerOptions options)
@@ -40,8 +38,7 @@ internal sealed record TopicRoute(string Topic, string Source, TimeSpan Delay, T
             .Concat(routes.Select(static route => route.DeadLetters).OfType<string>().Distinct());
         foreach ((string name, int uses) in names.CountBy(static name => name))
         {
-            if (name.Length is 0 or > MaxNameLength || !name.All(static one => char.IsAsciiLetterOrDigit(one) || one is '.' or '_' or '-'))
-                yield return $"'{name}' can't be the name of a topic. Use 1 to {MaxNameLength} letters, digits, '.', '_' and '-'.";
+            if (NewTopic.FindNameProblem(name) is { } problem) yield return problem;
             if (uses > 1) yield return $"The topic '{name}' would have several purposes. Change Topics or a TopicFormat.";
         }
     }

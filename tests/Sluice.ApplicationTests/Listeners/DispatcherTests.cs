@@ -39,4 +39,10 @@ public sealed class DispatcherTests
         options.DeadLetter.TopicFormat = "{topic}";
         Assert.Single(options.FindProblems());
     }
+
+    [Theory]
+    [InlineData("..")]
+    [InlineData("a b")]
+    public void A_name_that_the_consumer_would_refuse_is_a_problem_of_the_options(string topic) =>
+        Assert.Single(new ListenerOptions { GroupId = "g", Topics = { topic } }.FindProblems());
 }

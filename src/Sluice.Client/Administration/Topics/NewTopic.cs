@@ -1,3 +1,5 @@
+using Sluice.Metadata;
+
 namespace Sluice;
 
 /// <summary>A topic to create.</summary>
@@ -14,4 +16,7 @@ public sealed record NewTopic(string Name, int Partitions = -1, short Replicatio
     /// partitions and replicas are then −1.
     /// </summary>
     public IReadOnlyList<IReadOnlyList<int>>? Replicas { get; init; }
+
+    /// <summary>Returns why no topic can have a name, or null if the name is valid.</summary>
+    public static string? FindNameProblem(string? name) => TopicName.FindProblem(name);
 }
