@@ -12,6 +12,7 @@ internal static partial class ClientLog
     [LoggerMessage(2, LogLevel.Warning, "The offsets of group {Group} were not committed automatically: {Reason}")]
     public static partial void AutomaticCommitFailed(this ILogger log, string group, string reason);
 
+    // Sluice.Confluent recognizes the next two messages by their ids.
     [LoggerMessage(3, LogLevel.Warning, "{Problem}")]
     public static partial void SettingIsDoubtful(this ILogger log, ConfigProblem problem);
 

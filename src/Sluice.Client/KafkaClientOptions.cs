@@ -22,7 +22,7 @@ public sealed class KafkaClientOptions
     /// <remarks>All connections share a token. If the function throws or takes a minute, the client tries again.</remarks>
     public Func<CancellationToken, ValueTask<OAuthToken>>? GetOAuthToken { get; set; }
 
-    /// <summary>Hears that connecting or logging in has failed, more rarely the longer that lasts. It must not block or throw.</summary>
+    /// <summary>Called when connecting or logging in fails, less often the longer that lasts. It must not block or throw.</summary>
     public Action<Error>? OnConnectingFailed { get; set; }
 
     /// <summary>Returns false while brokers must not create a topic on its first use. It must not block or throw.</summary>

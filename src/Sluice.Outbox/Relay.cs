@@ -13,7 +13,7 @@ internal sealed class Relay(
     /// <summary>True if the last batch was as large as it may be, so that more events probably wait.</summary>
     public bool IsBehind { get; private set; }
 
-    /// <summary>Reads a batch, sends it, and stores the outcome. Returns true if that has taken events off this relay's hands.</summary>
+    /// <summary>Reads a batch, sends it, and stores the outcome. Returns true if it has made progress.</summary>
     public async Task<bool> PublishAsync(CancellationToken cancellationToken)
     {
         if (!maySend()) return false;

@@ -29,7 +29,7 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
 
     public Func<string, bool>? MayCreateTopic { get; init; }
 
-    /// <summary>Those of the settings, and those that the application has added.</summary>
+    /// <summary>The addresses of the settings, and those that the application has added.</summary>
     public IEnumerable<BrokerAddress> BootstrapServers => Settings.BootstrapServers.Concat(_addedServers.Keys);
 
     /// <summary>The time since the client was created, by a clock that never jumps.</summary>

@@ -3,7 +3,7 @@ using Sluice.Hosting.Lifetime;
 
 namespace Sluice.Hosting.Health;
 
-/// <summary>Tells whether the cluster responds. It asks a broker only if the client has no recent news.</summary>
+/// <summary>Tells whether the cluster responds. It asks a broker only if the client has no recent metadata.</summary>
 internal sealed class ClientHealth(HostedClient client) : IHealthCheck
 {
     // A connection to a machine that is gone looks open for a long time, so it alone proves nothing.

@@ -1,6 +1,6 @@
 namespace Sluice.Hosting;
 
-/// <summary>Hears of the records that a listener has written to its dead letter topic.</summary>
+/// <summary>Is told about the records that a listener has written to its dead letter topic.</summary>
 public interface IDeadLetterObserver
 {
     /// <summary>Called after the record was written, and before its offset is committed. What it throws is only logged.</summary>

@@ -64,7 +64,7 @@ internal sealed class Job(Run run, int start, int end, int? lane, bool isBatch)
         Pass(count);
     }
 
-    /// <summary>Goes on behind the records of the last call, and returns a job for them.</summary>
+    /// <summary>Goes on after the records of the last call, and returns a job for them.</summary>
     public Job Detach()
     {
         var detached = new Job(Run, Start, Start + Size, Lane, isBatch) { Failures = Failures, Waits = Waits, IsMerged = IsMerged };

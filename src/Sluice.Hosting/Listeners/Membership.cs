@@ -17,8 +17,7 @@ internal sealed class Membership<TKey, TValue>
     public Membership(ListenerRuntime runtime, IDeserializer<TKey> keys, IDeserializer<TValue> values, StopSignals stop)
     {
         (_runtime, _dispatcher, _stop) = (runtime, runtime.Dispatcher, stop);
-        var config = new ConsumerConfig();
-        foreach ((string key, string value) in runtime.Options.Consumer) config.Set(key, value);
+        ConsumerConfig config = Config.Combine<ConsumerConfig>(runtime.Options.Consumer);
         (config.GroupId, config.EnableAutoCommit) = (runtime.Options.GroupId, false);
         if (!config.IsSet("auto.offset.reset")) config.AutoOffsetReset = AutoOffsetReset.Earliest;
         Consumer = runtime.Environment.Client.CreateConsumer(config, new ConsumerOptions<TKey, TValue>

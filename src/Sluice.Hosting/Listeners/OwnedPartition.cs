@@ -21,7 +21,7 @@ internal sealed class OwnedPartition(TopicPartition id, TopicRoute route)
     /// <summary>Ends when the partition is halted and no longer busy.</summary>
     public TaskCompletionSource Drained { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>The runs that have open jobs. Those that are done are forgotten, also behind a record that is stuck.</summary>
+    /// <summary>The runs that have open jobs. Those that are done are forgotten, even after a record that is stuck.</summary>
     public HashSet<Run> Runs { get; } = [];
 
     /// <summary>The last job of each lane that has one.</summary>
@@ -32,7 +32,7 @@ internal sealed class OwnedPartition(TopicPartition id, TopicRoute route)
     /// <summary>The batch that can still take more records, or null.</summary>
     public Job? OpenBatch { get; set; }
 
-    /// <summary>The offset behind everything that was read, or −1.</summary>
+    /// <summary>The offset after everything that was read, or −1.</summary>
     public long ReadUpTo { get; private set; } = -1;
 
     /// <summary>The number of records in <see cref="Runs"/>.</summary>

@@ -1,7 +1,7 @@
 namespace Sluice.Hosting.Listeners;
 
 /// <summary>What is noted of a record while it is deserialized.</summary>
-/// <param name="KeyHash">Null if the record has no key. Keys with the same hash only wait for each other without need.</param>
+/// <param name="KeyHash">Null if the record has no key. Keys with the same hash wait for each other, which is harmless.</param>
 /// <param name="Key">A copy of the key, if the record may be written to another topic.</param>
 /// <param name="Value">A copy of the value, likewise.</param>
 internal record struct RecordBytes(int? KeyHash, byte[]? Key, byte[]? Value)

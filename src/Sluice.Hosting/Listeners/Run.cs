@@ -9,7 +9,7 @@ internal abstract class Run(OwnedPartition partition)
 
     public int Count { get; private set; }
 
-    /// <summary>Empty if neither the order nor another topic needs them.</summary>
+    /// <summary>One for each record, or none unless the listener orders by key or writes to other topics.</summary>
     public List<RecordBytes> Bytes { get; } = [];
 
     /// <summary>Why the only record could not be deserialized, or null.</summary>
