@@ -1,8 +1,8 @@
 namespace Sluice.Hosting.Listeners;
 
 /// <summary>
-/// Decides which job runs next, and which partitions have enough records. It has no I/O, clock or lock. Only the first job of a lane is
-/// ever scheduled, and lanes don't depend on the concurrency. So neither retries nor a new concurrency can change the order.
+/// Decides which job runs next, and which partitions have enough records. It has no I/O, clock or lock. Only the first job of a chain is
+/// ever scheduled, and chains don't depend on the concurrency. So neither retries nor a new concurrency can change the order.
 /// </summary>
 internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
 {
@@ -117,7 +117,7 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
 
     public void FreeSlot() => Running--;
 
-    /// <summary>Takes a job back. If it has records left, it stays the first of its lane.</summary>
+    /// <summary>Takes a job back. If it has records left, it stays the first of its chain.</summary>
     public void Return(Job job)
     {
         foreach (Job companion in job.Companions) Return(companion);
@@ -132,7 +132,7 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
         else
         {
             if (job.Next is { } next) _queue.Add(next);
-            else if (job.Lane is { } lane) partition.Lanes.Remove(lane);
+            else if (job.Chain is { } chain) partition.Chains.Remove(chain);
             job.Next = null; // a dead job in an old generation would keep all later ones from being collected
             End(job);
         }
@@ -188,7 +188,7 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
         if (!Partitions.Remove(partition.Id)) return;
         InFlight -= partition.InFlight;
         partition.Runs.Clear();
-        partition.Lanes.Clear();
+        partition.Chains.Clear();
         if (partition.Taken > 0) _abandoned.Add(partition);
     }
 
@@ -210,13 +210,13 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
         int size = !route.IsRetry && (isBatch || options.Ordering == Ordering.PerPartition) ? run.Count : 1;
         for (int i = 0; i < run.Count; i += size)
         {
-            int? lane = options.Ordering switch
+            int? chain = options.Ordering switch
             {
                 Ordering.None => null,
                 Ordering.PerKey when !isBatch => run.Bytes[i].KeyHash,
                 _ => 0,
             };
-            var job = new Job(run, i, i + size, lane, isBatch);
+            var job = new Job(run, i, i + size, chain, isBatch);
             if (route.IsRetry)
             {
                 job.DueAt = now + FailureHeaders.ReadWait(run[i].Headers, utcNow, route.Delay);
@@ -241,10 +241,10 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
     private void Enqueue(Job job)
     {
         Job? last = null;
-        if (job.Lane is { } lane)
+        if (job.Chain is { } chain)
         {
-            job.Partition.Lanes.TryGetValue(lane, out last);
-            job.Partition.Lanes[lane] = job;
+            job.Partition.Chains.TryGetValue(chain, out last);
+            job.Partition.Chains[chain] = job;
         }
         if (last is null) _queue.Add(job);
         else last.Next = job;

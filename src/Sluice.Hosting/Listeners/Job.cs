@@ -3,7 +3,7 @@ namespace Sluice.Hosting.Listeners;
 /// <summary>
 /// A part of a run that is handled in order. It belongs to the <see cref="Dispatcher"/>, or to the one worker that has taken it.
 /// </summary>
-internal sealed class Job(Run run, int start, int end, int? lane, bool isBatch)
+internal sealed class Job(Run run, int start, int end, int? chain, bool isBatch)
 {
     private int _suspectsEnd; // while a batch is split: the bad record is before this index
 
@@ -16,10 +16,10 @@ internal sealed class Job(Run run, int start, int end, int? lane, bool isBatch)
 
     public int End { get; set; } = end;
 
-    /// <summary>The jobs of a partition that have the same lane run one after the other. Null waits for nothing.</summary>
-    public int? Lane { get; } = lane;
+    /// <summary>The jobs of a partition that have the same chain run one after the other. Null waits for nothing.</summary>
+    public int? Chain { get; } = chain;
 
-    /// <summary>The job that follows in the lane.</summary>
+    /// <summary>The job that follows in the chain.</summary>
     public Job? Next { get; set; }
 
     /// <summary>The job doesn't run before this time.</summary>
@@ -67,7 +67,7 @@ internal sealed class Job(Run run, int start, int end, int? lane, bool isBatch)
     /// <summary>Goes on after the records of the last call, and returns a job for them.</summary>
     public Job Detach()
     {
-        var detached = new Job(Run, Start, Start + Size, Lane, isBatch) { Failures = Failures, Waits = Waits, IsMerged = IsMerged };
+        var detached = new Job(Run, Start, Start + Size, Chain, isBatch) { Failures = Failures, Waits = Waits, IsMerged = IsMerged };
         Pass(Size);
         return detached;
     }

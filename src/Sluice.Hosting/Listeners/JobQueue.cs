@@ -1,6 +1,6 @@
 namespace Sluice.Hosting.Listeners;
 
-/// <summary>The jobs that are first in their lanes, and wait for a slot or for a time.</summary>
+/// <summary>The jobs that are first in their chains, and wait for a slot or for a time.</summary>
 internal sealed class JobQueue
 {
     private readonly Queue<Job> _ready = new();
@@ -28,7 +28,7 @@ internal sealed class JobQueue
         while (NextDue <= now) Hurry(_delayed.Peek());
     }
 
-    /// <summary>Ends a job's waiting for its time, also if it is not the first of its lane yet.</summary>
+    /// <summary>Ends a job's waiting for its time, also if it is not the first of its chain yet.</summary>
     public void Hurry(Job job)
     {
         job.DueAt = TimeSpan.Zero;

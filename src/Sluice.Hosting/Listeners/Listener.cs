@@ -38,7 +38,7 @@ internal abstract class Listener(ListenerRuntime runtime) : IListener
         }
     }
 
-    protected StopSignals Stop { get; } = new(runtime.Time);
+    protected StopStages Stop { get; } = new(runtime.Time);
 
     protected abstract bool IsJoined { get; }
 

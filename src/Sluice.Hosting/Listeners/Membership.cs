@@ -11,10 +11,10 @@ internal sealed class Membership<TKey, TValue>
 
     private readonly ListenerRuntime _runtime;
     private readonly Dispatcher _dispatcher;
-    private readonly StopSignals _stop;
+    private readonly StopStages _stop;
     private TimeSpan _renewalDue;
 
-    public Membership(ListenerRuntime runtime, IDeserializer<TKey> keys, IDeserializer<TValue> values, StopSignals stop)
+    public Membership(ListenerRuntime runtime, IDeserializer<TKey> keys, IDeserializer<TValue> values, StopStages stop)
     {
         (_runtime, _dispatcher, _stop) = (runtime, runtime.Dispatcher, stop);
         ConsumerConfig config = Config.Combine<ConsumerConfig>(runtime.Options.Consumer);

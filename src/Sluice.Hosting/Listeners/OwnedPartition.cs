@@ -24,8 +24,8 @@ internal sealed class OwnedPartition(TopicPartition id, TopicRoute route)
     /// <summary>The runs that have open jobs. Those that are done are forgotten, even after a record that is stuck.</summary>
     public HashSet<Run> Runs { get; } = [];
 
-    /// <summary>The last job of each lane that has one.</summary>
-    public Dictionary<int, Job> Lanes { get; } = [];
+    /// <summary>The last job of each chain that has one.</summary>
+    public Dictionary<int, Job> Chains { get; } = [];
 
     public Dictionary<Job, Exception> BlockedJobs { get; } = [];
 

@@ -137,7 +137,7 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
         }
     }
 
-    /// <summary>Writing to another topic can take minutes. Meanwhile, the job holds up its lane, but has no slot.</summary>
+    /// <summary>Writing to another topic can take minutes. Meanwhile, the job holds up its chain, but has no slot.</summary>
     private async Task RecoverAsync(Job job)
     {
         lock (_runtime.Lock)

@@ -1,7 +1,7 @@
 namespace Sluice.Hosting.Listeners;
 
 /// <summary>The stages in which a listener stops. The sources are never disposed, because handlers can outlive the listener.</summary>
-internal sealed class StopSignals(TimeProvider time)
+internal sealed class StopStages(TimeProvider time)
 {
     /// <summary>With the default drain, this ends within the 30 seconds that a host has for stopping.</summary>
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(4);
