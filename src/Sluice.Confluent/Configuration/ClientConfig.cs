@@ -169,3 +169,25 @@ public class ClientConfig : Config
     public bool? TopicMetadataRefreshSparse
     { get => GetBool("topic.metadata.refresh.sparse"); set => SetObject("topic.metadata.refresh.sparse", value); }
 }
+
+public enum MetadataRecoveryStrategy { None, Rebootstrap }
+
+public enum BrokerAddressFamily { Any, V4, V6 }
+
+public enum SecurityProtocol { Plaintext, Ssl, SaslPlaintext, SaslSsl }
+
+public enum SslEndpointIdentificationAlgorithm { None, Https }
+
+public enum SaslOauthbearerMethod { Default, Oidc }
+
+public enum SaslOauthbearerGrantType { ClientCredentials, JwtBearer }
+
+public enum SaslOauthbearerAssertionAlgorithm { RS256, ES256 }
+
+public enum SaslOauthbearerMetadataAuthenticationType { None, AzureIMDS, AwsIam }
+
+public enum ClientDnsLookup { UseAllDnsIps, ResolveCanonicalBootstrapServersOnly }
+
+public enum SaslMechanism { Gssapi, Plain, ScramSha256, ScramSha512, OAuthBearer }
+
+public enum Acks { None = 0, Leader = 1, All = -1 }

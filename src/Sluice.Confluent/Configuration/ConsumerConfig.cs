@@ -58,3 +58,11 @@ public class ConsumerConfig : ClientConfig
             : this;
     }
 }
+
+public enum AutoOffsetReset { Latest, Earliest, Error }
+
+public enum PartitionAssignmentStrategy { Range, RoundRobin, CooperativeSticky }
+
+public enum GroupProtocol { Classic, Consumer }
+
+public enum IsolationLevel { ReadUncommitted, ReadCommitted }

@@ -43,3 +43,7 @@ public class ProducerConfig : ClientConfig
     /// <summary>Never throws: only consumers have such settings.</summary>
     public ProducerConfig ThrowIfContainsNonUserConfigurable() => this;
 }
+
+public enum Partitioner { Random, Consistent, ConsistentRandom, Murmur2, Murmur2Random }
+
+public enum CompressionType { None, Gzip, Snappy, Lz4, Zstd }
