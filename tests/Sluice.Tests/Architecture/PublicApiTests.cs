@@ -1,14 +1,13 @@
 using System.Reflection;
 using Sluice.Protocol;
 using Sluice.Protocol.Records;
-using Sluice.Testing;
 using Xunit;
 
 namespace Sluice.Tests.Architecture;
 
 /// <summary>
 /// Compares what the packages offer with the files PublicApi.txt in their projects, so that nobody changes it by mistake, and reviewers see
-/// each change. This updates the files:
+/// each change. Sluice.Confluent has no such file, because its tests compare it with Confluent.Kafka. This updates the files:
 /// <code>SLUICE_WRITE_API=1 dotnet run --project tests/Sluice.Tests -- -class "*PublicApiTests"</code>
 /// </summary>
 public sealed class PublicApiTests
@@ -20,18 +19,21 @@ public sealed class PublicApiTests
     ];
 
     [Theory]
-    [InlineData(typeof(KafkaClient))]
-    [InlineData(typeof(SchemaRegistryClient))]
-    [InlineData(typeof(AvroSerde<>))]
-    [InlineData(typeof(JsonSchemaSerde<>))]
-    [InlineData(typeof(ProtobufSerde<>))]
-    [InlineData(typeof(TestCluster))]
-    public void A_package_offers_what_its_file_says(Type member)
+    [InlineData("Sluice.Client")]
+    [InlineData("Sluice.Client.Avro")]
+    [InlineData("Sluice.Client.JsonSchema")]
+    [InlineData("Sluice.Client.Protobuf")]
+    [InlineData("Sluice.Client.SchemaRegistry")]
+    [InlineData("Sluice.Confluent.SchemaRegistry")]
+    [InlineData("Sluice.Hosting")]
+    [InlineData("Sluice.OpenTelemetry")]
+    [InlineData("Sluice.Outbox")]
+    [InlineData("Sluice.Testing")]
+    public void A_package_offers_what_its_file_says(string package)
     {
-        Assembly assembly = member.Assembly;
-        Type[] types = [.. assembly.GetExportedTypes(), .. member == typeof(KafkaClient) ? ProtocolTypes : []];
+        Type[] types = [.. Assembly.Load(package).GetExportedTypes(), .. package == "Sluice.Client" ? ProtocolTypes : []];
         string[] actual = [.. types.SelectMany(ApiText.Describe).Order(StringComparer.Ordinal)];
-        string file = Repository.PathOf($"src/{assembly.GetName().Name}/PublicApi.txt");
+        string file = Repository.PathOf($"src/{package}/PublicApi.txt");
         if (Environment.GetEnvironmentVariable("SLUICE_WRITE_API") is { Length: > 0 }) File.WriteAllLines(file, actual);
         string[] documented = File.Exists(file) ? File.ReadAllLines(file) : [];
         Tidy.NoneOf($"gone, but in {file}", documented.Except(actual, StringComparer.Ordinal));
