@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Sluice;
 using Sluice.Hosting;
@@ -28,19 +29,20 @@ internal static class ListenerComparison
         Console.WriteLine($"| Values of {values[^1].Length} B | CPU-s per million, loop | listener | ratio | ratio with start and stop |");
         Console.WriteLine("|---|---|---|---|---|");
         await CompareAsync<Order>("JSON", bootstrap, topic, runs, handlers: 1);
+        await CompareAsync<Order>("JSON, a method of a class", bootstrap, topic, runs, handlers: 1, isClass: true);
         await CompareAsync<byte[]>("bytes", bootstrap, topic, runs, handlers: 1);
         await CompareAsync<Order>("JSON, 8 handlers by key", bootstrap, topic, runs, handlers: 8);
         await kafka.Admin.DeleteTopicAsync(topic);
     }
 
-    private static async Task CompareAsync<T>(string name, string bootstrap, string topic, int runs, int handlers)
+    private static async Task CompareAsync<T>(string name, string bootstrap, string topic, int runs, int handlers, bool isClass = false)
     {
         List<(Tally Loop, Tally Listener)> rounds = [];
         for (int round = 0; round <= runs; round++)
         {
             Tally loop = new(), listener = new();
             if (round % 2 == 0) await loop.MeasureAsync(() => LoopAsync<T>(bootstrap, topic, loop));
-            await listener.MeasureAsync(() => ListenAsync<T>(bootstrap, topic, handlers, listener));
+            await listener.MeasureAsync(() => ListenAsync<T>(bootstrap, topic, handlers, isClass, listener));
             if (round % 2 == 1) await loop.MeasureAsync(() => LoopAsync<T>(bootstrap, topic, loop));
             rounds.Add((loop, listener));
         }
@@ -62,17 +64,20 @@ internal static class ListenerComparison
         }
     }
 
-    private static async Task ListenAsync<T>(string bootstrap, string topic, int handlers, Tally tally)
+    private static async Task ListenAsync<T>(string bootstrap, string topic, int handlers, bool isClass, Tally tally)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.AddSluice(configure: config => config.BootstrapServers = bootstrap);
+        ISluiceBuilder sluice = builder.AddSluice(configure: config => config.BootstrapServers = bootstrap);
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        builder.Services.AddSingleton(tally).AddSingleton(done);
+        ListenerBuilder? listener = isClass ? sluice.AddListener<OrderCounter>().WithTopics(topic) : null;
         IHost app = builder.Build();
         await using var disposal = (IAsyncDisposable)app;
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        ListenerBuilder listener = app.MapTopic(topic, (T value) =>
+        listener ??= app.MapTopic(topic, (T value) =>
         {
             if (value is not null && tally.Count()) done.SetResult();
-        }).WithGroup(Guid.NewGuid().ToString("N"));
+        });
+        listener.WithGroup(Guid.NewGuid().ToString("N"));
         if (handlers > 1) listener.WithConcurrency(handlers, Ordering.PerKey);
         await app.StartAsync();
         await done.Task;
@@ -80,6 +85,16 @@ internal static class ListenerComparison
     }
 
     internal sealed record Order(long Id, string Customer, string Product, int Quantity, decimal Price, DateTimeOffset PlacedAt);
+
+    /// <summary>It has the default registration, so each record gets a new one.</summary>
+    private sealed class OrderCounter(Tally tally, TaskCompletionSource done)
+    {
+        [KafkaListener]
+        public void OnOrder(Order order)
+        {
+            if (order is not null && tally.Count()) done.SetResult();
+        }
+    }
 
     /// <summary>Counts the records and the CPU-seconds of one run.</summary>
     private sealed class Tally

@@ -68,6 +68,9 @@ internal sealed class HandlerCompiler(HandlerMethod handler, HandlerParameters p
         {
             foreach (ParameterInfo parameter in constructor.GetParameters().Where(static one => !one.HasDefaultValue))
                 CheckService(parameter.ParameterType, FindServiceKey(parameter));
+            bool usesContainer = _needsScope || parameters.Has(ParameterSource.Context) || site.IsSingleton(handler.Owner!, null);
+            if (!usesContainer && DirectConstruction.Find(constructor, site) is { } created)
+                return Expression.Call(created, handler.Method, arguments);
         }
         return Expression.Call(GetService(handler.Owner!, null), handler.Method, arguments);
     }

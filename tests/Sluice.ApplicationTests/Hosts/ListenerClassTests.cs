@@ -22,6 +22,19 @@ public sealed class ListenerClassTests : TestHost
         Assert.Equal(expected.Split(' '), await SeenAsync(3));
     }
 
+    [Theory]
+    [InlineData(ServiceLifetime.Singleton, "1 a False|1 ab False")]
+    [InlineData(ServiceLifetime.Scoped, "1 a True|1 b True")]
+    public async Task A_class_is_new_for_each_record_and_skips_the_container_if_it_needs_only_singletons(ServiceLifetime life, string seen)
+    {
+        await UseClusterAsync();
+        Builder.AddSluice().AddListener<Collector>();
+        Builder.Services.Add(new ServiceDescriptor(typeof(List<string>), static _ => new List<string>(), life));
+        await App.StartAsync(Token);
+        foreach (char letter in "ab") await Kafka.ProduceAsync("orders", $"{letter}", Token);
+        Assert.Equal(seen.Split('|'), await SeenAsync(2));
+    }
+
     [Fact]
     public async Task A_scan_finds_classes_and_methods_and_adds_none_twice()
     {
@@ -70,6 +83,19 @@ public sealed class ListenerClassTests : TestHost
         }
 
         public void Dispose() => see("disposed");
+    }
+
+    private sealed class Collector(Action<string> see, List<string> texts)
+    {
+        private readonly bool _isFromContainer = Environment.StackTrace.Contains("DependencyInjection", StringComparison.Ordinal);
+        private int _count;
+
+        [KafkaListener("orders")]
+        public void Handle(string text)
+        {
+            texts.Add(text);
+            see($"{++_count} {string.Concat(texts)} {_isFromContainer}");
+        }
     }
 
     private sealed class Batches(Action<string> see) : IBatchHandler<string, string>
