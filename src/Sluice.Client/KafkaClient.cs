@@ -49,7 +49,8 @@ public sealed class KafkaClient : IAsyncDisposable
 
     /// <summary>What the client knows now, without asking a broker. Health checks can call this as often as they like.</summary>
     public ClientStatus Status => new(
-        _metadata.View.Brokers.Count, _connections.OpenCount, _metadata.Health.LastResponse, _metadata.Health.LastError);
+        _metadata.View.Brokers.Count, _connections.OpenCount, _metadata.Health.LastResponse, _metadata.Health.LastError)
+    { ClusterId = _metadata.View.ClusterId };
 
     /// <summary>
     /// Asks a broker for the state of the cluster, and returns how long that took. It connects if necessary, and tries each known broker

@@ -29,6 +29,9 @@ public sealed class KafkaClientOptions
     /// <remarks>Other topics that the client looks for at the same moment are not created either.</remarks>
     public Func<string, bool>? MayCreateTopic { get; set; }
 
+    /// <summary>Chooses the spans, and what they say.</summary>
+    public TracingOptions Tracing { get; } = new();
+
     /// <summary>The meter and the activity source. Tests replace them, so that they don't see other clients.</summary>
     internal ClientTelemetry Telemetry { get; set; } = ClientTelemetry.Shared;
 }

@@ -23,6 +23,8 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
     /// <summary>The meter and the activity source to which the client reports.</summary>
     public ClientTelemetry Telemetry { get; init; } = ClientTelemetry.Shared;
 
+    public TracingOptions Tracing { get; init; } = new();
+
     public ClientSecurity Security { get; init; } = ClientSecurity.None;
 
     public Action<Error>? OnConnectingFailed { get; init; }
@@ -54,7 +56,12 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
             options.TimeProvider,
             options.LoggerFactory ?? NullLoggerFactory.Instance,
             options.Dial is { } dial ? new Dialer(dial) : TcpDialer.DialAsync)
-        { Telemetry = options.Telemetry, OnConnectingFailed = options.OnConnectingFailed, MayCreateTopic = options.MayCreateTopic };
+        {
+            Telemetry = options.Telemetry,
+            Tracing = options.Tracing,
+            OnConnectingFailed = options.OnConnectingFailed,
+            MayCreateTopic = options.MayCreateTopic,
+        };
         return runtime with { Security = ClientSecurity.Load(config.Values, options, runtime.CreateLogger(LogCategory)) };
     }
 }

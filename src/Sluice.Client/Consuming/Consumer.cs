@@ -36,9 +36,9 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         var decoder = new RecordDecoder<TKey, TValue>(
             options.KeyDeserializer ?? serdes.Get<TKey>(), options.ValueDeserializer ?? serdes.Get<TValue>());
         _maxPollRecords = settings.MaxPollRecords;
-        _spans = new ConsumerSpans(settings, runtime);
         _core = new ConsumerCore(settings, runtime, metadata, shared, callbacks);
         _loop = new RecordLoop<TKey, TValue>(_core.Assignment, decoder, _core.Work);
+        _spans = new ConsumerSpans(settings, runtime, _core.Metadata);
         if (settings is { GroupId: not null, CommitsAutomatically: false })
             _loop.OnBatch = partitions => _origin = new BatchOrigin(_core.Group, _core.Assignment, [.. partitions]);
     }
@@ -135,7 +135,10 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         RecordLoop<TKey, TValue> loop = BeginLoop();
         try
         {
-            return await loop.ReadManyAsync(buffer, limit.Token, cancellationToken).ConfigureAwait(false);
+            DateTimeOffset start = _core.Time.GetUtcNow();
+            int count = await loop.ReadManyAsync(buffer, limit.Token, cancellationToken).ConfigureAwait(false);
+            _spans.OnPolled(buffer[..count], start);
+            return count;
         }
         finally
         {
@@ -143,12 +146,13 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         }
     }
 
-    public Task CommitAsync(CancellationToken cancellationToken = default) => _core.Group.CommitPositionsAsync(cancellationToken);
+    public Task CommitAsync(CancellationToken cancellationToken = default) =>
+        _spans.TraceAsync(_core.Group.CommitPositionsAsync(cancellationToken), []);
 
     public Task CommitAsync(ConsumeResult<TKey, TValue> upToAndIncluding, CancellationToken cancellationToken = default)
     {
         TopicPartitionOffset position = upToAndIncluding.TopicPartitionOffset;
-        return _core.Group.CommitAsync([position with { Offset = position.Offset.Value + 1 }], cancellationToken);
+        return CommitAsync([position with { Offset = position.Offset.Value + 1 }], cancellationToken);
     }
 
     public Task CommitAsync(IEnumerable<TopicPartitionOffset> next, CancellationToken cancellationToken = default)
@@ -159,7 +163,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
             // A broker would accept it, and the group would have no offset any more.
             if (one.Offset.IsSpecial) throw new ArgumentException($"{one} is not a position, so it can't be committed.", nameof(next));
         }
-        return _core.Group.CommitAsync(positions, cancellationToken);
+        return _spans.TraceAsync(_core.Group.CommitAsync(positions, cancellationToken), positions);
     }
 
     public void StoreOffset(ConsumeResult<TKey, TValue> processed) =>

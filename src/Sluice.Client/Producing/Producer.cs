@@ -9,7 +9,7 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
 {
     private readonly ComponentSerializer<TKey> _keys = new(keys, MessageComponentType.Key);
     private readonly ComponentSerializer<TValue> _values = new(values, MessageComponentType.Value);
-    private readonly ProducerSpans _spans = new(core.Runtime);
+    private readonly ProducerSpans _spans = new(core.Runtime, core.Metadata);
     private volatile Task _preparation = Task.CompletedTask; // of a serializer, for TryEnqueue
 
     public ProducerStatus Status => core.Status;

@@ -42,6 +42,8 @@ internal sealed class ProducerCore : IOpenClient
 
     public ClientRuntime Runtime { get; }
 
+    public ClusterMetadata Metadata => _metadata;
+
     /// <summary>Null without a transactional id.</summary>
     public TransactionSession? Transactions { get; }
 

@@ -30,15 +30,18 @@ internal sealed class ClientTelemetry : IDisposable
             "messaging.client.sent.messages", "{message}", "Records that a producer has sent, or has failed to send.");
         ConsumedMessages = Meter.CreateCounter<long>(
             "messaging.client.consumed.messages", "{message}", "Records that a consumer has given to the application.");
-        OperationDuration = Meter.CreateHistogram<double>(
+        RecordRetries = Meter.CreateCounter<long>("sluice.producer.record.retries", "{message}", "Records that are sent again.");
+        OperationDuration = CreateDuration(
             "messaging.client.operation.duration",
-            "s",
-            "The time from the first record of a batch to its acknowledgement, and that of commits.",
-            tags: null,
-            advice: new InstrumentAdvice<double>
-            {
-                HistogramBucketBoundaries = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10],
-            });
+            "The time from the first record of a batch to its acknowledgement, and that of commits.");
+        ThrottleTime = CreateDuration("sluice.producer.throttle.time", "The time for which a response holds back a producer.");
+        FetchDuration = CreateDuration("sluice.consumer.fetch.duration", "The time of a fetch, with its wait at the broker.");
+        RebalanceDuration = CreateDuration(
+            "sluice.consumer.rebalance.duration", "The time from joining or giving up partitions to the next assignment.");
+        BatchSize = Meter.CreateHistogram("sluice.producer.batch.size", "By", "The size of a batch.", null, new InstrumentAdvice<double>
+        {
+            HistogramBucketBoundaries = [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576],
+        });
         Meter.CreateObservableUpDownCounter(
             "sluice.producer.buffer.used", ReadUsedMemory, "By", "The memory of records that aren't delivered yet.");
         Meter.CreateObservableUpDownCounter("sluice.producer.buffer.limit", ReadMemoryLimits, "By", "The setting buffer.memory.");
@@ -57,6 +60,16 @@ internal sealed class ClientTelemetry : IDisposable
     public Counter<long> ConsumedMessages { get; }
 
     public Histogram<double> OperationDuration { get; }
+
+    public Counter<long> RecordRetries { get; }
+
+    public Histogram<double> ThrottleTime { get; }
+
+    public Histogram<double> FetchDuration { get; }
+
+    public Histogram<double> RebalanceDuration { get; }
+
+    public Histogram<double> BatchSize { get; }
 
     /// <summary>Shows the memory of a producer until it is removed.</summary>
     public void Add(BufferMemory memory, string clientId) => _buffers[memory] = clientId;
@@ -83,12 +96,12 @@ internal sealed class ClientTelemetry : IDisposable
         }
     }
 
-    /// <summary>Adds to <see cref="OperationDuration"/>. What listeners throw is ignored too.</summary>
-    public void Measure(TimeSpan duration, in TagList tags)
+    /// <summary>Adds to a histogram. What listeners throw is ignored too.</summary>
+    public static void Measure(Histogram<double> histogram, double value, in TagList tags)
     {
         try
         {
-            OperationDuration.Record(duration.TotalSeconds, in tags);
+            histogram.Record(value, in tags);
         }
 #pragma warning disable CA1031 // It is the application's exception.
         catch (Exception)
@@ -103,6 +116,12 @@ internal sealed class ClientTelemetry : IDisposable
         Activities.Dispose();
         Meter.Dispose();
     }
+
+    private Histogram<double> CreateDuration(string name, string description) =>
+        Meter.CreateHistogram(name, "s", description, null, new InstrumentAdvice<double>
+        {
+            HistogramBucketBoundaries = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10],
+        });
 
     private IEnumerable<Measurement<long>> ReadUsedMemory() => ReadBuffers(static memory => memory.Used);
 

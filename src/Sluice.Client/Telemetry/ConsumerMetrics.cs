@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.Metrics;
 using Sluice.Configuration;
 using Sluice.Connections;
 using Sluice.Consuming;
@@ -17,6 +18,7 @@ internal sealed class ConsumerMetrics(ConsumerSettings settings, ClientRuntime r
     private readonly Series _bytes = new(runtime.Time);
     private readonly Series _commitMs = new(runtime.Time);
     private readonly Series _rebalances = new(runtime.Time);
+    private long _rebalanceStart = -1; // in ticks of the uptime, while one goes on
 
     public string ClientId => settings.ClientId;
 
@@ -27,6 +29,7 @@ internal sealed class ConsumerMetrics(ConsumerSettings settings, ClientRuntime r
     {
         _fetchMs.Add((runtime.Uptime - sentAt).TotalMilliseconds);
         _fetchBytes.Add(bytes);
+        Measure(runtime.Telemetry.FetchDuration, runtime.Uptime - sentAt, "poll", "receive");
         _throttleMs.Add(Math.Max(0, throttleTimeMs));
     }
 
@@ -51,11 +54,21 @@ internal sealed class ConsumerMetrics(ConsumerSettings settings, ClientRuntime r
     {
         TimeSpan took = runtime.Uptime - sentAt;
         _commitMs.Add(took.TotalMilliseconds);
-        if (runtime.Telemetry.OperationDuration.Enabled) runtime.Telemetry.Measure(took, TagsOf("commit", "settle"));
+        Measure(runtime.Telemetry.OperationDuration, took, "commit", "settle");
     }
+
+    /// <summary>The consumer joins its group, or gives up partitions.</summary>
+    public void OnRebalancing() => Volatile.Write(ref _rebalanceStart, runtime.Uptime.Ticks);
 
     /// <summary>The group has given partitions to the consumer.</summary>
     public void OnAssigned() => _rebalances.Add(1);
+
+    /// <summary>The consumer has all that it gets, which may be nothing.</summary>
+    public void OnRebalanced()
+    {
+        if (Interlocked.Exchange(ref _rebalanceStart, -1) is >= 0 and long start)
+            Measure(runtime.Telemetry.RebalanceDuration, runtime.Uptime - TimeSpan.FromTicks(start), "poll", "receive");
+    }
 
     /// <summary>Returns the metrics that Java's consumer has under the same names. Times are milliseconds.</summary>
     public Dictionary<string, double> Read(Assignment assignment)
@@ -93,6 +106,11 @@ internal sealed class ConsumerMetrics(ConsumerSettings settings, ClientRuntime r
             ["records-lead-min"] = distances.Count == 0 ? double.NaN : distances.Min(static one => one.Lead),
             ["records-per-request-avg"] = fetches.CountRate > 0 ? records.SumRate / fetches.CountRate : double.NaN,
         };
+    }
+
+    private void Measure(Histogram<double> histogram, TimeSpan took, string operation, string type)
+    {
+        if (histogram.Enabled) ClientTelemetry.Measure(histogram, took.TotalSeconds, TagsOf(operation, type));
     }
 
     private TagList TagsOf(string operation, string type)

@@ -2,14 +2,15 @@ using System.Diagnostics;
 using System.Globalization;
 using Sluice.Configuration;
 using Sluice.Connections;
+using Sluice.Metadata;
 
 namespace Sluice.Telemetry;
 
 /// <summary>
 /// The spans of a consumer: <c>poll</c> for each batch that the application gets, and <c>process</c> for what it does with records, as far
-/// as it says so.
+/// as it says so. The application's commits have <c>commit</c>.
 /// </summary>
-internal sealed class ConsumerSpans(ConsumerSettings settings, ClientRuntime runtime)
+internal sealed class ConsumerSpans(ConsumerSettings settings, ClientRuntime runtime, ClusterMetadata metadata)
 {
     /// <summary>This many links are enough to find the producers of a batch. Many tools don't keep more.</summary>
     private const int MaxLinks = 128;
@@ -20,8 +21,26 @@ internal sealed class ConsumerSpans(ConsumerSettings settings, ClientRuntime run
     public void OnPolled<TKey, TValue>(IReadOnlyList<ConsumeResult<TKey, TValue>> batch, DateTimeOffset start)
     {
         if (!_activities.HasListeners()) return;
-        StartForBatch("poll", "receive", ActivityKind.Client, batch, start)?.Dispose();
+        try
+        {
+            StartForBatch("poll", "receive", ActivityKind.Client, batch, start)?.Dispose();
+        }
+#pragma warning disable CA1031 // It is the application's exception.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            // The position is behind these records, so the application must get them.
+        }
     }
+
+    public void OnPolled<TKey, TValue>(Memory<ConsumeResult<TKey, TValue>> records, DateTimeOffset start)
+    {
+        if (!records.IsEmpty && _activities.HasListeners()) OnPolled(batch: records.ToArray(), start);
+    }
+
+    /// <summary>Gives a span to a commit that has just begun.</summary>
+    public Task TraceAsync(Task commit, TopicPartitionOffset[] positions) =>
+        _activities.HasListeners() ? AwaitInSpanAsync(commit, positions) : commit;
 
     /// <summary>
     /// Starts a span for the processing of a record, or returns null if nobody wants it. The span of the producer is its parent, and it has
@@ -29,14 +48,14 @@ internal sealed class ConsumerSpans(ConsumerSettings settings, ClientRuntime run
     /// </summary>
     public Activity? StartProcessing<TKey, TValue>(in ConsumeResult<TKey, TValue> record)
     {
-        if (!_activities.HasListeners()) return null;
+        if (!_activities.HasListeners() || !runtime.Tracing.Accepts("process", record.Topic)) return null;
         ActivityContext origin = TraceContext.Find(record.Headers);
         TagList tags = TagsOf("process", "process", record.Topic);
         tags.Add(SemanticNames.Partition, record.Partition.ToString(CultureInfo.InvariantCulture));
         tags.Add(SemanticNames.Offset, record.Offset.Value);
         if (record.IsTombstone) tags.Add(SemanticNames.Tombstone, true);
-        return _activities.StartActivity(
-            $"process {record.Topic}", ActivityKind.Consumer, origin, tags, TraceContext.LinkTo(origin));
+        return _activities.StartActivity($"process {record.Topic}", ActivityKind.Consumer, origin, tags, TraceContext.LinkTo(origin))
+            ?.Locate(metadata.View).Enrich(runtime.Tracing, record.Key as string, record.Headers);
     }
 
     /// <summary>
@@ -50,12 +69,36 @@ internal sealed class ConsumerSpans(ConsumerSettings settings, ClientRuntime run
     {
         string? topic = batch.Count > 0 ? batch[0].Topic : null;
         if (batch.Any(record => record.Topic != topic)) topic = null; // there is none that fits all
+        if (!runtime.Tracing.Accepts(operation, topic)) return null;
+        bool hasServer = kind == ActivityKind.Client && topic is not null && batch.All(record => record.Partition == batch[0].Partition);
         TagList tags = TagsOf(operation, type, topic);
         tags.Add(SemanticNames.MessageCount, batch.Count);
         IEnumerable<ActivityLink> links = batch.Select(static record => TraceContext.Find(record.Headers))
             .Where(static origin => origin != default).Distinct().Take(MaxLinks).Select(static origin => new ActivityLink(origin));
         return _activities.StartActivity(
-            topic is null ? operation : $"{operation} {topic}", kind, default(ActivityContext), tags, links.ToArray(), start);
+            topic is null ? operation : $"{operation} {topic}", kind, default(ActivityContext), tags, links.ToArray(), start)
+            ?.Locate(metadata.View, topic, hasServer ? batch[0].Partition : -1).Enrich(runtime.Tracing);
+    }
+
+    private async Task AwaitInSpanAsync(Task commit, TopicPartitionOffset[] positions)
+    {
+        DateTimeOffset start = runtime.Time.GetUtcNow();
+        // The caller may have a lock, with which the application's callbacks must not run.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        string? topic = positions.Select(static one => one.Topic).Distinct().ToArray() is [string only] ? only : null;
+        using Activity? span = !runtime.Tracing.Accepts("commit", topic) ? null : _activities.StartActivity(
+            topic is null ? "commit" : $"commit {topic}", ActivityKind.Client, default(ActivityContext),
+            TagsOf("commit", "settle", topic), null, start);
+        span?.Locate(metadata.View).Enrich(runtime.Tracing);
+        try
+        {
+            await commit.ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            span?.MarkFailed(failure);
+            throw;
+        }
     }
 
     private TagList TagsOf(string operation, string type, string? topic)

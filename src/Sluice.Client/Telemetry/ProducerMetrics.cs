@@ -18,6 +18,8 @@ internal sealed class ProducerMetrics(ProducerSettings settings, ClientRuntime r
     private readonly Series _failedRecords = new(runtime.Time);
     private readonly Series _repeatedRecords = new(runtime.Time);
     private readonly Series _splits = new(runtime.Time);
+    private readonly TagList _tags =
+        new() { { SemanticNames.SystemName, SemanticNames.Kafka }, { SemanticNames.ClientId, settings.ClientId } };
 
     /// <summary>A request with these batches is sent now. Returns the time for <see cref="OnResponse"/>.</summary>
     public TimeSpan OnRequest(List<ProducerBatch> batches)
@@ -28,6 +30,7 @@ internal sealed class ProducerMetrics(ProducerSettings settings, ClientRuntime r
         {
             records += batch.RecordCount;
             _batchBytes.Add(batch.Size);
+            ClientTelemetry.Measure(runtime.Telemetry.BatchSize, batch.Size, in _tags);
             _queueMs.Add((now - batch.OpenedAt).TotalMilliseconds);
         }
         _requestRecords.Add(records);
@@ -38,10 +41,15 @@ internal sealed class ProducerMetrics(ProducerSettings settings, ClientRuntime r
     {
         _requestMs.Add((runtime.Uptime - sentAt).TotalMilliseconds);
         _throttleMs.Add(Math.Max(0, throttleTimeMs));
+        ClientTelemetry.Measure(runtime.Telemetry.ThrottleTime, Math.Max(0, throttleTimeMs) / 1000.0, in _tags);
     }
 
     /// <summary>A batch will be sent again.</summary>
-    public void OnRepeat(ProducerBatch batch) => _repeatedRecords.Add(batch.RecordCount);
+    public void OnRepeat(ProducerBatch batch)
+    {
+        _repeatedRecords.Add(batch.RecordCount);
+        ClientTelemetry.Count(runtime.Telemetry.RecordRetries, batch.RecordCount, in _tags);
+    }
 
     /// <summary>A batch was divided because it was too large.</summary>
     public void OnSplit() => _splits.Add(1);
@@ -66,7 +74,7 @@ internal sealed class ProducerMetrics(ProducerSettings settings, ClientRuntime r
         };
         if (error != ErrorCode.None) tags.Add(SemanticNames.ErrorType, error.KafkaName());
         ClientTelemetry.Count(telemetry.SentMessages, batch.RecordCount, in tags);
-        telemetry.Measure(runtime.Uptime - batch.OpenedAt, in tags);
+        ClientTelemetry.Measure(telemetry.OperationDuration, (runtime.Uptime - batch.OpenedAt).TotalSeconds, in tags);
     }
 
     /// <summary>Returns the metrics that Java's producer has under the same names. Times are milliseconds.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Sluice.Connections;
+using Sluice.Metadata;
 using Sluice.Producing;
 
 namespace Sluice.Telemetry;
@@ -9,7 +10,7 @@ namespace Sluice.Telemetry;
 /// The spans of a producer. <c>send</c> lasts until the acknowledgement. A record that is only put into the buffer has <c>create</c>, which
 /// ends at once. The record carries the context of its span to the consumers.
 /// </summary>
-internal sealed class ProducerSpans(ClientRuntime runtime)
+internal sealed class ProducerSpans(ClientRuntime runtime, ClusterMetadata metadata)
 {
     /// <summary>False if nobody listens. Then nothing else here may be called, so that a record costs no more than this question.</summary>
     public bool AreWanted => runtime.Telemetry.Activities.HasListeners();
@@ -24,29 +25,32 @@ internal sealed class ProducerSpans(ClientRuntime runtime)
     /// <summary>Returns the record with the context of its own span, or of the current one if the listeners don't want it.</summary>
     public ProducerRecord<TKey, TValue> Announce<TKey, TValue>(in ProducerRecord<TKey, TValue> record)
     {
-        using Activity? span = Create("create", in record)?.Start();
+        using Activity? span = Create("create", in record) is { } created ? Start(created, in record) : null;
         return AddContext(in record, span ?? Activity.Current);
     }
 
     /// <summary>Starts the span itself, because what an asynchronous method makes current isn't current for its caller.</summary>
-    private static async ValueTask<DeliveryResult> SendAsync<TKey, TValue>(
+    private async ValueTask<DeliveryResult> SendAsync<TKey, TValue>(
         Producer<TKey, TValue> producer, ProducerRecord<TKey, TValue> record, Activity span, CancellationToken cancellationToken)
     {
-        using Activity started = span.Start();
+        using Activity started = Start(span, in record);
         try
         {
             DeliveryResult result = await producer.SendAsync(AddContext(in record, span), cancellationToken).ConfigureAwait(false);
             span.SetTag(SemanticNames.Partition, result.Partition.ToString(CultureInfo.InvariantCulture));
             if (!result.Offset.IsSpecial) span.SetTag(SemanticNames.Offset, result.Offset.Value);
+            span.Locate(metadata.View, record.Topic, result.Partition);
             return result;
         }
         catch (Exception failure)
         {
-            string? type = failure is KafkaException { Error: var error } ? error.Code.KafkaName() : failure.GetType().FullName;
-            span.SetTag(SemanticNames.ErrorType, type).SetStatus(ActivityStatusCode.Error, failure.Message);
+            span.MarkFailed(failure);
             throw;
         }
     }
+
+    private Activity Start<TKey, TValue>(Activity span, in ProducerRecord<TKey, TValue> record) =>
+        span.Start().Locate(metadata.View).Enrich(runtime.Tracing, record.Key as string, record.Headers);
 
     private static ProducerRecord<TKey, TValue> AddContext<TKey, TValue>(in ProducerRecord<TKey, TValue> record, Activity? activity) =>
         record with { Headers = TraceContext.Add(record.Headers, activity) };
@@ -56,6 +60,7 @@ internal sealed class ProducerSpans(ClientRuntime runtime)
     /// </summary>
     private Activity? Create<TKey, TValue>(string operation, in ProducerRecord<TKey, TValue> record)
     {
+        if (!runtime.Tracing.Accepts(operation, record.Topic)) return null;
         var tags = new TagList
         {
             { SemanticNames.SystemName, SemanticNames.Kafka },

@@ -14,5 +14,9 @@ internal static class SemanticNames
     public const string MessageCount = "messaging.batch.message_count";
     public const string Offset = "kafka.offset";
     public const string Tombstone = "kafka.message.tombstone";
+    public const string Key = "kafka.message.key";
+    public const string ClusterId = "kafka.cluster.id";
+    public const string ServerAddress = "server.address";
+    public const string ServerPort = "server.port";
     public const string ErrorType = "error.type";
 }

@@ -7,8 +7,8 @@ using Sluice.Hosting.Listeners;
 namespace Sluice.Hosting.Health;
 
 /// <summary>
-/// Adds the health checks of a client. That happens at the start, because topics are mapped after the container was built. None has the tag
-/// <c>live</c>: restarting an application doesn't bring a broker back.
+/// Adds the health checks of a client. That happens at the start, because topics are mapped after the container was built. The one with the
+/// tag <c>live</c> only shows that the process responds: restarting an application doesn't bring a broker back.
 /// </summary>
 internal static class HealthRegistrations
 {
@@ -16,6 +16,8 @@ internal static class HealthRegistrations
     {
         if (client.Settings.DisableHealthChecks) return;
         HealthCheckServiceOptions options = services.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value;
+        if (!options.Registrations.Any(static other => other.Name == Liveness.Name))
+            options.Registrations.Add(new HealthCheckRegistration(Liveness.Name, new Liveness(), null, ["live", "sluice"]));
         Add($"sluice:{client.Builder.ConnectionName}", new ClientHealth(client));
         foreach (string? name in client.Builder.Producers.Keys.Select(static producer => producer.Name).Distinct())
         {
@@ -31,5 +33,13 @@ internal static class HealthRegistrations
                 name = $"{wanted}:{i}";
             options.Registrations.Add(new HealthCheckRegistration(name, check, null, ["ready", "sluice"]));
         }
+    }
+
+    private sealed class Liveness : IHealthCheck
+    {
+        public const string Name = "sluice-live";
+
+        public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
+            Task.FromResult(HealthCheckResult.Healthy("The process responds."));
     }
 }

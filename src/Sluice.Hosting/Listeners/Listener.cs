@@ -121,7 +121,7 @@ internal abstract class Listener(ListenerRuntime runtime) : IListener
     protected void Watch()
     {
         TimeSpan now = Runtime.Now;
-        List<TopicPartitionOffset> stuck = [];
+        List<(TopicPartitionOffset, RecordFacts?)> stuck = [];
         lock (Runtime.Lock)
         {
             if (IsJoined) _lastJoined = now;
@@ -132,11 +132,12 @@ internal abstract class Listener(ListenerRuntime runtime) : IListener
                 if (position?.Offset.Value is not { } offset) partition.Progress = null;
                 else if (partition.Progress?.Offset != offset) partition.Progress = (offset, now);
                 bool isStuck = now - partition.Progress?.Since > Runtime.Options.MaxPollInterval;
-                if (isStuck && !partition.IsStuck) stuck.Add(position!.Value);
+                if (isStuck && !partition.IsStuck) stuck.Add((position!.Value, partition.FindOpen()));
                 partition.IsStuck = isStuck;
             }
         }
-        foreach (TopicPartitionOffset position in stuck) Runtime.Log.HandlerIsStuck(Id, position);
+        foreach ((TopicPartitionOffset position, RecordFacts? record) in stuck)
+            Runtime.Log.HandlerIsStuck(Id, position, ListenerTelemetry.FindTraceId(record) ?? "unknown");
     }
 
     /// <summary>Running workers see the change after their current record, and more are started at the next tick.</summary>

@@ -6,6 +6,8 @@ namespace Sluice.Hosting.Listeners;
 internal sealed record ListenerEnvironment(
     KafkaClient Client, SerdeRegistry Serdes, IServiceProvider Services, ILoggerFactory Logs, TimeProvider Time, Action<Exception> StopHost)
 {
+    public TracingOptions Tracing { get; init; } = new();
+
     /// <summary>The settings for writing to retry and dead letter topics.</summary>
     public ProducerConfig? Producer { get; init; }
 

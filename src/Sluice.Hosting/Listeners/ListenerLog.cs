@@ -36,8 +36,8 @@ internal static partial class ListenerLog
     public static partial void DrainWasCutShort(this ILogger log, string listener, TopicPartition partition);
 
     [LoggerMessage(9008, LogLevel.Error, "The listener {Listener} has been at {Record} for longer than max.poll.interval.ms. Its handler "
-        + "hangs, or has not called Ack.")]
-    public static partial void HandlerIsStuck(this ILogger log, string listener, TopicPartitionOffset record);
+        + "hangs, or has not called Ack. Its trace is {HandlerTraceId}.")]
+    public static partial void HandlerIsStuck(this ILogger log, string listener, TopicPartitionOffset record, string handlerTraceId);
 
     [LoggerMessage(9009, LogLevel.Error, "Code of the listener {Listener} has thrown after the outcome of {Record} was decided.")]
     public static partial void FailureWasIgnored(this ILogger log, string listener, TopicPartitionOffset record, Exception cause);

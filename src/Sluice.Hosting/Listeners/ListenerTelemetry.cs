@@ -13,6 +13,7 @@ internal static class ListenerTelemetry
 
     private const int MaxLinks = 128;
     private const string ErrorType = "error.type";
+    private const string DefaultClientId = "sluice";
 
     private static readonly ConcurrentDictionary<Listener, bool> Running = new();
     private static readonly ActivitySource Activities = new(Name, typeof(Listener).Assembly.GetName().Version?.ToString(3));
@@ -29,7 +30,7 @@ internal static class ListenerTelemetry
     public static long? StartMeasuring(ListenerRuntime runtime) => Duration.Enabled ? runtime.Time.GetTimestamp() : null;
 
     public static Activity? StartProcessing(ListenerRuntime runtime, Job job, bool isBatch) =>
-        Activities.HasListeners() ? StartSpan(runtime, job, isBatch) : null;
+        Activities.HasListeners() && IsAccepted(runtime, job) ? StartSpan(runtime, job, isBatch) : null;
 
     public static void OnProcessed(ListenerRuntime runtime, Job job, Activity? span, long? start, Exception? failure)
     {
@@ -37,15 +38,36 @@ internal static class ListenerTelemetry
         if (start is not null) Measure(runtime, job, start.Value, failure);
     }
 
-    public static void OnCommitted(
-        ListenerRuntime runtime, IEnumerable<TopicPartitionOffset> offsets, DateTimeOffset start, Exception? failure)
+    /// <summary>Returns the trace in which a record is handled, or else that in which it was sent, or null.</summary>
+    public static string? FindTraceId(RecordFacts? record) => record?.TraceId
+        ?? (FindOrigin(record?.Headers ?? Headers.Empty) is var origin && origin != default ? origin.TraceId.ToHexString() : null);
+
+    private static bool IsAccepted(ListenerRuntime runtime, Job job)
     {
-        if (!Activities.HasListeners()) return;
-        string? topic = offsets.Select(static one => one.Topic).Distinct().ToArray() is [string only] ? only : null;
-        TagList tags = TagsOf(runtime, "commit", "settle", topic);
-        using Activity? span = Activities.StartActivity(
-            topic is null ? "commit" : $"commit {topic}", ActivityKind.Client, default(ActivityContext), tags, null, start);
-        if (failure is not null) MarkFailed(span, failure);
+        try
+        {
+            return runtime.Environment.Tracing.Filter?.Invoke("process", job.Partition.Id.Topic) ?? true;
+        }
+        catch (Exception)
+        {
+            return true; // A broken filter must not make a dead letter of the record.
+        }
+    }
+
+    private static void Enrich(ListenerRuntime runtime, Activity span, Job? single)
+    {
+        TracingOptions options = runtime.Environment.Tracing;
+        span.SetTag("messaging.client.id", runtime.Options.Consumer.ClientId ?? DefaultClientId);
+        span.SetTag("kafka.cluster.id", runtime.Environment.Client.Status.ClusterId);
+        if (options.IncludeKeys) span.SetTag("kafka.message.key", single?.Run.FindTextKey(single.Start));
+        try
+        {
+            options.Enrich?.Invoke(span, single?.Run[single.Start].Headers ?? Headers.Empty);
+        }
+        catch (Exception)
+        {
+            // The span is useful without the rest.
+        }
     }
 
     private static Activity? StartSpan(ListenerRuntime runtime, Job job, bool isBatch)
@@ -63,7 +85,11 @@ internal static class ListenerTelemetry
                 .Where(static origin => origin != default).Distinct().Take(MaxLinks).Select(static origin => new ActivityLink(origin)),
         ];
         ActivityContext parent = mode == TraceLink.ParentAndLink && !isBatch && links.Length > 0 ? links[0].Context : default;
-        return Activities.StartActivity($"process {job.Partition.Id.Topic}", ActivityKind.Consumer, parent, tags, links);
+        Activity? span = Activities.StartActivity($"process {job.Partition.Id.Topic}", ActivityKind.Consumer, parent, tags, links);
+        if (span is null) return null;
+        foreach (Job one in jobs) one.Run.OnTraced(one.Start, span.TraceId.ToHexString());
+        if (span.IsAllDataRequested) Enrich(runtime, span, isBatch ? null : job);
+        return span;
     }
 
     private static void Measure(ListenerRuntime runtime, Job job, long start, Exception? failure)
@@ -90,18 +116,12 @@ internal static class ListenerTelemetry
 
     private static TagList TagsOf(ListenerRuntime runtime, Job job)
     {
-        TagList tags = TagsOf(runtime, "process", "process", job.Partition.Id.Topic);
+        TagList tags = TagsOf(runtime);
+        tags.Add("messaging.operation.name", "process");
+        tags.Add("messaging.operation.type", "process");
+        tags.Add("messaging.destination.name", job.Partition.Id.Topic);
         if (job.IsMerged) return tags;
         tags.Add("messaging.destination.partition.id", job.Partition.Id.Partition.ToString(CultureInfo.InvariantCulture));
-        return tags;
-    }
-
-    private static TagList TagsOf(ListenerRuntime runtime, string operation, string type, string? topic)
-    {
-        TagList tags = TagsOf(runtime);
-        tags.Add("messaging.operation.name", operation);
-        tags.Add("messaging.operation.type", type);
-        if (topic is not null) tags.Add("messaging.destination.name", topic);
         return tags;
     }
 

@@ -70,8 +70,6 @@ internal sealed class Membership<TKey, TValue>
     public async Task CommitAsync()
     {
         var changes = new Dictionary<OwnedPartition, TopicPartitionOffset>();
-        DateTimeOffset start = _runtime.Time.GetUtcNow();
-        Exception? failure = null;
         try
         {
             await BeginCommit(changes).ConfigureAwait(false);
@@ -82,9 +80,8 @@ internal sealed class Membership<TKey, TValue>
         }
         catch (Exception thrown) when (thrown is KafkaException or OperationCanceledException or ObjectDisposedException)
         {
-            _runtime.OnTrouble("commit", failure = thrown);
+            _runtime.OnTrouble("commit", thrown);
         }
-        if (changes.Count > 0) ListenerTelemetry.OnCommitted(_runtime, changes.Values, start, failure);
     }
 
     /// <summary>Waits for the handlers of partitions, commits, and drops what is left. No read may return records meanwhile.</summary>

@@ -4,6 +4,7 @@ namespace Sluice.Hosting.Listeners;
 internal abstract class Run(OwnedPartition partition)
 {
     private bool[] _isDone = [];
+    private string?[]? _traceIds; // only if there are spans
 
     public OwnedPartition Partition { get; } = partition;
 
@@ -23,6 +24,15 @@ internal abstract class Run(OwnedPartition partition)
 
     public abstract RecordFacts this[int index] { get; }
 
+    /// <summary>Returns the key of a record if it is a string.</summary>
+    public abstract string? FindTextKey(int index);
+
+    public void OnTraced(int index, string traceId)
+    {
+        if (_traceIds is null) Interlocked.CompareExchange(ref _traceIds, new string?[Count], null);
+        _traceIds[index] = traceId;
+    }
+
     /// <summary>Lets a later run use the memory of the records, which is still in the processor's cache.</summary>
     public abstract void Recycle();
 
@@ -33,7 +43,8 @@ internal abstract class Run(OwnedPartition partition)
     }
 
     /// <summary>Returns the first record that is not done, or null.</summary>
-    public RecordFacts? FindOpen() => _isDone.AsSpan(0, Count).IndexOf(false) is >= 0 and int index ? this[index] : null;
+    public RecordFacts? FindOpen() =>
+        _isDone.AsSpan(0, Count).IndexOf(false) is >= 0 and int index ? this[index] with { TraceId = _traceIds?[index] } : null;
 
     protected void OnAppended(int count, int capacity)
     {

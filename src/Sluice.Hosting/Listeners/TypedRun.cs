@@ -19,6 +19,8 @@ internal sealed class TypedRun<TKey, TValue>(OwnedPartition partition) : Run(par
         }
     }
 
+    public override string? FindTextKey(int index) => _records[index].Key as string;
+
     public override void Recycle()
     {
         ArrayPool<ConsumeResult<TKey, TValue>>.Shared.Return(_records, clearArray: true);

@@ -19,6 +19,8 @@ public sealed class HostHealthTests : TestHost
         await WaitForHealthAsync("sluice:kafka", HealthStatus.Degraded);
         await cluster.AdvanceAsync(TimeSpan.FromSeconds(45), Token);
         Assert.Contains("lastErrorId", (await WaitForHealthAsync("sluice:kafka", HealthStatus.Unhealthy)).Data);
+        HealthReport live = await Get<HealthCheckService>().CheckHealthAsync(static check => check.Tags.Contains("live"), Token);
+        Assert.Equal(HealthStatus.Healthy, Assert.Single(live.Entries).Value.Status);
     }
 
     [Fact]

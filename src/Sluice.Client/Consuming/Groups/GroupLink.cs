@@ -86,7 +86,9 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     {
         lock (_lock)
         {
-            if (_membership is null && _subscription is not null) _membership = _join(_subscription);
+            if (_membership is not null || _subscription is null) return;
+            _assignment.Metrics?.OnRebalancing();
+            _membership = _join(_subscription);
         }
     }
 
@@ -163,6 +165,8 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
             return TellAssignedAsync(partitions, token);
         },
         cancellationToken);
+
+    void IGroupedConsumer.OnRebalanced() => _assignment.Metrics?.OnRebalanced();
 
     void IGroupedConsumer.Fail(KafkaException failure) => _assignment.Fail(failure);
 
@@ -286,6 +290,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         Func<IReadOnlyList<TopicPartition>, CancellationToken, ValueTask> callback,
         CancellationToken cancellationToken)
     {
+        _assignment.Metrics?.OnRebalancing();
         try
         {
             if (partitions.Count > 0) await callback(partitions, cancellationToken).ConfigureAwait(false);

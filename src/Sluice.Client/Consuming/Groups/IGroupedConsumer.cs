@@ -23,4 +23,9 @@ internal interface IGroupedConsumer
 
     /// <summary>Ends the application's loop with an exception, because the consumer can't be in the group.</summary>
     void Fail(KafkaException failure);
+
+    /// <summary>An assignment is complete, also if it has added no partition.</summary>
+    void OnRebalanced()
+    {
+    }
 }

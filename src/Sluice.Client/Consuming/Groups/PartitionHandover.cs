@@ -29,6 +29,7 @@ internal sealed class PartitionHandover(IGroupedConsumer consumer, GroupCoordina
     {
         if (!await ChangeAsync(consumer.AssignAsync, partitions, removed, cancellationToken).ConfigureAwait(false)) return false;
         _owned = [.. _owned.Concat(partitions).Order()];
+        consumer.OnRebalanced();
         return true;
     }
 
