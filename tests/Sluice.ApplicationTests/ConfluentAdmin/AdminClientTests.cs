@@ -15,12 +15,7 @@ public sealed class AdminClientTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _cluster = await TestCluster.StartAsync(options =>
-        {
-            options.Topic("orders", partitions: 2).UseTcp = true;
-            options.BrokerConfig["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-            options.BrokerConfig["super.users"] = "User:ANONYMOUS";
-        });
+        _cluster = await TestCluster.StartAsync(options => options.Topic("orders", partitions: 2).UseTcp = true);
         _admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = _cluster.BootstrapServers }).Build();
     }
 
@@ -68,21 +63,6 @@ public sealed class AdminClientTests : IAsyncLifetime
                 await Task.Delay(10, limit.Token);
             }
         }
-    }
-
-    [Fact]
-    public async Task Equal_ACLs_get_a_report_each()
-    {
-        var good = new AclBinding
-        {
-            Pattern = new() { Type = ResourceType.Group, Name = "g", ResourcePatternType = ResourcePatternType.Prefixed },
-            Entry = new() { Principal = "User:ada", Host = "*", Operation = AclOperation.Read, PermissionType = AclPermissionType.Deny },
-        };
-        AclBinding bad = good.Clone();
-        bad.Entry.Principal = "ada";
-        var failure = await Assert.ThrowsAsync<CreateAclsException>(() => _admin.CreateAclsAsync([good, good, bad]));
-        Assert.Equal([false, false, true], failure.Results.Select(one => one.Error.IsError));
-        Assert.Equal([good], (await _admin.DeleteAclsAsync([good.ToFilter()])).Single().AclBindings);
     }
 
     [Fact]

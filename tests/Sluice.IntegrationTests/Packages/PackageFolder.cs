@@ -87,7 +87,7 @@ public sealed class PackageFolder : IDisposable
         ? cache
         : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
 
-    private static string FindRepository()
+    public static string FindRepository()
     {
         for (string? directory = AppContext.BaseDirectory; directory is not null; directory = Path.GetDirectoryName(directory))
         {

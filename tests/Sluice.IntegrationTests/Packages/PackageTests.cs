@@ -89,7 +89,7 @@ public sealed class PackageTests(PackageFolder packages) : IClassFixture<Package
     private static bool IsUsingDirective(string line) => line.Split(' ') is ["using", _];
 
     private static string FindVersion(string package) =>
-        XDocument.Load(Path.Combine(PackageFolder.Repository, "Directory.Packages.props")).Descendants("PackageVersion")
+        XDocument.Load(Path.Combine(PackageFolder.FindRepository(), "Directory.Packages.props")).Descendants("PackageVersion")
             .Single(entry => (string?)entry.Attribute("Include") == package).Attribute("Version")!.Value;
 
     /// <summary>Returns the paths of the files with an ending, without it.</summary>
