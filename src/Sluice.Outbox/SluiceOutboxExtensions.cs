@@ -53,7 +53,8 @@ public static class SluiceOutboxExtensions
             new OutboxMetrics(Get<OutboxOptions>(services), services.GetRequiredService<IMeterFactory>()),
             new SafeLogger(services.GetRequiredService<ILoggerFactory>().CreateLogger("Sluice.Outbox"))));
         builder.Services.Configure<HealthCheckServiceOptions>(health => health.Registrations.Add(
-            new($"sluice-{name}", services => new OutboxHealthCheck(Get<OutboxOptions>(services)), HealthStatus.Unhealthy, ["ready"])));
+            new($"sluice-{name}", services => new OutboxHealthCheck(Get<OutboxOptions>(services)), HealthStatus.Unhealthy,
+                ["ready", "sluice"])));
         return builder.AddProducer<byte[], byte[]>(name, ConfigureProducer, KeepBytes);
 
         void Add<T>(Func<IServiceProvider, T> create) where T : class =>

@@ -28,6 +28,7 @@ public sealed class SqliteOutboxTests : OutboxTests, IDisposable
         await using Shop shop = await OpenAsync();
         await shop.StartAsync(options => options.CreateTables = false);
         Assert.NotNull((await shop.CheckHealthAsync()).Exception);
+        Assert.Contains("sluice", (await shop.CheckHealthAsync()).Tags);
         await shop.ExecuteAsync(shop.Options.GetSchemaScript());
         await shop.CommitAsync("a1");
 
