@@ -31,16 +31,20 @@ internal sealed class OffsetResetPlanner(IAdminClient admin)
         OffsetSpec spec = to.StartTime is { } time ? OffsetSpec.At(time)
             : to == StartFrom.Beginning ? OffsetSpec.Earliest : OffsetSpec.Latest;
         var found = new Dictionary<TopicPartition, Offset>();
-        await AddAsync(partitions, spec).ConfigureAwait(false);
-        // Where nothing is as new as the time, the group waits for the next record.
-        await AddAsync(partitions.FindAll(one => found[one] == Offset.Unset), OffsetSpec.Latest).ConfigureAwait(false);
+        // Where nothing is as new as the time, the group waits at the end. An end from later could be behind records that are new enough.
+        if (to.StartTime is not null) await AddAsync(OffsetSpec.Latest).ConfigureAwait(false);
+        await AddAsync(spec).ConfigureAwait(false);
         return found;
 
-        async Task AddAsync(List<TopicPartition> some, OffsetSpec at)
+        async Task AddAsync(OffsetSpec at)
         {
             IReadOnlyList<AdminResult<TopicPartition, PartitionOffset>> results = await admin.ListOffsetsAsync(
-                some, at, IsolationLevel.ReadUncommitted, cancellationToken).ConfigureAwait(false);
-            foreach (AdminResult<TopicPartition, PartitionOffset> one in results) found[one.Item] = one.EnsureSuccess().Offset;
+                partitions, at, IsolationLevel.ReadUncommitted, cancellationToken).ConfigureAwait(false);
+            foreach (AdminResult<TopicPartition, PartitionOffset> one in results)
+            {
+                Offset offset = one.EnsureSuccess().Offset;
+                if (!found.TryAdd(one.Item, offset) && offset != Offset.Unset) found[one.Item] = offset;
+            }
         }
     }
 

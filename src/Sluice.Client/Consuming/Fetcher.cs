@@ -184,14 +184,14 @@ internal sealed class Fetcher : IAsyncDisposable
                    let epoch = view.Topics[one.Id.Topic].Partitions[one.Id.Partition].LeaderEpoch
                    select new OffsetQuery(one.Id, epoch, one.SoughtTimestamp!.Value),
             ];
-            List<FoundOffset> offsets = await _offsets.FindAsync(leader, queries, _disposal.Token).ConfigureAwait(false);
             Dictionary<TopicPartition, FoundOffset> found =
-                offsets.DistinctBy(static one => one.Partition).ToDictionary(static one => one.Partition);
+                await _offsets.FindAsync(leader, queries, _disposal.Token).ConfigureAwait(false);
             End(partitions, partition =>
             {
                 if (!found.TryGetValue(partition.Id, out FoundOffset offset)) Postpone(partition);
-                else if (offset.Error == ErrorCode.None) OnPosition(partition, offset);
-                else OnRefusal(partition, offset.Error);
+                else if (offset.Error != ErrorCode.None) OnRefusal(partition, offset.Error);
+                else if (offset.Offset < 0) Postpone(partition); // every partition has a beginning and an end, so the broker is wrong
+                else partition.Start(offset.Offset, partition.SoughtTimestamp == OffsetReset.End ? -1 : offset.LeaderEpoch);
             });
         }
 #pragma warning disable CA1031 // The application gets what it must know.
@@ -201,14 +201,6 @@ internal sealed class Fetcher : IAsyncDisposable
             if (!_disposal.IsCancellationRequested) _metadata.RefreshInBackground(partitions.Select(static one => one.Id.Topic));
             OnFailure(partitions, failure);
         }
-    }
-
-    private void OnPosition(AssignedPartition partition, FoundOffset offset)
-    {
-        bool isEnd = partition.SoughtTimestamp == OffsetReset.End;
-        if (offset.Offset >= 0) partition.Start(offset.Offset, isEnd ? -1 : offset.LeaderEpoch);
-        else if (isEnd) Postpone(partition); // every partition has an end, so the broker is wrong
-        else partition.StartAtTimestamp(OffsetReset.End); // there is no record so late
     }
 
     private void OnRefusal(AssignedPartition partition, ErrorCode error)

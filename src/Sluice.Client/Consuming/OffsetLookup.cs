@@ -8,14 +8,33 @@ namespace Sluice.Consuming;
 /// <summary>An offset to find: the first one at a time or later, −2 for the beginning, or −1 for the end.</summary>
 internal readonly record struct OffsetQuery(TopicPartition Partition, int LeaderEpoch, long Timestamp);
 
-/// <summary>The result of an <see cref="OffsetQuery"/>. The offset is −1 if there is no such record.</summary>
+/// <summary>The result of an <see cref="OffsetQuery"/>.</summary>
 internal readonly record struct FoundOffset(TopicPartition Partition, ErrorCode Error, long Offset, int LeaderEpoch);
 
 /// <summary>Asks the leaders of partitions for offsets.</summary>
 internal sealed class OffsetLookup(ConsumerSettings settings, ClusterMetadata metadata, BrokerConnections connections)
 {
+    /// <summary>
+    /// Returns the end of a partition that has no record as late as the time. The end is asked for first. Afterwards, it would be behind
+    /// the records that have arrived in between.
+    /// </summary>
     /// <exception cref="KafkaException">The broker can't be reached.</exception>
-    public async Task<List<FoundOffset>> FindAsync(int nodeId, IEnumerable<OffsetQuery> queries, CancellationToken cancellationToken)
+    public async Task<Dictionary<TopicPartition, FoundOffset>> FindAsync(
+        int nodeId, OffsetQuery[] queries, CancellationToken cancellationToken)
+    {
+        OffsetQuery[] timed = [.. from one in queries where one.Timestamp >= 0 select one with { Timestamp = OffsetReset.End }];
+        List<FoundOffset> ends = timed.Length == 0 ? [] : await ListAsync(nodeId, timed, cancellationToken).ConfigureAwait(false);
+        var found = (await ListAsync(nodeId, queries, cancellationToken).ConfigureAwait(false))
+            .DistinctBy(static one => one.Partition).ToDictionary(static one => one.Partition);
+        foreach (FoundOffset end in ends)
+        {
+            if (found.GetValueOrDefault(end.Partition) is { Error: ErrorCode.None, Offset: < 0 })
+                found[end.Partition] = end with { LeaderEpoch = -1 };
+        }
+        return found;
+    }
+
+    private async Task<List<FoundOffset>> ListAsync(int nodeId, OffsetQuery[] queries, CancellationToken cancellationToken)
     {
         BrokerAddress address = await metadata.FindBrokerAsync(nodeId, cancellationToken).ConfigureAwait(false);
         BrokerConnection connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
