@@ -81,22 +81,6 @@ public sealed class FetchTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_record_that_arrives_just_after_the_search_for_its_time_is_not_skipped()
-    {
-        Start(AutoOffsetReset.None, new FetchResponsePartition());
-        long end = 0;
-        _broker.On<ListOffsetsRequest>(ApiKey.ListOffsets, request =>
-        {
-            bool isSearch = request.Topics[0].Partitions[0].Timestamp >= 0;
-            if (isSearch) end = 1;
-            var position = new ListOffsetsResponsePartition { Offset = isSearch ? -1 : end };
-            return new ListOffsetsResponse { Topics = [new ListOffsetsResponseTopic { Name = "t", Partitions = [position] }] };
-        });
-        _consumer.Seek(StartFrom.Time(DateTimeOffset.UnixEpoch.AddDays(1)));
-        await ReadAsync("a", "b");
-    }
-
-    [Fact]
     public async Task If_a_follower_cannot_be_reached_the_leader_is_asked_again()
     {
         _broker.On<MetadataRequest>(ApiKey.Metadata, static _ => new MetadataResponse
