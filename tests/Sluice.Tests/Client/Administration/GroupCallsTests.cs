@@ -48,8 +48,9 @@ public class GroupCallsTests
                 {
                     Topics = [new() { Name = "a", Partitions = [new(), new() { PartitionIndex = 1 }] }],
                 },
-                ApiKey.ListOffsets when ++lookups == 1 => Offsets(new() { Offset = 5 }, new() { PartitionIndex = 1 }),
-                ApiKey.ListOffsets => Offsets(new ListOffsetsResponsePartition { PartitionIndex = 1, Offset = 9 }),
+                // The ends must be asked for first, or records that arrive in between would be skipped.
+                ApiKey.ListOffsets when ++lookups == 1 => Offsets(new() { Offset = 7 }, new() { PartitionIndex = 1, Offset = 9 }),
+                ApiKey.ListOffsets => Offsets(new() { Offset = 5 }, new() { PartitionIndex = 1 }),
                 ApiKey.OffsetFetch => new OffsetFetchResponse
                 {
                     Groups = [new() { GroupId = "g", Topics = [new() { Name = "a", Partitions = [new() { CommittedOffset = 2 }] }] }],

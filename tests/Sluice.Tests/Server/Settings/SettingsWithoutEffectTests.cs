@@ -16,7 +16,8 @@ public sealed partial class SettingsWithoutEffectTests
     ];
 
     /// <summary>Folders whose code runs in clients. Some of their settings have the names of a broker's.</summary>
-    private static readonly string[] ClientCode = ["src/Sluice.Client/", "src/Sluice.Cli/Tools/", "src/Sluice.Cli/Commands/"];
+    private static readonly string[] ClientCode =
+        ["src/Sluice.Client/", "src/Sluice.Confluent", "src/Sluice.Hosting/", "src/Sluice.Cli/Tools/", "src/Sluice.Cli/Commands/"];
 
     [Fact]
     public void Every_broker_setting_is_either_used_or_listed_as_without_effect()
