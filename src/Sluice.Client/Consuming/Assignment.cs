@@ -221,6 +221,7 @@ internal sealed class Assignment(long maxFetchedBytes)
     /// <summary>Takes back what the loop has read in part. Returns false if the partition was sought or removed.</summary>
     public bool TryPutBack(FetchedRecords records)
     {
+        Metrics?.OnRead(records);
         lock (_lock)
         {
             if (!IsCurrent(records.Partition)) return false;

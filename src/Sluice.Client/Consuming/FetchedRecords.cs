@@ -48,6 +48,9 @@ internal sealed class FetchedRecords : IDisposable
     /// <summary>The number of records that the application has got.</summary>
     public int ReadCount { get; set; }
 
+    /// <summary>The part of <see cref="ReadCount"/> that is in the metrics. A pause reports a response before its end.</summary>
+    public int ReportedCount { get; set; }
+
     /// <summary>Goes to the next batch that has records for the application. Returns false at the end.</summary>
     /// <exception cref="ConsumeException">The batch can't be decompressed.</exception>
     public bool MoveToNextBatch()

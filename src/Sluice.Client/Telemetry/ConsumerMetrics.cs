@@ -39,14 +39,16 @@ internal sealed class ConsumerMetrics(ConsumerSettings settings, ClientRuntime r
     /// </summary>
     public void OnRead(FetchedRecords records)
     {
-        if (records.ReadCount == 0) return;
-        _records.Add(records.ReadCount);
-        _bytes.Add(records.Size);
+        int count = records.ReadCount - records.ReportedCount;
+        if (count == 0) return;
+        _records.Add(count);
+        if (records.ReportedCount == 0) _bytes.Add(records.Size);
+        records.ReportedCount = records.ReadCount;
         ClientTelemetry telemetry = runtime.Telemetry;
         if (!telemetry.ConsumedMessages.Enabled) return;
         TagList tags = TagsOf("poll", "receive");
         tags.Add(SemanticNames.Topic, records.Partition.Id.Topic);
-        ClientTelemetry.Count(telemetry.ConsumedMessages, records.ReadCount, in tags);
+        ClientTelemetry.Count(telemetry.ConsumedMessages, count, in tags);
     }
 
     /// <summary>Offsets were committed.</summary>
