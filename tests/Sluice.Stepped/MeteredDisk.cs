@@ -9,6 +9,9 @@ internal sealed class MeteredDisk(IDisk disk) : IDisk
     /// <summary>Bytes that reads, writes and flushes of files allocated.</summary>
     public long AllocatedBytes { get; private set; }
 
+    /// <summary>Reads so far.</summary>
+    public int Reads { get; private set; }
+
     /// <summary>Writes so far.</summary>
     public int Writes { get; private set; }
 
@@ -54,6 +57,7 @@ internal sealed class MeteredDisk(IDisk disk) : IDisk
             long before = GC.GetAllocatedBytesForCurrentThread();
             int read = file.ReadAt(position, into);
             owner.AllocatedBytes += GC.GetAllocatedBytesForCurrentThread() - before;
+            owner.Reads++;
             return read;
         }
 

@@ -117,6 +117,9 @@ internal static class SteppedRequests
     public static ErrorCode AlterBrokers(this SteppedClient client, params (string Name, string? Value)[] configs) =>
         Alter(client, resourceType: 4, "", configs);
 
+    public static ErrorCode AlterGroup(this SteppedClient client, string group, params (string Name, string? Value)[] configs) =>
+        Alter(client, resourceType: 32, group, configs);
+
     /// <summary>Changes the settings of one broker.</summary>
     public static ErrorCode AlterBroker(this SteppedClient client, int id, params (string Name, string? Value)[] configs) =>
         Alter(client, resourceType: 4, $"{id}", configs);

@@ -38,7 +38,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         {
             shard.Consumer.ClassicMembers.Join(consumerGroup, to, request, decision);
         }
-        else if (found is { IsEmpty: false })
+        else if (found is { IsEmpty: false } or { Type: GroupType.Share })
         {
             Refuse(to, request.MemberId, ErrorCode.InconsistentGroupProtocol, decision);
         }

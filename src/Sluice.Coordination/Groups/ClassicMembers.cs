@@ -56,7 +56,7 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Co
             // Kafka ignores this if the generation next to it is not the current one, which older versions of the subscription don't even
             // have. But then others could get partitions on which the member still works.
             Owned = ConsumerProtocol.OwnedIn(subscription!, decision.Cluster),
-            ClusterChange = groups.ClusterChange,
+            ClusterChange = shard.ClusterChange,
         };
         update.Run(decision);
         timers.Restart(update, request.SessionTimeoutMs, decision);
@@ -128,9 +128,9 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Co
     /// </summary>
     private bool HaveTopicsChanged(ConsumerGroup group, Decision decision)
     {
-        if (group.CheckedChange == groups.ClusterChange) return false;
+        if (group.CheckedChange == shard.ClusterChange) return false;
         if (MetadataHash.Of(group.Subscriptions.TopicsAfter([], null), decision.Cluster) != group.MetadataHash) return true;
-        group.CheckedChange = groups.ClusterChange;
+        group.CheckedChange = shard.ClusterChange;
         return false;
     }
 

@@ -167,7 +167,7 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         return committer.Generation >= 0 && committer.Generation <= member.Current.Epoch ? ErrorCode.None : WrongEpoch(member);
     }
 
-    public override Func<Uuid, int, ErrorCode>? PartitionCheckFor(Committer committer) =>
+    public override Func<TopicInfo, int, ErrorCode>? PartitionCheckFor(Committer committer) =>
         TryFind(committer.MemberId, out ConsumerMember? member) && committer.Generation < member.Current.Epoch
             ? AllowOnlySince(member, committer.Generation)
             : null;
@@ -179,12 +179,12 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         return memberEpoch == member.Current.Epoch ? ErrorCode.None : WrongEpoch(member);
     }
 
-    private static Func<Uuid, int, ErrorCode> AllowOnlySince(ConsumerMember member, int epoch) => (topicId, partition) =>
+    private static Func<TopicInfo, int, ErrorCode> AllowOnlySince(ConsumerMember member, int epoch) => (topic, partition) =>
     {
         return WasAssigned(member.Current.Assigned) || WasAssigned(member.Current.Revoked) ? ErrorCode.None : WrongEpoch(member);
 
         bool WasAssigned(PartitionSet partitions) =>
-            partitions.IndexOf(topicId, partition) is >= 0 and var index && partitions.Partitions[index].Epoch <= epoch;
+            partitions.IndexOf(topic.Id, partition) is >= 0 and var index && partitions.Partitions[index].Epoch <= epoch;
     };
 
     /// <summary>Members that use JoinGroup know the epoch as the generation, and the errors of classic groups.</summary>

@@ -25,12 +25,6 @@ public sealed class ConsumerGroups
     /// <summary>Decides on the requests of members that use JoinGroup and SyncGroup.</summary>
     internal ClassicMembers ClassicMembers { get; }
 
-    /// <summary>
-    /// The number of changes of the cluster so far. Loading the groups counts as one, because topics may have changed while nobody was the
-    /// coordinator.
-    /// </summary>
-    internal long ClusterChange { get; private set; } = 1;
-
     /// <summary>Lets a member join, stay in or leave its group.</summary>
     public void Heartbeat(PendingRequest<ConsumerGroupHeartbeatResponse> to, ConsumerGroupHeartbeatRequest request, Decision decision)
     {
@@ -99,9 +93,6 @@ public sealed class ConsumerGroups
         }
     }
 
-    /// <summary>The groups compare their topics with the cluster's when their members send the next heartbeats.</summary>
-    internal void OnClusterChanged() => ClusterChange++;
-
     /// <summary>Finds the group. If a member joins a group of another type, that becomes a consumer group if possible.</summary>
     private ApiError? FindGroup(
         ConsumerGroupHeartbeatRequest request,
@@ -116,7 +107,7 @@ public sealed class ConsumerGroups
         if (group is not null) return null;
         if (found is null && request.MemberEpoch != 0)
             return new ApiError(ErrorCode.GroupIdNotFound, $"Consumer group {request.GroupId} not found.");
-        if (request.MemberEpoch == 0 && found is null or { IsEmpty: true })
+        if (request.MemberEpoch == 0 && found is null or { IsEmpty: true, Type: GroupType.Classic })
         {
             group = new ConsumerGroup(request.GroupId);
             return null;
@@ -212,10 +203,10 @@ public sealed class ConsumerGroups
             Replaced = lookup.Replaced,
             Metadata = metadata,
             Owned = owned,
-            ClusterChange = ClusterChange,
+            ClusterChange = _shard.ClusterChange,
         };
         update.Run(decision);
-        _expressions.BeginIfDue(group, metadata, to.AllowsTopic, ClusterChange, decision);
+        _expressions.BeginIfDue(group, metadata, to.AllowsTopic, _shard.ClusterChange, decision);
         _timers.Restart(update, settings.ConsumerSessionTimeoutMs, decision);
         decision.Respond(to, CreateResponse(memberId, request, update, settings));
         return null;

@@ -31,7 +31,7 @@ public abstract class Group(string id)
     /// Returns a function that says whether a member that may commit may do so for a partition, or null if it may for all. If it may not
     /// for one, all partitions of its request are refused.
     /// </summary>
-    public virtual Func<Uuid, int, ErrorCode>? PartitionCheckFor(Committer committer) => null;
+    public virtual Func<TopicInfo, int, ErrorCode>? PartitionCheckFor(Committer committer) => null;
 
     /// <summary>Returns whether a member may fetch offsets. Requests without a member id always may.</summary>
     public abstract ErrorCode CheckFetch(string? memberId, int memberEpoch);

@@ -61,6 +61,11 @@ public sealed class GroupAdministration(GroupShard shard)
     /// <summary>Deletes a group without members, and its offsets.</summary>
     public void Delete(PendingRequest<DeleteGroupsResponseResult> to, string group, Decision decision)
     {
+        if (_shard.Share.Find(group) is not null)
+        {
+            _shard.ShareOffsets.DeleteGroup(to, group, decision);
+            return;
+        }
         ErrorCode error = ErrorCode.None;
         if (!_shard.TryFind(group, out Group? found))
         {
@@ -111,7 +116,7 @@ public sealed class GroupAdministration(GroupShard shard)
 
     private static bool Passes(HashSet<string> filter, string name) => filter.Count == 0 || filter.Contains(name);
 
-    private static ApiError NotFound(string group, Group? found, string wantedType) => new(
+    internal static ApiError NotFound(string group, Group? found, string wantedType) => new(
         ErrorCode.GroupIdNotFound, found is null ? $"Group {group} not found." : $"Group {group} is not a {wantedType} group.");
 
     private static string NameOf(GroupType type) => type switch
@@ -152,10 +157,11 @@ public sealed class GroupAdministration(GroupShard shard)
     {
         group = null;
         if (groupId.Length == 0) return ErrorCode.InvalidGroupId;
-        if (!_shard.TryFind(groupId, out group)) return ErrorCode.GroupIdNotFound;
+        if (!_shard.TryFind(groupId, out group) || group.Type == GroupType.Share) return ErrorCode.GroupIdNotFound;
 
-        // Nobody but consumers says to which topics they are subscribed.
-        return group.IsEmpty || group.ProtocolType == ConsumerProtocol.Type ? ErrorCode.None : ErrorCode.NonEmptyGroup;
+        // Only consumers and the members of streams groups say to which topics they are subscribed.
+        bool hasSubscriptions = group.ProtocolType == ConsumerProtocol.Type || group.Type == GroupType.Streams;
+        return group.IsEmpty || hasSubscriptions ? ErrorCode.None : ErrorCode.NonEmptyGroup;
     }
 
     private static ErrorCode DeleteOffset(

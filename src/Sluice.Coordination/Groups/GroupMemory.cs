@@ -1,4 +1,5 @@
 using Sluice.Coordination.Offsets;
+using Sluice.Coordination.ShareGroups;
 using Sluice.Protocol.Messages;
 
 namespace Sluice.Coordination.Groups;
@@ -45,6 +46,15 @@ internal static class GroupMemory
     public static long Of(ConsumerGroupMemberMetadataValue member) => BytesOfMember + Of(member.InstanceId) + Of(member.RackId)
         + Of(member.ClientId) + Of(member.SubscribedTopicRegex) + Of(member.SubscribedTopicNames)
         + (member.ClassicMemberMetadata?.SupportedProtocols.Sum(static protocol => Of(protocol.Name) + protocol.Metadata.Length) ?? 0);
+
+    /// <summary>What a member of a share group takes.</summary>
+    public static long Of(ShareMember member) =>
+        BytesOfMember + Of(member.Id) + Of(member.Metadata.RackId) + Of(member.Metadata.ClientId) + Of(member.Topics)
+        + (2L * BytesOfTargetPartition * Math.Max(member.Assigned.Count, member.Target?.Count ?? 0));
+
+    /// <summary>A partition of a share group counts three times, because it is assigned even if the memory is used up.</summary>
+    public static long Of(StoredPartitions stored) =>
+        3L * BytesOfTargetPartition * (stored.Initializing.Count + stored.Initialized.Count + stored.Deleting.Count);
 
     /// <summary>What a list of topics takes.</summary>
     public static long Of(List<string> topics) => topics.Sum(Of);

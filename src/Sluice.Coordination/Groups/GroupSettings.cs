@@ -1,3 +1,5 @@
+using Sluice.Coordination.Streams;
+
 namespace Sluice.Coordination.Groups;
 
 /// <summary>The settings that apply to a group. The defaults are those of Kafka.</summary>
@@ -45,6 +47,18 @@ public sealed record GroupSettings
     /// <summary><c>group.consumer.migration.policy</c></summary>
     public GroupMigrationPolicy MigrationPolicy { get; init; } = GroupMigrationPolicy.Bidirectional;
 
+    /// <summary><c>share.session.timeout.ms</c></summary>
+    public int ShareSessionTimeoutMs { get; init; } = 45_000;
+
+    /// <summary><c>share.heartbeat.interval.ms</c></summary>
+    public int ShareHeartbeatIntervalMs { get; init; } = 5_000;
+
+    /// <summary><c>share.assignment.interval.ms</c></summary>
+    public int ShareAssignmentIntervalMs { get; init; } = 1_000;
+
+    /// <summary><c>group.share.max.size</c></summary>
+    public int ShareMaxSize { get; init; } = 200;
+
     /// <summary><c>max.message.bytes</c> of the topic that has the groups: a classic group is a single record.</summary>
     public int MaxMessageBytes { get; init; } = 1_048_588;
 
@@ -56,4 +70,6 @@ public sealed record GroupSettings
 
     /// <summary><c>offsets.retention.check.interval.ms</c></summary>
     public long OffsetsRetentionCheckIntervalMs { get; init; } = 600_000;
+
+    public StreamsSettings Streams { get; init; } = new();
 }

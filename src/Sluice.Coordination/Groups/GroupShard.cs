@@ -2,6 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using Sluice.Base;
 using Sluice.Coordination.Offsets;
 using Sluice.Coordination.Shards;
+using Sluice.Coordination.ShareGroups;
+using Sluice.Coordination.Streams;
 using Sluice.Protocol.Messages;
 
 namespace Sluice.Coordination.Groups;
@@ -17,8 +19,11 @@ public sealed class GroupShard : CoordinatorShard
     {
         Offsets = new OffsetStore(this);
         Classic = new ClassicGroups(this);
+        Streams = new StreamsGroups(this);
         Consumer = new ConsumerGroups(this);
         Administration = new GroupAdministration(this);
+        Share = new ShareMembership(this);
+        ShareOffsets = new ShareOffsets(this);
     }
 
     /// <summary>Decides on committing and fetching offsets, and lets old offsets expire.</summary>
@@ -30,8 +35,20 @@ public sealed class GroupShard : CoordinatorShard
     /// <summary>Decides on ConsumerGroupHeartbeat.</summary>
     public ConsumerGroups Consumer { get; }
 
+    /// <summary>Decides on StreamsGroupHeartbeat and StreamsGroupDescribe.</summary>
+    public StreamsGroups Streams { get; }
+
     /// <summary>Lists, describes and deletes groups.</summary>
     public GroupAdministration Administration { get; }
+
+    /// <summary>Decides on ShareGroupHeartbeat and ShareGroupDescribe.</summary>
+    public ShareMembership Share { get; }
+
+    /// <summary>Decides on changes of the states of share groups.</summary>
+    public ShareOffsets ShareOffsets { get; }
+
+    /// <summary>Begins to carry out a change, on the lane of the shard.</summary>
+    public Action<ShareStateChange> ChangeShareStates { get; init; } = static _ => { };
 
     /// <summary>All groups, in no particular order.</summary>
     public IReadOnlyCollection<Group> Groups => _groups.Values;
@@ -47,6 +64,12 @@ public sealed class GroupShard : CoordinatorShard
     /// that these offsets can't block other commits, and a transaction can replace offsets while <see cref="IsMemoryUsedUp"/>.
     /// </summary>
     public FairShare PendingMemory { get; init; } = new(long.MaxValue);
+
+    /// <summary>
+    /// The number of changes of the cluster so far. Loading the groups counts as one, because topics may have changed while nobody was the
+    /// coordinator.
+    /// </summary>
+    internal long ClusterChange { get; private set; } = 1;
 
     /// <summary>Returns true if a member is new, or says more than before, and there is no memory for that. Clients try again.</summary>
     internal bool LacksMemory(ConsumerGroupMemberMetadataValue member, ConsumerGroupMemberMetadataValue? before) =>
@@ -78,12 +101,17 @@ public sealed class GroupShard : CoordinatorShard
         switch (record.Type)
         {
             case LegacyOffsetCommitKey.RecordType or OffsetCommitKey.RecordType: Offsets.Apply(in record, producerId); break;
+            case >= ShareGroupMemberMetadataKey.RecordType and <= ShareGroupStatePartitionMetadataKey.RecordType:
+                Share.Apply(in record);
+                break;
             case GroupMetadataKey.RecordType: Classic.Apply(in record); break;
+            case >= StreamsGroupMetadataKey.RecordType and <= StreamsGroupTopologyKey.RecordType:
+                StreamsGroupLoader.Apply(this, in record);
+                break;
             case >= ConsumerGroupMetadataKey.RecordType and <= ConsumerGroupCurrentMemberAssignmentKey.RecordType:
             case ConsumerGroupRegularExpressionKey.RecordType:
                 Consumer.Apply(in record);
                 break;
-            default: ForeignGroup.Apply(this, in record); break;
         }
     }
 
@@ -94,7 +122,9 @@ public sealed class GroupShard : CoordinatorShard
     public override void OnLoaded(Decision decision)
     {
         Offsets.OnLoaded(decision);
+        Share.OnLoaded(decision);
         Classic.OnLoaded(decision);
+        Streams.OnLoaded(decision);
         Consumer.OnLoaded(decision);
     }
 
@@ -102,7 +132,7 @@ public sealed class GroupShard : CoordinatorShard
     public override void OnClusterChanged(Decision decision)
     {
         Offsets.OnClusterChanged(decision);
-        Consumer.OnClusterChanged();
+        ClusterChange++; // The groups compare their topics with the cluster's when their members send the next heartbeats.
     }
 
     /// <inheritdoc/>

@@ -9,9 +9,9 @@ public enum GroupType
     /// <summary>ConsumerGroupHeartbeat (KIP-848): the coordinator assigns the partitions.</summary>
     Consumer,
 
-    /// <summary>ShareGroupHeartbeat (KIP-932). Only Apache Kafka runs such groups.</summary>
+    /// <summary>ShareGroupHeartbeat (KIP-932): several members may read the same partition.</summary>
     Share,
 
-    /// <summary>StreamsGroupHeartbeat (KIP-1071). Only Apache Kafka runs such groups.</summary>
+    /// <summary>StreamsGroupHeartbeat (KIP-1071): the coordinator assigns the tasks of Kafka Streams.</summary>
     Streams,
 }

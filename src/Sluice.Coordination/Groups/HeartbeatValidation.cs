@@ -40,5 +40,5 @@ internal static class HeartbeatValidation
     }
 
     /// <summary>As in Java, the space and all characters before it count as blank, and no others.</summary>
-    private static bool IsBlank(string? text) => text is not null && !text.AsSpan().ContainsAnyExceptInRange('\0', ' ');
+    internal static bool IsBlank(string? text) => text is not null && !text.AsSpan().ContainsAnyExceptInRange('\0', ' ');
 }

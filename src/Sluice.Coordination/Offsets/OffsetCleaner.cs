@@ -6,6 +6,7 @@ namespace Sluice.Coordination.Offsets;
 
 /// <summary>
 /// Deletes expired offsets and groups that have neither offsets nor members, from time to time, and the offsets of deleted topics at once.
+/// Share groups stay until they are deleted.
 /// Only timers do it, because the host fires a timer again if the deletions could not be written.
 /// </summary>
 internal sealed class OffsetCleaner
@@ -70,7 +71,7 @@ internal sealed class OffsetCleaner
         {
             bool isUnused = DeleteOffsets(group, decision, onlyDeletedTopics, ref room, out int expired);
             if (expired > 0) decision.Note(new ShardNote(NoteKind.OffsetsExpired, group.Id, Count: expired));
-            if (isUnused && !onlyDeletedTopics && group.IsEmpty)
+            if (isUnused && !onlyDeletedTopics && group is { IsEmpty: true, Type: not GroupType.Share })
             {
                 room -= RecordsPerGroup * (group.Id.Length + RecordOverhead);
                 if (room >= 0 || decision.Records.Count == 0) group.WriteDeletion(decision);

@@ -20,7 +20,7 @@ internal sealed class OffsetCommit(
 
     private readonly int _maxMetadataLength = decision.Cluster.SettingsOf(groupId).OffsetMetadataMaxBytes;
     private GroupOffsets? _offsets;
-    private Func<Uuid, int, ErrorCode>? _checkPartition;
+    private Func<TopicInfo, int, ErrorCode>? _checkPartition;
     private ErrorCode? _groupError;
     private bool? _isMemoryUsedUp;
 
@@ -32,7 +32,7 @@ internal sealed class OffsetCommit(
     {
         if (!Exists(topic, partition)) return;
         _groupError ??= CheckGroup();
-        if (_groupError == ErrorCode.None && _checkPartition is not null) _groupError = _checkPartition(topic.Id, partition);
+        if (_groupError == ErrorCode.None && _checkPartition is not null) _groupError = _checkPartition(topic, partition);
     }
 
     /// <summary>Writes the offset of a partition, or returns why it is refused.</summary>

@@ -19,6 +19,9 @@ public sealed class CoordinatorRecordCodec(MessageKind keys, MessageKind values)
     /// <summary>The records of <c>__transaction_state</c>.</summary>
     public static CoordinatorRecordCodec Transactions { get; } = new(MessageKind.TransactionKey, MessageKind.TransactionValue);
 
+    /// <summary>The records of <c>__share_group_state</c>.</summary>
+    public static CoordinatorRecordCodec ShareStates { get; } = new(MessageKind.ShareKey, MessageKind.ShareValue);
+
     public static void WriteKey(WireWriter writer, in CoordinatorRecord record)
     {
         writer.WriteInt16(record.Type);

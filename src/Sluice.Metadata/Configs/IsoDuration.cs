@@ -1,32 +1,34 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
 namespace Sluice.Metadata.Configs;
 
 /// <summary>The form <c>by_duration:PnDTnHnMn.nS</c> of an offset reset: how far back a group starts to read, in ISO 8601.</summary>
-internal static class IsoDuration
+public static partial class IsoDuration
 {
     public const string Prefix = "by_duration:";
 
-    /// <summary>True for the prefix and a duration of at least one part, from days down to seconds.</summary>
-    public static bool IsValid(string value)
+    /// <summary>
+    /// True for the prefix and a duration of at least one part, from days down to seconds. As in Java, letters may have any case, and only
+    /// seconds a fraction. The whole and each part may have a sign, but the result must not be negative.
+    /// </summary>
+    public static bool TryParse(string value, out long milliseconds)
     {
-        if (!value.StartsWith(Prefix, StringComparison.Ordinal)) return false;
-        ReadOnlySpan<char> text = value.AsSpan(Prefix.Length);
-        if (text.Length < 3 || text[0] != 'P') return false;
-        int parts = 0;
-        bool isTime = false;
-        int start = 1;
-        for (int i = 1; i < text.Length; i++)
-        {
-            if (char.IsAsciiDigit(text[i]) || text[i] == '.') continue;
-            if (text[i] == 'T' && !isTime && start == i)
-            {
-                isTime = true;
-                start = i + 1;
-                continue;
-            }
-            if (start == i || !(isTime ? "HMS" : "D").Contains(text[i])) return false;
-            parts++;
-            start = i + 1;
-        }
-        return parts > 0 && start == text.Length;
+        milliseconds = 0;
+        if (!value.StartsWith(Prefix, StringComparison.Ordinal) || Form().Match(value[Prefix.Length..]) is not { Success: true } match)
+            return false;
+        double seconds = (Part(1) * 86_400) + (Part(2) * 3_600) + (Part(3) * 60) + Part(4);
+        if (value[Prefix.Length] == '-') seconds = -seconds;
+        if (seconds is not (>= 0 and <= long.MaxValue)) return false;
+        milliseconds = (long)Math.Min(Math.Round(seconds * 1_000), long.MaxValue / 2);
+        return true;
+
+        double Part(int group) =>
+            match.Groups[group].Success ? double.Parse(match.Groups[group].Value.Replace(',', '.'), CultureInfo.InvariantCulture) : 0;
     }
+
+    [GeneratedRegex(
+        @"^[-+]?P(?=.)(?:([-+]?[0-9]+)D)?(?:T(?=.)(?:([-+]?[0-9]+)H)?(?:([-+]?[0-9]+)M)?(?:([-+]?[0-9]+(?:[.,][0-9]{0,9})?)S)?)?\z",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Form();
 }

@@ -26,6 +26,21 @@ public sealed class TopicOrGroupConfig(
     public override SettingValue? Find(string name) =>
         SettingCatalog.Instance.Find(scope, name) is { } definition ? FindSet(name) ?? Inherited(definition) : layers.Find(name);
 
+    /// <summary>
+    /// Returns a number of a group within the broker's limits for it, which may have changed since the group got its value. The limits of
+    /// <c>KIND.NAME</c> and <c>KIND.num.NAME</c> are <c>group.KIND.min.NAME</c> and <c>group.KIND.max.NAME</c>, if these exist.
+    /// </summary>
+    public int IntWithinLimits(string name)
+    {
+        int value = Int(name);
+        string[] parts = name.Replace(".num.", ".", StringComparison.Ordinal).Split('.', 2);
+        return Math.Min(Math.Max(value, FindLimit("min") ?? int.MinValue), FindLimit("max") ?? int.MaxValue);
+
+        int? FindLimit(string side) => SettingCatalog.Instance.Find(SettingScope.Broker, $"group.{parts[0]}.{side}.{parts[1]}") is { } limit
+            ? layers.Int(limit.Name)
+            : null;
+    }
+
     private SettingValue? Inherited(SettingDefinition definition)
     {
         foreach (string name in definition.Synonyms)

@@ -43,7 +43,10 @@ public static class BootstrapMetadata
             if (record.Message is FeatureLevelRecord { Name: FeaturesImage.EligibleLeaderReplicasName } eligible)
                 elr = eligible.FeatureLevel > 0;
         }
-        if (elr) ConfigRecords.AddMinInSyncReplicasOfCluster(view, inner);
+        // The checkpoint of a restored cluster may have the setting already.
+        bool hasMinimum = inner.Exists(
+            static record => record.Message is ConfigRecord { ResourceName: "", Name: ConfigRecords.MinInSyncReplicas });
+        if (elr && !hasMinimum) ConfigRecords.AddMinInSyncReplicasOfCluster(view, inner);
         if (!MetadataVersions.HasTransactions(version)) return inner;
         return
         [

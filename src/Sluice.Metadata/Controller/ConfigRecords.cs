@@ -8,7 +8,7 @@ namespace Sluice.Metadata.Controller;
 /// <summary>Creates the records of changed settings.</summary>
 internal static class ConfigRecords
 {
-    private const string MinInSyncReplicas = "min.insync.replicas";
+    public const string MinInSyncReplicas = "min.insync.replicas";
 
     /// <summary>
     /// Adds the records of these changes. The value null removes a setting. A change of min.insync.replicas also clears the eligible leader

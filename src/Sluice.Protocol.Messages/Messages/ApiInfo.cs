@@ -1,8 +1,8 @@
 namespace Sluice.Protocol.Messages;
 
 /// <summary>
-/// An API of the protocol, with the schemas of its request and response. If the highest version is unstable, it is neither advertised nor
-/// accepted.
+/// An API of the protocol, with the schemas of its request and response. If the highest version is unstable, only nodes with
+/// <c>unstable.api.versions.enable</c> serve it.
 /// </summary>
 public sealed record ApiInfo(ApiKey Key, string Name, MessageInfo Request, MessageInfo Response, bool HighestIsUnstable)
 {

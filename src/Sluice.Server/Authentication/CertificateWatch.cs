@@ -20,6 +20,10 @@ internal sealed class CertificateWatch(IReadOnlyDictionary<string, ListenerTls> 
         lane.Post(new ActionTimer(Follow, periodMs).Begin);
     }
 
+    /// <summary>Returns when the certificates that are in use expire. Can be called from any thread.</summary>
+    public (string Listener, DateTimeOffset Expiry)[] ListExpiries() =>
+        [.. from one in listeners let expiry = one.Value.Expiry where expiry is not null select (one.Key, expiry.Value)];
+
     /// <summary>Runs an action on the lane, once the listeners have followed all settings that were published so far.</summary>
     public void RunWhenCurrent(Action action) => _lane!.Post(_ => action());
 

@@ -31,6 +31,9 @@ internal sealed class ListenerTls
 
     public TlsClientSettings Client => _current.Client!;
 
+    /// <summary>When this node's certificate expires, or null if the node only connects and has none.</summary>
+    public DateTimeOffset? Expiry => _current.Expiry;
+
     /// <summary>True for controllers. They stay open with their former stores, because no setting can be corrected without them.</summary>
     public bool StaysOpen { get; init; }
 
@@ -115,5 +118,8 @@ internal sealed class ListenerTls
         return new Loaded(_accepts ? TlsServerSettings.Load(watched) : null, _connects ? TlsClientSettings.Load(watched) : null, sources);
     }
 
-    private sealed record Loaded(TlsServerSettings? Server, TlsClientSettings? Client, TlsSources Sources);
+    private sealed record Loaded(TlsServerSettings? Server, TlsClientSettings? Client, TlsSources Sources)
+    {
+        public DateTimeOffset? Expiry { get; } = (Server?.Certificate ?? Client?.Certificate)?.NotAfter.ToUniversalTime();
+    }
 }

@@ -44,6 +44,7 @@ internal static class ApiNeeds
         ApiKey.DeleteTopics => [Each(Delete, Topic), Instead(Delete), Extra(Describe, Topic), Extra(Delete, Cluster)],
         ApiKey.CreatePartitions => [Each(Alter, Topic)],
         ApiKey.DeleteRecords => [Each(Delete, Topic)],
+        ApiKey.ShareFetch or ApiKey.ShareAcknowledge => [Request(Read, Group), Each(Read, Topic)],
         ApiKey.DescribeProducers => [Each(Read, Topic)],
         _ => null,
     };
@@ -58,6 +59,12 @@ internal static class ApiNeeds
         ApiKey.OffsetDelete => [Request(Delete, Group), Each(Read, Topic)],
         ApiKey.OffsetFetch or ApiKey.ConsumerGroupDescribe => [Each(Describe, Group), Each(Describe, Topic)],
         ApiKey.DescribeGroups => [Each(Describe, Group)],
+        ApiKey.ShareGroupHeartbeat => [Request(Read, Group), Each(Describe, Topic)],
+        ApiKey.ShareGroupDescribe or ApiKey.DescribeShareGroupOffsets => [Each(Describe, Group), Each(Describe, Topic)],
+        ApiKey.AlterShareGroupOffsets => [Request(Read, Group), Each(Read, Topic)],
+        ApiKey.DeleteShareGroupOffsets => [Request(Delete, Group), Each(Read, Topic)],
+        ApiKey.StreamsGroupHeartbeat => [Request(Read, Group), Each(Describe, Topic), Extra(Create, Topic), Extra(Create, Cluster)],
+        ApiKey.StreamsGroupDescribe => [Each(Describe, Group), Each(Describe, Topic)],
         ApiKey.ListGroups => [Each(Describe, Group), Instead(Describe)],
         ApiKey.DeleteGroups => [Each(Delete, Group)],
         _ => null,
@@ -95,6 +102,8 @@ internal static class ApiNeeds
             or ApiKey.RemoveRaftVoter => [Request(Alter, Cluster)],
         ApiKey.Vote or ApiKey.BeginQuorumEpoch or ApiKey.EndQuorumEpoch or ApiKey.FetchSnapshot or ApiKey.UpdateRaftVoter
             or ApiKey.Envelope or ApiKey.BrokerRegistration or ApiKey.BrokerHeartbeat or ApiKey.ControllerRegistration
+            or ApiKey.InitializeShareGroupState or ApiKey.ReadShareGroupState or ApiKey.WriteShareGroupState
+            or ApiKey.DeleteShareGroupState or ApiKey.ReadShareGroupStateSummary
             or ApiKey.AllocateProducerIds or ApiKey.AlterPartition or ApiKey.AssignReplicasToDirs => [Request(ClusterAction, Cluster)],
 
         // Nobody needs an ACL for their own tokens. A token says itself who may renew or end it.

@@ -4,6 +4,7 @@ using Sluice.Base.Lanes;
 using Sluice.Server.Partitions;
 using Sluice.Server.Replicas;
 using Sluice.Server.Settings;
+using Sluice.Server.Telemetry;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Producers;
 
@@ -17,6 +18,7 @@ internal sealed class Housekeeping
 {
     private const long DeletionIntervalMs = 1_000;
     private const long ProducerLimitIntervalMs = 5_000;
+    private const long SpaceIntervalMs = 5_000;
 
     /// <summary>
     /// The first round of retention deletes nothing by time, so another one follows soon. It must not be close to a regular one, because
@@ -50,11 +52,15 @@ internal sealed class Housekeeping
         _requestFlush = requestFlush;
         var lane = new LaneSettings("housekeeping", MailboxCapacity: 65_536);
         Lane = scheduler.Create(lane, PassiveLaneOwner.Instance, transport: null, fault);
+        Spaces = directories.ToDictionary(static one => one, one => new SpaceGauge(one, Lane));
         Lane.Post(DeleteNext);
     }
 
     /// <summary>The lane. It may wait for the disk.</summary>
     public Lane Lane { get; }
+
+    /// <summary>The space on the disks, for lanes that must not wait for them.</summary>
+    public IReadOnlyDictionary<LogDirectory, SpaceGauge> Spaces { get; }
 
     /// <summary>The time for all who delete old records. Each round of the retention is one of its rounds.</summary>
     public ExpiryClock ExpiryClock { get; } = new();
@@ -143,6 +149,7 @@ internal sealed class Housekeeping
         Repeat(_settings.ProducerIdExpirationCheckIntervalMs, _settings.ProducerIdExpirationCheckIntervalMs,
             lane => _retention.ExpireProducers(Partitions(), lane));
         Repeat(ProducerLimitIntervalMs, ProducerLimitIntervalMs, lane => _retention.LimitProducers(_producers, Partitions(), lane));
+        foreach (SpaceGauge space in Spaces.Values) Repeat(SpaceIntervalMs, SpaceIntervalMs, _ => space.Refresh());
         if (_settings.FlushSchedulerIntervalMs < long.MaxValue / 2) // otherwise the setting turns the task off
         {
             Repeat(_settings.FlushSchedulerIntervalMs, _settings.FlushSchedulerIntervalMs, FlushByAge);

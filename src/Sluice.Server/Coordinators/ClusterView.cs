@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
+using Sluice.Coordination.Streams;
 using Sluice.Coordination.Transactions;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Features;
@@ -40,9 +41,13 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
         var config = new TopicOrGroupConfig(SettingScope.Group, own, view.TopicSettings.Layers);
         return settings with
         {
-            ConsumerSessionTimeoutMs = config.Int("consumer.session.timeout.ms"),
-            ConsumerHeartbeatIntervalMs = config.Int("consumer.heartbeat.interval.ms"),
-            ConsumerAssignmentIntervalMs = config.Int("consumer.assignment.interval.ms"),
+            ShareSessionTimeoutMs = config.IntWithinLimits("share.session.timeout.ms"),
+            ShareHeartbeatIntervalMs = config.IntWithinLimits("share.heartbeat.interval.ms"),
+            ShareAssignmentIntervalMs = config.IntWithinLimits("share.assignment.interval.ms"),
+            Streams = ReadStreams(settings.Streams, config.IntWithinLimits),
+            ConsumerSessionTimeoutMs = config.IntWithinLimits("consumer.session.timeout.ms"),
+            ConsumerHeartbeatIntervalMs = config.IntWithinLimits("consumer.heartbeat.interval.ms"),
+            ConsumerAssignmentIntervalMs = config.IntWithinLimits("consumer.assignment.interval.ms"),
         };
     }
 
@@ -62,6 +67,16 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
         .. partition.Replicas.Select(id => view.Image.Cluster.Broker(id)?.Rack).OfType<string>()
             .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal),
     ];
+
+    /// <summary>Reads the settings that a streams group can have of its own.</summary>
+    private static StreamsSettings ReadStreams(StreamsSettings others, Func<string, int> read) => others with
+    {
+        SessionTimeoutMs = read("streams.session.timeout.ms"),
+        HeartbeatIntervalMs = read("streams.heartbeat.interval.ms"),
+        AssignmentIntervalMs = read("streams.assignment.interval.ms"),
+        InitialRebalanceDelayMs = read("streams.initial.rebalance.delay.ms"),
+        StandbyReplicas = read("streams.num.standby.replicas"),
+    };
 
     private TransactionSettings ReadTransactions()
     {
@@ -89,6 +104,10 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
             MaxSize = layers.Int("group.max.size"),
             MaxMemberMetadataBytes = layers.Int(OwnSettings.MemberMetadataBytes),
             InitialRebalanceDelayMs = layers.Int("group.initial.rebalance.delay.ms"),
+            ShareSessionTimeoutMs = layers.Int("group.share.session.timeout.ms"),
+            ShareHeartbeatIntervalMs = layers.Int("group.share.heartbeat.interval.ms"),
+            ShareAssignmentIntervalMs = layers.Int("group.share.assignment.interval.ms"),
+            ShareMaxSize = layers.Int("group.share.max.size"),
             IsConsumerProtocolEnabled =
                 features.Level(FeatureCatalog.GroupVersion) > 0
                 && layers.List("group.coordinator.rebalance.protocols").Contains("consumer"),
@@ -103,6 +122,7 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
             OffsetMetadataMaxBytes = layers.Int("offset.metadata.max.bytes"),
             OffsetsRetentionMs = layers.Long("offsets.retention.minutes") * 60_000,
             OffsetsRetentionCheckIntervalMs = layers.Long("offsets.retention.check.interval.ms"),
+            Streams = ReadStreams(new() { MaxSize = layers.Int("group.streams.max.size") }, name => layers.Int("group." + name)),
         };
     }
 }

@@ -6,6 +6,7 @@ using Sluice.Replication.Isr;
 using Sluice.Server.Network;
 using Sluice.Server.Partitions;
 using Sluice.Server.Requests;
+using Sluice.Server.Telemetry;
 
 namespace Sluice.Server.Coordinators;
 
@@ -132,11 +133,24 @@ internal abstract class Coordinator<TShard>(
         else if (!shards.Lane.TryPost(submission)) work.Refuse(ErrorCode.CoordinatorNotAvailable);
     }
 
+    /// <summary>Counts the shards of the loop with this number. Only for its lane.</summary>
+    public ShardCounts CountShards(int loop)
+    {
+        IReadOnlyCollection<ShardHost<TShard>> hosts = Loops[loop].Hosts.Values;
+        (int active, int failed) = (hosts.Count(static host => host.Shard is not null), hosts.Count(static host => host.IsClosed));
+        return new ShardCounts(hosts.Count - active - failed, active, failed);
+    }
+
     /// <summary>Creates an empty shard, on the lane that loads it.</summary>
     protected abstract TShard CreateShard(ShardHost<TShard> host, LoopShards shards);
 
     /// <summary>Is called on the loop of a shard. The time includes the wait for other shards.</summary>
     protected virtual void OnLoadEnded(ProcessorLoop loop, long milliseconds)
+    {
+    }
+
+    /// <summary>Is called on the loop of a shard, when the decision that has the note was applied.</summary>
+    protected virtual void OnNoted(ProcessorLoop loop, TShard shard, ShardNote note)
     {
     }
 
@@ -164,6 +178,7 @@ internal abstract class Coordinator<TShard>(
             shards.Hosts.Remove(partition.Name.Partition);
             Open(partition, leadership, shards);
         });
+        host.OnNoted = (shard, note) => OnNoted(shards.Loop, shard, note);
         shards.Hosts.Add(partition.Name.Partition, host);
         Instant start = shards.Lane.Now;
         shards.Loader.Post(_ => Load(host, shards, start));

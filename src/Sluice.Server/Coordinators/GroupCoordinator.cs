@@ -3,6 +3,7 @@ using Sluice.Coordination.Shards;
 using Sluice.Metadata.Acls;
 using Sluice.Metadata.Images;
 using Sluice.Server.Network;
+using Sluice.Server.ShareStates;
 using Sluice.Server.Telemetry;
 
 namespace Sluice.Server.Coordinators;
@@ -16,6 +17,9 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
     private Dictionary<ProcessorLoop, FairShare> _pendingMemory = [];
     private TopicsImage? _topics;
     private AclRules? _acls; // they decide which topics a regular expression finds
+
+    /// <summary>Has the states of share groups. Must be set before this node leads a partition.</summary>
+    public ShareCoordinator? ShareStates { get; set; }
 
     /// <summary>The number of lanes that have shards.</summary>
     public int LoopCount => Loops.Length;
@@ -34,7 +38,11 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
         for (int i = 0; i < Loops.Length; i++)
         {
             int index = i;
-            Loops[i].Lane.Post(new GroupWalk(Loops[i].Hosts.Values, reading => onRead(index, reading)));
+            Loops[i].Lane.Post(new GroupWalk(Loops[i].Hosts.Values, reading =>
+            {
+                reading.GroupShards = CountShards(index);
+                ShareStates!.Read(index, reading, onRead);
+            }));
         }
     }
 
@@ -57,7 +65,13 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
     {
         IsMemoryUsedUp = () => HeldBytes(shards) > Services.MaxGroupBytes / Loops.Length,
         PendingMemory = _pendingMemory[shards.Loop],
+        ChangeShareStates = change => new StateChangeRun(change, ShareStates!.ClientOf(shards.Loop), host).Continue(),
     };
+
+    protected override void OnNoted(ProcessorLoop loop, GroupShard shard, ShardNote note)
+    {
+        if (note.Kind == NoteKind.Rebalance && shard.TryFind(note.Group, out Group? group)) loop.Counters.Rebalances[(int)group.Type]++;
+    }
 
     /// <summary>Returns the memory that the groups of a loop take. Only for its lane.</summary>
     private static long HeldBytes(LoopShards shards)

@@ -60,6 +60,9 @@ internal sealed class ShardHost<TShard> : LaneTimer
     /// <summary>True if this node cannot be the coordinator, because the shard could not be loaded.</summary>
     public bool IsClosed => _closedFor != ErrorCode.None;
 
+    /// <summary>Gets each note for the metrics, also those that the log leaves out.</summary>
+    public Action<TShard, ShardNote>? OnNoted { get; set; }
+
     /// <summary>The log was read. The shard takes requests from now on.</summary>
     public void OnLoaded(TShard shard)
     {
@@ -199,7 +202,11 @@ internal sealed class ShardHost<TShard> : LaneTimer
             foreach (CoordinatorRecord record in decision.Records) shard.Apply(in record, decision.Producer?.Id ?? -1);
             if (decision.Marker is { } marker) shard.OnTransactionEnded(marker.Producer.Id, marker.IsCommit);
             decision.RunChanges();
-            for (int i = 0; i < decision.Notes.Count; i++) _notes.Write(decision.Notes[i], decision.Now);
+            for (int i = 0; i < decision.Notes.Count; i++)
+            {
+                _notes.Write(decision.Notes[i], decision.Now);
+                OnNoted?.Invoke(shard, decision.Notes[i]);
+            }
             return _hasApplied = true;
         }
         catch (Exception fault)

@@ -9,7 +9,7 @@ namespace Sluice.Server.Formatting;
 /// The two files that formatting writes besides <c>meta.properties</c>. Both are snapshots of epoch 0 (<see cref="SnapshotFormat"/>):
 /// <list type="bullet">
 /// <item><c>bootstrap.checkpoint</c>, in every directory, has the time 0 and the first records of the cluster. These are
-/// FeatureLevelRecords, that of metadata.version first, and then the credentials of the first users.</item>
+/// FeatureLevelRecords, that of metadata.version first, and then the credentials of the first users, or what a backup has.</item>
 /// <item><c>__cluster_metadata-0/00000000000000000000-0000000000.checkpoint</c>, only on voters of a dynamic quorum (KIP-853), has a
 /// KRaftVersion and a Voters control record and no metadata records.</item>
 /// </list>
@@ -17,9 +17,9 @@ namespace Sluice.Server.Formatting;
 public static class BootstrapFiles
 {
     /// <summary>The content of <c>bootstrap.checkpoint</c>.</summary>
-    public static byte[] Bootstrap(IReadOnlyList<FeatureLevelRecord> features, IEnumerable<UserScramCredentialRecord> users, long nowMs)
+    public static byte[] Bootstrap(IReadOnlyList<FeatureLevelRecord> features, IEnumerable<MetadataRecord> others, long nowMs)
     {
-        MetadataRecord[] records = [.. features.Select(MetadataRecord.V0), .. users.Select(MetadataRecord.V0)];
+        MetadataRecord[] records = [.. features.Select(MetadataRecord.V0), .. others];
         return Bytes(new SnapshotContent(0, null, records), nowMs);
     }
 

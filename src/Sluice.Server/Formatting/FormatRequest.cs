@@ -1,3 +1,5 @@
+using Sluice.Metadata.Records;
+
 namespace Sluice.Server.Formatting;
 
 /// <summary>The arguments of <c>kafka-storage format</c>.</summary>
@@ -26,4 +28,10 @@ public sealed record FormatRequest
 
     /// <summary><c>--ignore-formatted</c>.</summary>
     public bool IgnoreFormatted { get; init; }
+
+    /// <summary>The metadata from a backup, with which the cluster begins.</summary>
+    public IReadOnlyList<MetadataRecord> RestoredMetadata { get; init; } = [];
+
+    /// <summary>Puts the logs from a backup into the directories, after all checks and before the node can be started.</summary>
+    public Action? RestoreLogs { get; init; }
 }

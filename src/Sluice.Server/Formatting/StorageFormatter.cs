@@ -1,12 +1,14 @@
 using Sluice.Base;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Features;
+using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Quorum;
 using Sluice.Server.Settings;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
+using Sluice.Storage.Segments;
 
 namespace Sluice.Server.Formatting;
 
@@ -17,6 +19,9 @@ namespace Sluice.Server.Formatting;
 public sealed class StorageFormatter(
     BrokerSettings settings, IDisk disk, long nowMs, IRandomSource random, Action<string>? onSnapshot = null)
 {
+    /// <summary>Keeps scripts that format at each start from making an empty node of one that was restored in part.</summary>
+    private const string RestoreMarker = "unfinished-restore";
+
     private const string Dynamic = "--standalone, --initial-controllers, or --no-initial-controllers";
 
     /// <summary>Formats what is not formatted yet, and prints what Kafka's tool prints.</summary>
@@ -33,7 +38,9 @@ public sealed class StorageFormatter(
             return;
         }
         output.WriteLine($"Bootstrap metadata: {BootstrapFiles.Describe(features.Records, users)}");
-        byte[] bootstrap = BootstrapFiles.Bootstrap(features.Records, users, nowMs);
+        byte[] bootstrap =
+            BootstrapFiles.Bootstrap(features.Records, users.Select(MetadataRecord.V0).Concat(request.RestoredMetadata), nowMs);
+        if (request.RestoreLogs is { } restore) Restore(todo, restore);
         string release = MetadataVersions.Name(features.MetadataVersion);
         foreach (string directory in todo.OrderBy(d => d == settings.Disk.MetadataLogDir))
         {
@@ -43,7 +50,24 @@ public sealed class StorageFormatter(
                 : self is null ? "metadata directory" : "dynamic metadata voter directory";
             output.WriteLine($"Formatting {kind} {directory} with metadata.version {release}.");
             FormatOne(directory, request.ClusterId, bootstrap, self is null ? null : voters, self?.DirectoryId);
+            if (request.RestoreLogs is not null) disk.DeleteFile($"{directory}/{RestoreMarker}");
         }
+    }
+
+    private void Restore(List<string> directories, Action restoreLogs)
+    {
+        foreach (string directory in directories)
+        {
+            CreateDurably(directory);
+            disk.Open($"{directory}/{RestoreMarker}", DiskOpenMode.CreateNew).Dispose();
+            disk.SyncDirectory(directory);
+        }
+        restoreLogs();
+
+        // A node that has partitions but no metadata log would believe that it has lost that log.
+        string log = $"{settings.Disk.MetadataLogDir}/{MetadataLog.Partition}";
+        CreateDurably(log);
+        AtomicFile.Write(disk, SegmentFiles.Path(log, 0, SegmentFiles.Log), []);
     }
 
     private void FormatOne(string directory, string clusterId, byte[] bootstrap, IReadOnlyList<InitialController>? voters, Uuid? id)
@@ -143,6 +167,8 @@ public sealed class StorageFormatter(
         {
             MetaProperties? found = LogDirectoryIdentity.Read(disk, directory);
             string path = $"{directory}/{MetaProperties.FileName}";
+            if (found is null && disk.FileExists($"{directory}/{RestoreMarker}"))
+                throw new StorageFormatException($"The restore into {directory} has not finished. Empty the directory, and restore again.");
             if (found is null) todo.Add(directory);
             else if (found.ClusterId != request.ClusterId)
             {

@@ -46,7 +46,11 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
             settings, seams, _view, Metadata, new QuotaMeters(settings.Quotas, seams.Scheduler.Time),
             seams.Descriptors.Connections, OnFault);
         _network.Listen(settings, _security);
-        Telemetry = new NodeTelemetry(_view, Metadata, [_network.Loop], seams.Scheduler.Time, ReadState);
+        Telemetry = new NodeTelemetry(_view, Metadata, [_network.Loop], seams.Scheduler.Time, ReadState)
+        {
+            Spaces = [new SpaceGauge(directories.Metadata, Metadata.Lane)],
+            Certificates = _security.Certificates,
+        };
     }
 
     /// <inheritdoc/>

@@ -41,7 +41,10 @@ internal readonly record struct MemoryShares(long MachineBytes)
     public long FetchSessions => Math.Min(256 << 20, MachineBytes / 16);
 
     /// <summary>The partitions of fetches that wait.</summary>
-    public long WaitingFetches => MachineBytes / 16;
+    public long WaitingFetches => MachineBytes / 32;
+
+    /// <summary>Share sessions, their requests, and what leaders know about the records that share groups have under way.</summary>
+    public long ShareDelivery => MachineBytes / 32;
 
     /// <summary>Requests that wait for the controller.</summary>
     public long ControllerRequests => MachineBytes / 16;
@@ -53,7 +56,10 @@ internal readonly record struct MemoryShares(long MachineBytes)
     public long PoolRequests => MachineBytes / 32;
 
     /// <summary>The tables of keys of the log cleaner.</summary>
-    public long Cleaner => MachineBytes / 16;
+    public long Cleaner => MachineBytes / 64 * 3;
+
+    /// <summary>The states of share partitions in their coordinator, and the requests of other brokers for them.</summary>
+    public long ShareStates => MachineBytes / 64;
 
     /// <summary>What all connections together may hold beyond the budget of the network. It comes on top, like that budget.</summary>
     public long Overdraft => MachineBytes / 8;

@@ -51,6 +51,9 @@ public sealed class Node : INode
         Telemetry = new NodeTelemetry(_parts.View, _parts.Metadata, _parts.Network.Loops, seams.Scheduler.Time, () => _state)
         {
             Broker = (_parts, directories.Data),
+            Spaces = [.. directories.All.Select(
+                one => _parts.Housekeeping.Spaces.GetValueOrDefault(one) ?? new SpaceGauge(one, _parts.Metadata.Lane))],
+            Certificates = _parts.Security.Certificates,
         };
         foreach (LogDirectory directory in directories.All) directory.OnOffline(OnDirectoryOffline);
     }
@@ -75,6 +78,8 @@ public sealed class Node : INode
 
     /// <summary>The coordinator of transactions, for tests.</summary>
     internal Transactions.TransactionCoordinator Transactions => _parts.Transactions;
+
+    internal ShareStates.ShareCoordinator ShareStates => _parts.ShareStates;
 
     /// <inheritdoc cref="INode.Open"/>
     public static Node Open(BrokerSettings settings, NodeSeams seams)

@@ -5,6 +5,7 @@ using Sluice.Server.Coordinators;
 using Sluice.Server.Partitions;
 using Sluice.Server.Requests;
 using Sluice.Server.Settings;
+using Sluice.Server.ShareStates;
 using Sluice.Server.Transactions;
 
 namespace Sluice.Server.Hosting;
@@ -39,16 +40,21 @@ internal static class NodeCoordinators
 
     public static TransactionCoordinator CreateTransactions(BrokerSettings settings, NodeSeams seams, NodeParts parts) => new(new()
     {
-        View = parts.View,
         Groups = parts.Groups,
         ProducerIds = new ProducerIdAllocator(parts.Metadata, parts.View, settings.NodeId),
-        Transport = seams.Transport,
-        Peers = new()
-        {
-            ClientId = $"broker-{settings.NodeId}-transactions",
-            RequestTimeoutMs = settings.Int("request.timeout.ms"),
-            Security = parts.Security.ToBrokers,
-        },
+        Links = CreateLinks("transactions", settings, seams, parts),
         MaxBytes = seams.Memory.Transactions,
     });
+
+    public static ShareCoordinator CreateShareStates(BrokerSettings settings, NodeSeams seams, NodeParts parts) => new(
+        parts.Groups.Lanes, parts.Groups.Services with { CommitTimeoutMs = settings.Int("share.coordinator.write.timeout.ms") },
+        CreateLinks("share-states", settings, seams, parts), parts.TopicCreation, seams.Memory.ShareStates);
+
+    private static BrokerLinks CreateLinks(string purpose, BrokerSettings settings, NodeSeams seams, NodeParts parts) =>
+        new(parts.View, seams.Transport, new()
+        {
+            ClientId = $"broker-{settings.NodeId}-{purpose}",
+            RequestTimeoutMs = settings.Int("request.timeout.ms"),
+            Security = parts.Security.ToBrokers,
+        });
 }

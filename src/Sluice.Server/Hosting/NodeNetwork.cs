@@ -40,9 +40,7 @@ internal sealed class NodeNetwork
         FetchSessions = new FetchSessionCache(settings.Fetch.SessionCacheSlots, seams.Random, seams.Memory.FetchSessions);
         if (settings.HasClientTelemetry)
             ClientTelemetry = new ClientTelemetry(settings.Int("telemetry.max.bytes"), seams.Scheduler.Time, seams.Random);
-        ApiTable table = ServedApis.Table(
-            parts.View, parts.Metadata, parts.Transactions, FetchSessions,
-            [.. ReplicaApis.All(directories, parts.Mover, Pool), .. TelemetryApis.All(ClientTelemetry, Pool)], Pool);
+        ApiTable table = ServedApis.Table(parts, directories, FetchSessions, ClientTelemetry, Pool);
         Quotas = new QuotaMeters(settings.Quotas, seams.Scheduler.Time);
         var heap = new HeapGuard(seams);
         var lane = new LaneSettings("", MailboxCapacity: 65_536, SpinNs: settings.Network.SpinUs * 1000);

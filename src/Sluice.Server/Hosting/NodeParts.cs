@@ -14,6 +14,8 @@ using Sluice.Server.Registration;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
 using Sluice.Server.Settings;
+using Sluice.Server.ShareStates;
+using Sluice.Server.Sharing;
 using Sluice.Server.Transactions;
 using Sluice.Storage.Logs;
 
@@ -37,17 +39,7 @@ internal sealed class NodeParts
         Housekeeping = new Housekeeping(
             seams.Scheduler, settings.Disk, directories.Data, () => View.Current.Topics, RequestFlush, seams.Loggers.Logs,
             events.OnLaneFailed);
-        Cleaner = new LogCleaner(seams.Scheduler, new CleanerServices
-        {
-            Topics = () => View.Current.Topics,
-            Settings = () => View.Current.TopicSettings.Layers,
-            MaxTableBytes = seams.Memory.Cleaner,
-            ExpiryClock = Housekeeping.ExpiryClock,
-            RequestFlush = RequestFlush,
-            Delete = Housekeeping.Delete,
-            WriteCheckpoint = Housekeeping.WriteCleanerOffsets,
-            Log = seams.Loggers.Logs,
-        }, events.OnLaneFailed);
+        Cleaner = NodeReplicas.CreateCleaner(seams, events, this);
         Mover = new ReplicaMover(seams.Scheduler, new MoverServices
         {
             Settings = () => View.Current.TopicSettings.Layers,
@@ -67,6 +59,9 @@ internal sealed class NodeParts
         DirectoryReports = new DirectoryReports(Metadata, Lifecycle, settings.NodeId);
         IsrProposals = new IsrProposals(Metadata, Lifecycle, settings.NodeId, seams.Scheduler.Time);
         Transactions = NodeCoordinators.CreateTransactions(settings, seams, this);
+        TopicCreation = new AutoTopicCreation(Metadata, settings, seams.Loggers.Server);
+        Groups.ShareStates = ShareStates = NodeCoordinators.CreateShareStates(settings, seams, this);
+        Sharing = new ShareDelivery(View, seams.Memory.ShareDelivery);
         Network = new NodeNetwork(settings, seams, this, directories.Data, events.OnLaneFailed);
         Fetchers.UseLoops(Network.Loops);
         if (settings.IsController)
@@ -76,6 +71,8 @@ internal sealed class NodeParts
         }
         Groups.UseLoops(Network.Loops);
         Transactions.UseLoops(Network.Loops);
+        ShareStates.UseLoops(Network.Loops);
+        Sharing.UseLoops(Network.Loops, ShareStates, Network.Pool);
     }
 
     /// <summary>What request handlers know about the node.</summary>
@@ -93,6 +90,12 @@ internal sealed class NodeParts
     public GroupCoordinator Groups { get; }
 
     public TransactionCoordinator Transactions { get; }
+
+    public ShareDelivery Sharing { get; }
+
+    public ShareCoordinator ShareStates { get; }
+
+    public AutoTopicCreation TopicCreation { get; }
 
     public DirectoryLanes DirectoryLanes { get; }
 

@@ -1,3 +1,4 @@
+using Sluice.Server.Background;
 using Sluice.Server.Followers;
 using Sluice.Server.Partitions;
 using Sluice.Server.Quotas;
@@ -18,12 +19,26 @@ internal static class NodeReplicas
             {
                 parts.Groups.OnLeadershipChanged(partition);
                 parts.Transactions.OnLeadershipChanged(partition);
+                parts.ShareStates.OnLeadershipChanged(partition);
             },
             LagMaxMs = settings.Replication.LagMaxMs,
             LeaderThrottle = CreateThrottle(settings.Replication, seams.Scheduler.Time),
             FollowerThrottle = CreateThrottle(settings.Replication, seams.Scheduler.Time),
             OnIsrProposed = (partition, proposal) => parts.IsrProposals.Add(partition, proposal),
         };
+
+    /// <summary>Creates the part that compacts the logs.</summary>
+    public static LogCleaner CreateCleaner(NodeSeams seams, NodeEvents events, NodeParts parts) => new(seams.Scheduler, new CleanerServices
+    {
+        Topics = () => parts.View.Current.Topics,
+        Settings = () => parts.View.Current.TopicSettings.Layers,
+        MaxTableBytes = seams.Memory.Cleaner,
+        ExpiryClock = parts.Housekeeping.ExpiryClock,
+        RequestFlush = parts.RequestFlush,
+        Delete = parts.Housekeeping.Delete,
+        WriteCheckpoint = parts.Housekeeping.WriteCleanerOffsets,
+        Log = seams.Loggers.Logs,
+    }, events.OnLaneFailed);
 
     /// <summary>Creates the part that copies the logs of other brokers.</summary>
     public static ReplicaFetchers CreateFetchers(BrokerSettings settings, NodeSeams seams, NodeParts parts) => new(new FollowerServices
@@ -60,6 +75,7 @@ internal static class NodeReplicas
                 {
                     parts.Groups.OnImageApplied(image);
                     parts.Transactions.OnImageApplied(image);
+                    parts.ShareStates.OnImageApplied(image);
                     events.OnImageApplied(image);
                 },
             },

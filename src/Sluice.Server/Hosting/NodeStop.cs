@@ -91,7 +91,14 @@ internal sealed class NodeStop(
         parts.Replicas.Lane.Post(_ =>
         {
             parts.Fetchers.Close();
-            foreach (ProcessorLoop loop in parts.Network.Loops) loop.Lane.Post(_ => parts.Transactions.Of(loop).Close());
+            foreach (ProcessorLoop loop in parts.Network.Loops)
+            {
+                loop.Lane.Post(_ =>
+                {
+                    parts.Transactions.Of(loop).Close();
+                    parts.ShareStates.ClientOf(loop).Close();
+                });
+            }
             CloseLoops();
         });
     }
@@ -129,6 +136,7 @@ internal sealed class NodeStop(
         parts.Groups.Lanes.Stop(seams.Scheduler);
         parts.Groups.Stop();
         parts.Transactions.Stop();
+        parts.ShareStates.Stop();
         parts.Cleaner.Stop(seams.Scheduler);
         parts.Mover.Stop(seams.Scheduler);
         foreach (LogFlusher flusher in parts.LogFlushers) flusher.Stop(seams.Scheduler);

@@ -64,6 +64,7 @@ internal sealed class ClientConnection
         AssignedLoop = moved.AssignedLoop;
         Caller = moved.Caller;
         Software = moved.Software;
+        OnClosed = moved.OnClosed;
     }
 
     public ProcessorLoop Loop { get; }
@@ -89,7 +90,8 @@ internal sealed class ClientConnection
     public (string Name, string Version) Software { get; set; } = ("unknown", "unknown");
 
     /// <summary>
-    /// Called when the connection is closed, unless this node stops. The controller notices in this way that a broker may have ended.
+    /// Called when the connection is closed, unless this node stops. The controller notices in this way that a broker may have ended,
+    /// and a broker that a share session is over.
     /// </summary>
     public Action? OnClosed { get; set; }
 
@@ -98,6 +100,8 @@ internal sealed class ClientConnection
 
     /// <summary>True until the client has logged in, and while it does so again.</summary>
     internal bool IsLoggingIn => _login is { IsComplete: false };
+
+    internal bool IsEncrypted => _login?.Tls is not null;
 
     /// <summary>Reads the client id of each request.</summary>
     internal ClientIdReader ClientIds { get; } = new();

@@ -62,6 +62,9 @@ internal sealed class RequestContext : ILaneWork
 
     public short ApiVersion { get; set; }
 
+    /// <summary>True for the fetch of a follower, which the metrics show apart from those of consumers.</summary>
+    internal bool IsFollowerFetch { get; set; }
+
     public int CorrelationId { get; set; }
 
     /// <summary>The client id, or an empty string if the request has none.</summary>
@@ -266,7 +269,7 @@ internal sealed class RequestContext : ILaneWork
     /// <summary>Counts the request and its errors. On the loop.</summary>
     internal ApiCounters Count()
     {
-        ApiCounters api = Loop.Counters.Of(ApiKey);
+        ApiCounters api = Loop.Counters.Of(IsFollowerFetch ? LoopCounters.FollowerFetch : ApiKey);
         api.OnResponse(ApiVersion, _frameBytes, in _errors);
         return api;
     }
@@ -297,6 +300,7 @@ internal sealed class RequestContext : ILaneWork
         ThrottleTimeMs = 0;
         Quota = null;
         ReadyAt = null;
+        IsFollowerFetch = false;
         _errors.Clear();
         Volatile.Write(ref _state, Free);
     }

@@ -38,6 +38,9 @@ internal sealed class ClientQuota(QuotaMeters meters, QuotaRules rules, int gene
         return throttleMs;
     }
 
+    /// <summary>Counts records that are sent in any case. Returns how long the client must wait afterwards, or 0.</summary>
+    public int AddDelivered(long bytes) => _fetch is { } quota ? quota.Meter.AddAndGetThrottleMs(bytes, quota.Limit) : 0;
+
     /// <summary>
     /// Limits the size of a Fetch response to what the client may receive after a pause. A larger one would always be throttled, so the
     /// client would never get any records.

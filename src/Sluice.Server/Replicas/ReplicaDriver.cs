@@ -7,7 +7,6 @@ using Sluice.Server.Background;
 using Sluice.Server.Partitions;
 using Sluice.Server.Quorum;
 using Sluice.Server.Requests;
-using Sluice.Server.Settings;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas;

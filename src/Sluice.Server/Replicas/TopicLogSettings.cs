@@ -34,7 +34,7 @@ internal sealed class TopicLogSettings(BrokerConfigLayers layers)
         IReadOnlyList<string> cleanupPolicy = config.List("cleanup.policy");
         return new LogSettings
         {
-            SegmentBytes = config.Int("segment.bytes"),
+            SegmentBytes = config.Int("internal.segment.bytes") is > 0 and var bytes ? bytes : config.Int("segment.bytes"),
             SegmentMs = config.Long("segment.ms"),
             SegmentJitterMs = config.Long("segment.jitter.ms"),
             SegmentIndexBytes = config.Int("segment.index.bytes"),

@@ -17,7 +17,7 @@ internal sealed class ApiTable
     private readonly ApiEntry?[] _entries = new ApiEntry?[KeyLimit];
 
     /// <summary>Makes a table of handlers that serve all versions of their API's schema.</summary>
-    public ApiTable(ListenerKind listener, params ReadOnlySpan<RequestHandler> handlers)
+    public ApiTable(ListenerKind listener, bool servesUnstable, params ReadOnlySpan<RequestHandler> handlers)
     {
         foreach (RequestHandler handler in handlers)
         {
@@ -29,7 +29,8 @@ internal sealed class ApiTable
                 throw new ArgumentException($"The handler of {handler.Key} would get requests without permission", nameof(handlers));
             // librdkafka needs to see Produce from version 0 on, although versions below 3 are refused (KAFKA-18659).
             short advertised = handler.Key == ApiKey.Produce ? (short)0 : schema.LowestVersion;
-            _entries[(int)handler.Key] = new ApiEntry(handler, schema.LowestVersion, schema.HighestVersion, advertised);
+            short highest = servesUnstable ? schema.Request.HighestVersion : schema.HighestVersion;
+            _entries[(int)handler.Key] = new ApiEntry(handler, schema.LowestVersion, highest, advertised);
         }
     }
 

@@ -9,6 +9,7 @@ using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum;
 using Sluice.Server.Settings;
+using Sluice.Server.ShareStates;
 using Sluice.Server.Transactions;
 
 namespace Sluice.Server.Requests;
@@ -19,6 +20,8 @@ namespace Sluice.Server.Requests;
 /// </summary>
 internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSettings settings, ILogger log)
 {
+    private const int MaxRefusals = 1_000;
+
     private readonly TopicDefaults _defaults = settings.Topics;
     private readonly Lock _gate = new();
     private readonly Dictionary<string, string> _refusals = new(StringComparer.Ordinal);
@@ -29,11 +32,28 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
     /// <param name="client">In whose name the controller is asked, so that the broker itself needs no permission to create topics.</param>
     public void Create(string topic, Caller? client = null)
     {
+        TopicShape shape = _defaults.ShapeOf(topic);
+        var request = new CreateTopicsRequestTopic
+        {
+            Name = topic,
+            NumPartitions = shape.Partitions,
+            ReplicationFactor = (short)shape.ReplicationFactor,
+            Configs = [.. shape.Configs.Select(config => new CreateTopicsRequestConfig { Name = config.Key, Value = config.Value })],
+        };
+        Create(request, client);
+    }
+
+    /// <summary>Begins to create a topic. Returns why the controller refused it the last time, or null.</summary>
+    public string? Create(CreateTopicsRequestTopic topic, Caller? client)
+    {
+        string? refusal;
         lock (_gate)
         {
-            if (!_underWay.Add(topic)) return;
+            refusal = _refusals.GetValueOrDefault(topic.Name);
+            if (!_underWay.Add(topic.Name)) return refusal;
         }
-        if (!driver.TrySubmit(new Creation(this, topic, client))) OnEnded(topic);
+        if (!driver.TrySubmit(new Creation(this, topic, client))) OnEnded(topic.Name);
+        return refusal;
     }
 
     private void OnEnded(string topic)
@@ -42,36 +62,39 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
     }
 
     /// <summary>
-    /// Logs why a topic of a coordinator can't be created. Clients only see that there is no coordinator, and go on asking. So the same
-    /// reason is logged once.
+    /// Remembers why a topic can't be created. For the topic of a coordinator, clients only see that there is no coordinator, and go on
+    /// asking. So each new reason is logged.
     /// </summary>
     private void OnResponse(CreateTopicsResponseTopic result)
     {
         var error = (ErrorCode)result.ErrorCode;
         bool willExist = error is ErrorCode.None or ErrorCode.TopicAlreadyExists or ErrorCode.NotController;
-        string? reason = willExist || !TopicNames.IsInternal(result.Name)
-            ? null : result.ErrorMessage ?? error.Message();
+        string? reason = willExist ? null : new ApiError(error, result.ErrorMessage).Text;
         if (error == ErrorCode.InvalidReplicationFactor && result.Name == GroupCoordinator.Topic)
             reason += " If the cluster has fewer brokers, set offsets.topic.replication.factor to their number in the file of each broker.";
         if (error == ErrorCode.InvalidReplicationFactor && result.Name == TransactionCoordinator.Topic)
             reason += " If the cluster has fewer brokers, lower transaction.state.log.replication.factor "
                 + "and transaction.state.log.min.isr.";
-        if (error == ErrorCode.TopicAuthorizationFailed && reason is not null)
+        if (error == ErrorCode.InvalidReplicationFactor && result.Name == ShareCoordinator.Topic)
+            reason += " If the cluster has fewer brokers, lower share.coordinator.state.topic.replication.factor "
+                + "and share.coordinator.state.topic.min.isr.";
+        if (error == ErrorCode.TopicAuthorizationFailed && TopicNames.IsInternal(result.Name))
             reason += " Add the user of this node to super.users on the controllers, or allow it Create on the topic.";
         lock (_gate)
         {
             _underWay.Remove(result.Name);
             if (reason == _refusals.GetValueOrDefault(result.Name)) return;
+            if (_refusals.Count >= MaxRefusals) _refusals.Clear();
             if (reason is null) _refusals.Remove(result.Name);
             else _refusals[result.Name] = reason;
         }
-        if (reason is not null) NotCreated(log, result.Name, reason);
+        if (reason is not null && TopicNames.IsInternal(result.Name)) NotCreated(log, result.Name, reason);
     }
 
     [LoggerMessage(2, LogLevel.Warning, "The topic {Topic} can't be created, so clients find no coordinator: {Reason}")]
     private static partial void NotCreated(ILogger log, string topic, string reason);
 
-    private sealed class Creation(AutoTopicCreation owner, string topic, Caller? client)
+    private sealed class Creation(AutoTopicCreation owner, CreateTopicsRequestTopic topic, Caller? client)
         : NodeRequest<CreateTopicsRequest, CreateTopicsResponse>(ApiKey.CreateTopics)
     {
         private const short Version = 7;
@@ -87,25 +110,13 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
             });
         }
 
-        protected override CreateTopicsRequest Create()
-        {
-            TopicShape shape = owner._defaults.ShapeOf(topic);
-            var request = new CreateTopicsRequest();
-            request.Topics.Add(new CreateTopicsRequestTopic
-            {
-                Name = topic,
-                NumPartitions = shape.Partitions,
-                ReplicationFactor = (short)shape.ReplicationFactor,
-                Configs = [.. shape.Configs.Select(config => new CreateTopicsRequestConfig { Name = config.Key, Value = config.Value })],
-            });
-            return request;
-        }
+        protected override CreateTopicsRequest Create() => new() { Topics = [topic] };
 
         protected override ControllerResult<CreateTopicsResponse> Decide(ControllerTurn turn, CreateTopicsRequest request) =>
             turn.Controller.Topics.Create(request, turn.Random);
 
         public override void OnResponse(CreateTopicsResponse response, Lane lane) => owner.OnResponse(response.Topics[0]);
 
-        public override void OnRefused(ErrorCode error, Lane lane) => owner.OnEnded(topic);
+        public override void OnRefused(ErrorCode error, Lane lane) => owner.OnEnded(topic.Name);
     }
 }

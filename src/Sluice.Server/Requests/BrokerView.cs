@@ -1,4 +1,5 @@
 using Sluice.Metadata.Configs;
+using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Quotas;
 using Sluice.Protocol;
@@ -20,6 +21,11 @@ internal sealed record BrokerView
 {
     /// <summary>The id of this node.</summary>
     public int NodeId => Settings.NodeId;
+
+    public bool HasShareGroups => Image.Features.Level(FeatureCatalog.ShareVersion) > 0;
+
+    public bool HasStreamsGroups => Image.Features.Level(FeatureCatalog.StreamsVersion) > 0
+        && TopicSettings.Layers.List("group.coordinator.rebalance.protocols").Contains("streams");
 
     /// <summary>The id of the cluster.</summary>
     public required string ClusterId { get; init; }

@@ -11,13 +11,14 @@ internal static class ControllerApis
     public static ApiTable Table(MetadataDriver metadata, QuotaMeters quotas)
     {
         ApiTable? table = null;
-        table = new ApiTable(ListenerKind.Controller,
+        table = new ApiTable(ListenerKind.Controller, servesUnstable: false,
         [
             .. QuorumApis.All(metadata),
             .. AdminApis.All(metadata),
             new ApiVersionsHandler(() => table!, () => metadata.KRaftVersion),
             new DescribeConfigsHandler(pool: null),
             new DescribeAclsHandler(pool: null),
+            new DescribeDelegationTokenHandler(pool: null),
             new BrokerRegistrationHandler(metadata),
             new BrokerHeartbeatHandler(metadata),
             new ControllerRegistrationHandler(metadata),

@@ -21,5 +21,7 @@ internal static class GroupApis
         new OffsetDeleteHandler(groups),
         new ConsumerGroupHeartbeatHandler(groups),
         new ConsumerGroupDescribeHandler(groups),
+        new StreamsGroupHeartbeatHandler(groups, creation),
+        new StreamsGroupDescribeHandler(groups),
     ];
 }

@@ -64,9 +64,12 @@ internal sealed partial class HeapGuard(NodeSeams seams)
 
     private static bool IsEssential(ApiKey key) => key
         is ApiKey.Produce or ApiKey.Fetch or ApiKey.ApiVersions or ApiKey.Metadata or ApiKey.ListOffsets or ApiKey.OffsetForLeaderEpoch
+        or ApiKey.ShareGroupHeartbeat or ApiKey.DeleteShareGroupOffsets
         or ApiKey.InitProducerId or ApiKey.AllocateProducerIds or ApiKey.BrokerRegistration or ApiKey.Envelope
+        or ApiKey.ShareFetch or ApiKey.ShareAcknowledge
+        or ApiKey.ReadShareGroupState or ApiKey.WriteShareGroupState or ApiKey.DeleteShareGroupState
         or ApiKey.FindCoordinator or ApiKey.Heartbeat or ApiKey.ConsumerGroupHeartbeat or ApiKey.OffsetCommit or ApiKey.OffsetFetch
-        or ApiKey.JoinGroup or ApiKey.SyncGroup or ApiKey.GetTelemetrySubscriptions or ApiKey.PushTelemetry
+        or ApiKey.JoinGroup or ApiKey.SyncGroup or ApiKey.StreamsGroupHeartbeat or ApiKey.GetTelemetrySubscriptions or ApiKey.PushTelemetry
         or ApiKey.AddPartitionsToTxn or ApiKey.AddOffsetsToTxn or ApiKey.TxnOffsetCommit or ApiKey.EndTxn or ApiKey.WriteTxnMarkers
         or ApiKey.LeaveGroup or ApiKey.DeleteTopics or ApiKey.DeleteRecords or ApiKey.DeleteGroups or ApiKey.OffsetDelete;
 

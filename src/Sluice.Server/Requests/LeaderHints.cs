@@ -37,7 +37,15 @@ internal struct LeaderHints(MetadataImage image, string listener)
         writer.WriteUnsignedVarint(_leaders is null ? 0u : 1u);
         if (_leaders is null) return;
         int start = writer.BeginTag(0);
-        writer.WriteArrayLength(_leaders.Count, flexible: true);
+        WriteEndpointArray(writer);
+        writer.EndTag(start);
+    }
+
+    /// <summary>Writes the same addresses as a field without a tag.</summary>
+    public readonly void WriteEndpointArray(WireWriter writer)
+    {
+        writer.WriteArrayLength(_leaders?.Count ?? 0, flexible: true);
+        if (_leaders is null) return;
         foreach ((BrokerImage broker, EndpointImage endpoint) in _leaders)
         {
             writer.WriteInt32(broker.Id);
@@ -46,6 +54,5 @@ internal struct LeaderHints(MetadataImage image, string listener)
             writer.WriteNullableString(broker.Rack, flexible: true);
             writer.WriteUnsignedVarint(0);
         }
-        writer.EndTag(start);
     }
 }

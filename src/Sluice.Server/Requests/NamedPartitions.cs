@@ -10,6 +10,8 @@ internal sealed class NamedPartitions
 {
     private readonly Dictionary<string, HashSet<int>> _topics = new(StringComparer.Ordinal);
 
+    public IEnumerable<string> Topics => _topics.Keys;
+
     /// <summary>Returns the partitions of a topic so far. The caller may add others.</summary>
     public HashSet<int> Of(string topic)
     {

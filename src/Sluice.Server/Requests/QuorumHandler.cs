@@ -1,3 +1,4 @@
+using Sluice.Protocol;
 using Sluice.Protocol.Wire;
 using Sluice.Replication.Raft;
 using Sluice.Server.Network;
@@ -34,6 +35,7 @@ internal abstract class QuorumHandler<TRequest, TResponse>(MetadataDriver driver
     /// <inheritdoc/>
     protected override void Handle(RequestContext context, BrokerView view, TRequest request)
     {
+        context.IsFollowerFetch = Key == ApiKey.Fetch;
         if (ClusterIdOf(request) is { } clusterId && clusterId != view.ClusterId)
         {
             context.Respond(Refuse(ErrorCode.InconsistentClusterId));

@@ -7,6 +7,7 @@ namespace Sluice.Server.Requests;
 /// <summary>Lists the APIs that say in which log directories the replicas are.</summary>
 internal static class ReplicaApis
 {
-    public static RequestHandler[] All(IReadOnlyList<LogDirectory> directories, ReplicaMover mover, BlockingPool pool) =>
-        [new AlterReplicaLogDirsHandler(directories, mover, pool.Requests), new DescribeLogDirsHandler(directories)];
+    public static RequestHandler[] All(
+        IReadOnlyList<LogDirectory> directories, ReplicaMover mover, Housekeeping housekeeping, BlockingPool pool) =>
+        [new AlterReplicaLogDirsHandler(directories, mover, pool.Requests), new DescribeLogDirsHandler(directories, housekeeping.Spaces)];
 }

@@ -39,7 +39,7 @@ internal abstract class RequestHandler<TRequest> : RequestHandler
     {
         var request = new TRequest();
         request.Read(ref body, context.ApiVersion);
-        ErrorCode error = view.AccessOf(context).Admit(GroupOf(request));
+        ErrorCode error = IsEnabled(view) ? view.AccessOf(context).Admit(GroupOf(request)) : ErrorCode.UnsupportedVersion;
         if (error == ErrorCode.None) Handle(context, view, request);
         else if (Refuse(request, error) is { } refusal) context.Respond(refusal);
         else context.Close(CloseReason.InvalidRequest);
@@ -47,6 +47,9 @@ internal abstract class RequestHandler<TRequest> : RequestHandler
 
     /// <summary>Serves the request.</summary>
     protected abstract void Handle(RequestContext context, BrokerView view, TRequest request);
+
+    /// <summary>Returns false if the cluster lacks a feature that the API needs.</summary>
+    protected virtual bool IsEnabled(BrokerView view) => true;
 
     /// <summary>Returns the id of the group that the whole request concerns, if there is one.</summary>
     protected virtual string? GroupOf(TRequest request) => null;

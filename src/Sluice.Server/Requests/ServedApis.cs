@@ -1,40 +1,34 @@
 using Sluice.Server.Background;
 using Sluice.Server.Fetching;
+using Sluice.Server.Hosting;
 using Sluice.Server.Network;
-using Sluice.Server.Quorum;
 using Sluice.Server.Requests.Handlers;
-using Sluice.Server.Settings;
-using Sluice.Server.Transactions;
+using Sluice.Server.Telemetry.Clients;
+using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Requests;
 
 /// <summary>Lists the APIs that the listeners for clients and brokers serve.</summary>
 internal static class ServedApis
 {
-    /// <param name="view">The newest view of the cluster.</param>
-    /// <param name="metadata">Takes changes of the metadata.</param>
-    /// <param name="transactions">The coordinators of transactions, which know those of groups.</param>
-    /// <param name="sessions">The fetch sessions.</param>
-    /// <param name="others">The handlers from the other lists.</param>
-    /// <param name="pool">Runs what takes long.</param>
     public static ApiTable Table(
-        PublishedView view, MetadataDriver metadata, TransactionCoordinator transactions, FetchSessionCache sessions,
-        IEnumerable<RequestHandler> others, BlockingPool pool)
+        NodeParts parts, IReadOnlyList<LogDirectory> directories, FetchSessionCache sessions, ClientTelemetry? telemetry, BlockingPool pool)
     {
-        BrokerSettings settings = view.Current.Settings;
-        var autoCreation = new AutoTopicCreation(metadata, settings, view.Current.Loggers.Server);
+        PublishedView view = parts.View;
         ApiTable? table = null;
-        table = new ApiTable(ListenerKind.Client,
+        table = new ApiTable(ListenerKind.Client, view.Current.Settings.UnstableApis,
         [
-            .. GroupApis.All(transactions.Node.Groups, autoCreation),
-            .. TransactionApis.All(transactions, autoCreation),
-            .. AdminApis.All(metadata),
-            .. others,
-            new ProduceHandler(view, pool, transactions),
+            .. GroupApis.All(parts.Groups, parts.TopicCreation),
+            .. TransactionApis.All(parts.Transactions, parts.TopicCreation),
+            .. AdminApis.All(parts.Metadata),
+            .. ReplicaApis.All(directories, parts.Mover, parts.Housekeeping, pool),
+            .. TelemetryApis.All(telemetry, pool),
+            .. ShareApis.All(parts),
+            new ProduceHandler(view, pool, parts.Transactions),
             new FetchHandler(view, sessions),
             new ListOffsetsHandler(pool),
-            new MetadataHandler(autoCreation),
-            new ApiVersionsHandler(() => table!, () => metadata.KRaftVersion),
+            new MetadataHandler(parts.TopicCreation),
+            new ApiVersionsHandler(() => table!, () => parts.Metadata.KRaftVersion),
             new DeleteRecordsHandler(view),
             new OffsetForLeaderEpochHandler(),
             new DescribeClientQuotasHandler(),

@@ -36,6 +36,7 @@ public sealed class BrokerSettings
         UnstableApis = _reader.Boolean("unstable.api.versions.enable");
         UnstableFeatures = _reader.Boolean("unstable.feature.versions.enable");
         HttpListeners = ReadHttpListeners();
+        Console = new ConsoleSettings(_reader, Listeners);
         HasClientTelemetry = _reader.Boolean(OwnSettings.ClientTelemetry);
         Authorization = AuthorizerSettings.Read(_reader, properties);
         CheckPlaceholders();
@@ -84,6 +85,8 @@ public sealed class BrokerSettings
 
     /// <summary><c>sluice.http.listeners</c>.</summary>
     public IReadOnlyList<ListenerEndpoint> HttpListeners { get; }
+
+    public ConsoleSettings Console { get; }
 
     /// <summary><c>sluice.client.telemetry</c>.</summary>
     public bool HasClientTelemetry { get; }

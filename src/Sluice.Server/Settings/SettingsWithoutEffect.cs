@@ -10,7 +10,7 @@ internal static class SettingsWithoutEffect
 {
     private static readonly string[] Prefixes =
     [
-        "controller.performance.", "group.share.", "group.streams.", "internal.metadata.",
+        "controller.performance.", "internal.metadata.",
         "kafka.metrics.", "log.local.retention.", "metrics.",
         "remote.", "replica.socket.receive.", "socket.connection.setup.",
     ];
@@ -23,15 +23,15 @@ internal static class SettingsWithoutEffect
         "delete.records.purgatory.purge.interval.requests", "fetch.purgatory.purge.interval.requests",
         "follower.fetch.last.tiered.offset.enable", "group.coordinator.append.linger.ms", "group.coordinator.threads",
         "group.coordinator.cached.buffer.max.bytes", "log.dir.failure.timeout.ms", "log.flush.start.offset.checkpoint.interval.ms",
+        "group.share.assignors", "group.share.initialize.retry.interval.ms", "group.share.persister.class.name",
         "log.preallocate",
         "metric.reporters", "num.replica.alter.log.dirs.threads", "num.replica.fetchers",
         "offsets.load.buffer.size", "offsets.topic.compression.codec",
         "producer.purgatory.purge.interval.requests", "queued.max.requests",
         "security.providers", "server.max.startup.time.ms", "share.coordinator.append.linger.ms",
         "share.coordinator.cached.buffer.max.bytes", "share.coordinator.cold.partition.snapshot.interval.ms",
-        "share.coordinator.load.buffer.size", "share.coordinator.snapshot.update.records.per.snapshot",
-        "share.coordinator.state.topic.compression.codec", "share.coordinator.state.topic.prune.interval.ms",
-        "share.coordinator.threads", "share.coordinator.write.timeout.ms", "share.fetch.purgatory.purge.interval.requests",
+        "share.coordinator.load.buffer.size", "share.coordinator.state.topic.compression.codec",
+        "share.coordinator.threads", "share.fetch.purgatory.purge.interval.requests",
         "sasl.kerberos.kinit.cmd", "ssl.keymanager.algorithm", "ssl.provider", "ssl.secure.random.implementation",
         "ssl.trustmanager.algorithm",
         "transaction.state.log.load.buffer.size", "transaction.two.phase.commit.enable",

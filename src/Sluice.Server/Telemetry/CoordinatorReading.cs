@@ -1,3 +1,5 @@
+using Sluice.Coordination.ShareStates;
+
 namespace Sluice.Server.Telemetry;
 
 /// <summary>The groups of one processor loop at one moment, and the number of its shards by their state.</summary>
@@ -5,9 +7,10 @@ internal sealed class CoordinatorReading
 {
     public List<GroupReading> Groups { get; } = [];
 
-    public int Active { get; set; }
+    /// <summary>How far the share partitions have come whose states this loop has. Other nodes may have the rest of a group.</summary>
+    public List<(ShareKey Key, long Offset)> ShareProgress { get; } = [];
 
-    public int Loading { get; set; }
+    public ShardCounts GroupShards { get; set; }
 
-    public int Failed { get; set; }
+    public ShardCounts ShareStateShards { get; set; }
 }

@@ -25,14 +25,15 @@ internal static class ExporterMetrics
             static partition => partition.State.Isr.Length < partition.State.Replicas.Length ? 1 : 0),
         MetricDefinition.Gauge("kafka_consumergroup_members", "Members of the group.", ["consumergroup"],
             static reading => reading.Groups.Select(static group => new Sample(group.Members, group.Id))),
-        MetricDefinition.Gauge("kafka_consumergroup_current_offset", "The offset that the group has committed.", GroupLabels,
+        MetricDefinition.Gauge("kafka_consumergroup_current_offset",
+            "The offset that the group has committed. For a share group, its start plus the finished records behind that.", GroupLabels,
             static reading => from entry in Offsets(reading) select Of(entry, entry.Offset.Offset)),
         MetricDefinition.Gauge("kafka_consumergroup_lag", "Records that the group has not read yet.", GroupLabels,
             static reading => from entry in Offsets(reading)
                               let lag = LagOf(reading, entry.Offset)
                               where lag is not null
                               select Of(entry, lag.Value)),
-        MetricDefinition.Gauge("kafka_consumergroup_lag_sum", "Records of the topic that the group has not read yet.",
+        MetricDefinition.Gauge("kafka_consumergroup_lag_sum", "Records of the topic that the group has not read yet. Not for share groups.",
             ["consumergroup", "topic"],
             static reading => from @group in reading.Groups
                               from topic in (@group.Offsets ?? []).Where(static one => one.Offset >= 0).GroupBy(static one => one.Topic)
@@ -49,7 +50,12 @@ internal static class ExporterMetrics
                    select new Sample(value.Value, topic.Name, partition.Label));
 
     private static IEnumerable<(string Group, GroupOffset Offset)> Offsets(MetricsReading reading) =>
-        reading.Groups.SelectMany(static group => (group.Offsets ?? []).Select(offset => (group.Id, offset)));
+        reading.Groups.SelectMany(static group => (group.Offsets ?? []).Select(offset => (group.Id, offset))).Concat(
+            from coordinator in reading.Coordinators
+            from one in coordinator.ShareProgress
+            let topic = reading.Node.View.Image.Topics.Find(one.Key.TopicId)
+            where topic is not null
+            select (one.Key.Group, new GroupOffset(topic.Name, one.Key.Partition, one.Offset)));
 
     private static Sample Of((string Group, GroupOffset Offset) entry, double value) =>
         new(value, entry.Group, entry.Offset.Topic, entry.Offset.Partition.ToString(CultureInfo.InvariantCulture));

@@ -9,7 +9,9 @@ internal static class GroupMetrics
     private const string Coordinator = "kafka.server:type=group-coordinator-metrics,";
 
     private static readonly string[] ClassicStates = ["Empty", "Stable", "PreparingRebalance", "CompletingRebalance", "Dead"];
+    private static readonly string[] ShareStates = ["Empty", "Stable", "Dead"];
     private static readonly string[] ConsumerStates = ["Empty", "Assigning", "Reconciling", "Stable", "Dead"];
+    private static readonly string[] StreamsStates = [.. ConsumerStates, "NotReady"];
 
     public static MetricDefinition[] All { get; } =
     [
@@ -21,17 +23,21 @@ internal static class GroupMetrics
             static reading => reading.Groups.Sum(static group => group.Offsets?.Length ?? 0)),
         MetricDefinition.Gauge(Coordinator + "group-count", "Groups by the protocol of their members.", ["protocol"], static reading =>
             Enum.GetValues<GroupType>().Select(type => new Sample(Count(reading, type, state: null), type.ToString().ToLowerInvariant()))),
-        MetricDefinition.Gauge(Coordinator + "consumer-group-count", "Groups of the consumer protocol (KIP-848).", ["state"],
-            static reading => ConsumerStates.Select(
-                state => new Sample(Count(reading, GroupType.Consumer, state), state.ToLowerInvariant()))),
-        MetricDefinition.Gauge(Coordinator + "num-partitions", "Partitions of __consumer_offsets that this node coordinates.", ["state"],
-            static reading =>
-            [
-                new Sample(reading.Coordinators.Sum(static lane => lane.Loading), "loading"),
-                new Sample(reading.Coordinators.Sum(static lane => lane.Active), "active"),
-                new Sample(reading.Coordinators.Sum(static lane => lane.Failed), "failed"),
-            ]),
+        ByState("share-group-count", "Share groups (KIP-932).", GroupType.Share, ShareStates),
+        ByState("consumer-group-count", "Groups of the consumer protocol (KIP-848).", GroupType.Consumer, ConsumerStates),
+        ByState("streams-group-count", "Streams groups (KIP-1071).", GroupType.Streams, StreamsStates),
+        Rebalances("share", GroupType.Share),
+        Rebalances("consumer", GroupType.Consumer),
+        Rebalances("streams", GroupType.Streams),
+        ShardCounts.Define(Coordinator, "__consumer_offsets", static lane => lane.GroupShards),
     ];
+
+    private static MetricDefinition Rebalances(string kind, GroupType type) => MetricDefinition.Counter(
+        $"{Coordinator}{kind}-group-rebalance-count", $"Rebalances of {kind} groups.",
+        reading => reading.Node.Loops.Sum(loop => Volatile.Read(ref loop.Counters.Rebalances[(int)type])));
+
+    private static MetricDefinition ByState(string name, string help, GroupType type, string[] states) => MetricDefinition.Gauge(
+        Coordinator + name, help, ["state"], reading => states.Select(state => new Sample(Count(reading, type, state), state)));
 
     private static int Count(MetricsReading reading, GroupType type, string? state) =>
         reading.Groups.Count(group => group.Type == type && (state is null || group.State == state));

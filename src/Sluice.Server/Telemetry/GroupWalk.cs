@@ -13,14 +13,14 @@ namespace Sluice.Server.Telemetry;
 /// <param name="onRead">Receives the result, on the lane.</param>
 internal sealed class GroupWalk(IReadOnlyCollection<ShardHost<GroupShard>> hosts, Action<CoordinatorReading> onRead) : ILaneWork
 {
-    /// <summary>The number of offsets in one step. Copying them takes about 50 µs.</summary>
-    private const int OffsetsPerStep = 2_000;
-
     /// <summary>No monitoring system can use more series than this. The groups behind them are shown without their offsets.</summary>
-    private const int MaxOffsets = 250_000;
+    public const int MaxOffsets = 250_000;
 
     /// <summary>The page repeats the id of a group for each of its offsets.</summary>
-    private const int MaxIdLength = 500;
+    public const int MaxIdLength = 500;
+
+    /// <summary>The number of offsets in one step. Copying them takes about 50 µs.</summary>
+    private const int OffsetsPerStep = 2_000;
 
     private readonly CoordinatorReading _reading = new();
     private List<(GroupShard Shard, Group Group)>? _groups;
@@ -48,13 +48,8 @@ internal sealed class GroupWalk(IReadOnlyCollection<ShardHost<GroupShard>> hosts
         List<(GroupShard, Group)> groups = [];
         foreach (ShardHost<GroupShard> host in hosts)
         {
-            if (host.Shard is { } shard)
-            {
-                _reading.Active++;
-                foreach (Group group in shard.Groups) groups.Add((shard, group));
-            }
-            else if (host.IsClosed) _reading.Failed++;
-            else _reading.Loading++;
+            if (host.Shard is not { } shard) continue;
+            foreach (Group group in shard.Groups) groups.Add((shard, group));
         }
         return groups;
     }

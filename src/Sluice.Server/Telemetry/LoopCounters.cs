@@ -1,3 +1,4 @@
+using Sluice.Coordination.Groups;
 using Sluice.Protocol;
 
 namespace Sluice.Server.Telemetry;
@@ -8,6 +9,9 @@ namespace Sluice.Server.Telemetry;
 /// </summary>
 internal sealed class LoopCounters
 {
+    /// <summary>A key that no API has, under which the fetches of followers are counted.</summary>
+    public const ApiKey FollowerFetch = (ApiKey)(KeyLimit - 1);
+
     private const int KeyLimit = 128;
 
     private readonly ApiCounters?[] _apis = new ApiCounters?[KeyLimit];
@@ -26,6 +30,15 @@ internal sealed class LoopCounters
     public int WaitingFetches => Volatile.Read(ref _waitingFetches);
 
     public TransactionCounters Transactions { get; } = new();
+
+    /// <summary>The writes that this node's share coordinator has committed.</summary>
+    public Durations ShareStateWrites { get; } = new();
+
+    /// <summary>The shards that the share coordinator has loaded.</summary>
+    public Durations ShareStateLoads { get; } = new();
+
+    /// <summary>The number of rebalances for each <see cref="GroupType"/>.</summary>
+    public long[] Rebalances { get; } = new long[Enum.GetValues<GroupType>().Length];
 
     /// <summary>The listeners from which the loop has had connections.</summary>
     public IReadOnlyList<ListenerCounters> Listeners => Volatile.Read(ref _listeners);

@@ -12,6 +12,7 @@ internal static class MetricCatalog
         .. PartitionMetrics.All,
         .. RequestMetrics.All,
         .. NetworkMetrics.All,
+        .. ShareMetrics.All,
         .. DiskMetrics.All,
         .. CleanerMetrics.All,
         .. ControllerMetrics.All,
@@ -19,10 +20,12 @@ internal static class MetricCatalog
         .. QuorumMetrics.All,
         .. GroupMetrics.All,
         .. TransactionMetrics.All,
+        .. ShareStateMetrics.All,
         .. ExporterMetrics.All,
+        .. MachineMetrics.All,
     ];
 
     /// <summary>The metrics of a node that is only a controller.</summary>
     public static IReadOnlyList<MetricDefinition> OfController { get; } =
-        [.. RequestMetrics.All, .. ControllerMetrics.All, .. QuorumMetrics.All];
+        [.. RequestMetrics.All, .. ControllerMetrics.All, .. QuorumMetrics.All, .. MachineMetrics.All];
 }

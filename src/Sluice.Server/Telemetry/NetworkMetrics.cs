@@ -66,5 +66,6 @@ internal static class NetworkMetrics
         [
             new Sample(reading.Node.Loops.Sum(static loop => loop.Counters.WaitingProduces), "Produce"),
             new Sample(reading.Node.Loops.Sum(static loop => loop.Counters.WaitingFetches), "Fetch"),
+            new Sample(reading.Node.Sharing.Loops.Sum(static loop => Volatile.Read(ref loop.WaitingFetches)), "ShareFetch"),
         ]);
 }

@@ -1,5 +1,6 @@
 using Sluice.Server.Hosting;
 using Sluice.Server.Requests;
+using Sluice.Server.Sharing;
 using Sluice.Server.Telemetry.Clients;
 
 namespace Sluice.Server.Telemetry;
@@ -27,6 +28,10 @@ internal sealed record NodeReading
 
     public required LoopReading[] Loops { get; init; }
 
+    public required IReadOnlyList<SpaceGauge> Spaces { get; init; }
+
+    public required (string Listener, DateTimeOffset Expiry)[] Certificates { get; init; }
+
     public DiskReading Disk { get; init; } = new([], 0, []);
 
     /// <summary>The number of all verifications of transactions, and the histogram of the recent ones.</summary>
@@ -35,6 +40,8 @@ internal sealed record NodeReading
     public CleanerReading Cleaner { get; init; } = new(null, 0, []);
 
     public (int Sessions, long Partitions, long Evictions) FetchSessions { get; init; }
+
+    public (int Sessions, IEnumerable<ShareCounters> Loops) Sharing { get; init; } = (0, []);
 
     /// <summary>The metrics that clients have pushed, with the labels of each client.</summary>
     public (string Labels, ClientSeries[] Series)[] Clients { get; init; } = [];

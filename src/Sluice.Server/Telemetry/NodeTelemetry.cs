@@ -1,7 +1,7 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Images;
-using Sluice.Protocol;
+using Sluice.Server.Authentication;
 using Sluice.Server.Background;
 using Sluice.Server.Hosting;
 using Sluice.Server.Network;
@@ -27,7 +27,7 @@ public sealed class NodeTelemetry
     private readonly Func<NodeState> _state;
     private readonly Instant _started;
     private readonly Lock _gate = new();
-    private readonly RequestHistory[] _requests = [.. Enum.GetValues<ApiKey>().Select(static api => new RequestHistory(api))];
+    private readonly RequestHistory[] _requests = RequestHistory.CreateAll();
     private readonly RecentCounts[] _loopTimes;
     private readonly RecentCounts _flushes = new(Histogram.BucketCount);
     private readonly RecentCounts _verifications = new(Histogram.BucketCount);
@@ -62,6 +62,12 @@ public sealed class NodeTelemetry
     /// <summary>The parts of the broker and its directories, or null if the node is only a controller.</summary>
     internal (NodeParts Parts, IReadOnlyList<LogDirectory> Directories)? Broker { get; init; }
 
+    /// <summary>One for each directory, also for that of the metadata.</summary>
+    internal IReadOnlyList<SpaceGauge> Spaces { get; init; } = [];
+
+    /// <summary>Null if the node doesn't use TLS.</summary>
+    internal CertificateWatch? Certificates { get; init; }
+
     internal IReadOnlyList<MetricDefinition> Metrics => Broker is null ? MetricCatalog.OfController : MetricCatalog.All;
 
     /// <summary>The wall-clock time in milliseconds since 1970.</summary>
@@ -86,6 +92,7 @@ public sealed class NodeTelemetry
     /// </summary>
     public MetricsReading Read(Action onComplete)
     {
+        foreach (SpaceGauge space in Spaces) space.Refresh();
         BrokerView view = _view.Current;
         NodeReading node;
         lock (_gate) node = ReadNow(view);
@@ -107,6 +114,8 @@ public sealed class NodeTelemetry
             Topics = ReadTopics(view),
             Requests = [.. _requests.Select(api => api.Read(loops, now)).OfType<RequestReading>()],
             Loops = [.. loops.Select((counters, i) => new LoopReading($"{i}", IdleRatio(i, counters, now), counters))],
+            Spaces = Spaces,
+            Certificates = Certificates?.ListExpiries() ?? [],
         };
         return Broker is var (parts, directories) ? AddBroker(node, parts, directories, now) : node;
     }
@@ -130,6 +139,7 @@ public sealed class NodeTelemetry
             Verifications = (verifications.Sum(), _verifications.Increase(verifications, now)),
             Cleaner = parts.Cleaner.Read(now),
             FetchSessions = parts.Network.FetchSessions.Count(),
+            Sharing = (parts.Sharing.SessionCount, parts.Sharing.Counters),
             Clients = parts.Network.ClientTelemetry?.Read() ?? [],
         };
     }

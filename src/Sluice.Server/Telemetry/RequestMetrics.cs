@@ -19,16 +19,16 @@ internal static class RequestMetrics
     public static MetricDefinition[] All { get; } =
     [
         MetricDefinition.Counter(Type + "RequestsPerSec", "Requests.", ["request", "version"], static reading =>
-            from api in Apis(reading)
-            from version in Enumerable.Range(0, api.Reading.Requests.Length)
-            where api.Reading.Requests[version] > 0
-            select new Sample(api.Reading.Requests[version], api.Name, version.ToString(CultureInfo.InvariantCulture))),
+            from api in reading.Node.Requests
+            from version in Enumerable.Range(0, api.Requests.Length)
+            where api.Requests[version] > 0
+            select new Sample(api.Requests[version], api.Name, version.ToString(CultureInfo.InvariantCulture))),
         MetricDefinition.Counter(Type + "ErrorsPerSec", "Results by error; NONE stands for success.", ["request", "error"],
             static reading =>
-            from api in Apis(reading)
-            from error in Enumerable.Range(-1, api.Reading.Errors.Length)
-            where api.Reading.Errors[error + 1] > 0
-            select new Sample(api.Reading.Errors[error + 1], api.Name, ((ErrorCode)error).KafkaName())),
+            from api in reading.Node.Requests
+            from error in Enumerable.Range(-1, api.Errors.Length)
+            where api.Errors[error + 1] > 0
+            select new Sample(api.Errors[error + 1], api.Name, ((ErrorCode)error).KafkaName())),
         .. Times("TotalTimeMs", RequestPhase.Total, "from the arrival of a request until its response was sent"),
         .. Times("RequestQueueTimeMs", RequestPhase.RequestQueue, "for which a request waited for others"),
         .. Times("LocalTimeMs", RequestPhase.Local, "in which the node worked on a request"),
@@ -51,23 +51,11 @@ internal static class RequestMetrics
     private static MetricDefinition[] Quantiles(string name, int histogram, string help, double unit) =>
     [
         MetricDefinition.Gauge(Type + name, help, QuantileLabels, reading =>
-            from api in Apis(reading)
-            from quantile in QuantilesOf(api.Reading.Recent[histogram], unit)
+            from api in reading.Node.Requests
+            from quantile in QuantilesOf(api.Recent[histogram], unit)
             select new Sample(quantile.Value, api.Name, quantile.Label)),
         MetricDefinition.Count(Type + name, "Requests.", ["request"], static reading =>
-            from api in Apis(reading)
-            select new Sample(api.Reading.Count, api.Name)),
+            from api in reading.Node.Requests
+            select new Sample(api.Count, api.Name)),
     ];
-
-    /// <summary>
-    /// Kafka counts fetches of consumers and of followers also apart, and dashboards show these. No other broker fetches from this one yet.
-    /// </summary>
-    private static IEnumerable<(string Name, RequestReading Reading)> Apis(MetricsReading reading)
-    {
-        foreach (RequestReading api in reading.Node.Requests)
-        {
-            yield return (api.Name, api);
-            if (api.Name == "Fetch") yield return ("FetchConsumer", api);
-        }
-    }
 }

@@ -17,6 +17,8 @@ internal static class TopicMetrics
         Traffic("TotalFetchRequestsPerSec", "Reads of a partition.", static traffic => traffic.Fetches),
         MetricDefinition.Counter(Type + "FailedFetchRequestsPerSec", "Reads of a partition that were refused.",
             static reading => RequestsOf(reading, "Fetch")?.Failures ?? 0),
+        .. Requests("ShareFetch", "ShareFetch"),
+        .. Requests("ShareAcknowledgement", "ShareAcknowledge"),
         Refused("InvalidMessageCrcRecordsPerSec", "Refused batches whose checksum is wrong.", ErrorCode.CorruptMessage),
         Refused("InvalidOffsetOrSequenceRecordsPerSec", "Refused batches that left a gap in their producer's sequence.",
             ErrorCode.OutOfOrderSequenceNumber),
@@ -32,6 +34,13 @@ internal static class TopicMetrics
     private static MetricDefinition Traffic(string name, string help, Func<PartitionTraffic, long> read) => MetricDefinition.Counter(
         Type + name, help, ["topic"], reading => reading.Node.Topics.Values.Where(topic => read(topic.Traffic) > 0)
             .Select(topic => new Sample(read(topic.Traffic), topic.Name)).Prepend(new Sample(read(reading.Node.Traffic))));
+
+    private static MetricDefinition[] Requests(string name, string api) =>
+    [
+        MetricDefinition.Counter($"{Type}Total{name}RequestsPerSec", $"{api} requests.", reading => RequestsOf(reading, api)?.Count ?? 0),
+        MetricDefinition.Counter(
+            $"{Type}Failed{name}RequestsPerSec", $"Errors in responses to {api}.", reading => RequestsOf(reading, api)?.Failures ?? 0),
+    ];
 
     private static MetricDefinition Refused(string name, string help, ErrorCode error) => MetricDefinition.Counter(
         Type + name, help, reading => RequestsOf(reading, "Produce")?.ErrorsOf(error) ?? 0);

@@ -5,9 +5,6 @@ internal sealed class TransactionCounters
 {
     private long _failedVerifications;
     private long _markersWithoutLeader;
-    private long _loads;
-    private long _loadMs;
-    private long _longestLoadMs;
 
     public Histogram VerificationTimes { get; } = new();
 
@@ -15,13 +12,8 @@ internal sealed class TransactionCounters
 
     public long MarkersWithoutLeader => Volatile.Read(ref _markersWithoutLeader);
 
-    /// <summary>The number of shards that were loaded.</summary>
-    public long Loads => Volatile.Read(ref _loads);
-
-    /// <summary>The time of all <see cref="Loads"/>.</summary>
-    public long LoadMs => Volatile.Read(ref _loadMs);
-
-    public long LongestLoadMs => Volatile.Read(ref _longestLoadMs);
+    /// <summary>The shards that were loaded.</summary>
+    public Durations Loads { get; } = new();
 
     public void OnVerified(long nanoseconds, int failedPartitions)
     {
@@ -30,11 +22,4 @@ internal sealed class TransactionCounters
     }
 
     public void AddMarkersWithoutLeader(int change) => _markersWithoutLeader += change;
-
-    public void OnLoaded(long milliseconds)
-    {
-        _loads++;
-        _loadMs += milliseconds;
-        _longestLoadMs = Math.Max(_longestLoadMs, milliseconds);
-    }
 }

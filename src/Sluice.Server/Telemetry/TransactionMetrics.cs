@@ -27,9 +27,9 @@ internal static class TransactionMetrics
             "Markers that wait because their partition has no leader.",
             static reading => Loops(reading).Sum(static loop => loop.MarkersWithoutLeader)),
         MetricDefinition.Gauge(LoadTime + "max", "The most milliseconds that loading a partition of __transaction_state has taken.",
-            static reading => Loops(reading).Max(static loop => (double?)loop.LongestLoadMs)),
+            static reading => Durations.LongestMs(Loops(reading).Select(static loop => loop.Loads))),
         MetricDefinition.Gauge(LoadTime + "avg", "The average milliseconds that loading a partition of __transaction_state has taken.",
-            static reading => Loops(reading).Sum(static one => one.LoadMs) / Math.Max(1.0, Loops(reading).Sum(static one => one.Loads))),
+            static reading => Durations.AverageMs(Loops(reading).Select(static loop => loop.Loads))),
     ];
 
     private static int CountLate(MetricsReading reading)

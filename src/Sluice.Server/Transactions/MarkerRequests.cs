@@ -7,7 +7,7 @@ namespace Sluice.Server.Transactions;
 
 /// <summary>Sends markers to the leaders of partitions. The key is the producer id.</summary>
 internal sealed class MarkerRequests(TransactionServices node, ProcessorLoop loop)
-    : BrokerRequests<long, WriteTxnMarkersRequestMarker, WriteTxnMarkersResponse>(ApiKey.WriteTxnMarkers, lowestVersion: 1, node, loop)
+    : PartitionRequests<long, WriteTxnMarkersRequestMarker, WriteTxnMarkersResponse>(ApiKey.WriteTxnMarkers, lowestVersion: 1, node, loop)
 {
     protected override IMessage CreateRequest(List<WriteTxnMarkersRequestMarker> items) => new WriteTxnMarkersRequest { Markers = items };
 

@@ -40,7 +40,7 @@ internal sealed class TransactionCoordinator(TransactionServices node) : Coordin
         foreach (LoopShards shards in Loops) shards.Lane.Post(_ => Of(shards.Loop).OnBrokersChanged());
     }
 
-    protected override void OnLoadEnded(ProcessorLoop loop, long milliseconds) => loop.Counters.Transactions.OnLoaded(milliseconds);
+    protected override void OnLoadEnded(ProcessorLoop loop, long milliseconds) => loop.Counters.Transactions.Loads.AddMs(milliseconds);
 
     protected override TransactionShard CreateShard(ShardHost<TransactionShard> host, LoopShards shards) =>
         new(node.ProducerIds.TryTake, end => shards.Lane.Post(new MarkerDelivery(end, host, Of(shards.Loop), node).Fire))

@@ -1,6 +1,4 @@
-using Sluice.Base.Transports;
 using Sluice.Server.Coordinators;
-using Sluice.Server.Network;
 using Sluice.Server.Requests;
 
 namespace Sluice.Server.Transactions;
@@ -8,17 +6,14 @@ namespace Sluice.Server.Transactions;
 /// <summary>What transactions need from the node, besides what all coordinators need.</summary>
 internal sealed record TransactionServices
 {
-    public required PublishedView View { get; init; }
+    public PublishedView View => Links.View;
 
     /// <summary>Writes the markers of transactions that have committed offsets.</summary>
     public required GroupCoordinator Groups { get; init; }
 
     public required ProducerIdAllocator ProducerIds { get; init; }
 
-    public required ITransport Transport { get; init; }
-
-    /// <summary>The settings of the connections to other brokers.</summary>
-    public required PeerSettings Peers { get; init; }
+    public required BrokerLinks Links { get; init; }
 
     /// <summary>The most memory that all transactional ids and the requests of other brokers may take.</summary>
     public required long MaxBytes { get; init; }

@@ -7,7 +7,7 @@ namespace Sluice.Server.Transactions;
 
 /// <summary>Asks coordinators to confirm or add the partitions of transactions. The key is the transactional id.</summary>
 internal sealed class VerificationRequests(TransactionServices node, ProcessorLoop loop)
-    : BrokerRequests<string, AddPartitionsToTxnRequestTransaction, AddPartitionsToTxnResponse>(
+    : PartitionRequests<string, AddPartitionsToTxnRequestTransaction, AddPartitionsToTxnResponse>(
         ApiKey.AddPartitionsToTxn, PartitionAdditions.FirstVersionOfBrokers, node, loop)
 {
     protected override IMessage CreateRequest(List<AddPartitionsToTxnRequestTransaction> items) =>

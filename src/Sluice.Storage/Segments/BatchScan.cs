@@ -8,7 +8,7 @@ namespace Sluice.Storage.Segments;
 /// Reads the headers of the batches of a segment one after the other, without their records. It ends at the first bytes that are not a
 /// whole batch. It allocates nothing: the caller provides a buffer for at least one header.
 /// </summary>
-internal ref struct BatchScan(IFileSource file, int position, long end, Span<byte> buffer)
+public ref struct BatchScan(IFileSource file, int position, long end, Span<byte> buffer)
 {
     private readonly IFileSource _file = file;
     private readonly Span<byte> _buffer = buffer;
@@ -46,7 +46,10 @@ internal ref struct BatchScan(IFileSource file, int position, long end, Span<byt
         if (RecordBatchHeader.TryRead(bytes, out var header))
         {
             entry = new BatchEntry(
-                position, header.TotalSize, header.BaseOffset, header.LastOffset, header.MaxTimestamp, header.PartitionLeaderEpoch, 2);
+                position, header.TotalSize, header.BaseOffset, header.LastOffset, header.MaxTimestamp, header.PartitionLeaderEpoch, 2)
+            {
+                TransactionProducerId = header.IsTransactional && !header.IsControl ? header.ProducerId : -1,
+            };
             return header.BaseOffset >= 0 && header.LastOffsetDelta >= 0 && header.LastOffset >= 0;
         }
 

@@ -34,7 +34,8 @@ internal readonly ref struct RollPolicy(LogSettings settings)
         if (LastOffset - active.BaseOffset > int.MaxValue) return true;
         long used = active.SizeBytes + PendingBytes;
         if (used == 0) return false;
-        if (used > (long)settings.SegmentBytes - BatchBytes) return true;
+        long needed = used + BatchBytes;
+        if (needed > settings.SegmentBytes && (needed > SmallBytes || !budget.IsExceeded)) return true;
         int aborted = active.Aborted.Entries.Count;
         if (aborted >= MaxAborted || (aborted >= MaxAbortedOverBudget && budget.IsExceeded)) return true;
         if (used < SmallBytes && budget.IsExceeded) return false;

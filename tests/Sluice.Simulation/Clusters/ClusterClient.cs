@@ -68,7 +68,7 @@ internal abstract class ClusterClient(ClusterWorld world, string name)
 
     protected SteppedMember AnyBroker() => world.Brokers[world.Random.NextInt(world.Brokers.Length)];
 
-    private void Disconnect()
+    public void Disconnect()
     {
         _tryComplete = null;
         _connection?.Close();

@@ -1,6 +1,7 @@
 using Sluice.Base;
 using Sluice.Metadata.Images;
 using Sluice.Simulation.Quorums;
+using Sluice.Simulation.Shares;
 using Sluice.Simulation.Transactions;
 using Sluice.Stepped;
 
@@ -22,6 +23,7 @@ internal sealed class ClusterClients
     private readonly List<ClusterClient> _repairers = []; // begin when the faults have ended
     private readonly ClusterGroups _groups;
     private readonly ClusterTransactions? _transactions;
+    private readonly ClusterShares? _shares;
     private ClusterConsumer[] _replicaReaders = [];
     private bool _areAdminsGone;
 
@@ -39,6 +41,7 @@ internal sealed class ClusterClients
         if (plan.BytesPerSecond > 0) _repairers.Add(new QuotaAdmin(world, "quota-admin"));
         if (plan.Losses == LossRule.AnythingOnOne) _repairers.Add(new ElectionAdmin(world, "election-admin"));
         if (plan.Transactions is not null) _transactions = new ClusterTransactions(world, plan.Transactions);
+        if (plan.Shares is not null) _shares = new ClusterShares(world, plan);
         _rude = new RudeClient(world);
         _settingAdmins =
         [
@@ -60,7 +63,7 @@ internal sealed class ClusterClients
 
     /// <summary>True if everything that was begun is done, all records are read, and the groups are stable.</summary>
     public bool AreDone => _producers.All(static one => one.IsDone) && _committers.All(static one => one.IsDone) && _groups.AreStable
-        && _consumers.All(static one => one.HasReadAll) && _transactions is not { AreDone: false };
+        && _consumers.All(static one => one.HasReadAll) && _transactions is not { AreDone: false } && _shares is not { AreDone: false };
 
     /// <summary>A follower that gets one batch with each fetch may never catch up with producers that don't pause.</summary>
     public bool AreProducersPaused { get; set; }
@@ -79,6 +82,7 @@ internal sealed class ClusterClients
         foreach (ClusterCommitter committer in _committers) committer.Turn();
         _groups.Turn();
         TurnTransactions();
+        if (!AreProducersPaused) _shares?.Turn();
         foreach (ClusterClient admin in _areAdminsGone ? _repairers : _admins) admin.Turn();
         if (_areAdminsGone) return;
         _rude.Turn();
@@ -105,6 +109,7 @@ internal sealed class ClusterClients
         foreach (ClusterCommitter committer in _committers) committer.BeginLast();
         _groups.BeginLast();
         _transactions?.BeginLast();
+        _shares?.BeginLast();
     }
 
     /// <summary>Checks what holds when <see cref="AreDone"/> is true.</summary>
@@ -112,6 +117,7 @@ internal sealed class ClusterClients
     {
         CommitHistory.Check(_world, ClusterGroups.Names);
         _transactions?.Check();
+        _shares?.Check();
         foreach (ClusterTopicAdmin admin in _topicAdmins) admin.Check(Image);
         foreach (AclAdmin admin in _admins.OfType<AclAdmin>()) admin.Check(Image);
         foreach (SettingAdmin admin in _settingAdmins)
@@ -139,6 +145,9 @@ internal sealed class ClusterClients
         foreach (ClusterConsumer reader in _replicaReaders) reader.CheckNewest();
     }
 
-    public string Describe() => string.Join(
-        "\n", [_groups.Describe(), _transactions?.Describe(), .. _consumers.Concat(_replicaReaders).Where(static one => !one.HasReadAll)]);
+    public string Describe() => string.Join("\n",
+    [
+        _groups.Describe(), _transactions?.Describe(), _shares?.Describe(),
+        .. _consumers.Concat(_replicaReaders).Where(static one => !one.HasReadAll),
+    ]);
 }

@@ -85,6 +85,18 @@ internal sealed class ClusterFaults
         return true;
     }
 
+    /// <summary>
+    /// Until the next <see cref="Heal"/>, a node neither sends heartbeats nor gets metadata, but goes on serving. Returns false if it may
+    /// have the last copy of a record.
+    /// </summary>
+    public bool TryHoldMetadata(SteppedMember one)
+    {
+        if (one.Process is not { } process || !_guard.MayEnd(one)) return false;
+        _world.Trace.Add($"the metadata lane of {one.Id} stands still");
+        process.Held = static lane => lane == "metadata";
+        return true;
+    }
+
     /// <summary>Ends all faults.</summary>
     /// <param name="runUntil">Lets time pass until the nodes that are stopping have stopped.</param>
     public void Heal(Action<Func<bool>> runUntil)

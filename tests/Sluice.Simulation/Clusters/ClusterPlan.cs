@@ -2,6 +2,7 @@ using System.Globalization;
 using Sluice.Base;
 using Sluice.Base.Transports.Memory;
 using Sluice.Server.Settings;
+using Sluice.Simulation.Shares;
 using Sluice.Simulation.Transactions;
 using Sluice.Simulation.Workloads;
 using Sluice.Stepped;
@@ -16,7 +17,7 @@ internal sealed class ClusterPlan
     private readonly int _controllers; // 0: all nodes are brokers and controllers
     private readonly int _brokers;
 
-    public ClusterPlan(Prng random, bool hasAcls, bool hasTransactions, bool isOneNode = false)
+    public ClusterPlan(Prng random, bool hasAcls, bool hasTransactions, bool hasShares, bool isOneNode = false)
     {
         HasAcls = hasAcls;
         short replicas = (short)(isOneNode ? 1 : 3);
@@ -41,7 +42,8 @@ internal sealed class ClusterPlan
             [.. DrawSettings(random, isFlushing, replicas, minInSync), .. ClusterGroups.DrawSettings(random, Members), .. FindLimits()];
         if (hasAcls) Settings = [.. Settings, .. AclAdmin.Settings];
         if (hasTransactions) Transactions = new TransactionPlan(random, replicas, minInSync, HasWildClocks);
-        Settings = [.. Settings, .. Transactions?.Settings ?? []];
+        if (hasShares) (Shares, Options) = (new SharePlan(random, replicas, minInSync), Options with { Release = null });
+        Settings = [.. Settings, .. Transactions?.Settings ?? [], .. Shares?.Settings ?? []];
         TopicSettings = [.. DrawTopicSettings(random)];
     }
 
@@ -56,6 +58,8 @@ internal sealed class ClusterPlan
     public bool HasAcls { get; }
 
     public TransactionPlan? Transactions { get; }
+
+    public SharePlan? Shares { get; }
 
     public LossRule Losses { get; }
 

@@ -33,8 +33,9 @@ internal sealed class ClusterSimulation : IDisposable
     private ClusterSimulation(ulong seed, bool isTraced)
     {
         var random = new Prng(seed, "turns");
-        _plan = new ClusterPlan(
-            random, hasAcls: new Prng(seed, "acls").NextInt(6) == 0, hasTransactions: new Prng(seed, "transactions").NextInt(3) > 0);
+        bool hasTransactions = new Prng(seed, "transactions").NextInt(3) > 0;
+        bool hasShares = !hasTransactions && new Prng(seed, "shares").NextInt(2) == 0;
+        _plan = new ClusterPlan(random, hasAcls: new Prng(seed, "acls").NextInt(6) == 0, hasTransactions, hasShares);
         var cluster = new SteppedCluster(_plan.Nodes, seed, _plan.IsDynamic, _plan.Settings, _plan.Options, _plan.RolesOf);
         _world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running });
         _partitions = [.. Enumerable.Range(0, _plan.Partitions).Select(i => new ClusterPartition(ClusterPlan.Topic, i,

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Sluice.Simulation.Clusters;
 using Sluice.Simulation.Quorums;
+using Sluice.Simulation.Shares;
 using Sluice.Simulation.Transactions;
 
 namespace Sluice.Simulation.Runs;
@@ -19,6 +20,7 @@ internal sealed record Arguments
         --quorum          simulate several controllers instead of one node
         --cluster         simulate several brokers and controllers
         --transactions    simulate only transactions, on one node or on several
+        --shares          simulate only share groups, on one node or on several
         """;
 
     public ulong? Seed { get; init; }
@@ -48,6 +50,7 @@ internal sealed record Arguments
         "--quorum" => QuorumSimulation.Run(seed, isTraced),
         "--cluster" => ClusterSimulation.Run(seed, isTraced),
         "--transactions" => TransactionSimulation.Run(seed, isTraced),
+        "--shares" => ShareSimulation.Run(seed, isTraced),
         _ => Simulation.Run(seed, HardFaults, isTraced),
     };
 
@@ -59,7 +62,7 @@ internal sealed record Arguments
         var arguments = new Arguments();
         while (words.Length > 0)
         {
-            if (words[0] is "--quiet" or "--quorum" or "--cluster" or "--transactions")
+            if (words[0] is "--quiet" or "--quorum" or "--cluster" or "--transactions" or "--shares")
             {
                 arguments = words[0] == "--quiet" ? arguments with { IsQuiet = true } : arguments with { Kind = words[0] };
                 words = words[1..];

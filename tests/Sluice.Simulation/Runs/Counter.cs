@@ -33,6 +33,15 @@ internal enum Counter
     TxIdHijackRuns,
     BankRuns,
     RunsOnOneNode,
+    FirstDeliveries,
+    Redeliveries,
+    ConfirmedAcknowledgements,
+    Renewals,
+    RecordsAtDeliveryLimit,
+    RecordsExcusedByLostFetches,
+    EndedShareMembers,
+    LeadersReplacedUnawares,
+    IdleTimes,
 
     // Faults of a coordinator that has just written a state, in the order of TransactionStatus.
     FaultsAtEmpty,

@@ -1,106 +1,54 @@
 using Sluice.Base;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
-using Sluice.Simulation.Checkers;
 using Sluice.Simulation.Clusters;
 using Sluice.Simulation.Runs;
 using Sluice.Stepped;
 
 namespace Sluice.Simulation.Transactions;
 
-/// <summary>
-/// A run of one node or a cluster with only transactional clients. It has the faults of <see cref="ClusterSimulation"/> and some that aim
-/// at coordinators, and repairs them sooner, so that more transactions meet them.
-/// </summary>
-internal sealed class TransactionSimulation
+/// <summary>A run with only transactional clients. Some faults aim at their coordinators.</summary>
+internal sealed class TransactionSimulation : WorkloadSimulation
 {
-    private const int HealingLimitMs = 180_000;
-    private const int StepMs = 6;
-
-    private readonly ClusterWorld _world;
-    private readonly TransactionPlan _plan;
-    private readonly ClusterFaults _faults;
-    private readonly ClusterChecker _checker;
-    private readonly ClusterHistory _history;
     private readonly ClusterTransactions _transactions;
+    private readonly CoordinatorFaults _aimed;
 
     private TransactionSimulation(ClusterWorld world, ClusterPlan plan)
+        : base(world, plan)
     {
-        (_world, _plan) = (world, plan.Transactions!);
-        _faults = new ClusterFaults(world, world.Random.Stream("faults"), plan.Losses, plan.HasWildClocks);
-        _checker = new ClusterChecker(world, []);
-        _history = new ClusterHistory(world);
-        _transactions = new ClusterTransactions(world, _plan);
+        _transactions = new ClusterTransactions(world, plan.Transactions!);
+        _aimed = new CoordinatorFaults(world, Faults, [.. _transactions.StateLogs]);
+        SteppedClient admin = world.Brokers[0].Connect();
+        plan.Transactions!.CreateTopics(admin);
+        admin.CreateTransactionTopic();
+        admin.Call<FindCoordinatorResponse>(ApiKey.FindCoordinator, 3, new FindCoordinatorRequest { Key = "x" });
+        world.Cluster.Scheduler.RunFor(1000, int.MaxValue);
+        if (world.Random.NextInt(3) == 0) OldProducers.Create(world, _transactions.Ids);
     }
 
-    /// <summary>Runs a seed. Never throws: whatever goes wrong is part of the result.</summary>
+    protected override bool IsDone => _transactions.AreDone;
+
     public static SimulationResult Run(ulong seed, bool isTraced)
     {
         var random = new Prng(seed, "transactions");
-        var plan = new ClusterPlan(random, hasAcls: false, hasTransactions: true, isOneNode: random.NextInt(3) == 0);
-        (string, string)[] settings = [.. plan.Settings, ("broker.session.timeout.ms", $"{1000 + random.NextInt(1500)}")];
-        var cluster = new SteppedCluster(plan.Nodes, seed, plan.IsDynamic, settings, plan.Options, plan.RolesOf);
-        using var world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running });
-        try
-        {
-            new TransactionSimulation(world, plan).Play();
-            return world.Finish(failure: null);
-        }
-#pragma warning disable CA1031 // Any exception is a finding.
-        catch (Exception exception)
-#pragma warning restore CA1031
-        {
-            return world.Finish(exception);
-        }
+        var plan = new ClusterPlan(random, hasAcls: false, hasTransactions: true, hasShares: false, isOneNode: random.NextInt(3) == 0);
+        return Run(seed, isTraced, random, plan, world => new TransactionSimulation(world, plan));
     }
 
-    private void Play()
+    protected override void RunWithAimedFaults(int milliseconds)
     {
-        Start();
-        var aimed = new CoordinatorFaults(_world, _faults, [.. _transactions.StateLogs]);
-        int stepsPerFault = 20 << _world.Random.NextInt(4);
-        for (int round = 3 + _world.Random.NextInt(6); round > 0; round--)
-        {
-            for (long endMs = _world.Cluster.NowMs + 500 + _world.Random.NextInt(5000); _world.Cluster.NowMs < endMs;)
-            {
-                Step(aimed);
-                if (_world.Random.NextInt(stepsPerFault) == 0) _faults.Turn();
-            }
-            _faults.Heal(StepUntil);
-            if (_world.Random.NextInt(2) == 0) StepUntil(() => _world.AreServing);
-        }
-        _transactions.BeginLast();
-        StepUntil(() => _transactions.AreDone && _world.AreServing && _world.AreAllInSync);
-        _transactions.Check();
+        if (!_aimed.TryRun(milliseconds)) World.Cluster.Scheduler.RunFor(milliseconds, int.MaxValue);
     }
 
-    private void Start()
+    protected override void Turn()
     {
-        _faults.StartAll();
-        if (!_world.Cluster.RunUntil(() => _world.AreServing)) throw new ViolationException("stuck", "the cluster does not start");
-        SteppedClient admin = _world.Brokers[0].Connect();
-        _plan.CreateTopics(admin);
-        admin.CreateTransactionTopic();
-        admin.Call<FindCoordinatorResponse>(ApiKey.FindCoordinator, 3, new FindCoordinatorRequest { Key = "x" });
-        _world.Cluster.Scheduler.RunFor(1000, int.MaxValue);
-        if (_world.Random.NextInt(3) == 0) OldProducers.Create(_world, _transactions.Ids);
-        if (_plan.IsOneNode) _world.Tally.Count(Counter.RunsOnOneNode);
-    }
-
-    private void StepUntil(Func<bool> isDone)
-    {
-        for (long endMs = _world.Cluster.NowMs + HealingLimitMs; !isDone(); Step(aimed: null))
-        {
-            if (_world.Cluster.NowMs > endMs) throw new ViolationException("stuck", $"{_transactions.Describe()}\n{_checker.Describe()}");
-        }
-    }
-
-    private void Step(CoordinatorFaults? aimed)
-    {
-        if (aimed?.TryRun(StepMs) != true) _world.Cluster.Scheduler.RunFor(StepMs, int.MaxValue);
-        _history.Update();
-        _checker.Check();
         _transactions.FollowLogs();
         _transactions.Turn();
     }
+
+    protected override void BeginLast() => _transactions.BeginLast();
+
+    protected override void Check() => _transactions.Check();
+
+    protected override string Describe() => _transactions.Describe();
 }

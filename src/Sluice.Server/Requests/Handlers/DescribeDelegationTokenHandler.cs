@@ -11,7 +11,7 @@ namespace Sluice.Server.Requests.Handlers;
 /// 41 DescribeDelegationToken (KIP-48, KIP-373): lists the tokens that name the caller, and those that ACLs let the caller see. The
 /// protocol requires their HMACs in the response, so whoever may see a token can also use it.
 /// </summary>
-internal sealed class DescribeDelegationTokenHandler(BlockingPool pool) : SlowHandler<DescribeDelegationTokenRequest>(pool)
+internal sealed class DescribeDelegationTokenHandler(BlockingPool? pool) : SlowHandler<DescribeDelegationTokenRequest>(pool)
 {
     public override ApiKey Key => ApiKey.DescribeDelegationToken;
 

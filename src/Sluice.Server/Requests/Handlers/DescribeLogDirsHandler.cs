@@ -4,13 +4,14 @@ using Sluice.Protocol.Messages;
 using Sluice.Server.Network;
 using Sluice.Server.Partitions;
 using Sluice.Server.Replicas;
-using Sluice.Storage.Disks;
+using Sluice.Server.Telemetry;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Requests.Handlers;
 
 /// <summary>35 DescribeLogDirs (KIP-113, KIP-827): lists the log directories of this node with the sizes of their partitions.</summary>
-internal sealed class DescribeLogDirsHandler(IReadOnlyList<LogDirectory> directories) : RequestHandler<DescribeLogDirsRequest>
+internal sealed class DescribeLogDirsHandler(IReadOnlyList<LogDirectory> directories, IReadOnlyDictionary<LogDirectory, SpaceGauge> spaces)
+    : RequestHandler<DescribeLogDirsRequest>
 {
     public override ApiKey Key => ApiKey.DescribeLogDirs;
 
@@ -27,7 +28,7 @@ internal sealed class DescribeLogDirsHandler(IReadOnlyList<LogDirectory> directo
     protected override DescribeLogDirsResponse Refuse(DescribeLogDirsRequest request, ErrorCode error) =>
         new() { ErrorCode = (short)error };
 
-    private static DescribeLogDirsResponseResult Describe(LogDirectory directory, BrokerView view, NamedPartitions? wanted)
+    private DescribeLogDirsResponseResult Describe(LogDirectory directory, BrokerView view, NamedPartitions? wanted)
     {
         var result = new DescribeLogDirsResponseResult
         {
@@ -41,16 +42,8 @@ internal sealed class DescribeLogDirsHandler(IReadOnlyList<LogDirectory> directo
             result.ErrorCode = (short)ErrorCode.KafkaStorageError;
             return result;
         }
-        try
-        {
-            DiskSpace space = directory.Disk.Space(directory.Path);
-            (result.TotalBytes, result.UsableBytes) = (space.TotalBytes, space.UsableBytes);
-        }
-        catch (DiskException)
-        {
-            // The sizes of the partitions are known without the disk.
-        }
-        foreach (HostedTopic topic in view.Topics.Topics)
+        if (spaces[directory].Last is { } space) (result.TotalBytes, result.UsableBytes) = (space.TotalBytes, space.UsableBytes);
+        foreach (HostedTopic topic in wanted?.Topics.Select(name => view.Topics.Find(name)).OfType<HostedTopic>() ?? view.Topics.Topics)
         {
             List<DescribeLogDirsResponsePartition> partitions = Describe(directory, topic, wanted);
             if (partitions.Count > 0) result.Topics.Add(new DescribeLogDirsResponseTopic { Name = topic.Name, Partitions = partitions });

@@ -63,6 +63,7 @@ internal sealed class FetchHandler(PublishedView published, FetchSessionCache se
         int replicaId = context.ApiVersion >= 15 ? request.ReplicaState.ReplicaId : request.ReplicaId;
         bool isDenied = replicaId >= 0 && !view.AccessOf(context).AllowsCluster();
         if (isDenied) replicaId = -1;
+        context.IsFollowerFetch = replicaId >= 0;
         if (replicaId >= 0) context.Quota = null; // Followers have quotas of their own.
         if (context.Quota is { } quota) maxBytes = quota.LimitFetch(maxBytes);
         return new FetchParameters(Math.Min(request.MaxWaitMs, MaxWaitLimitMs), Math.Min(request.MinBytes, maxBytes), maxBytes,

@@ -1,3 +1,4 @@
+using Sluice.Coordination.ShareStates;
 using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
@@ -6,16 +7,19 @@ using Sluice.Server.Authorization;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
 using Sluice.Server.Settings;
+using Sluice.Server.ShareStates;
 using Sluice.Server.Transactions;
 
 namespace Sluice.Server.Requests.Handlers;
 
 /// <summary>
-/// 10 FindCoordinator (KIP-699): says which broker coordinates a group or a transactional id. Creates their topic if it doesn't exist.
+/// 10 FindCoordinator (KIP-699): says which broker coordinates a group, a transactional id or a share partition. Creates their topic if
+/// it doesn't exist.
 /// </summary>
 internal sealed class FindCoordinatorHandler(AutoTopicCreation creation) : RequestHandler<FindCoordinatorRequest>
 {
     private const short FirstBatchVersion = 4;
+    private const short FirstShareVersion = 6;
     private const sbyte GroupKeys = 0;
     private const sbyte TransactionKeys = 1;
     private const sbyte ShareKeys = 2;
@@ -53,9 +57,14 @@ internal sealed class FindCoordinatorHandler(AutoTopicCreation creation) : Reque
             return Refuse(key, ErrorCode.TransactionalIdAuthorizationFailed);
         if (keyType == ShareKeys && !access.AllowsCluster()) return Refuse(key, ErrorCode.ClusterAuthorizationFailed);
 
-        // Share groups have no coordinators yet.
-        if (keyType is not (GroupKeys or TransactionKeys)) return Refuse(key, ErrorCode.InvalidRequest);
-        string name = keyType == GroupKeys ? GroupCoordinator.Topic : TransactionCoordinator.Topic;
+        string? name = keyType switch
+        {
+            GroupKeys => GroupCoordinator.Topic,
+            TransactionKeys => TransactionCoordinator.Topic,
+            ShareKeys when context.ApiVersion >= FirstShareVersion && ShareKey.IsValid(key) => ShareCoordinator.Topic,
+            _ => null,
+        };
+        if (name is null) return Refuse(key, ErrorCode.InvalidRequest);
         if (view.Image.Topics.Find(name) is not { } topic)
         {
             creation.Create(name);

@@ -26,6 +26,10 @@ internal sealed class InitProducerIdHandler(TransactionCoordinator coordinator) 
             context.Respond(Refuse(ErrorCode.ClusterAuthorizationFailed));
         else if ((request.ProducerId < 0) != (request.ProducerEpoch < 0) || request.TransactionalId is "")
             context.Respond(Refuse(ErrorCode.InvalidRequest));
+        else if (request is { TransactionalId: not null, Enable2Pc: true }) // as in Kafka, while two-phase commit is switched off
+            context.Respond(Refuse(ErrorCode.TransactionalIdAuthorizationFailed));
+        else if (request is { TransactionalId: not null, KeepPreparedTxn: true })
+            context.Respond(Refuse(ErrorCode.UnsupportedVersion));
         else if (request.TransactionalId is not null)
             AskCoordinator(context, view, request);
         else

@@ -1,12 +1,10 @@
-using Sluice.Metadata.Configs;
-
-namespace Sluice.Server.Settings;
+namespace Sluice.Metadata.Configs;
 
 /// <summary>
 /// Settings that Kafka changes at run time, while this version of Sluice takes them from its file when it starts. A node names those
 /// that somebody changed in the metadata, so that nobody relies on them.
 /// </summary>
-internal static class SettingsReadAtStart
+public static class SettingsReadAtStart
 {
     private static readonly string[] Names =
     [

@@ -1,22 +1,18 @@
 using Sluice.Metadata.Images;
-using Sluice.Protocol;
-using Sluice.Protocol.Wire;
 using Sluice.Server.Network;
 using Sluice.Server.Requests;
 
-namespace Sluice.Server.Transactions;
+namespace Sluice.Server.Coordinators;
 
 /// <summary>
-/// Asks other brokers about the partitions of transactions. Each broker has one request under way, and what comes meanwhile goes into the
-/// next. Nothing is repeated here, because another broker may be responsible by then. Owned by a processor loop.
+/// Sends items to other brokers. Each broker has one request under way, and what comes meanwhile goes into the next. Nothing is repeated
+/// here, because another broker may be responsible by then. Owned by a processor loop.
 /// </summary>
 /// <typeparam name="TKey">Tells the items of a request apart.</typeparam>
-/// <typeparam name="TItem">The part of a request that concerns one transaction.</typeparam>
-/// <typeparam name="TResponse">The response.</typeparam>
-internal abstract class BrokerRequests<TKey, TItem, TResponse>(
-    ApiKey api, short lowestVersion, TransactionServices node, ProcessorLoop loop)
+/// <typeparam name="TItem">A part of a request.</typeparam>
+/// <typeparam name="TResult">What the response says about an item.</typeparam>
+internal abstract class BrokerRequests<TKey, TItem, TResult>(BrokerLinks node, ProcessorLoop loop)
     where TKey : notnull
-    where TResponse : class, IMessage, new()
 {
     private const int MaxItems = 256;
     private const int MaxWaiting = 10_000;
@@ -24,10 +20,8 @@ internal abstract class BrokerRequests<TKey, TItem, TResponse>(
     private readonly Dictionary<int, Link> _links = [];
     private bool _isClosed;
 
-    /// <summary>
-    /// Sends an item. <paramref name="onDone"/> is called once, perhaps at once, and can look up the result of each partition.
-    /// </summary>
-    public void Send(int broker, TKey key, TItem item, Action<Func<TopicPartition, ErrorCode>> onDone)
+    /// <summary>Sends an item. <paramref name="onDone"/> is called once, perhaps at once.</summary>
+    public void Send(int broker, TKey key, TItem item, Action<TResult> onDone)
     {
         if (!_links.TryGetValue(broker, out Link? link) && AddressOf(broker) is { } address)
         {
@@ -36,7 +30,7 @@ internal abstract class BrokerRequests<TKey, TItem, TResponse>(
         }
         if (link is null || link.Waiting.Count >= MaxWaiting)
         {
-            onDone(static _ => ErrorCode.BrokerNotAvailable);
+            onDone(ResultOf(ErrorCode.BrokerNotAvailable));
             return;
         }
         link.Waiting.Enqueue(new Entry(key, item, onDone));
@@ -60,10 +54,13 @@ internal abstract class BrokerRequests<TKey, TItem, TResponse>(
         DropStaleLinks();
     }
 
-    protected abstract IMessage CreateRequest(List<TItem> items);
+    /// <summary>Creates a request. It gives <paramref name="onDone"/> a way to look up results, or null if there is no response.</summary>
+    protected abstract PeerRequest Prepare(List<TItem> items, Action<Func<TKey, TResult>?> onDone);
 
-    /// <summary>Adds the results of a response. Returns the error of the whole request.</summary>
-    protected abstract ErrorCode Read(TResponse response, Dictionary<(TKey, TopicPartition), ErrorCode> results);
+    protected abstract TResult ResultOf(ErrorCode error);
+
+    /// <summary>False if two items can't be in the same request.</summary>
+    protected virtual bool CanJoin(TItem first, TItem other) => true;
 
     private EndpointImage? AddressOf(int id)
     {
@@ -81,34 +78,26 @@ internal abstract class BrokerRequests<TKey, TItem, TResponse>(
         for (int left = link.Waiting.Count; left > 0 && sent.Count < MaxItems; left--)
         {
             Entry entry = link.Waiting.Dequeue();
-            if (keys.Add(entry.Key)) sent.Add(entry);
+            if ((sent.Count == 0 || CanJoin(sent[0].Item, entry.Item)) && keys.Add(entry.Key)) sent.Add(entry);
             else link.Waiting.Enqueue(entry);
         }
         link.IsBusy = true;
-        IMessage request = CreateRequest(sent.ConvertAll(static entry => entry.Item));
-        link.Connection.Send(
-            new PeerRequest<TResponse>(api, _ => request, response => OnResponse(link, sent, response)) { LowestVersion = lowestVersion });
+        link.Connection.Send(Prepare(sent.ConvertAll(static entry => entry.Item), resultOf => OnResponse(link, sent, resultOf)));
     }
 
-    private void OnResponse(Link link, List<Entry> sent, TResponse? response)
+    private void OnResponse(Link link, List<Entry> sent, Func<TKey, TResult>? resultOf)
     {
-        Dictionary<(TKey, TopicPartition), ErrorCode> results = [];
-        ErrorCode ofOthers = ErrorCode.NetworkException;
-        if (response is null)
+        if (resultOf is null)
         {
             sent.AddRange(link.Waiting);
             link.Waiting.Clear();
         }
-        else if (Read(response, results) is var error and not ErrorCode.None)
-        {
-            ofOthers = error;
-        }
         link.IsBusy = false;
-        foreach (Entry entry in sent) entry.OnDone(partition => results.GetValueOrDefault((entry.Key, partition), ofOthers));
+        foreach (Entry entry in sent) entry.OnDone(resultOf is null ? ResultOf(ErrorCode.NetworkException) : resultOf(entry.Key));
         SendNext(link);
     }
 
-    private readonly record struct Entry(TKey Key, TItem Item, Action<Func<TopicPartition, ErrorCode>> OnDone);
+    private readonly record struct Entry(TKey Key, TItem Item, Action<TResult> OnDone);
 
     private sealed class Link(PeerConnection connection)
     {

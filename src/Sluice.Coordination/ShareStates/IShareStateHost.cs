@@ -1,0 +1,21 @@
+using Sluice.Coordination.Shards;
+
+namespace Sluice.Coordination.ShareStates;
+
+/// <summary>What a <see cref="ShareStateShard"/> needs from its node. It is called only in decisions.</summary>
+public interface IShareStateHost
+{
+    long LogEndOffset { get; }
+
+    /// <summary>How much of their memory the shards of this lane use. At 1, it is used up.</summary>
+    double MemoryUse { get; }
+
+    /// <summary>False if the view is older than this leadership. It may then lack topics that the last coordinator knew.</summary>
+    bool IsCurrent(IClusterView cluster);
+
+    /// <summary>Begins to flush the log.</summary>
+    void RequestFlush();
+
+    /// <summary>Lets the log begin at an offset, if all records before <paramref name="neededEnd"/> are committed and flushed.</summary>
+    bool TryPrune(long startOffset, long neededEnd);
+}

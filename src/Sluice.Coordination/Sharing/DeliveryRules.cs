@@ -1,0 +1,8 @@
+namespace Sluice.Coordination.Sharing;
+
+/// <summary>The settings of a share group that its share partitions follow. They can change at any time.</summary>
+/// <param name="LockMs">How long a member may hold a record.</param>
+/// <param name="DeliveryLimit">A record that comes back after so many deliveries is archived.</param>
+/// <param name="MaxLocks">A new batch is delivered only if it begins fewer than so many offsets after the start offset.</param>
+/// <param name="AllowsRenewal">True if members may extend their locks.</param>
+public readonly record struct DeliveryRules(int LockMs, int DeliveryLimit, int MaxLocks, bool AllowsRenewal);

@@ -1,0 +1,28 @@
+using Sluice.Coordination.Groups;
+using Sluice.Coordination.Shards;
+using Sluice.Protocol.Messages;
+
+namespace Sluice.Coordination.Streams;
+
+/// <summary>A member of a streams group: one thread of an application. Its parts are replaced when records are applied.</summary>
+/// <param name="id">The member id.</param>
+/// <param name="remove">Removes the member from its group for the given reason.</param>
+internal sealed class StreamsMember(string id, Action<string, Decision> remove)
+{
+    public string Id => id;
+
+    /// <summary>Who the member is. Never changed in place.</summary>
+    public StreamsGroupMemberMetadataValue Metadata { get; set; } = new() { InstanceId = null, RackId = null };
+
+    /// <summary>What the member has. <see cref="StreamsGroup.SetCurrent"/> changes it.</summary>
+    public MemberTasks Current { get; set; } = MemberTasks.None;
+
+    /// <summary>What the member should have, or null if no target assignment was computed since it joined.</summary>
+    public TaskSet? Target { get; set; }
+
+    /// <summary>Fires if the member sends no heartbeats.</summary>
+    public ShardTimer SessionTimer { get; } = new(decision => remove(RemovalReasons.Silent, decision));
+
+    /// <summary>Fires if the member does not give up tasks in time.</summary>
+    public ShardTimer RebalanceTimer { get; } = new(decision => remove(RemovalReasons.Late, decision));
+}

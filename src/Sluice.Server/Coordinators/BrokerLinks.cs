@@ -1,0 +1,8 @@
+using Sluice.Base.Transports;
+using Sluice.Server.Network;
+using Sluice.Server.Requests;
+
+namespace Sluice.Server.Coordinators;
+
+/// <summary>What is needed to connect to other brokers.</summary>
+internal sealed record BrokerLinks(PublishedView View, ITransport Transport, PeerSettings Peers);

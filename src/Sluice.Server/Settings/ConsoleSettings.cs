@@ -1,0 +1,47 @@
+namespace Sluice.Server.Settings;
+
+/// <summary>The settings of the web console, which the program runs beside the node. <c>docs/console.md</c> describes them.</summary>
+public sealed class ConsoleSettings
+{
+    public const string ListenersName = "sluice.console.listeners";
+    public const string PasswordName = "sluice.console.password";
+    public const string ReadOnlyName = "sluice.console.read.only";
+    public const string BrokerListenerName = "sluice.console.broker.listener.name";
+    public const string ClientFileName = "sluice.console.client.config";
+
+    internal ConsoleSettings(SettingReader settings, ListenerSettings ofNode)
+    {
+        var listeners = new List<ListenerEndpoint>();
+        foreach (string text in settings.List(ListenersName))
+        {
+            if (ParseListener(text) is { } listener) listeners.Add(listener);
+            else settings.Report(ListenersName, $"{ListenersName}: \"{text}\" must have the form http://host:port or https://host:port.");
+        }
+        Listeners = listeners;
+        Password = settings.String(PasswordName);
+        ReadOnly = settings.IsSet(ReadOnlyName) ? settings.Boolean(ReadOnlyName) : null;
+        ClientFile = settings.String(ClientFileName) is { Length: > 0 } file ? file : null;
+        if (settings.String(BrokerListenerName) is not { Length: > 0 } name) return;
+        BrokerListener = ofNode.BrokerListeners.FirstOrDefault(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+        if (BrokerListener is null) settings.Report(BrokerListenerName, $"{BrokerListenerName}: the broker has no listener \"{name}\".");
+    }
+
+    /// <summary>Their names are HTTP or HTTPS. Without any, there is no console.</summary>
+    public IReadOnlyList<ListenerEndpoint> Listeners { get; }
+
+    public string? Password { get; }
+
+    /// <summary>Null lets the listeners decide.</summary>
+    public bool? ReadOnly { get; }
+
+    /// <summary>The listener that the console's clients use, or null to choose one.</summary>
+    public ListenerEndpoint? BrokerListener { get; }
+
+    /// <summary>A file with settings of the console's clients, or null.</summary>
+    public string? ClientFile { get; }
+
+    /// <summary>Returns null if the text is not an address for HTTP or HTTPS.</summary>
+    public static ListenerEndpoint? ParseListener(string text) =>
+        ListenerEndpoint.TryParse(text.TrimEnd('/'), out ListenerEndpoint listener)
+        && listener is { Name: "HTTP" or "HTTPS", Port: >= 0 and <= 65535 } ? listener : null;
+}
