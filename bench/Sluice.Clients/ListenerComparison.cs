@@ -10,10 +10,13 @@ namespace ClientBenchmarks;
 /// <summary>Compares a listener with a plain consume loop. Both are members of a group, commit, and only count the records.</summary>
 internal static class ListenerComparison
 {
-    private const int Records = 2_000_000;
+    private const int Records = 8_000_000; // so that even a run with bytes takes more than a second
     private const int StartRecords = Records / 4; // during these, the runtime still compiles what the start has called
 
-    public static async Task RunAsync(KafkaClient kafka, string bootstrap, int runs)
+    private enum Handler { Lambda, Method, Scoped, ByKey }
+
+    /// <summary>Measures the rows whose names contain a text.</summary>
+    public static async Task RunAsync(KafkaClient kafka, string bootstrap, int runs, string rows)
     {
         byte[][] values =
         [
@@ -28,22 +31,26 @@ internal static class ListenerComparison
         }
         Console.WriteLine($"| Values of {values[^1].Length} B | CPU-s per million, loop | listener | ratio | ratio with start and stop |");
         Console.WriteLine("|---|---|---|---|---|");
-        await CompareAsync<Order>("JSON", bootstrap, topic, runs, handlers: 1);
-        await CompareAsync<Order>("JSON, a method of a class", bootstrap, topic, runs, handlers: 1, isClass: true);
-        await CompareAsync<byte[]>("bytes", bootstrap, topic, runs, handlers: 1);
-        await CompareAsync<Order>("JSON, 8 handlers by key", bootstrap, topic, runs, handlers: 8);
+        await RowAsync<Order>("JSON, a lambda", Handler.Lambda);
+        await RowAsync<Order>("JSON, a method of a class", Handler.Method);
+        await RowAsync<Order>("JSON, a scoped service", Handler.Scoped);
+        await RowAsync<byte[]>("bytes", Handler.Lambda);
+        await RowAsync<Order>("JSON, 8 handlers by key", Handler.ByKey);
         await kafka.Admin.DeleteTopicAsync(topic);
+
+        Task RowAsync<T>(string name, Handler handler) =>
+            name.Contains(rows, StringComparison.Ordinal) ? CompareAsync<T>(name, bootstrap, topic, runs, handler) : Task.CompletedTask;
     }
 
-    private static async Task CompareAsync<T>(string name, string bootstrap, string topic, int runs, int handlers, bool isClass = false)
+    private static async Task CompareAsync<T>(string name, string bootstrap, string topic, int runs, Handler handler)
     {
         List<(Tally Loop, Tally Listener)> rounds = [];
         for (int round = 0; round <= runs; round++)
         {
             Tally loop = new(), listener = new();
-            if (round % 2 == 0) await loop.MeasureAsync(() => LoopAsync<T>(bootstrap, topic, loop));
-            await listener.MeasureAsync(() => ListenAsync<T>(bootstrap, topic, handlers, isClass, listener));
-            if (round % 2 == 1) await loop.MeasureAsync(() => LoopAsync<T>(bootstrap, topic, loop));
+            if (round % 2 == 0) await loop.MeasureAsync(() => LoopAsync<T>(bootstrap, topic, handler, loop));
+            await listener.MeasureAsync(() => ListenAsync<T>(bootstrap, topic, handler, listener));
+            if (round % 2 == 1) await loop.MeasureAsync(() => LoopAsync<T>(bootstrap, topic, handler, loop));
             rounds.Add((loop, listener));
         }
         Console.WriteLine($"| {name} | {Show(one => one.Loop.Steady)} | {Show(one => one.Listener.Steady)} | "
@@ -52,33 +59,56 @@ internal static class ListenerComparison
         string Show(Func<(Tally Loop, Tally Listener), double> read) => Measurements.Summarize([.. rounds.Select(read)], "0.00");
     }
 
-    private static async Task LoopAsync<T>(string bootstrap, string topic, Tally tally)
+    private static async Task LoopAsync<T>(string bootstrap, string topic, Handler handler, Tally tally)
     {
         await using var kafka = new KafkaClient(bootstrap);
         await using IConsumer<Ignore, T> consumer = kafka.CreateConsumer<Ignore, T>(
             new ConsumerConfig { GroupId = Guid.NewGuid().ToString("N"), AutoOffsetReset = AutoOffsetReset.Earliest });
         consumer.Subscribe(topic);
+        await (handler == Handler.Scoped ? CountInScopesAsync(consumer, tally) : CountAsync(consumer, tally));
+    }
+
+    private static async Task CountInScopesAsync<T>(IConsumer<Ignore, T> consumer, Tally tally)
+    {
+        await using ServiceProvider services = new ServiceCollection().AddSingleton(tally).AddScoped<ScopedTally>().BuildServiceProvider();
+        IServiceScopeFactory scopes = services.GetRequiredService<IServiceScopeFactory>();
+        await foreach (ConsumeResult<Ignore, T> record in consumer.ConsumeAsync())
+        {
+            await using AsyncServiceScope scope = scopes.CreateAsyncScope();
+            if (record.Value is not null && scope.ServiceProvider.GetRequiredService<ScopedTally>().Count()) break;
+        }
+    }
+
+    private static async Task CountAsync<T>(IConsumer<Ignore, T> consumer, Tally tally)
+    {
         await foreach (ConsumeResult<Ignore, T> record in consumer.ConsumeAsync())
         {
             if (record.Value is not null && tally.Count()) break;
         }
     }
 
-    private static async Task ListenAsync<T>(string bootstrap, string topic, int handlers, bool isClass, Tally tally)
+    private static async Task ListenAsync<T>(string bootstrap, string topic, Handler handler, Tally tally)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         ISluiceBuilder sluice = builder.AddSluice(configure: config => config.BootstrapServers = bootstrap);
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        builder.Services.AddSingleton(tally).AddSingleton(done);
-        ListenerBuilder? listener = isClass ? sluice.AddListener<OrderCounter>().WithTopics(topic) : null;
+        builder.Services.AddSingleton(tally).AddSingleton(done).AddScoped<ScopedTally>();
+        ListenerBuilder? listener = handler == Handler.Method ? sluice.AddListener<OrderCounter>().WithTopics(topic) : null;
         IHost app = builder.Build();
         await using var disposal = (IAsyncDisposable)app;
+        if (handler == Handler.Scoped)
+        {
+            listener = app.MapTopic(topic, (T value, ScopedTally scoped) =>
+            {
+                if (value is not null && scoped.Count()) done.SetResult();
+            });
+        }
         listener ??= app.MapTopic(topic, (T value) =>
         {
             if (value is not null && tally.Count()) done.SetResult();
         });
         listener.WithGroup(Guid.NewGuid().ToString("N"));
-        if (handlers > 1) listener.WithConcurrency(handlers, Ordering.PerKey);
+        if (handler == Handler.ByKey) listener.WithConcurrency(8, Ordering.PerKey);
         await app.StartAsync();
         await done.Task;
         await app.StopAsync();
@@ -94,6 +124,11 @@ internal static class ListenerComparison
         {
             if (order is not null && tally.Count()) done.SetResult();
         }
+    }
+
+    private sealed class ScopedTally(Tally tally)
+    {
+        public bool Count() => tally.Count();
     }
 
     /// <summary>Counts the records and the CPU-seconds of one run.</summary>

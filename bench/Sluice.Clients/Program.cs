@@ -6,13 +6,13 @@ using Sluice;
 int runs = 5;
 if (args.Length is 0 or > 3 || (args.Length > 1 && !(int.TryParse(args[1], CultureInfo.InvariantCulture, out runs) && runs > 0)))
 {
-    Console.Error.WriteLine("usage: BOOTSTRAP [RUNS [RECORDS | listener]], for example: localhost:9092 5 \"1 KiB, lz4\"");
+    Console.Error.WriteLine("usage: BOOTSTRAP [RUNS [RECORDS | listener[:ROW]]], for example: localhost:9092 5 \"1 KiB, lz4\"");
     return 2;
 }
 await using var kafka = new KafkaClient(args[0]);
-if (args is [_, _, "listener"])
+if (args is [_, _, string what] && what.Split(':', 2) is ["listener", .. var row])
 {
-    await ListenerComparison.RunAsync(kafka, args[0], runs);
+    await ListenerComparison.RunAsync(kafka, args[0], runs, row is [string part] ? part : "");
     return 0;
 }
 IBenchmarkedClient[] clients = [new SluiceClient(), new ConfluentClient()];

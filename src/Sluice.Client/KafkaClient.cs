@@ -5,6 +5,7 @@ using Sluice.Connections;
 using Sluice.Consuming;
 using Sluice.Metadata;
 using Sluice.Producing;
+using Sluice.Sharing;
 using Sluice.Transactions;
 
 namespace Sluice;
@@ -41,7 +42,7 @@ public sealed class KafkaClient : IAsyncDisposable
         _connections = new BrokerConnections(_runtime);
         _metadata = new ClusterMetadata(_runtime, _connections);
         _direct = new DirectProducers(() => OpenProducer(_settings.ReadForDirectProducer(), null), _serdes);
-        Admin = new AdminClient(_runtime, _metadata, _connections);
+        Admin = new AdminClient(_runtime, new AdminRequests(_runtime, _metadata, _connections));
     }
 
     /// <summary>Manages the cluster: its topics, groups, settings and brokers.</summary>
@@ -59,24 +60,7 @@ public sealed class KafkaClient : IAsyncDisposable
     /// <exception cref="BrokerUnreachableException">No broker has responded.</exception>
     /// <exception cref="KafkaAuthenticationException">A login or a certificate was refused.</exception>
     /// <exception cref="KafkaTimeoutException">It took longer than <c>default.api.timeout.ms</c>.</exception>
-    public async ValueTask<TimeSpan> PingAsync(CancellationToken cancellationToken = default)
-    {
-        TimeSpan limit = _runtime.Settings.ApiTimeout;
-        long start = _runtime.Time.GetTimestamp();
-        try
-        {
-            await _metadata.RefreshAsync().WaitAsync(limit, _runtime.Time, cancellationToken).ConfigureAwait(false);
-            return _runtime.Time.GetElapsedTime(start);
-        }
-        catch (TimeoutException)
-        {
-            throw AdminErrors.TimedOut(nameof(PingAsync), limit, attempts: 1, last: null);
-        }
-        catch (OperationCanceledException canceled) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new ObjectDisposedException("The client was disposed during the call.", canceled);
-        }
-    }
+    public ValueTask<TimeSpan> PingAsync(CancellationToken cancellationToken = default) => _metadata.PingAsync(cancellationToken);
 
     /// <summary>
     /// Connects to one node, logs in, and closes the connection. Health checks can learn from it when certificates expire, and whether a
@@ -86,6 +70,15 @@ public sealed class KafkaClient : IAsyncDisposable
     /// <exception cref="KafkaException">The node can't be reached.</exception>
     public Task<ConnectionDescription> CheckConnectionAsync(string host, int port, CancellationToken cancellationToken = default) =>
         ConnectionOpener.CheckAsync(_runtime, host, port, cancellationToken);
+
+    /// <summary>
+    /// Sends one request of Kafka's protocol to a broker or controller, with this client's login. It is for tools that need what no other
+    /// call offers. The request and the response are without their sizes and headers. Nothing is retried.
+    /// </summary>
+    /// <exception cref="KafkaException">The node can't be reached, or lacks this version of the API.</exception>
+    public Task<byte[]> SendRequestAsync(
+        string host, int port, ApiKey api, short version, byte[] request, CancellationToken cancellationToken = default) =>
+        new RawRequest(api, version, request).SendAsync(_runtime, _connections, host, port, cancellationToken);
 
     /// <summary>Adds addresses that are tried after those of <c>bootstrap.servers</c>, and are written like them.</summary>
     /// <exception cref="ConfigException">An address is malformed.</exception>
@@ -135,15 +128,8 @@ public sealed class KafkaClient : IAsyncDisposable
         settings = settings with { ResetTimestamp = from.ToTimestamp(), WholeTopic = group is null ? topic : null };
         Consumer<string?, TValue> consumer = OpenConsumer<string?, TValue>(settings, null);
         await using ConfiguredAsyncDisposable closing = consumer.ConfigureAwait(false);
-        if (group is not null)
-        {
-            consumer.Subscribe(topic);
-        }
-        else
-        {
-            int count = await _metadata.CountPartitionsAsync(topic, cancellationToken).ConfigureAwait(false);
-            consumer.Assign([.. Enumerable.Range(0, count).Select(i => new TopicPartitionOffset(topic, i, Offset.Stored))]);
-        }
+        if (group is not null) consumer.Subscribe(topic);
+        else consumer.AssignAll(topic, await _metadata.CountPartitionsAsync(topic, cancellationToken).ConfigureAwait(false));
         await foreach (ConsumeResult<string?, TValue> record in consumer.ConsumeAsync(cancellationToken).ConfigureAwait(false))
             yield return record;
     }
@@ -169,6 +155,16 @@ public sealed class KafkaClient : IAsyncDisposable
     /// <exception cref="ConfigException">Settings are wrong. The exception names all problems.</exception>
     public IConsumer<TKey, TValue> CreateConsumer<TKey, TValue>(
         ConsumerConfig? config = null, ConsumerOptions<TKey, TValue>? options = null) => OpenConsumer(_settings.Read(config), options);
+
+    /// <summary>Creates a member of a share group. What its settings don't say is taken from those of the client.</summary>
+    /// <exception cref="ArgumentException"><c>group.id</c> is missing.</exception>
+    /// <exception cref="ConfigException">Settings are wrong. The exception names all problems.</exception>
+    public IShareConsumer<TKey, TValue> CreateShareConsumer<TKey, TValue>(
+        ShareConsumerConfig config, ShareConsumerOptions<TKey, TValue>? options = null)
+    {
+        ConsumerSettings settings = _settings.ReadForShareGroup(config);
+        return _consumers.Open(() => new ShareConsumer<TKey, TValue>(settings, _runtime, _connections, _serdes, options));
+    }
 
     /// <summary>
     /// Creates a consumer and a producer that process records exactly once. The consumer always reads only committed records, and never

@@ -29,6 +29,10 @@ public sealed class KafkaClientOptions
     /// <remarks>Other topics that the client looks for at the same moment are not created either.</remarks>
     public Func<string, bool>? MayCreateTopic { get; set; }
 
+    /// <summary>Is asked for bytes before a response is received, and again, by estimate, before it is read into objects.</summary>
+    /// <remarks>The result is disposed when the memory has been allocated. If it is null, the request fails. It must not throw.</remarks>
+    public Func<long, IDisposable?>? ReserveMemory { get; set; }
+
     /// <summary>Chooses the spans, and what they say.</summary>
     public TracingOptions Tracing { get; } = new();
 

@@ -56,7 +56,7 @@ internal static class ClusterDump
             GroupDescription group = await admin.DescribeGroupAsync(listing.Id, token).ConfigureAwait(false);
             text.WriteLine($"Group {group.Id} is {group.State}");
             foreach (GroupMember member in group.Members) text.WriteLine($"  {member.Id} reads [{string.Join(", ", member.Partitions)}]");
-            foreach (TopicPartitionOffset offset in await admin.ListGroupOffsetsAsync(group.Id, null, token).ConfigureAwait(false))
+            foreach (var offset in await TestGroup.ListOffsetsAsync(admin, group.Id, group.Kind, token).ConfigureAwait(false))
                 text.WriteLine($"  {offset.TopicPartition} is committed up to offset {offset.Offset}");
         }
     }

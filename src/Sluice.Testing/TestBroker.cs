@@ -218,6 +218,10 @@ public sealed class TestBroker
             ("transaction.state.log.num.partitions", "1"),
             ("transaction.state.log.replication.factor", replicas),
             ("transaction.state.log.min.isr", "1"), // like all other topics here, so that a test can stop brokers
+            ("share.coordinator.state.topic.num.partitions", "1"),
+            ("share.coordinator.state.topic.replication.factor", replicas),
+            ("share.coordinator.state.topic.min.isr", "1"),
+            ("group.share.assignment.interval.ms", "0"),
             ("default.replication.factor", replicas),
             ("group.initial.rebalance.delay.ms", "0"),
             ("group.consumer.assignment.interval.ms", "0"), // otherwise a member that joins soon after another waits for a heartbeat

@@ -14,21 +14,26 @@ public sealed class TestGroup
     public Task<GroupLag> GetLagAsync(CancellationToken cancellationToken = default) =>
         _cluster.Client.Admin.DescribeGroupLagAsync(Name, cancellationToken);
 
-    /// <summary>Returns the committed offsets. Partitions without one are left out.</summary>
+    /// <summary>Returns the committed offsets, or the start offsets of a share group. Partitions without one are left out.</summary>
     public async Task<IReadOnlyList<TopicPartitionOffset>> GetCommittedAsync(CancellationToken cancellationToken = default)
     {
         await _cluster.WaitForBrokersAsync(cancellationToken).ConfigureAwait(false);
-        return await _cluster.Client.Admin.ListGroupOffsetsAsync(Name, partitions: null, cancellationToken).ConfigureAwait(false);
+        IAdminClient admin = _cluster.Client.Admin;
+        GroupDescription? group = (await admin.DescribeGroupsAsync([Name], cancellationToken).ConfigureAwait(false))[0].Value;
+        return await ListOffsetsAsync(admin, Name, group?.Kind, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
     /// Removes all members, as if their sessions were over. They notice it at their next heartbeat, lose their partitions, and join again.
     /// </summary>
     /// <exception cref="KafkaException">The group doesn't exist.</exception>
+    /// <exception cref="NotSupportedException">It is a share group or a streams group, whose members can't be removed.</exception>
     public async Task RemoveMembersAsync(CancellationToken cancellationToken = default)
     {
         IAdminClient admin = _cluster.Client.Admin;
         GroupDescription group = await admin.DescribeGroupAsync(Name, cancellationToken).ConfigureAwait(false);
+        if (group.Kind is GroupKind.Share or GroupKind.Streams)
+            throw new NotSupportedException($"Members of {Name} can't be removed. cluster.Network can break their connections.");
         await admin.RemoveGroupMembersAsync(Name, group.Members, cancellationToken).ConfigureAwait(false);
     }
 
@@ -60,6 +65,18 @@ public sealed class TestGroup
         },
         timeout,
         cancellationToken);
+
+    internal static async Task<IReadOnlyList<TopicPartitionOffset>> ListOffsetsAsync(
+        IAdminClient admin, string name, GroupKind? kind, CancellationToken token)
+    {
+        if (kind != GroupKind.Share) return await admin.ListGroupOffsetsAsync(name, partitions: null, token).ConfigureAwait(false);
+        return
+        [
+            .. from one in await admin.ListShareGroupOffsetsAsync(name, token).ConfigureAwait(false)
+               where !one.Start.IsSpecial
+               select new TopicPartitionOffset(one.Partition.Topic, one.Partition.Partition, one.Start),
+        ];
+    }
 
     /// <summary>Waits until a condition has nothing more to complain about. The group may not exist yet.</summary>
     private Task WaitAsync(Func<Task<string?>> check, TimeSpan? timeout, CancellationToken cancellationToken) =>

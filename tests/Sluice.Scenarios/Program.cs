@@ -4,21 +4,25 @@ using Sluice.IntegrationTests;
 using Sluice.Scenarios.Clusters;
 using Sluice.Scenarios.ExactlyOnce;
 using Sluice.Scenarios.Histories;
+using Sluice.Scenarios.Queues;
 
 namespace Sluice.Scenarios;
 
 /// <summary>Plays scenarios with Sluice's client against Sluice and Apache Kafka: <c>./campaign client</c>.</summary>
 internal static class Program
 {
-    private const int MostProblems = 10;
+    public const int MostProblems = 10;
+
     private const string Failed = "FAILED";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60); // a busy machine needs half of it to restart Apache Kafka
     private static readonly string[] Targets = ["sluice1", "sluice3", "kafka1", "kafka3"];
 
     private static Task<int> Main(string[] words) => words switch
     {
         ["exactly-once", .. var options] => PipelineCampaign.RunAsync(options),
+        ["queue", .. var options] => QueueCampaign.RunAsync(options),
+        ["Worker", var servers, var mode] => Worker.RunAsync(servers, Enum.Parse<ShareAcquireMode>(mode)),
+        ["upgrade", var previous] => new RollingUpgrade(Path.GetFullPath(previous)).RunAsync(),
         ["Copier", var servers, var stage, var id] => SluiceCopier.RunAsync(servers, int.Parse(stage, CultureInfo.InvariantCulture), id),
         _ => PlayScenariosAsync(words),
     };
@@ -96,12 +100,12 @@ internal static class Program
     }
 
     /// <summary>Plays a scenario, and returns what is wrong.</summary>
-    private static async Task<IReadOnlyList<string>> PlayAsync(Scenario scenario, Cluster cluster, int seed)
+    public static async Task<IReadOnlyList<string>> PlayAsync(Scenario scenario, Cluster cluster, int seed)
     {
         int number = Array.IndexOf(Scenario.All, scenario);
         string topic = $"scenario-{number + 1}";
         await cluster.Admin.CreateTopicAsync(topic, ScenarioRun.PartitionCount);
-        using var limit = new CancellationTokenSource(Limit);
+        using var limit = new CancellationTokenSource(scenario.Limit);
         await using var run = new ScenarioRun(cluster, topic, seed + number, limit.Token);
         try
         {
@@ -112,7 +116,7 @@ internal static class Program
         {
             HistoryEntry[] history = run.History.Read();
             string[] counts = [.. history.CountBy(static entry => entry.Kind).Select(static one => $"{one.Key} {one.Value}")];
-            return [$"it was not over after {Limit.TotalSeconds} s: {string.Join(", ", counts)}", .. HistoryChecker.FindFailures(history)];
+            return [$"it was not over after {scenario.Limit}: {string.Join(", ", counts)}", .. HistoryChecker.FindFailures(history)];
         }
         catch (Exception failure) when (failure is KafkaException or InvalidOperationException)
         {

@@ -30,6 +30,9 @@ internal sealed record Scenario(Func<ScenarioRun, Task> Play, int LeastNodes = 1
         new(TransactionScenarios.The_transaction_version_is_raised_and_a_node_is_killed),
     ];
 
+    /// <summary>How long it may take. A busy machine needs 30 s to restart Apache Kafka.</summary>
+    public TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(60);
+
     /// <summary>The name of the method, as a sentence.</summary>
     public string Name => Play.Method.Name.Replace('_', ' ');
 }

@@ -3,7 +3,6 @@ using Sluice.Load.Wire;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
-using Sluice.Protocol.Wire;
 
 namespace Sluice.Load.Loops;
 
@@ -18,10 +17,6 @@ internal sealed class TransactionProducer : IDisposable
 
     private const int Records = 100;
     private const int ValueBytes = 100;
-    private const int MostAttempts = 3_000;
-
-    /// <summary>The shortest pause of Java's producer after CONCURRENT_TRANSACTIONS.</summary>
-    private const int RetryMs = 20;
 
     private readonly RecordBatchBuilder _builder = new(new RecordBatchSettings());
     private readonly byte[] _value = new byte[ValueBytes];
@@ -33,12 +28,10 @@ internal sealed class TransactionProducer : IDisposable
     public TransactionProducer(Server server, string id, string topic, int partition)
     {
         _leader = new AdminConnection(server.LeaderOf(partition));
-        var find = new FindCoordinatorRequest { Key = id, KeyType = 1 };
-        int node = Ask<FindCoordinatorResponse>(_leader, ApiKey.FindCoordinator, 3, find, static found => found.ErrorCode).NodeId;
-        Endpoint coordinator = server.Nodes.Count == 1 ? server.Endpoint : server.Nodes[node - 1].Endpoint;
+        Endpoint coordinator = server.FindCoordinator(id, keyType: 1);
         _coordinator = coordinator == server.LeaderOf(partition) ? _leader : new AdminConnection(coordinator);
         var init = new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 60_000 };
-        var producer = Ask<InitProducerIdResponse>(_coordinator, ApiKey.InitProducerId, 5, init, static given => given.ErrorCode);
+        var producer = _coordinator.Ask<InitProducerIdResponse>(ApiKey.InitProducerId, 5, init, static given => given.ErrorCode);
         _end = new() { TransactionalId = id, ProducerId = producer.ProducerId, ProducerEpoch = producer.ProducerEpoch, Committed = true };
         _produce = new()
         {
@@ -56,8 +49,8 @@ internal sealed class TransactionProducer : IDisposable
         long nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         for (int i = 0; i < Records; i++) _builder.AppendSpans(nowMs, default, _value);
         _produce.TopicData[0].PartitionData[0].Records = _builder.Build();
-        Ask<ProduceResponse>(_leader, ApiKey.Produce, 12, _produce, static sent => sent.Responses[0].PartitionResponses[0].ErrorCode);
-        var next = Ask<EndTxnResponse>(_coordinator, ApiKey.EndTxn, 5, _end, static ended => ended.ErrorCode);
+        _leader.Ask<ProduceResponse>(ApiKey.Produce, 12, _produce, static sent => sent.Responses[0].PartitionResponses[0].ErrorCode);
+        var next = _coordinator.Ask<EndTxnResponse>(ApiKey.EndTxn, 5, _end, static ended => ended.ErrorCode);
         (_end.ProducerId, _end.ProducerEpoch) = (next.ProducerId, next.ProducerEpoch);
     }
 
@@ -66,21 +59,5 @@ internal sealed class TransactionProducer : IDisposable
         _builder.Dispose();
         _leader.Dispose();
         _coordinator.Dispose();
-    }
-
-    private static T Ask<T>(AdminConnection node, ApiKey api, short version, IMessage request, Func<T, short> errorOf)
-        where T : IMessage, new()
-    {
-        byte[] frame = Requests.Frame(api, version, request);
-        for (int attempt = 0; ; attempt++)
-        {
-            T response = Responses.Read<T>(node.Ask(frame), api, version);
-            var error = (ErrorCode)errorOf(response);
-            if (error == ErrorCode.None) return response;
-            bool isTransient = error is ErrorCode.ConcurrentTransactions or ErrorCode.NotEnoughReplicas
-                or ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator;
-            if (!isTransient || attempt == MostAttempts) throw new InvalidOperationException($"{api}: {error}");
-            Thread.Sleep(RetryMs);
-        }
     }
 }

@@ -1,4 +1,6 @@
 using Sluice.Load.Wire;
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
 
 namespace Sluice.Load.Servers;
 
@@ -68,6 +70,14 @@ internal sealed class Server : IDisposable
     }
 
     public Endpoint LeaderOf(int partition) => Nodes[partition % Nodes.Count].Endpoint;
+
+    public Endpoint FindCoordinator(string key, sbyte keyType)
+    {
+        using var admin = new AdminConnection(Endpoint);
+        var find = new FindCoordinatorRequest { Key = key, KeyType = keyType };
+        int node = admin.Ask<FindCoordinatorResponse>(ApiKey.FindCoordinator, 3, find, static found => found.ErrorCode).NodeId;
+        return Nodes.Count == 1 ? Endpoint : Nodes[node - 1].Endpoint;
+    }
 
     /// <summary>Creates a topic and writes one batch to each partition, which shows that its leader and its followers are ready.</summary>
     public void CreateTopic(string topic, int partitions)

@@ -5,14 +5,18 @@ using Sluice.Load.Servers;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Protocol.Wire;
 
 namespace Sluice.Load.Wire;
 
-/// <summary>A blocking connection for transactions, and for everything that is not measured, such as creating topics.</summary>
+/// <summary>A blocking connection for transactions, share groups, and everything that is not measured.</summary>
 internal sealed class AdminConnection : IDisposable
 {
     private const int MostAttempts = 6000;
     private const int RetryMs = 10;
+
+    /// <summary>The shortest pause of Java's producer after CONCURRENT_TRANSACTIONS.</summary>
+    private const int ClientRetryMs = 20;
 
     private readonly Socket _socket;
 
@@ -159,6 +163,23 @@ internal sealed class AdminConnection : IDisposable
         byte[] response = new byte[BinaryPrimitives.ReadInt32BigEndian(prefix)];
         ReceiveAll(response);
         return response;
+    }
+
+    /// <summary>Sends a request until it succeeds. Throws if its error is not one that passes.</summary>
+    public T Ask<T>(ApiKey api, short version, IMessage request, Func<T, short> errorOf)
+        where T : IMessage, new()
+    {
+        byte[] frame = Requests.Frame(api, version, request);
+        for (int attempt = 0; ; attempt++)
+        {
+            T response = Responses.Read<T>(Ask(frame), api, version);
+            var error = (ErrorCode)errorOf(response);
+            if (error == ErrorCode.None) return response;
+            bool isTransient = error is ErrorCode.ConcurrentTransactions or ErrorCode.NotEnoughReplicas
+                or ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator;
+            if (!isTransient || attempt == MostAttempts) throw new InvalidOperationException($"{api}: {error}");
+            Thread.Sleep(ClientRetryMs);
+        }
     }
 
     private void ReceiveAll(Span<byte> into)

@@ -15,25 +15,25 @@ internal static class Requests
 
     private const int RecordBytes = 1000;
 
-    /// The number of records in a batch of <paramref name="bytes"/> bytes: about one per 1,000 bytes.
-    public static int RecordCount(int bytes) => Math.Max(1, bytes / (RecordBytes + 24));
+    /// The number of records in a batch of <paramref name="bytes"/> bytes.
+    public static int RecordCount(int bytes, int recordBytes = RecordBytes) => Math.Max(1, bytes / (recordBytes + 24));
 
     /// A batch with exactly this size. Its values are random, so that they can't be compressed.
-    public static byte[] Batch(int bytes, long nowMs)
+    public static byte[] Batch(int bytes, long nowMs, int recordBytes = RecordBytes)
     {
         using var builder = new RecordBatchBuilder(new RecordBatchSettings { Codec = CompressionType.None });
-        int count = RecordCount(bytes);
+        int count = RecordCount(bytes, recordBytes);
         var random = new Random(1);
         byte[] value = new byte[bytes];
         random.NextBytes(value);
-        for (int i = 0; i < count - 1; i++) builder.AppendSpans(nowMs, default, value.AsSpan(0, RecordBytes));
+        for (int i = 0; i < count - 1; i++) builder.AppendSpans(nowMs, default, value.AsSpan(0, recordBytes));
         // The last record gets the remaining size. Its own header depends on its length.
         int rest = bytes - builder.EstimatedSize;
         for (int overhead = 7; overhead < 16; overhead++)
         {
             if (rest - overhead < 0) continue;
             using var trial = new RecordBatchBuilder(new RecordBatchSettings());
-            for (int i = 0; i < count - 1; i++) trial.AppendSpans(nowMs, default, value.AsSpan(0, RecordBytes));
+            for (int i = 0; i < count - 1; i++) trial.AppendSpans(nowMs, default, value.AsSpan(0, recordBytes));
             trial.AppendSpans(nowMs, default, value.AsSpan(0, rest - overhead));
             if (trial.EstimatedSize == bytes) return trial.Build();
         }

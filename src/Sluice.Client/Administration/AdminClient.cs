@@ -1,5 +1,4 @@
 using Sluice.Connections;
-using Sluice.Metadata;
 
 namespace Sluice.Administration;
 
@@ -15,6 +14,7 @@ internal sealed class AdminClient : IAdminClient
     private readonly QuotaAdmin _quotas;
     private readonly GroupAdmin _groups;
     private readonly GroupOffsetAdmin _offsets;
+    private readonly ShareOffsetAdmin _shareOffsets;
     private readonly GroupLagAdmin _lags;
     private readonly OffsetResetPlanner _resets;
     private readonly ClusterAdmin _cluster;
@@ -24,9 +24,8 @@ internal sealed class AdminClient : IAdminClient
     private readonly DelegationTokenAdmin _tokens;
     private readonly TransactionAdmin _transactions;
 
-    public AdminClient(ClientRuntime runtime, ClusterMetadata metadata, BrokerConnections connections)
+    public AdminClient(ClientRuntime runtime, AdminRequests requests)
     {
-        var requests = new AdminRequests(runtime, metadata, connections);
         var calls = new AdminCalls(runtime, requests);
         _topics = new TopicAdmin(calls, requests);
         _partitions = new PartitionAdmin(calls, requests);
@@ -37,6 +36,7 @@ internal sealed class AdminClient : IAdminClient
         _quotas = new QuotaAdmin(calls, requests);
         _groups = new GroupAdmin(calls, requests);
         _offsets = new GroupOffsetAdmin(calls, requests);
+        _shareOffsets = new ShareOffsetAdmin(calls, requests);
         _lags = new GroupLagAdmin(calls, requests);
         _resets = new OffsetResetPlanner(this);
         _cluster = new ClusterAdmin(calls, requests);
@@ -101,6 +101,10 @@ internal sealed class AdminClient : IAdminClient
     public Task<IReadOnlyList<AdminResult<TopicPartition, ReplicaBatches>>> DescribeBatchesAsync(
         int broker, IEnumerable<TopicPartitionOffset> positions, int maxBytes, CancellationToken cancellationToken) =>
         _batches.DescribeBatchesAsync(broker, positions, maxBytes, cancellationToken);
+
+    public Task<StoredBatches> ReadBatchesAsync(
+        int leader, TopicPartitionOffset position, int maxBytes, CancellationToken cancellationToken) =>
+        _batches.ReadBatchesAsync(leader, position, maxBytes, cancellationToken);
 
     public Task<IReadOnlyList<AdminResult<TopicPartition>>> ElectLeadersAsync(
         IEnumerable<TopicPartition>? partitions, ElectionType type, CancellationToken cancellationToken) =>
@@ -195,6 +199,17 @@ internal sealed class AdminClient : IAdminClient
     public Task<IReadOnlyList<AdminResult<TopicPartition>>> DeleteGroupOffsetsAsync(
         string group, IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken) =>
         _offsets.DeleteGroupOffsetsAsync(group, partitions, cancellationToken);
+
+    public Task<IReadOnlyList<ShareGroupOffset>> ListShareGroupOffsetsAsync(string group, CancellationToken cancellationToken) =>
+        _shareOffsets.ListShareGroupOffsetsAsync(group, cancellationToken);
+
+    public Task<IReadOnlyList<AdminResult<TopicPartition>>> AlterShareGroupOffsetsAsync(
+        string group, IEnumerable<TopicPartitionOffset> offsets, CancellationToken cancellationToken) =>
+        _shareOffsets.AlterShareGroupOffsetsAsync(group, offsets, cancellationToken);
+
+    public Task<IReadOnlyList<AdminResult<string>>> DeleteShareGroupOffsetsAsync(
+        string group, IEnumerable<string> topics, CancellationToken cancellationToken) =>
+        _shareOffsets.DeleteShareGroupOffsetsAsync(group, topics, cancellationToken);
 
     public Task<GroupLag> DescribeGroupLagAsync(string group, CancellationToken cancellationToken) =>
         _lags.DescribeGroupLagAsync(group, cancellationToken);

@@ -62,6 +62,11 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
             {
                 _recent = null; // now the others
             }
+            catch (OperationCanceledException)
+            {
+                _recent = null; // otherwise, callers with little patience would never get past a broker that is silent
+                throw;
+            }
         }
         ClusterView view = _known.Brokers.Count > 0 ? _known : metadata.View;
         return await new AnyBroker(runtime, connections).RequestAsync(view, AskAsync, cancellationToken).ConfigureAwait(false);
@@ -106,6 +111,22 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     {
         BrokerConnection connection = await connections.GetAsync(broker.Address, cancellationToken).ConfigureAwait(false);
         return await SendAsync<TResponse>(connection, key, request, highestVersion, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Sends a request to one broker, and returns the response without copying it. The caller must dispose it.</summary>
+    public async Task<(ResponseFrame Frame, short Version)> SendForFrameAsync(
+        BrokerNode broker, ApiKey key, IMessage request, short highestVersion, CancellationToken cancellationToken)
+    {
+        BrokerConnection connection = await connections.GetAsync(broker.Address, cancellationToken).ConfigureAwait(false);
+        short version = connection.Versions.Choose(key, highestVersion, connection.Address);
+        var frame = new RequestFrame(key, version, runtime.Settings.ClientId);
+        request.Write(frame.Writer, version);
+        Task<ResponseFrame> response = await connection.SendAsync(frame, runtime.Settings.RequestTimeout, cancellationToken)
+            .ConfigureAwait(false);
+
+        // The application's code must not run on the loop that reads the connection.
+        Task<ResponseFrame> arrival = response.WaitOrDisposeAsync(cancellationToken).AsTask();
+        return (await arrival.ConfigureAwait(ConfigureAwaitOptions.ForceYielding), version);
     }
 
     /// <summary>

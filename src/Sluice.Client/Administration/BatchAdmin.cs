@@ -1,6 +1,9 @@
+using System.Collections.Frozen;
+using Sluice.Connections;
 using Sluice.Consuming;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
+using Sluice.Protocol.Wire;
 
 namespace Sluice.Administration;
 
@@ -9,6 +12,9 @@ internal sealed class BatchAdmin(AdminCalls calls, AdminRequests requests)
 {
     /// <summary>The id of a replica that is not one, but may read from all of them.</summary>
     private const int DebuggingReplica = -2;
+
+    /// <summary>In later versions of Fetch, a leader may name a follower instead of sending records (KIP-392).</summary>
+    private const short LastVersionOfLeaders = 10;
 
     public Task<IReadOnlyList<AdminResult<TopicPartition, ReplicaBatches>>> DescribeBatchesAsync(
         int broker, IEnumerable<TopicPartitionOffset> positions, int maxBytes, CancellationToken cancellationToken)
@@ -28,11 +34,73 @@ internal sealed class BatchAdmin(AdminCalls calls, AdminRequests requests)
                        let partition = new TopicPartition(topic.Topic, one.PartitionIndex)
                        select new AdminResult<TopicPartition, ReplicaBatches>(
                            partition,
-                           ReadBatches(one.Records, one.HighWatermark),
+                           Describe(one.Records, one.HighWatermark),
                            AdminErrors.OfBroker($"read {partition} on broker {broker}", one.ErrorCode)),
                 ];
             },
             cancellationToken);
+    }
+
+    public async Task<StoredBatches> ReadBatchesAsync(
+        int leader, TopicPartitionOffset position, int maxBytes, CancellationToken cancellationToken)
+    {
+        FetchRequest request = WriteRequest([position], maxBytes);
+        request.ReplicaId = -1;
+        request.IsolationLevel = (sbyte)IsolationLevel.ReadCommitted;
+        string action = $"read {position.TopicPartition}";
+        return (await calls.RunAsync(FetchAsync, cancellationToken).ConfigureAwait(false)).EnsureSuccess();
+
+        async Task<AdminResult<int, StoredBatches>> FetchAsync(CancellationToken token)
+        {
+            BrokerNode node = await requests.FindBrokerAsync(leader, token).ConfigureAwait(false);
+            (ResponseFrame frame, short version) = await requests.SendForFrameAsync(
+                node, ApiKey.Fetch, request, LastVersionOfLeaders, token).ConfigureAwait(false);
+            using (frame)
+            {
+                FetchResult result = ReadResult(frame, version, action);
+                Error? error = AdminErrors.OfBroker(action, (short)result.Error);
+                return new(leader, error is null ? KeepCommitted(frame, result, position.Offset) : null, error);
+            }
+        }
+    }
+
+    private static FetchResult ReadResult(ResponseFrame frame, short version, string action)
+    {
+        List<FetchResult> results = [];
+        try
+        {
+            ErrorCode error = FetchResponseReader.Read(frame, version, FrozenDictionary<Uuid, string>.Empty, results).Error;
+            AdminErrors.OfBroker(action, (short)error).ThrowIfAny();
+        }
+        catch (WireFormatException)
+        {
+            throw AdminErrors.IncompleteResponse(nameof(ApiKey.Fetch));
+        }
+
+        // A client that has used up its quota gets a response without partitions.
+        if (results is not [var result]) throw AdminErrors.OfBroker(action, (short)ErrorCode.ThrottlingQuotaExceeded)!.ToException();
+        return result.Records.IsEmpty || RecordBatchView.TryRead(result.Records.Span, out _)
+            ? result
+            : throw AdminErrors.OfBroker(action, (short)ErrorCode.UnsupportedForMessageFormat)!.ToException();
+    }
+
+    private static StoredBatches KeepCommitted(ResponseFrame frame, FetchResult result, long offset)
+    {
+        var aborted = new AbortedTransactions(result.AbortedTransactions ?? []);
+        List<ReadOnlyMemory<byte>> batches = [];
+        ReadOnlyMemory<byte> rest = result.Records;
+        long next = Math.Max(offset, result.LastStableOffset); // Without any batch, compaction has left nothing up to there.
+        while (RecordBatchView.TryRead(rest.Span, out RecordBatchView batch))
+        {
+            if (!aborted.Skips(in batch) && batch.Header.RecordCount > 0) batches.Add(rest[..batch.Bytes.Length]);
+            next = batch.Header.NextOffset;
+            rest = rest[batch.Bytes.Length..];
+        }
+        frame.Retain();
+        return new StoredBatches(frame)
+        {
+            Batches = batches, NextOffset = next, LogStartOffset = result.LogStartOffset, SizeBytes = result.Records.Length,
+        };
     }
 
     /// <summary>The request doesn't wait for records, because that would hold up other calls on the same connection.</summary>
@@ -55,12 +123,15 @@ internal sealed class BatchAdmin(AdminCalls calls, AdminRequests requests)
         ],
     };
 
-    private static ReplicaBatches ReadBatches(ReadOnlySpan<byte> records, long highWatermark)
+    private static ReplicaBatches Describe(ReadOnlySpan<byte> records, long highWatermark)
     {
         List<BatchDescription> batches = [];
         while (RecordBatchView.TryRead(records, out RecordBatchView batch) && batch.Header.LastOffset < highWatermark)
         {
-            batches.Add(new BatchDescription(batch.Header.BaseOffset, batch.Header.LastOffset, batch.Header.Crc));
+            batches.Add(new BatchDescription(batch.Header.BaseOffset, batch.Header.LastOffset, batch.Header.Crc)
+            {
+                Time = ProtocolTimes.Read(batch.Header.MaxTimestamp),
+            });
             records = records[batch.Bytes.Length..];
         }
         return new ReplicaBatches(highWatermark, batches);

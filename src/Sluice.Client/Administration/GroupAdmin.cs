@@ -5,8 +5,6 @@ namespace Sluice.Administration;
 /// <summary>Groups and their members.</summary>
 internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
 {
-    private const short OperationsVersion = 3; // of DescribeGroups
-
     public Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellationToken) => calls.RunAsync(
         async Task<IReadOnlyList<GroupListing>> (token) =>
             [.. (await ListAsync([], token).ConfigureAwait(false)).OrderBy(static group => group.Id, StringComparer.Ordinal)],
@@ -91,83 +89,9 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
     {
         Routes<string> coordinators = await requests.FindCoordinatorsAsync(groups, cancellationToken).ConfigureAwait(false);
         return await coordinators.SendAsync(
-            (coordinator, some) => AskCoordinatorAsync(coordinator, some, cancellationToken),
+            (coordinator, some) => new GroupDescriber(requests, coordinator, cancellationToken).DescribeAsync(some),
             static (group, error) => new AdminResult<string, GroupDescription>(group, null, error),
             cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Only the coordinator knows which protocol a group has. Each of the requests finds only groups of its own.</summary>
-    private async Task<IEnumerable<AdminResult<string, GroupDescription>>> AskCoordinatorAsync(
-        BrokerNode coordinator, IReadOnlyList<string> groups, CancellationToken cancellationToken)
-    {
-        Dictionary<string, AdminResult<string, GroupDescription>> found =
-            await DescribeConsumerGroupsAsync(coordinator, groups, cancellationToken).ConfigureAwait(false);
-        string[] others = [.. groups.Where(group => !found.ContainsKey(group))];
-        if (others.Length > 0) Add(await DescribeClassicGroupsAsync(coordinator, others, cancellationToken).ConfigureAwait(false));
-        string[] unknown = [.. others.Where(group => found.GetValueOrDefault(group)?.Error?.Code == ErrorCode.GroupIdNotFound)];
-        if (unknown.Length > 0) Add(await DescribeShareGroupsAsync(coordinator, unknown, cancellationToken).ConfigureAwait(false));
-        return found.Values;
-
-        void Add(IEnumerable<AdminResult<string, GroupDescription>> results)
-        {
-            foreach (AdminResult<string, GroupDescription> one in results) found[one.Item] = one;
-        }
-    }
-
-    /// <summary>Returns the groups with the protocol of KIP-848, and those with an error.</summary>
-    private async Task<Dictionary<string, AdminResult<string, GroupDescription>>> DescribeConsumerGroupsAsync(
-        BrokerNode coordinator, IReadOnlyList<string> groups, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var request = new ConsumerGroupDescribeRequest { GroupIds = [.. groups], IncludeAuthorizedOperations = true };
-            var response = await requests.SendAsync<ConsumerGroupDescribeResponse>(
-                coordinator, ApiKey.ConsumerGroupDescribe, request, cancellationToken).ConfigureAwait(false);
-            return response.Groups
-                .Where(static group => (ErrorCode)group.ErrorCode is not (ErrorCode.GroupIdNotFound or ErrorCode.UnsupportedVersion))
-                .Select(group => Result(group.GroupId, group.ErrorCode, group.ErrorMessage, () => GroupReader.Read(group, coordinator.Id)))
-                .DistinctBy(static result => result.Item).ToDictionary(static result => result.Item, StringComparer.Ordinal);
-        }
-        catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)
-        {
-            return [];
-        }
-    }
-
-    /// <summary>Returns the groups that are share groups, and those with an error.</summary>
-    private async Task<IEnumerable<AdminResult<string, GroupDescription>>> DescribeShareGroupsAsync(
-        BrokerNode coordinator, IReadOnlyList<string> groups, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var request = new ShareGroupDescribeRequest { GroupIds = [.. groups], IncludeAuthorizedOperations = true };
-            var response = await requests.SendAsync<ShareGroupDescribeResponse>(
-                coordinator, ApiKey.ShareGroupDescribe, request, cancellationToken).ConfigureAwait(false);
-            return response.Groups
-                .Where(static group => (ErrorCode)group.ErrorCode is not (ErrorCode.GroupIdNotFound or ErrorCode.UnsupportedVersion))
-                .Select(group => Result(group.GroupId, group.ErrorCode, group.ErrorMessage, () => GroupReader.Read(group, coordinator.Id)));
-        }
-        catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)
-        {
-            return [];
-        }
-    }
-
-    private async Task<IEnumerable<AdminResult<string, GroupDescription>>> DescribeClassicGroupsAsync(
-        BrokerNode coordinator, IReadOnlyList<string> groups, CancellationToken cancellationToken)
-    {
-        var response = await requests.SendAsync<DescribeGroupsResponse>(
-            coordinator,
-            ApiKey.DescribeGroups,
-            version => new DescribeGroupsRequest { Groups = [.. groups], IncludeAuthorizedOperations = version >= OperationsVersion },
-            cancellationToken).ConfigureAwait(false);
-        return response.Groups.Select(group =>
-        {
-            // Brokers before Kafka 4.0 say that a group is dead if they don't know it.
-            bool isUnknown = group.ErrorCode == 0 && group.GroupState == nameof(GroupState.Dead);
-            short code = isUnknown ? (short)ErrorCode.GroupIdNotFound : group.ErrorCode;
-            return Result(group.GroupId, code, group.ErrorMessage, () => GroupReader.Read(group, coordinator.Id));
-        });
     }
 
     private async Task<IEnumerable<AdminResult<string>>> DeleteAsync(
@@ -190,11 +114,5 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
             },
             static (group, error) => new AdminResult<string>(group, error),
             cancellationToken).ConfigureAwait(false);
-    }
-
-    private static AdminResult<string, GroupDescription> Result(string group, short code, string? message, Func<GroupDescription> read)
-    {
-        Error? error = AdminErrors.OfBroker($"describe the group \"{group}\"", code, message);
-        return new AdminResult<string, GroupDescription>(group, error is null ? read() : null, error);
     }
 }

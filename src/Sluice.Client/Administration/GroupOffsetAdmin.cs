@@ -8,6 +8,7 @@ namespace Sluice.Administration;
 internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
 {
     private const short LastVersionWithNames = 9; // of OffsetFetch and OffsetCommit; then come identifiers of topics
+    private const int GroupsPerRequest = 100;
 
     public Task<IReadOnlyList<TopicPartitionOffset>> ListGroupOffsetsAsync(
         string group, IEnumerable<TopicPartition>? wanted, bool stable, CancellationToken cancellationToken)
@@ -32,33 +33,16 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
         {
             Routes<string> coordinators = await requests.FindCoordinatorsAsync(open, token).ConfigureAwait(false);
             return await coordinators.SendAsync<OffsetsResult>(
-                async (coordinator, some) =>
-                    await Task.WhenAll(some.Select(group => FetchOneAsync(coordinator, group, token))).ConfigureAwait(false),
+                (coordinator, some) => FetchManyAsync(coordinator, some, token),
                 static (group, error) => new OffsetsResult(group, null, error),
                 token).ConfigureAwait(false);
-        }
-
-        async Task<OffsetsResult> FetchOneAsync(BrokerNode coordinator, string group, CancellationToken token)
-        {
-            try
-            {
-                return new OffsetsResult(group, await FetchAsync(coordinator, group, null, stable: false, token).ConfigureAwait(false));
-            }
-            catch (KafkaException failure)
-            {
-                return new OffsetsResult(group, null, failure.Error);
-            }
         }
     }
 
     public Task<IReadOnlyList<AdminResult<TopicPartition>>> AlterGroupOffsetsAsync(
         string group, IEnumerable<TopicPartitionOffset> offsets, CancellationToken cancellationToken)
     {
-        Dictionary<TopicPartition, TopicPartitionOffset> byPartition = offsets.ToDictionary(static one => one.TopicPartition);
-        foreach (TopicPartitionOffset one in byPartition.Values)
-        {
-            if (one.Offset.IsSpecial) throw new ArgumentException($"{one} is not a position. ListOffsetsAsync finds it.", nameof(offsets));
-        }
+        Dictionary<TopicPartition, TopicPartitionOffset> byPartition = CheckPositions(offsets);
         return calls.RunForEachAsync(byPartition.Keys, CommitAsync, cancellationToken);
 
         async Task<IEnumerable<AdminResult<TopicPartition>>> CommitAsync(IReadOnlyList<TopicPartition> open, CancellationToken token)
@@ -123,6 +107,17 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
         }
     }
 
+    /// <exception cref="ArgumentException">An offset is not a number, or a partition has several.</exception>
+    public static Dictionary<TopicPartition, TopicPartitionOffset> CheckPositions(IEnumerable<TopicPartitionOffset> offsets)
+    {
+        Dictionary<TopicPartition, TopicPartitionOffset> byPartition = offsets.ToDictionary(static one => one.TopicPartition);
+        foreach (TopicPartitionOffset one in byPartition.Values)
+        {
+            if (one.Offset.IsSpecial) throw new ArgumentException($"{one} is not a position. ListOffsetsAsync finds it.", nameof(offsets));
+        }
+        return byPartition;
+    }
+
     private async Task<IReadOnlyList<TopicPartitionOffset>> FetchAsync(
         BrokerNode coordinator, string group, TopicPartition[]? asked, bool stable, CancellationToken cancellationToken)
     {
@@ -132,9 +127,52 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
             version => OffsetFetches.Create(group, asked, stable, version),
             cancellationToken,
             LastVersionWithNames).ConfigureAwait(false);
-        return OffsetFetches.Read(
-            response, (code, _) => new KafkaException(AdminErrors.OfBroker($"list the offsets of the group \"{group}\"", (short)code)!));
+        return ReadOffsets(group, response);
     }
+
+    /// <summary>Brokers before Kafka 3.0 take only one group in a request.</summary>
+    private async Task<IEnumerable<OffsetsResult>> FetchManyAsync(
+        BrokerNode coordinator, IReadOnlyList<string> groups, CancellationToken cancellationToken)
+    {
+        List<OffsetsResult> results = [];
+        while (results.Count < groups.Count)
+        {
+            OffsetFetchRequest request = new();
+            var response = await requests.SendAsync<OffsetFetchResponse>(
+                coordinator, ApiKey.OffsetFetch, version => request = Write(version), cancellationToken, LastVersionWithNames)
+                .ConfigureAwait(false);
+            if (request.Groups.Count <= 1)
+            {
+                results.Add(Read(groups[results.Count], response));
+                continue;
+            }
+            foreach (string group in request.Groups.Select(static one => one.GroupId))
+            {
+                OffsetFetchResponseGroup found = response.Groups.Find(one => one.GroupId == group)
+                    ?? throw AdminErrors.IncompleteResponse(nameof(ApiKey.OffsetFetch));
+                results.Add(Read(group, new OffsetFetchResponse { Groups = [found] }));
+            }
+        }
+        return results;
+
+        OffsetFetchRequest Write(short version) =>
+            OffsetFetches.CreateForGroups([.. groups.Skip(results.Count).Take(GroupsPerRequest)], version);
+
+        static OffsetsResult Read(string group, OffsetFetchResponse response)
+        {
+            try
+            {
+                return new OffsetsResult(group, ReadOffsets(group, response));
+            }
+            catch (KafkaException failure)
+            {
+                return new OffsetsResult(group, null, failure.Error);
+            }
+        }
+    }
+
+    private static List<TopicPartitionOffset> ReadOffsets(string group, OffsetFetchResponse response) => OffsetFetches.Read(
+        response, (code, _) => new KafkaException(AdminErrors.OfBroker($"list the offsets of the group \"{group}\"", (short)code)!));
 
     private async Task<BrokerNode> FindCoordinatorAsync(string group, CancellationToken cancellationToken) =>
         (await requests.FindCoordinatorsAsync([group], cancellationToken).ConfigureAwait(false)).Single();

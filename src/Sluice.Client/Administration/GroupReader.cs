@@ -42,6 +42,7 @@ internal static class GroupReader
         return new GroupDescription(
             group.GroupId, GroupKind.Share, ReadName<GroupState>(group.GroupState), coordinator, [.. group.Members.Select(ReadMember)])
         {
+            ProtocolType = "share",
             Assignor = group.AssignorName,
             Epoch = group.GroupEpoch,
             AssignmentEpoch = group.AssignmentEpoch,
@@ -110,6 +111,6 @@ internal static class GroupReader
            select new TopicPartition(topic.TopicName, partition),
     ];
 
-    private static T ReadName<T>(string name) where T : struct, Enum =>
+    public static T ReadName<T>(string name) where T : struct, Enum =>
         Enum.TryParse(name, ignoreCase: true, out T value) ? value : default;
 }

@@ -17,12 +17,19 @@ internal sealed class OffsetResetPlanner(IAdminClient admin)
         ];
         partitions.Sort();
         Dictionary<TopicPartition, Offset> targets = await FindAsync(partitions, to, cancellationToken).ConfigureAwait(false);
-        IReadOnlyList<TopicPartitionOffset> offsets = await admin.ListGroupOffsetsAsync(group, partitions, cancellationToken)
-            .ConfigureAwait(false);
-        Dictionary<TopicPartition, Offset> committed = offsets.ToDictionary(static one => one.TopicPartition, static one => one.Offset);
-        string? obstacle = await FindObstacleAsync(group, cancellationToken).ConfigureAwait(false);
+        GroupDescription? found = await FindGroupAsync(group, cancellationToken).ConfigureAwait(false);
+        bool isShare = found?.Kind == GroupKind.Share;
+        Dictionary<TopicPartition, Offset> current = isShare
+            ? (await admin.ListShareGroupOffsetsAsync(group, cancellationToken).ConfigureAwait(false))
+                .ToDictionary(static one => one.Partition, static one => one.Start)
+            : (await admin.ListGroupOffsetsAsync(group, partitions, cancellationToken).ConfigureAwait(false))
+                .ToDictionary(static one => one.TopicPartition, static one => one.Offset);
         return new OffsetResetPlan(
-            admin, group, [.. partitions.Select(one => (one, committed.GetValueOrDefault(one, Offset.Unset), targets[one]))], obstacle);
+            admin,
+            group,
+            isShare,
+            [.. partitions.Select(one => (one, current.GetValueOrDefault(one, Offset.Unset), targets[one]))],
+            found?.Members.Count > 0 ? $"The group \"{group}\" has members ({found.Members.Count}). Stop its consumers first." : null);
     }
 
     private async Task<Dictionary<TopicPartition, Offset>> FindAsync(
@@ -48,14 +55,11 @@ internal sealed class OffsetResetPlanner(IAdminClient admin)
         }
     }
 
-    private async Task<string?> FindObstacleAsync(string group, CancellationToken cancellationToken)
+    private async Task<GroupDescription?> FindGroupAsync(string group, CancellationToken cancellationToken)
     {
         try
         {
-            GroupDescription description = await admin.DescribeGroupAsync(group, cancellationToken).ConfigureAwait(false);
-            return description.Members.Count == 0
-                ? null
-                : $"The group \"{group}\" has members ({description.Members.Count}). Stop its consumers first.";
+            return await admin.DescribeGroupAsync(group, cancellationToken).ConfigureAwait(false);
         }
         catch (KafkaException failure) when (failure.Error.Code == ErrorCode.GroupIdNotFound)
         {

@@ -16,6 +16,26 @@ internal static class ConsumerChecks
         ("SLU6204", "partition.assignment.strategy", "Set group.remote.assignor instead."),
     ];
 
+    /// <summary>A share group has these on the brokers, with "share." in front of the name.</summary>
+    private static readonly string[] OfShareGroup = ["auto.offset.reset", "isolation.level", "session.timeout.ms", "heartbeat.interval.ms"];
+
+    private static readonly string[] NotForShareGroups =
+    [
+        "enable.auto.commit", "auto.commit.interval.ms", "group.instance.id", "group.protocol", "group.remote.assignor",
+        "partition.assignment.strategy",
+    ];
+
+    public static IReadOnlyList<ConfigProblem> CheckForShareGroup(SettingValues values)
+    {
+        var problems = new ProblemList(values);
+        foreach (string name in OfShareGroup.Concat(NotForShareGroups).Where(values.IsSet))
+        {
+            string advice = OfShareGroup.Contains(name) ? $"Set share.{name} for the group on the brokers." : "Remove it.";
+            problems.AddWarning("SLU6004", name, $"{name} has no effect in a share group.", advice);
+        }
+        return problems.ToSortedList();
+    }
+
     public static void Run(SettingValues values, ProblemList problems)
     {
         var protocol = values.Choice<GroupProtocol>("group.protocol");

@@ -122,6 +122,8 @@ public class ConsumerConfig : ClientConfig
             SessionTimeout = Values.Duration("session.timeout.ms"),
             HeartbeatInterval = Values.Duration("heartbeat.interval.ms"),
             IsolationLevel = Values.Choice<IsolationLevel>("isolation.level"),
+            AcknowledgementMode = Values.Choice<ShareAcknowledgementMode>("share.acknowledgement.mode"),
+            AcquireMode = Values.Choice<ShareAcquireMode>("share.acquire.mode"),
             ChecksCrcs = Values.Flag("check.crcs"),
             ExcludesInternalTopics = Values.Flag("exclude.internal.topics"),
         });

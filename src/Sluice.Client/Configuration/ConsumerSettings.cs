@@ -40,6 +40,12 @@ internal sealed record ConsumerSettings : ClientSettings
     /// <summary>True for the consumer of a processor. Any other commit would stay when the transaction is aborted.</summary>
     public bool CommitsOnlyInTransactions { get; init; }
 
+    /// <summary><c>share.acknowledgement.mode</c></summary>
+    public ShareAcknowledgementMode AcknowledgementMode { get; init; }
+
+    /// <summary><c>share.acquire.mode</c></summary>
+    public ShareAcquireMode AcquireMode { get; init; }
+
     /// <summary><c>auto.commit.interval.ms</c></summary>
     public TimeSpan AutoCommitInterval { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -61,6 +61,15 @@ internal sealed class InheritedSettings
         };
     }
 
+    public ConsumerSettings ReadForShareGroup(ShareConsumerConfig config)
+    {
+        ArgumentNullException.ThrowIfNull(config);
+        ConsumerSettings settings = Read(Config.Combine<ConsumerConfig>(config));
+        if (settings.GroupId is null) throw new ArgumentException("A share consumer needs a group.id.", nameof(config));
+        foreach (ConfigProblem warning in ConsumerChecks.CheckForShareGroup(config.Values)) _log.SettingIsDoubtful(warning);
+        return settings;
+    }
+
     /// <summary>Leaves out the warnings that were logged when the client was created.</summary>
     private void LogWarnings(Config config)
     {

@@ -17,6 +17,9 @@ internal sealed class BrokerConnection : IAsyncDisposable
     /// <summary>The same before the broker has told its versions. Until then, it may be a server of another kind.</summary>
     private const int MaxFirstResponseBytes = 1 << 20;
 
+    /// <summary>About how many times its size a response takes as objects. Records are only copied.</summary>
+    private const long Expansion = 12;
+
     private readonly Stream _stream;
     private readonly CancellationTokenSource _closing = new();
     private readonly ResponseQueue _responses;
@@ -40,6 +43,9 @@ internal sealed class BrokerConnection : IAsyncDisposable
 
     /// <summary>How long the broker may take to read a request to which it doesn't respond.</summary>
     public TimeSpan WriteTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <inheritdoc cref="KafkaClientOptions.ReserveMemory"/>
+    public Func<long, IDisposable?>? ReserveMemory { get; init; }
 
     /// <summary>The login, or null without SASL.</summary>
     public BrokerLogin? Login { get; set; }
@@ -149,6 +155,8 @@ internal sealed class BrokerConnection : IAsyncDisposable
     /// <summary>Reads a response. The connection ends if the bytes are not what the broker should have sent.</summary>
     public TResponse Read<TResponse>(ResponseFrame response, ApiKey key, short version) where TResponse : IMessage, new()
     {
+        using IDisposable? reserved = ReserveMemory?.Invoke(response.Length * (key is ApiKey.Fetch or ApiKey.ShareFetch ? 1 : Expansion));
+        if (ReserveMemory is not null && reserved is null) throw ClientErrors.NoMemory(Address, response.Length);
         try
         {
             return response.Read<TResponse>(key, version);
@@ -208,7 +216,14 @@ internal sealed class BrokerConnection : IAsyncDisposable
             {
                 (int size, int correlationId) = await reader.ReadHeadAsync().ConfigureAwait(false);
                 CheckHead(size, correlationId);
-                Deliver(await reader.ReadRestAsync(size).ConfigureAwait(false));
+                using IDisposable? reserved = ReserveMemory?.Invoke(size);
+                if (ReserveMemory is null || reserved is not null)
+                {
+                    Deliver(await reader.ReadRestAsync(size).ConfigureAwait(false));
+                    continue;
+                }
+                await reader.SkipRestAsync(size).ConfigureAwait(false);
+                _responses.Take()?.TrySetException(ClientErrors.NoMemory(Address, size));
             }
         }
 #pragma warning disable CA1031 // Whatever a stream throws ends the connection.

@@ -31,6 +31,8 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
 
     public Func<string, bool>? MayCreateTopic { get; init; }
 
+    public Func<long, IDisposable?>? ReserveMemory { get; init; }
+
     /// <summary>The addresses of the settings, and those that the application has added.</summary>
     public IEnumerable<BrokerAddress> BootstrapServers => Settings.BootstrapServers.Concat(_addedServers.Keys);
 
@@ -61,6 +63,7 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
             Tracing = options.Tracing,
             OnConnectingFailed = options.OnConnectingFailed,
             MayCreateTopic = options.MayCreateTopic,
+            ReserveMemory = options.ReserveMemory,
         };
         return runtime with { Security = ClientSecurity.Load(config.Values, options, runtime.CreateLogger(LogCategory)) };
     }

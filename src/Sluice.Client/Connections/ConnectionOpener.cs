@@ -66,6 +66,7 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
             Stream stream = await ConnectAsync(address, tls, cancellationToken).ConfigureAwait(false);
             var connection = new BrokerConnection(stream, address, runtime.Time)
             {
+                ReserveMemory = runtime.ReserveMemory,
                 WriteTimeout = runtime.Settings.RequestTimeout,
                 Hint = tls is null ? LoginErrors.MayExpectTls : null,
             };

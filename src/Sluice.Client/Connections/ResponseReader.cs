@@ -65,6 +65,15 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
         }
     }
 
+    /// <summary>Drops the response whose size was read.</summary>
+    /// <exception cref="IOException">The connection ended.</exception>
+    public async ValueTask SkipRestAsync(int size)
+    {
+        _start += sizeof(int);
+        byte[] piece = new byte[BufferBytes];
+        for (; size > 0; size -= piece.Length) await FillAsync(piece.AsMemory(0, Math.Min(size, piece.Length))).ConfigureAwait(false);
+    }
+
     private async ValueTask FillAsync(Memory<byte> target)
     {
         int buffered = Math.Min(target.Length, _end - _start);

@@ -82,6 +82,10 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         _core.Assign(partitions.ToArray());
     }
 
+    /// <summary>Assigns all partitions of a topic that has this many.</summary>
+    public void AssignAll(string topic, int partitions) =>
+        Assign([.. Enumerable.Range(0, partitions).Select(i => new TopicPartitionOffset(topic, i, Offset.Stored))]);
+
     public async Task UnsubscribeAsync()
     {
         ObjectDisposedException.ThrowIf(_isClosed, this);

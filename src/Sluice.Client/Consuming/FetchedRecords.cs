@@ -12,7 +12,7 @@ namespace Sluice.Consuming;
 internal sealed class FetchedRecords : IDisposable
 {
     /// <summary>More decompressed bytes are not believed to be a batch.</summary>
-    private const int MaxPlainBytes = 512 << 20;
+    public const int MaxPlainBytes = 512 << 20;
 
     private readonly ResponseFrame _frame;
     private readonly ReadOnlyMemory<byte> _batches;

@@ -26,15 +26,23 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
     /// the response has no more.
     /// </summary>
     /// <exception cref="NotReadyException">A deserializer needs something for the next record. Call this again after that.</exception>
-    public void Decode(FetchedRecords source)
+    public void Decode(FetchedRecords source) => Fill(source, _results.AsSpan(0, Limit));
+
+    /// <summary>Decodes into the caller's memory instead, and returns the number of records. Only a failure is kept here.</summary>
+    public int DecodeInto(FetchedRecords source, Span<ConsumeResult<TKey, TValue>> buffer)
     {
         try
         {
-            while (Count == 0 && Failure is null && (source.RecordsLeft > 0 || source.MoveToNextBatch())) DecodeBatch(source);
+            Fill(source, buffer);
+            return Count;
         }
-        catch (ConsumeException damage)
+        catch (NotReadyException)
         {
-            Failure = damage;
+            return 0; // the next call of Decode throws it again
+        }
+        finally
+        {
+            Count = 0;
         }
     }
 
@@ -54,7 +62,19 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
         Failure = null;
     }
 
-    private void DecodeBatch(FetchedRecords source)
+    private void Fill(FetchedRecords source, Span<ConsumeResult<TKey, TValue>> results)
+    {
+        try
+        {
+            while (Count == 0 && Failure is null && (source.RecordsLeft > 0 || source.MoveToNextBatch())) DecodeBatch(source, results);
+        }
+        catch (ConsumeException damage)
+        {
+            Failure = damage;
+        }
+    }
+
+    private void DecodeBatch(FetchedRecords source, Span<ConsumeResult<TKey, TValue>> results)
     {
         TopicPartition id = source.Partition.Id;
         long position = source.Partition.Position; // a batch can begin before it
@@ -63,9 +83,9 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
         int read = 0;
         try
         {
-            while (Count < Limit && Failure is null && reader.Read())
+            while (Count < results.Length && Failure is null && reader.Read())
             {
-                if (reader.Offset >= position) Failure = Add(id, in header, in reader);
+                if (reader.Offset >= position) Failure = Add(id, in header, in reader, results);
                 read++;
             }
         }
@@ -80,8 +100,17 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
         if (reader.IsMalformed) Failure = ConsumeErrors.Corrupt(id, in header, "its records are malformed");
     }
 
+    private DeserializationException? Add(
+        TopicPartition id, in RecordBatchHeader header, in RecordReader reader, Span<ConsumeResult<TKey, TValue>> results)
+    {
+        DeserializationException? failure = DecodeOne(id, in header, in reader, ref results[Count]);
+        if (failure is null) Count++;
+        return failure;
+    }
+
     /// <summary>Decodes a record. Returns why it can't be read, or null.</summary>
-    private DeserializationException? Add(TopicPartition id, in RecordBatchHeader header, in RecordReader reader)
+    public DeserializationException? DecodeOne(
+        TopicPartition id, in RecordBatchHeader header, in RecordReader reader, ref ConsumeResult<TKey, TValue> result)
     {
         Headers headers = Headers.Empty;
         var component = MessageComponentType.Key;
@@ -91,7 +120,7 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
             TKey key = keys.Deserialize(reader.Key, reader.KeyIsNull, new SerializationContext(component, id.Topic, headers));
             component = MessageComponentType.Value;
             TValue value = values.Deserialize(reader.Value, reader.ValueIsNull, new SerializationContext(component, id.Topic, headers));
-            _results[Count++] = new ConsumeResult<TKey, TValue>
+            result = new ConsumeResult<TKey, TValue>
             {
                 Topic = id.Topic,
                 Partition = id.Partition,

@@ -96,7 +96,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         try
         {
             assignment.SetAhead(true);
-            decoder.Limit = buffer.Length;
+            decoder.Limit = 1; // the others are decoded straight into the buffer
             return await WaitForNextAsync(limit, cancellationToken).ConfigureAwait(false) ? TakeMany(_source!, buffer.Span) : 0;
         }
         finally
@@ -211,26 +211,19 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
     /// <summary>Gives the current record to the application, and those that follow it in its response.</summary>
     private int TakeMany(FetchedRecords source, Span<ConsumeResult<TKey, TValue>> buffer)
     {
-        int count = 0;
+        int count = decoder.CopyTo(_index, buffer);
+        _index += count - 1;
         while (true)
         {
-            int copied = decoder.CopyTo(_index, buffer[count..]);
-            count += copied;
-            _index += copied - 2;
-            Enter(source.Partition); // the last one that was copied
+            // The position moves after each batch, because the decoder leaves out what is before it.
+            source.Partition.PositionEpoch = buffer[count - 1].LeaderEpoch;
+            source.Partition.Position = buffer[count - 1].Offset + 1;
             if (count == buffer.Length || decoder.Failure is not null) return count;
             Forget(source);
-            decoder.Limit = buffer.Length - count;
-            try
-            {
-                decoder.Decode(source);
-            }
-            catch (NotReadyException)
-            {
-                // The next call gets it again.
-            }
-            if (decoder.Count == 0) return count;
-            _index = 0;
+            int decoded = decoder.DecodeInto(source, buffer[count..]);
+            if (decoded == 0) return count;
+            source.ReadCount += decoded;
+            count += decoded;
         }
     }
 

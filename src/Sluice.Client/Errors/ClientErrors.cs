@@ -49,6 +49,9 @@ internal static class ClientErrors
     public static KafkaException IncompleteResponse(ApiKey key) => new(
         new Error(ErrorCode.NetworkException, "SLU1013", $"The response to {key} doesn't contain all partitions.", IsRetriable: true));
 
+    public static KafkaException NoMemory(BrokerAddress address, int bytes) => new(
+        new Error(ErrorCode.MessageTooLarge, "SLU1014", $"There is too little memory for a response of {bytes} bytes from {address}."));
+
     public static KafkaException Unexpected(Exception cause) => new(
         new Error(ErrorCode.UnknownServerError, "SLU1000", $"This is a mistake in the client itself: {cause.Message} Please report it."),
         cause);

@@ -8,7 +8,7 @@ namespace Sluice;
 /// <param name="IsFatal">True if the producer or consumer can't be used any more.</param>
 public sealed record Error(ErrorCode Code, string Id, string Reason, bool IsRetriable = false, bool IsFatal = false)
 {
-    /// <summary>The broker's own words, if it has refused a login or a call of <see cref="IAdminClient"/> and has said why.</summary>
+    /// <summary>The broker's own words, if it has refused a login, a share consumer or a call of <see cref="IAdminClient"/>.</summary>
     public string? BrokerMessage { get; init; }
 
     /// <summary>True if a login or a certificate was refused.</summary>

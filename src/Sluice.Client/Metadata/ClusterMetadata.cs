@@ -1,3 +1,4 @@
+using Sluice.Administration;
 using Sluice.Connections;
 using Sluice.Protocol.Messages;
 
@@ -85,6 +86,26 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     /// <summary>Asks how many partitions a topic has now, and waits for it as <see cref="FindTopicAsync"/> does.</summary>
     public async ValueTask<int> CountPartitionsAsync(string topic, CancellationToken cancellationToken) =>
         (await FindTopicAsync(topic, runtime.Settings.ApiTimeout, null, cancellationToken).ConfigureAwait(false)).Partitions.Count;
+
+    /// <summary>Asks a broker again, and returns how long that took.</summary>
+    public async ValueTask<TimeSpan> PingAsync(CancellationToken cancellationToken)
+    {
+        TimeSpan limit = runtime.Settings.ApiTimeout;
+        long start = runtime.Time.GetTimestamp();
+        try
+        {
+            await RefreshAsync().WaitAsync(limit, runtime.Time, cancellationToken).ConfigureAwait(false);
+            return runtime.Time.GetElapsedTime(start);
+        }
+        catch (TimeoutException)
+        {
+            throw AdminErrors.TimedOut(nameof(PingAsync), limit, attempts: 1, last: null);
+        }
+        catch (OperationCanceledException canceled) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new ObjectDisposedException("The client was disposed during the call.", canceled);
+        }
+    }
 
     /// <summary>Returns the address of a broker. Asks for it if it is unknown.</summary>
     /// <exception cref="KafkaException">The cluster has no such broker now.</exception>

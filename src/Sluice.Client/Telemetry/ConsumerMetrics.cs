@@ -41,13 +41,20 @@ internal sealed class ConsumerMetrics(ConsumerSettings settings, ClientRuntime r
     {
         int count = records.ReadCount - records.ReportedCount;
         if (count == 0) return;
-        _records.Add(count);
-        if (records.ReportedCount == 0) _bytes.Add(records.Size);
+        int bytes = records.ReportedCount == 0 ? records.Size : 0;
         records.ReportedCount = records.ReadCount;
+        OnRead(records.Partition.Id.Topic, count, bytes);
+    }
+
+    /// <inheritdoc cref="OnRead(FetchedRecords)"/>
+    public void OnRead(string topic, int count, int bytes)
+    {
+        _records.Add(count);
+        if (bytes > 0) _bytes.Add(bytes);
         ClientTelemetry telemetry = runtime.Telemetry;
         if (!telemetry.ConsumedMessages.Enabled) return;
         TagList tags = TagsOf("poll", "receive");
-        tags.Add(SemanticNames.Topic, records.Partition.Id.Topic);
+        tags.Add(SemanticNames.Topic, topic);
         ClientTelemetry.Count(telemetry.ConsumedMessages, count, in tags);
     }
 
@@ -75,23 +82,35 @@ internal sealed class ConsumerMetrics(ConsumerSettings settings, ClientRuntime r
     /// <summary>Returns the metrics that Java's consumer has under the same names. Times are milliseconds.</summary>
     public Dictionary<string, double> Read(Assignment assignment)
     {
+        Statistics commits = _commitMs.Read();
+        Statistics rebalances = _rebalances.Read();
+        List<PartitionDistance> distances = PartitionDistance.FindAll(assignment);
+        return new Dictionary<string, double>(ReadFetches(), StringComparer.Ordinal)
+        {
+            ["assigned-partitions"] = assignment.Read(static partitions => partitions.Count),
+            ["commit-latency-avg"] = commits.Average,
+            ["commit-latency-max"] = commits.Max,
+            ["commit-rate"] = commits.CountRate,
+            ["commit-total"] = commits.Count,
+            ["rebalance-rate-per-hour"] = rebalances.CountRate * 3600,
+            ["rebalance-total"] = rebalances.Count,
+            ["records-lag-max"] = distances.Count == 0 ? double.NaN : distances.Max(static one => one.Lag),
+            ["records-lead-min"] = distances.Count == 0 ? double.NaN : distances.Min(static one => one.Lead),
+        };
+    }
+
+    /// <summary>Returns the part that share consumers have too.</summary>
+    public Dictionary<string, double> ReadFetches()
+    {
         Statistics fetches = _fetchMs.Read();
         Statistics sizes = _fetchBytes.Read();
         Statistics throttle = _throttleMs.Read();
         Statistics records = _records.Read();
         Statistics bytes = _bytes.Read();
-        Statistics commits = _commitMs.Read();
-        Statistics rebalances = _rebalances.Read();
-        List<PartitionDistance> distances = PartitionDistance.FindAll(assignment);
         return new Dictionary<string, double>(StringComparer.Ordinal)
         {
-            ["assigned-partitions"] = assignment.Read(static partitions => partitions.Count),
             ["bytes-consumed-rate"] = bytes.SumRate,
             ["bytes-consumed-total"] = bytes.Sum,
-            ["commit-latency-avg"] = commits.Average,
-            ["commit-latency-max"] = commits.Max,
-            ["commit-rate"] = commits.CountRate,
-            ["commit-total"] = commits.Count,
             ["fetch-latency-avg"] = fetches.Average,
             ["fetch-latency-max"] = fetches.Max,
             ["fetch-rate"] = fetches.CountRate,
@@ -100,12 +119,8 @@ internal sealed class ConsumerMetrics(ConsumerSettings settings, ClientRuntime r
             ["fetch-throttle-time-avg"] = throttle.Average,
             ["fetch-throttle-time-max"] = throttle.Max,
             ["fetch-total"] = fetches.Count,
-            ["rebalance-rate-per-hour"] = rebalances.CountRate * 3600,
-            ["rebalance-total"] = rebalances.Count,
             ["records-consumed-rate"] = records.SumRate,
             ["records-consumed-total"] = records.Sum,
-            ["records-lag-max"] = distances.Count == 0 ? double.NaN : distances.Max(static one => one.Lag),
-            ["records-lead-min"] = distances.Count == 0 ? double.NaN : distances.Min(static one => one.Lead),
             ["records-per-request-avg"] = fetches.CountRate > 0 ? records.SumRate / fetches.CountRate : double.NaN,
         };
     }

@@ -13,7 +13,6 @@ internal sealed class Node : IDisposable
 
     private const int PortsPerNode = 3;
 
-    private readonly string _program;
     private readonly TemporaryDirectory _directory = new();
     private readonly int _port;
     private Process? _process;
@@ -23,11 +22,14 @@ internal sealed class Node : IDisposable
     /// <param name="firstPort">The ports of all nodes follow this one.</param>
     public Node(int id, string program, int firstPort)
     {
-        (Id, _program, _port) = (id, program, firstPort + (id * PortsPerNode));
+        (Id, Program, _port) = (id, program, firstPort + (id * PortsPerNode));
         Proxy = new Proxy(_port + 1);
     }
 
     public int Id { get; }
+
+    /// <summary>The program for the next start.</summary>
+    public string Program { get; set; }
 
     /// <summary>Where clients reach the node, whatever happens to <see cref="Proxy"/>.</summary>
     public string Address => $"127.0.0.1:{_port}";
@@ -62,7 +64,7 @@ internal sealed class Node : IDisposable
                 "inter.broker.listener.name=PLAINTEXT", .. settings,
             ]);
         ProgramResult result = SluiceProgram.RunAs(
-            _program, null, "kafka-storage", "format", "-t", "4L6g3nShT-eMCtK--X86sw", "-c", SettingsFile, "--initial-controllers", voters);
+            Program, null, "kafka-storage", "format", "-t", "4L6g3nShT-eMCtK--X86sw", "-c", SettingsFile, "--initial-controllers", voters);
         if (result.ExitCode != 0) throw new InvalidOperationException($"node {Id} can't be formatted: {result}");
     }
 
@@ -70,7 +72,7 @@ internal sealed class Node : IDisposable
     {
         _process?.Dispose();
         string script = $"exec \"$0\" kafka-server-start {SettingsFile} >> {LogFile} 2>&1";
-        _process = SluiceProgram.Start("sh", ("KAFKA_HEAP_OPTS", "-Xmx512M"), "-c", script, _program);
+        _process = SluiceProgram.Start("sh", ("KAFKA_HEAP_OPTS", "-Xmx512M"), "-c", script, Program);
     }
 
     /// <summary>Ends the process with SIGKILL.</summary>

@@ -22,6 +22,7 @@ public sealed class ProjectReferenceTests
         IEnumerable<string> missing = Repository.Files
             .Where(f => f.EndsWith(".csproj", StringComparison.Ordinal)
                 && (f.StartsWith("src/", StringComparison.Ordinal) || f.StartsWith("tests/", StringComparison.Ordinal)))
+            .Where(f => f != "tests/AspireHost/AspireHost.csproj") // Only a campaign builds it.
             .Where(f => !solution.Contains($"\"{f}\"", StringComparison.Ordinal));
         Tidy.NoneOf("projects missing from Sluice.slnx", missing);
     }
@@ -31,7 +32,8 @@ public sealed class ProjectReferenceTests
         "<InternalsVisibleTo Include=\"Sluice.Tests\" />", "<InternalsVisibleTo Include=\"Sluice.Stepped\" />",
         "<InternalsVisibleTo Include=\"Sluice.Simulation\" />", "<InternalsVisibleTo Include=\"Sluice.Fuzz\" />",
         "<InternalsVisibleTo Include=\"Sluice.Benchmarks\" />", "<InternalsVisibleTo Include=\"Sluice.CliTests\" />",
-        "<InternalsVisibleTo Include=\"Sluice.ApplicationTests\" />",
+        "<InternalsVisibleTo Include=\"Sluice.ApplicationTests\" />", "<InternalsVisibleTo Include=\"Sluice.ConsoleTests\" />",
+        "<InternalsVisibleTo Include=\"Sluice.OperationsTests\" />",
     ];
 
     [Fact]

@@ -19,11 +19,13 @@ public sealed class PublicApiTests
     ];
 
     [Theory]
+    [InlineData("Sluice.Aspire")]
     [InlineData("Sluice.Client")]
     [InlineData("Sluice.Client.Avro")]
     [InlineData("Sluice.Client.JsonSchema")]
     [InlineData("Sluice.Client.Protobuf")]
     [InlineData("Sluice.Client.SchemaRegistry")]
+    [InlineData("Sluice.Confluent.Bridge")]
     [InlineData("Sluice.Confluent.SchemaRegistry")]
     [InlineData("Sluice.Hosting")]
     [InlineData("Sluice.OpenTelemetry")]

@@ -4,7 +4,7 @@ namespace Sluice.Tests.Architecture;
 internal static class Repository
 {
     private static readonly string[] Skipped =
-        ["bin", "obj", ".git", "artifacts", "TestResults", "node_modules", ".vs", ".idea", "BenchmarkDotNet.Artifacts"];
+        ["bin", "obj", ".git", "artifacts", "TestResults", "node_modules", "dist", ".vs", ".idea", "BenchmarkDotNet.Artifacts"];
 
     public static string Root { get; } = FindRoot();
 

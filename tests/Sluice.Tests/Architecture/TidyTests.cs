@@ -10,10 +10,11 @@ public sealed class TidyTests
     [
         ".cs", ".csproj", ".props", ".slnx", ".md", ".msg", ".json", ".tsv", ".txt", ".editorconfig", ".gitignore", ".gitattributes",
         ".sh", ".java", ".js", ".html", ".css", ".rsp", ".hex", ".properties", ".gz", ".bin", ".c", ".svg", ".png",
-        ".jsonl", ".pem", ".p12", ".jks", ".crl",
+        ".jsonl", ".pem", ".p12", ".jks", ".crl", ".yml", ".ts", ".tsx", ".mjs", ".targets",
     ];
 
-    private static readonly string[] Nameless = ["LICENSE", "campaign", "package", ".ci/run"];
+    private static readonly string[] Nameless =
+        ["LICENSE", "campaign", "package", ".ci/run", "Dockerfile", ".dockerignore", "deploy/systemd/sluice.service"];
 
     /// <summary>Messages that Apache Kafka encoded. The file can't be smaller.</summary>
     private static readonly string[] Large = ["tests/Sluice.Tests/Protocol/golden-messages.tsv.gz"];

@@ -69,6 +69,27 @@ public sealed class ClientLoggingTests
         Assert.Contains(log.Lines, static line => line.Contains("NOT_LEADER_OR_FOLLOWER", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_member_of_a_share_group_says_that_it_gets_no_partitions()
+    {
+        const string Factor = "share.coordinator.state.topic.replication.factor";
+        using var log = new Log();
+        await using TestCluster cluster = await TestCluster.StartAsync(static one => one.Topic("t").BrokerConfig[Factor] = "3", Token);
+        KafkaClientOptions options = cluster.CreateClientOptions();
+        options.LoggerFactory = log;
+        await using var kafka = new KafkaClient(new ClientConfig { BootstrapServers = cluster.BootstrapServers }, options);
+        await using var consumer = kafka.CreateShareConsumer<string, string>(new() { GroupId = "g" });
+        consumer.Subscribe("t");
+        ValueTask<int> loop = consumer.ConsumeAsync(Token).CountAsync(Token);
+        await cluster.Group("g").WaitForMembersAsync(1, TimeSpan.FromMinutes(10), Token);
+        for (int i = 0; i < 600 && !log.Lines.Any(IsWarning); i++) await cluster.AdvanceAsync(TimeSpan.FromSeconds(1), Token);
+        await consumer.CloseAsync(Token);
+        Assert.Equal(0, await loop);
+        Assert.Single(log.Lines, IsWarning);
+
+        static bool IsWarning(string line) => line.Contains(Factor, StringComparison.Ordinal);
+    }
+
     private sealed class Log : ILoggerFactory, ILogger
     {
         public ConcurrentQueue<string> Lines { get; } = new();

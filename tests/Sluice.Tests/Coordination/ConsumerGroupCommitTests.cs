@@ -61,6 +61,8 @@ public sealed class ConsumerGroupCommitTests
         ErrorCode error = ErrorCode.None;
         ConsumerGroup group = _fixture.Shard.Consumer.Find("group")!;
         _fixture.Run((_, decision) => error = group.AdmitCommit(committer, decision));
-        return error == ErrorCode.None && group.PartitionCheckFor(committer) is { } check ? check(_fixture.IdOf("foo"), partition) : error;
+        return error == ErrorCode.None && group.PartitionCheckFor(committer) is { } check
+            ? check(_fixture.Cluster.FindTopic("foo")!, partition)
+            : error;
     }
 }

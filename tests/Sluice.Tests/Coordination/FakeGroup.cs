@@ -42,7 +42,7 @@ internal sealed class FakeGroup(string id) : Group(id)
         return CommitError;
     }
 
-    public override Func<Uuid, int, ErrorCode> PartitionCheckFor(Committer committer) =>
+    public override Func<TopicInfo, int, ErrorCode> PartitionCheckFor(Committer committer) =>
         (_, partition) => ForeignPartitions.Contains(partition) ? ErrorCode.StaleMemberEpoch : ErrorCode.None;
 
     public override ErrorCode CheckFetch(string? memberId, int memberEpoch) => FetchError;

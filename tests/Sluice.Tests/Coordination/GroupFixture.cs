@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Sluice.Base;
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
+using Sluice.Coordination.ShareGroups;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Wire;
 using Xunit;
@@ -43,6 +44,9 @@ internal sealed class GroupFixture
 
     /// <summary>If set, the groups may not take more memory.</summary>
     public bool IsMemoryUsedUp { get; set; }
+
+    /// <summary>What the share coordinators were asked to do.</summary>
+    public Queue<ShareStateChange> ShareChanges { get; } = new();
 
     public FairShare PendingMemory { get; } = new(100_000);
 
@@ -157,7 +161,8 @@ internal sealed class GroupFixture
         return starts[_random.NextInt(starts.Length)];
     }
 
-    private GroupShard CreateShard() => new() { IsMemoryUsedUp = () => IsMemoryUsedUp, PendingMemory = PendingMemory };
+    private GroupShard CreateShard() =>
+        new() { IsMemoryUsedUp = () => IsMemoryUsedUp, PendingMemory = PendingMemory, ChangeShareStates = ShareChanges.Enqueue };
 
     /// <summary>Runs a decision. Returns the error of the write.</summary>
     public ErrorCode Run(Action<GroupShard, Decision> decide)

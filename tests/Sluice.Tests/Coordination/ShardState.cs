@@ -2,6 +2,8 @@ using System.Text;
 using System.Text.Json;
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Offsets;
+using Sluice.Coordination.ShareGroups;
+using Sluice.Coordination.Streams;
 
 namespace Sluice.Tests.Coordination;
 
@@ -19,6 +21,14 @@ internal static class ShardState
                 if (classic.State is not (ClassicGroupState.Stable or ClassicGroupState.Empty)) return null;
                 Add(text, classic);
             }
+            else if (group is StreamsGroup streams)
+            {
+                Add(text, streams);
+            }
+            else if (group is ShareGroup share)
+            {
+                Add(text, share);
+            }
             else if (group is ConsumerGroup consumer)
             {
                 Add(text, consumer);
@@ -32,6 +42,7 @@ internal static class ShardState
 
         // Members of classic groups say more than the log has, and the log doesn't say what is reserved.
         long bytes = shard.HeldBytes - shard.Groups.OfType<ConsumerGroup>().Sum(static group => group.ReservedBytes);
+        bytes -= shard.Groups.OfType<StreamsGroup>().Sum(static group => group.ReservedTasks * StreamsMemory.BytesOfTask);
         if (!shard.Groups.OfType<ClassicGroup>().Any()) text.AppendLine($"{bytes} bytes");
         return text.ToString();
     }
@@ -43,6 +54,27 @@ internal static class ShardState
         {
             text.AppendLine($"  {member.Id} {member.InstanceId} {Convert.ToHexString(member.Assignment)} "
                 + $"{Convert.ToHexString(member.MetadataFor(group.Protocol))} {member.SessionTimeoutMs} {member.RebalanceTimeoutMs}");
+        }
+    }
+
+    private static void Add(StringBuilder text, StreamsGroup group)
+    {
+        text.AppendLine($"{group.Id} {group.StateName} {group.Epoch} {group.AssignmentEpoch} {group.EpochSinceMs} {group.AssignedAtMs}");
+        text.AppendLine(JsonSerializer.Serialize(group.Topology?.Record));
+        foreach (Sluice.Coordination.Streams.StreamsMember member in group.SortedMembers)
+        {
+            IEnumerable<bool>? areFree = member.Target?.Select(task => group.IsFree(task, member.Id, member.Metadata.ProcessId));
+            text.AppendLine(JsonSerializer.Serialize(new { member.Id, member.Metadata, member.Current, member.Target, areFree }));
+        }
+    }
+
+    private static void Add(StringBuilder text, ShareGroup group)
+    {
+        text.AppendLine($"{group.Id} {group.Epoch} {group.AssignmentEpoch} {group.MetadataHash} {Describe(group.Stored.Initialized)}");
+        foreach (ShareMember member in group.Members.Values)
+        {
+            text.AppendLine($"  {member.Id} {JsonSerializer.Serialize(member.Metadata)} {member.Epoch} {member.PreviousEpoch}");
+            text.AppendLine($"    {Describe(member.Assigned)} / {(member.Target is { } target ? Describe(target) : "none")}");
         }
     }
 

@@ -141,6 +141,14 @@ public sealed class InjectedFaultTests : IAsyncLifetime
         Assert.Contains("Broker 3 is down", await _cluster.DumpAsync(Patience, Token), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_start_of_a_share_group_counts_as_its_committed_offset()
+    {
+        await _client.Admin.AlterShareGroupOffsetsAsync("mailers", [new TopicPartitionOffset(Topic, 0, 1)], Token);
+        Assert.Equal(1, Assert.Single(await _cluster.Group("mailers").GetCommittedAsync(Token)).Offset.Value);
+        Assert.Contains("orders-0 is committed up to offset 1", await _cluster.DumpAsync(Patience, Token), StringComparison.Ordinal);
+    }
+
     private Task<DeliveryResult> SendAsync(string value) => _client.ProduceAsync(Topic, value, Token).AsTask();
 
     private async Task AdvanceUntilAsync(Task work)

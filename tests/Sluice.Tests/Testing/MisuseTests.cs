@@ -26,6 +26,13 @@ public sealed class MisuseTests : ClusterTest
         () => TestCluster.StartAsync(static one => one.BrokerConfig["cleanup.policy"] = "compact", Token));
 
     [Fact]
+    public async Task A_test_is_told_that_members_of_a_share_group_cannot_be_removed()
+    {
+        await Kafka.Admin.AlterShareGroupOffsetsAsync("mailers", [new TopicPartitionOffset(Topic, 0, 0)], Token);
+        await Assert.ThrowsAsync<NotSupportedException>(() => Cluster.Group("mailers").RemoveMembersAsync(Token));
+    }
+
+    [Fact]
     public async Task Nobody_waits_at_a_gate_of_a_cluster_that_was_disposed()
     {
         FaultGate gate = Cluster.Faults.On(ApiKey.Produce).Hold();

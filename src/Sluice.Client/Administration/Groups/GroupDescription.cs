@@ -20,6 +20,9 @@ public sealed record GroupDescription(string Id, GroupKind Kind, GroupState Stat
     /// <summary>The epoch of the newest assignment. Classic groups don't have it.</summary>
     public int? AssignmentEpoch { get; init; }
 
+    /// <summary>What the application of a streams group reads and writes. Other groups don't have it.</summary>
+    public StreamsTopology? Topology { get; init; }
+
     /// <summary>What this client may do with the group, or null if the cluster is older than Kafka 2.3.</summary>
     public IReadOnlyList<AclOperation>? AuthorizedOperations { get; init; }
 }

@@ -22,6 +22,9 @@ public sealed record GroupMember(string Id, string ClientId, string Host, IReadO
     /// <summary>True for a member with the classic protocol in a group of the new one.</summary>
     public bool IsClassic { get; init; }
 
+    /// <summary>Its tasks and its process, or null if this is not a streams group.</summary>
+    public StreamsMember? Streams { get; init; }
+
     /// <summary>What it has sent to join, in the format of the group's protocol type. Only classic groups tell it.</summary>
     public ReadOnlyMemory<byte> RawMetadata { get; init; }
 

@@ -1,6 +1,6 @@
 namespace Sluice;
 
-/// <summary>Manages the groups of consumers, and their committed offsets.</summary>
+/// <summary>Manages consumer groups, share groups and streams groups, and their offsets.</summary>
 public interface IGroupAdmin
 {
     /// <summary>Returns all groups, sorted by name.</summary>
@@ -11,6 +11,7 @@ public interface IGroupAdmin
     /// <param name="cancellationToken">Ends the call.</param>
     Task<IReadOnlyList<GroupListing>> FindGroupsAsync(IEnumerable<GroupState> states, CancellationToken cancellationToken = default);
 
+    /// <summary>Returns a group of any kind with its members.</summary>
     Task<GroupDescription> DescribeGroupAsync(string group, CancellationToken cancellationToken = default);
 
     Task<IReadOnlyList<AdminResult<string, GroupDescription>>> DescribeGroupsAsync(
@@ -54,7 +55,7 @@ public interface IGroupAdmin
 
     /// <summary>
     /// Finds out where a group would continue after a reset of its offsets, for example to an hour ago. Nothing is changed before
-    /// <see cref="OffsetResetPlan.ApplyAsync"/>.
+    /// <see cref="OffsetResetPlan.ApplyAsync"/>. The group can be of any kind. One that doesn't exist becomes a consumer group.
     /// </summary>
     /// <param name="group">The group.</param>
     /// <param name="topics">The topics whose offsets are reset.</param>
@@ -67,6 +68,20 @@ public interface IGroupAdmin
     Task<IReadOnlyList<AdminResult<TopicPartition>>> DeleteGroupOffsetsAsync(
         string group, IEnumerable<TopicPartition> partitions, CancellationToken cancellationToken = default);
 
-    /// <summary>Returns how far a group is behind the ends of its partitions.</summary>
+    /// <summary>Returns how far a share group has come, sorted by partition. It needs Kafka 4.1.</summary>
+    Task<IReadOnlyList<ShareGroupOffset>> ListShareGroupOffsetsAsync(string group, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Lets a share group start at these offsets, and forget what it has delivered from these partitions. It must not have members. If
+    /// it doesn't exist, it is created.
+    /// </summary>
+    Task<IReadOnlyList<AdminResult<TopicPartition>>> AlterShareGroupOffsetsAsync(
+        string group, IEnumerable<TopicPartitionOffset> offsets, CancellationToken cancellationToken = default);
+
+    /// <summary>Lets a share group forget topics, so that <c>share.auto.offset.reset</c> applies again. It must not have members.</summary>
+    Task<IReadOnlyList<AdminResult<string>>> DeleteShareGroupOffsetsAsync(
+        string group, IEnumerable<string> topics, CancellationToken cancellationToken = default);
+
+    /// <summary>Returns how far a group of any kind is behind the ends of its partitions.</summary>
     Task<GroupLag> DescribeGroupLagAsync(string group, CancellationToken cancellationToken = default);
 }

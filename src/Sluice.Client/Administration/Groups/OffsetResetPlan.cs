@@ -4,11 +4,17 @@ namespace Sluice;
 public sealed class OffsetResetPlan
 {
     private readonly IGroupAdmin _admin;
+    private readonly bool _isShareGroup;
 
     internal OffsetResetPlan(
-        IGroupAdmin admin, string group, IReadOnlyList<(TopicPartition Partition, Offset From, Offset To)> changes, string? blockedBecause)
+        IGroupAdmin admin,
+        string group,
+        bool isShareGroup,
+        IReadOnlyList<(TopicPartition Partition, Offset From, Offset To)> changes,
+        string? blockedBecause)
     {
         _admin = admin;
+        _isShareGroup = isShareGroup;
         Group = group;
         Changes = changes;
         BlockedBecause = blockedBecause;
@@ -29,9 +35,11 @@ public sealed class OffsetResetPlan
     /// <exception cref="KafkaException">Offsets were not committed. Those of other partitions may have been.</exception>
     public async Task ApplyAsync(CancellationToken cancellationToken = default)
     {
-        IReadOnlyList<AdminResult<TopicPartition>> results = await _admin.AlterGroupOffsetsAsync(
-            Group, Changes.Select(static one => new TopicPartitionOffset(one.Partition.Topic, one.Partition.Partition, one.To)),
-            cancellationToken).ConfigureAwait(false);
+        IEnumerable<TopicPartitionOffset> offsets =
+            Changes.Select(static one => new TopicPartitionOffset(one.Partition.Topic, one.Partition.Partition, one.To));
+        IReadOnlyList<AdminResult<TopicPartition>> results = _isShareGroup
+            ? await _admin.AlterShareGroupOffsetsAsync(Group, offsets, cancellationToken).ConfigureAwait(false)
+            : await _admin.AlterGroupOffsetsAsync(Group, offsets, cancellationToken).ConfigureAwait(false);
         foreach (AdminResult<TopicPartition> result in results) result.EnsureSuccess();
     }
 }

@@ -4,4 +4,8 @@ namespace Sluice;
 /// <param name="FirstOffset">The offset with which it begins.</param>
 /// <param name="LastOffset">The offset with which it ends.</param>
 /// <param name="Checksum">The CRC-32C that is stored in it.</param>
-public readonly record struct BatchDescription(long FirstOffset, long LastOffset, uint Checksum);
+public readonly record struct BatchDescription(long FirstOffset, long LastOffset, uint Checksum)
+{
+    /// <summary>The latest timestamp of its records, or null if they have none.</summary>
+    public DateTimeOffset? Time { get; init; }
+}

@@ -35,6 +35,17 @@ public interface IPartitionAdmin
         int broker, IEnumerable<TopicPartitionOffset> positions, int maxBytes = 1 << 20, CancellationToken cancellationToken = default);
 
     /// <summary>
+    /// Reads committed batches with a single request, for tools that look at a few places of a log. Unlike a consumer, it doesn't wait for
+    /// records, read ahead or decompress. It doesn't ask again if the partition has an error.
+    /// </summary>
+    /// <param name="leader">The broker that leads the partition.</param>
+    /// <param name="position">Where to begin.</param>
+    /// <param name="maxBytes">How much to read. The first batch may be larger.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    Task<StoredBatches> ReadBatchesAsync(
+        int leader, TopicPartitionOffset position, int maxBytes = 1 << 20, CancellationToken cancellationToken = default);
+
+    /// <summary>
     /// Elects the leaders of partitions again, after a restart for example. A partition that already has the right one has the error
     /// <see cref="ErrorCode.ElectionNotNeeded"/>. It needs Kafka 2.2, or 2.4 for <see cref="ElectionType.Unclean"/>.
     /// </summary>

@@ -36,6 +36,11 @@ internal static class OffsetFetches
         return request;
     }
 
+    /// <summary>Asks for all offsets of these groups, or of only the first one if the version takes no more.</summary>
+    public static OffsetFetchRequest CreateForGroups(IReadOnlyList<string> groupIds, short version) => version < ManyGroupsVersion
+        ? Create(groupIds[0], null, requiresStable: false, version)
+        : new() { Groups = [.. groupIds.Select(static id => new OffsetFetchRequestGroup { GroupId = id, Topics = null })] };
+
     /// <summary>Returns the error of the group, or that of the coordinator. Version 1 has it only at the partitions.</summary>
     public static ErrorCode FindError(OffsetFetchResponse response) => FindGroupError(response) is var error and not ErrorCode.None
         ? error

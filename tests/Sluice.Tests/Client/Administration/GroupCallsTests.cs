@@ -32,6 +32,66 @@ public class GroupCallsTests
             });
     }
 
+    [Fact]
+    public async Task A_member_of_a_streams_group_reads_the_partitions_of_its_active_tasks()
+    {
+        var group = new StreamsGroupDescribeResponseGroup
+        {
+            GroupId = "g",
+            Topology = new()
+            {
+                Subtopologies = [new() { SubtopologyId = "0", SourceTopics = ["a"], RepartitionSourceTopics = [new() { Name = "r" }] }],
+            },
+            Members = [new() { Assignment = new() { ActiveTasks = [Tasks("0", 1), Tasks("unknown", 0)], StandbyTasks = [Tasks("0", 2)] } }],
+        };
+        await RunAsync(
+            key => key switch
+            {
+                ApiKey.DescribeGroups => new DescribeGroupsResponse(),
+                ApiKey.ShareGroupDescribe => new ShareGroupDescribeResponse(),
+                _ => new StreamsGroupDescribeResponse { Groups = [group] },
+            },
+            static async admin =>
+            {
+                GroupMember member = Assert.Single((await admin.DescribeGroupAsync("g")).Members);
+                Assert.Equal([new("a", 1), new("r", 1)], member.Partitions);
+                Assert.Equal("0_2", Assert.Single(member.Streams!.Tasks.Standby).ToString());
+            });
+
+        static StreamsGroupDescribeResponseTaskIds Tasks(string id, int number) => new() { SubtopologyId = id, Partitions = [number] };
+    }
+
+    [Fact]
+    public async Task The_lag_and_the_reset_of_a_share_group_use_its_start_offsets()
+    {
+        List<DescribeShareGroupOffsetsResponsePartition> starts =
+            [new() { StartOffset = 2, Lag = 3 }, new() { PartitionIndex = 1, ErrorCode = (short)ErrorCode.NetworkException }];
+        int changes = 0;
+        await RunAsync(
+            key => key switch
+            {
+                ApiKey.DescribeGroups => new DescribeGroupsResponse(),
+                ApiKey.ShareGroupDescribe => new ShareGroupDescribeResponse { Groups = [new() { GroupId = "g" }] },
+                ApiKey.DescribeShareGroupOffsets => new DescribeShareGroupOffsetsResponse
+                {
+                    Groups = [new() { GroupId = "g", Topics = [new() { TopicName = "a", Partitions = starts }] }],
+                },
+                ApiKey.ListOffsets => Offsets(new() { Offset = 7 }, new() { PartitionIndex = 1, Offset = 9 }),
+                ApiKey.AlterShareGroupOffsets when ++changes == 1 =>
+                    new AlterShareGroupOffsetsResponse { Responses = [new() { TopicName = "a", Partitions = [new()] }] },
+                _ => new DescribeTopicPartitionsResponse { Topics = [new() { Name = "a", Partitions = [new()] }] },
+            },
+            async admin =>
+            {
+                Assert.Equal(ErrorCode.NetworkException, (await admin.ListShareGroupOffsetsAsync("g"))[1].Error?.Code);
+                Assert.Equal([3, null], (await admin.DescribeGroupLagAsync("g")).Partitions.Select(static one => one.Records));
+                OffsetResetPlan plan = await admin.PlanOffsetResetAsync("g", ["a"], StartFrom.End);
+                Assert.Equal((2, 7), (plan.Changes[0].From.Value, plan.Changes[0].To.Value));
+                await plan.ApplyAsync();
+                Assert.Equal(1, changes);
+            });
+    }
+
     [Theory]
     [InlineData(0, null)]
     [InlineData(1, "The group \"g\" has members (1). Stop its consumers first.")]

@@ -8,7 +8,8 @@ namespace Sluice.Tests.Client.Configuration;
 /// <summary>The typed properties and the table of settings say the same.</summary>
 public sealed class TypedPropertyTests
 {
-    public static TheoryData<Type> Kinds => [typeof(ClientConfig), typeof(ProducerConfig), typeof(ConsumerConfig)];
+    public static TheoryData<Type> Kinds =>
+        [typeof(ClientConfig), typeof(ProducerConfig), typeof(ConsumerConfig), typeof(ShareConsumerConfig)];
 
     [Theory]
     [MemberData(nameof(Kinds))]
@@ -18,7 +19,7 @@ public sealed class TypedPropertyTests
         {
             SettingDefinition? setting = SettingTable.Instance.Find(property.Name);
             Assert.True(setting is not null, property.Name);
-            Assert.Equal(kind.Name, $"{setting.Scope}Config");
+            Assert.EndsWith($"{setting.Scope}Config", kind.Name, StringComparison.Ordinal);
             Type type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
             Type expected = setting.Type switch
             {

@@ -8,7 +8,7 @@ public sealed class SettingCatalogTests
     [Fact]
     public void The_table_is_complete()
     {
-        Assert.Equal(385, SettingCatalog.Instance.All(SettingScope.Broker).Count);
+        Assert.Equal(390, SettingCatalog.Instance.All(SettingScope.Broker).Count);
         Assert.Equal(34, SettingCatalog.Instance.All(SettingScope.Topic).Count);
         Assert.Equal(17, SettingCatalog.Instance.All(SettingScope.Group).Count);
         Assert.Equal(113, SettingCatalog.Instance.All(SettingScope.Producer).Count);
@@ -59,6 +59,15 @@ public sealed class SettingCatalogTests
     [InlineData("earliest", null)]
     [InlineData("by_duration:3D", "refused")]
     [InlineData("by_duration:P", "refused")]
+    [InlineData("by_duration:pt1h", null)]
+    [InlineData("by_duration:PT1,5S", null)]
+    [InlineData("by_duration:+PT1H-30M", null)]
+    [InlineData("by_duration:-PT-1H", null)]
+    [InlineData("by_duration:-PT1H", "refused")]
+    [InlineData("by_duration:PT1.5H", "refused")]
+    [InlineData("by_duration:PT1S1H", "refused")]
+    [InlineData("by_duration:P1DT", "refused")]
+    [InlineData("by_duration:P99999999999999999999D", "refused")]
     public void Offsets_can_be_reset_by_a_duration(string value, string? refused) =>
         Assert.Equal(refused is null, SettingCatalog.Instance.Find(SettingScope.Group, "share.auto.offset.reset")!.Check(value) is null);
 

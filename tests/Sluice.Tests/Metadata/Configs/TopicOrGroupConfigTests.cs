@@ -33,6 +33,16 @@ public sealed class TopicOrGroupConfigTests
         Assert.Equal("-1", Assert.Single(ConfigDescriber.Topic("t", layers, new HashSet<string> { name })).Value);
     }
 
+    [Theory]
+    [InlineData("2000", 2000)]
+    [InlineData("0", 5_000_000)]
+    [InlineData("-1", 5_000_000)]
+    public void A_positive_internal_segment_size_replaces_the_usual_one(string value, int expected)
+    {
+        BrokerConfigLayers layers = Layers([("t", "segment.bytes", "5000000"), ("t", "internal.segment.bytes", value)]);
+        Assert.Equal(expected, new TopicLogSettings(layers).Of("t").SegmentBytes);
+    }
+
     [Fact]
     public void Only_characters_that_Java_trims_are_trimmed() =>
         Assert.NotNull(SettingCatalog.Instance.Find(SettingScope.Topic, "retention.ms")!.Check("\u00a0-1"));
@@ -55,6 +65,20 @@ public sealed class TopicOrGroupConfigTests
         Assert.Equal(1, layers.Long("num.partitions"));
         Assert.Empty(layers.SetNames());
         Assert.Equal(["listeners", "log.retention.minutes", "num.partitions"], layers.IgnoredNames.Order());
+    }
+
+    [Theory]
+    [InlineData("share.session.timeout.ms", "1500", 45_000)]
+    [InlineData("share.delivery.count.limit", "20", 10)]
+    [InlineData("share.record.lock.duration.ms", "20000", 20_000)]
+    [InlineData("consumer.heartbeat.interval.ms", "20000", 15_000)]
+    [InlineData("streams.num.standby.replicas", "3", 2)]
+    [InlineData("streams.initial.rebalance.delay.ms", "999999", 999_999)]
+    public void The_limits_of_the_broker_also_hold_for_a_value_that_a_group_got_before_them(string name, string stored, int expected)
+    {
+        var group = new TopicOrGroupConfig(SettingScope.Group, new Dictionary<string, string> { [name] = stored }, Layers([]));
+
+        Assert.Equal(expected, group.IntWithinLimits(name));
     }
 
     // The resource "" stands for all brokers, "1" for a broker, and "t" for a topic.

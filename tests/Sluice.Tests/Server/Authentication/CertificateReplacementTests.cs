@@ -38,6 +38,15 @@ public sealed class CertificateReplacementTests
     }
 
     [Fact]
+    public void The_metrics_show_when_the_certificate_in_use_expires()
+    {
+        const string Expiry = "sluice_certificate_expiry_time_seconds{listener=\"SSL\"}";
+        SteppedNode node = SecureNode.Start();
+        using var certificate = X509Certificate2.CreateFromPem(SteppedTls.OfNodes.CertificatePem);
+        Assert.Equal(new DateTimeOffset(certificate.NotAfter).ToUnixTimeSeconds(), node.Metrics()[Expiry]);
+    }
+
+    [Fact]
     public void A_damaged_file_is_reported_once_and_the_old_certificate_stays()
     {
         Write("/keys/first", new IssuedCertificate(_next.CertificatePem[..100], _next.KeyPem));

@@ -25,8 +25,9 @@ public sealed class ApiNeedsTests
 
         ApiVersionsResponse served = client.Call<ApiVersionsResponse>(ApiKey.ApiVersions, 0, new ApiVersionsRequest());
 
-        // All users of the matrix send the two of SASL, to log in. Kafka's controllers offer the third, but fail with it.
-        ApiKey[] unrecorded = listener == ListenerKind.Controller ? [ApiKey.DescribeUserScramCredentials] : [];
+        // All users of the matrix send the two of SASL, to log in. Kafka's controllers offer the others, but fail with them.
+        ApiKey[] unrecorded =
+            listener == ListenerKind.Controller ? [ApiKey.DescribeDelegationToken, ApiKey.DescribeUserScramCredentials] : [];
         Assert.Equal(
             [ApiKey.SaslHandshake, ApiKey.SaslAuthenticate, .. unrecorded],
             served.ApiKeys.Select(api => (ApiKey)api.ApiKey).Where(api => !Matrix.Contains((api, listener))));
@@ -51,11 +52,11 @@ public sealed class ApiNeedsTests
     });
 
     [Theory]
-    [InlineData(ApiKey.ShareFetch, "has no row")]
+    [InlineData((ApiKey)sbyte.MaxValue, "has no schema")]
     [InlineData(ApiKey.CreateAcls, "without permission")]
     public void A_handler_that_nothing_would_protect_cannot_be_served(ApiKey api, string reason)
     {
-        var refusal = Assert.Throws<ArgumentException>(() => new ApiTable(ListenerKind.Client, new UnguardedHandler(api)));
+        var refusal = Assert.Throws<ArgumentException>(() => new ApiTable(ListenerKind.Client, false, new UnguardedHandler(api)));
 
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }

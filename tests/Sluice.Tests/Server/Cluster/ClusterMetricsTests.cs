@@ -33,6 +33,16 @@ public sealed class ClusterMetricsTests
         Assert.Equal(1, Sum(ActiveControllers));
     }
 
+    [Fact]
+    public void Fetches_of_followers_do_not_count_as_those_of_consumers()
+    {
+        double Count(string request) => Sum($"kafka_network_requestmetrics_totaltimems_count{{request=\"{request}\"}}");
+        _cluster.Members[0].Connect().CreateTopic(Topic, partitions: 1, replicas: 3);
+        Assert.True(_cluster.RunUntil(() => Count("Fetch") > 0));
+        Assert.Equal(0, Count("FetchConsumer"));
+        Assert.True(Count("FetchFollower") > 0);
+    }
+
     /// <summary>Adds up the values of all brokers that run.</summary>
     private double Sum(string metric) => _cluster.Members.Where(static one => one.IsServing)
         .Sum(one => one.Metrics().Where(value => value.Key == metric).Sum(static value => value.Value));

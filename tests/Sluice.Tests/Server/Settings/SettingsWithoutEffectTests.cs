@@ -24,10 +24,11 @@ public sealed partial class SettingsWithoutEffectTests
     {
         HashSet<string> used = NamesInCode();
         string logSettings = File.ReadAllText(Repository.PathOf("src/Sluice.Server/Replicas/TopicLogSettings.cs"));
-        string[] ofTopics =
+        string[] inherited =
         [
             .. SettingCatalog.Instance.All(SettingScope.Topic)
                 .Where(topic => logSettings.Contains($"\"{topic.Name}\"", StringComparison.Ordinal)).SelectMany(topic => topic.Synonyms),
+            .. SettingCatalog.Instance.All(SettingScope.Group).Where(one => used.Contains(one.Name)).SelectMany(one => one.Synonyms),
         ];
         foreach (SettingDefinition setting in SettingCatalog.Instance.All(SettingScope.Broker))
         {
@@ -35,10 +36,10 @@ public sealed partial class SettingsWithoutEffectTests
             if (setting.Type == SettingType.Class || setting.IsDynamicOnly) continue;
             if (setting.Name.StartsWith("compression.", StringComparison.Ordinal)) continue;
 
-            // SettingConstraints puts the names of these limits together.
-            if (LimitOfConsumerGroups().IsMatch(setting.Name)) continue;
+            // The code derives the names of these limits from those of the settings.
+            if (LimitOfGroups().IsMatch(setting.Name)) continue;
             if (setting.Name.StartsWith("sasl.oauthbearer.assertion.", StringComparison.Ordinal)) continue; // So does JwtAssertions.
-            bool isUsed = used.Contains(setting.Name) || ofTopics.Contains(setting.Name);
+            bool isUsed = used.Contains(setting.Name) || inherited.Contains(setting.Name);
             bool isListed = SettingsWithoutEffect.IsListed(setting.Name);
             if (isUsed) Assert.False(isListed, $"{setting.Name} is used and must not be listed any more.");
             else Assert.True(isListed, $"{setting.Name} is accepted, but nothing reads it.");
@@ -68,8 +69,8 @@ public sealed partial class SettingsWithoutEffectTests
         return names;
     }
 
-    [GeneratedRegex("^group\\.consumer\\.(min|max)\\..*\\.ms$")]
-    private static partial Regex LimitOfConsumerGroups();
+    [GeneratedRegex("^group\\.(consumer|share|streams)\\.(min|max)\\..*\\.(ms|replicas|limit|locks)$")]
+    private static partial Regex LimitOfGroups();
 
     [GeneratedRegex("\"([a-z][a-z0-9.]+)\"")]
     private static partial Regex QuotedName();

@@ -29,7 +29,11 @@ public sealed class ExtremeSettingsTests
     public void A_node_works_with_the_lowest_and_highest_value_of_every_setting(string name)
     {
         SettingDefinition setting = SettingCatalog.Instance.Find(SettingScope.Broker, name)!;
-        long[] candidates = [long.MinValue, int.MinValue, -1, 0, 1, 100, 1000, 1024, 1 << 20, 1 << 23, int.MaxValue, long.MaxValue];
+        long[] candidates =
+        [
+            long.MinValue, int.MinValue, -1, 0, 1, 2, 5, 10, 25, 100, 1000, 1024, 2000, 10_000, 1 << 20, 1 << 23,
+            int.MaxValue, long.MaxValue,
+        ];
         long[] accepted = [.. candidates.Where(value => setting.Check($"{value}") is null)];
         foreach (long value in (long[])[accepted[0], accepted[^1]]) Live(name, $"{value}");
     }

@@ -174,6 +174,25 @@ public sealed class MetricsTests
     }
 
     [Fact]
+    public void Disk_space_is_the_last_that_was_measured_while_the_disk_stalls()
+    {
+        double Read(string name) =>
+            _node.Metrics().Single(one => one.Key.StartsWith($"sluice_disk_{name}_bytes{{", StringComparison.Ordinal)).Value;
+        _node.Scheduler.Held = static lane => lane == "housekeeping";
+        _node.Disk.CapacityBytes = 1 << 30;
+        Assert.Equal(long.MaxValue, Read("total"));
+
+        _node.Scheduler.Held = null;
+        _node.RunUntilIdle();
+
+        Assert.Equal(1 << 30, Read("total"));
+        Assert.Equal((1 << 30) - _node.Disk.UsedBytes, Read("usable"));
+    }
+
+    [Fact]
+    public void A_node_shows_its_clock() => Assert.Equal(_node.NowMs / 1000.0, _node.Metrics()["sluice_time_seconds"]);
+
+    [Fact]
     public void A_healthy_node_raises_no_alarm()
     {
         _client.CreateTopic("t", 3);

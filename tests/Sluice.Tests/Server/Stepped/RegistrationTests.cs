@@ -165,6 +165,18 @@ public sealed class RegistrationTests
     }
 
     [Theory]
+    [InlineData(null, false, false, ErrorCode.None)]
+    [InlineData("id", true, false, ErrorCode.TransactionalIdAuthorizationFailed)]
+    [InlineData("id", false, true, ErrorCode.UnsupportedVersion)]
+    public void The_unstable_InitProducerId_is_served_without_two_phase_commit(string? id, bool enables, bool keeps, ErrorCode expected)
+    {
+        SteppedNode node = SteppedNode.Running(1, SteppedOptions.With(("unstable.api.versions.enable", "true")));
+        var request = new InitProducerIdRequest { TransactionalId = id, Enable2Pc = enables, KeepPreparedTxn = keeps };
+
+        Assert.Equal(expected, (ErrorCode)node.Connect().Call<InitProducerIdResponse>(ApiKey.InitProducerId, 6, request).ErrorCode);
+    }
+
+    [Theory]
     [InlineData(false, ErrorCode.InvalidUpdateVersion)]
     [InlineData(true, ErrorCode.None)]
     public void The_metadata_version_in_development_needs_a_setting(bool enabled, ErrorCode expected)

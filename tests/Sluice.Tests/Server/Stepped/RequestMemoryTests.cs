@@ -382,7 +382,7 @@ public sealed class RequestMemoryTests
         FetchResponse?[] responses =
             Array.ConvertAll(consumers, static consumer => consumer.TryReceive<FetchResponse>(ApiKey.Fetch, SteppedRequests.FetchVersion));
 
-        Assert.Equal(3, responses.Count(static response => response is null));
+        Assert.Single(responses, static response => response is null); // a thirty-second of the memory is not enough for two
         Assert.Equal(6, responses.Count(static response => response is { SessionId: 0 }));
     }
 

@@ -35,6 +35,6 @@ public sealed partial class MetricCatalogTests
         Assert.Empty(documented.Except(MetricCatalog.All.Select(static metric => metric.Name)));
     }
 
-    [GeneratedRegex(@"`(kafka_[a-z0-9_]+)`")]
+    [GeneratedRegex(@"`((?:kafka|sluice)_[a-z0-9_]+)`")]
     private static partial Regex NameInText();
 }

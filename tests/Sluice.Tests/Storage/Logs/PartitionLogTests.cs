@@ -336,6 +336,14 @@ public sealed class PartitionLogTests
     }
 
     [Fact]
+    public void A_tiny_segment_size_is_exceeded_if_there_are_too_many_segments()
+    {
+        using var fixture = new LogFixture(new LogSettings { SegmentBytes = 2000 }, indexes: new IndexBudget(1 << 20, pinnedBytes: 20_000));
+        for (int i = 0; i < 100; i++) fixture.AppendOk(new Batch { ValueSize = 1_500 });
+        Assert.InRange(fixture.Log.SegmentCount, 9, 11);
+    }
+
+    [Fact]
     public void Leased_records_of_a_deleted_replica_can_still_be_read()
     {
         using var fixture = new LogFixture();

@@ -84,6 +84,16 @@ public sealed class DelegationTokenTests
     }
 
     [Fact]
+    public void A_controller_shows_no_tokens_to_a_client_that_has_not_logged_in()
+    {
+        Create(Start());
+
+        DescribeDelegationTokenResponse response = Describe(_node.Connect(port: SteppedNode.ControllerPort));
+
+        Assert.Equal((ErrorCode.DelegationTokenRequestNotAllowed, 0), ((ErrorCode)response.ErrorCode, response.Tokens.Count));
+    }
+
+    [Fact]
     public void Strangers_see_a_token_only_with_an_ACL_for_it_or_for_its_owner()
     {
         SteppedClient alice = Start();

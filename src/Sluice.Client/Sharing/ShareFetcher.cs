@@ -1,0 +1,85 @@
+using System.Collections.Concurrent;
+using Sluice.Connections;
+using Sluice.Consuming.Groups;
+using Sluice.Metadata;
+
+namespace Sluice.Sharing;
+
+/// <summary>Hands the partitions of a share consumer to the loops of their leaders.</summary>
+internal sealed class ShareFetcher(ShareContext context, ClusterMetadata metadata) : IAsyncDisposable
+{
+    private readonly BrokerConnections _connections = new(context.Runtime);
+    private readonly ConcurrentDictionary<int, ShareBroker> _brokers = new();
+    private readonly List<Task> _loops = [];
+    private readonly WakeUp _doubts = new(context.Runtime.Time);
+    private volatile SharedPartition[] _assignment = [];
+
+    /// <summary>Null if all brokers are asked at once.</summary>
+    public FetchTurns? Turns { get; } =
+        context.Settings.AcquireMode == ShareAcquireMode.RecordLimit ? new FetchTurns(context.Settings.FetchMaxWait) : null;
+
+    public IReadOnlyList<TopicPartition> Assignment => Array.ConvertAll(_assignment, static one => one.Name);
+
+    public int BytesPerBroker => Math.Max(1, context.Settings.FetchMaxBytes / _brokers.Count);
+
+    public void Assign(SharedPartition[] partitions)
+    {
+        if (partitions.SequenceEqual(_assignment)) return;
+        _assignment = partitions;
+        FindLeaders();
+    }
+
+    public void FindLeaders() => _doubts.Set();
+
+    public void Wake()
+    {
+        foreach ((_, ShareBroker broker) in _brokers) broker.News.Set();
+    }
+
+    public Task FlushAsync() => Task.WhenAll(_brokers.Select(static one => one.Value.Outbox.FlushAsync()));
+
+    public async Task<BrokerConnection> ConnectAsync(int broker, CancellationToken cancellationToken)
+    {
+        BrokerAddress address = await metadata.FindBrokerAsync(broker, cancellationToken).ConfigureAwait(false);
+        return await _connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Runs until the consumer closes and all sessions have ended.</summary>
+    public async Task RunAsync(CancellationToken closing)
+    {
+        int failures = 0;
+        while (!closing.IsCancellationRequested)
+        {
+            _doubts.Clear();
+            Task refresh = _assignment.Length == 0 ? Task.CompletedTask : metadata.RefreshAsync(Assignment.Select(static one => one.Topic));
+            await refresh.WaitAsync(closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            failures = TryDistribute(closing) && refresh.IsCompletedSuccessfully ? 0 : failures + 1;
+            TimeSpan pause = failures > 0 ? context.Settings.Retry.After(failures) : context.Settings.MetadataMaxAge;
+            if (_assignment.Length == 0) pause = Timeout.InfiniteTimeSpan;
+            await _doubts.WaitAsync(pause, closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        await Task.WhenAll(_loops).ConfigureAwait(false);
+    }
+
+    /// <summary>Closes the connections, which also ends the requests that are under way.</summary>
+    public ValueTask DisposeAsync() => _connections.DisposeAsync();
+
+    /// <summary>Returns false if a partition has no leader.</summary>
+    private bool TryDistribute(CancellationToken closing)
+    {
+        ILookup<int, SharedPartition> byLeader = _assignment.ToLookup(FindLeader);
+        foreach (int id in byLeader.Select(static one => one.Key))
+        {
+            if (id < 0 || _brokers.ContainsKey(id) || _loops.Count == BrokerConnections.MaxBrokers) continue;
+            _brokers[id] = new ShareBroker(id, context, this);
+            _loops.Add(_brokers[id].RunAsync(closing));
+        }
+        foreach ((int id, ShareBroker broker) in _brokers) broker.Assign([.. byLeader[id]]);
+        return !byLeader.Contains(-1);
+    }
+
+    private int FindLeader(SharedPartition partition) =>
+        metadata.View.Topics.GetValueOrDefault(partition.Name.Topic) is { } topic && (uint)partition.Index < topic.Partitions.Count
+            ? topic.Partitions[partition.Index].LeaderId
+            : -1;
+}

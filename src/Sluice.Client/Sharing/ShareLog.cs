@@ -1,0 +1,30 @@
+using Microsoft.Extensions.Logging;
+
+namespace Sluice.Sharing;
+
+/// <summary>The log messages that only share consumers have.</summary>
+internal static partial class ShareLog
+{
+    [LoggerMessage(9680, LogLevel.Warning, "SLU3021 {Reason}")]
+    public static partial void NotAcknowledged(this ILogger log, string reason);
+
+    [LoggerMessage(9681, LogLevel.Error, "OnAcknowledged threw an exception.")]
+    public static partial void AcknowledgeCallbackFailed(this ILogger log, Exception exception);
+
+    [LoggerMessage(
+        9682,
+        LogLevel.Warning,
+        "{Count} records of {Partition} lost their locks before the application got them. That counts as a delivery. If it happens "
+        + "often, lower max.poll.records, and set share.acquire.mode=record_limit.")]
+    public static partial void LocksWereLost(this ILogger log, int count, TopicPartition partition);
+
+    [LoggerMessage(9683, LogLevel.Warning, "Requests to broker {Broker} have failed {Attempts} times in a row: {Reason}")]
+    public static partial void ShareFetchFailed(this ILogger log, int broker, int attempts, string reason);
+
+    [LoggerMessage(
+        9684,
+        LogLevel.Warning,
+        "{Group} has given this member no partition for {Seconds} s. Check that its topics exist, and that __share_group_state exists and "
+        + "has leaders. With fewer than three brokers, lower their share.coordinator.state.topic.replication.factor.")]
+    public static partial void HasNoPartitions(this ILogger log, string group, double seconds);
+}
