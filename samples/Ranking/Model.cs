@@ -19,7 +19,10 @@ internal sealed record Rank(string Product, long Score);
 /// <param name="Top">The best products. Of two with the same score, the first by name is ahead.</param>
 /// <param name="Window">The number of the current window, counted from 1970.</param>
 /// <param name="Offsets">The next offset of each partition from which an order was read.</param>
+/// <param name="Reads">Where this process began to read each of these partitions, and how many records it got.</param>
 /// <param name="Counts">What has become of the records that this process has read.</param>
-internal sealed record Standing(Rank[] Top, long Window, Dictionary<int, long> Offsets, Counts Counts);
+internal sealed record Standing(Rank[] Top, long Window, Dictionary<int, long> Offsets, Dictionary<int, Read> Reads, Counts Counts);
+
+internal readonly record struct Read(long First, long Count);
 
 internal record struct Counts(long Read, long Repeated, long Late, long TooOld);

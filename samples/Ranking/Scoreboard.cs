@@ -19,6 +19,7 @@ internal sealed class Scoreboard(TimeProvider time)
     private readonly Dictionary<string, Order> _orders = []; // those that still count, by their ids
     private readonly Dictionary<(long Window, string Product), long> _units = [];
     private readonly Dictionary<int, long> _offsets = [];
+    private readonly Dictionary<int, Read> _reads = [];
     private long _window;
     private Counts _counts;
 
@@ -33,6 +34,8 @@ internal sealed class Scoreboard(TimeProvider time)
                 if (record.Offset < _offsets.GetValueOrDefault(record.Partition)) continue;
                 Apply(record.Key ?? "", record.Value);
                 _offsets[record.Partition] = record.Offset + 1;
+                Read read = _reads.GetValueOrDefault(record.Partition, new Read(record.Offset, 0));
+                _reads[record.Partition] = read with { Count = read.Count + 1 };
             }
         }
     }
@@ -47,7 +50,7 @@ internal sealed class Scoreboard(TimeProvider time)
                 .GroupBy(static sold => sold.Key.Product, sold => sold.Value * GetPoints(sold.Key.Window))
                 .Select(static points => new Rank(points.Key, points.Sum()))
                 .OrderByDescending(static rank => rank.Score).ThenBy(static rank => rank.Product, StringComparer.Ordinal);
-            return new Standing([.. ranks.Take(Places)], _window, new(_offsets), _counts);
+            return new Standing([.. ranks.Take(Places)], _window, new(_offsets), new(_reads), _counts);
         }
     }
 

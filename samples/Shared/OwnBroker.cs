@@ -54,6 +54,7 @@ internal sealed class OwnBroker(string directory) : IAsyncDisposable
         string[] arguments =
         [
             "up", "--until-eof", "--data", directory, "--port", $"{_port}", "--log-level", "ERROR",
+            "--override", "sluice.console.listeners=",
             // By default, a listener that was killed keeps its partitions for 45 seconds.
             "--override", "group.consumer.session.timeout.ms=6000", "--override", "group.consumer.min.session.timeout.ms=6000",
             "--override", "group.consumer.heartbeat.interval.ms=1000", "--override", "group.consumer.min.heartbeat.interval.ms=1000",

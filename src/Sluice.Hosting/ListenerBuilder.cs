@@ -63,9 +63,15 @@ public sealed class ListenerBuilder
     /// </summary>
     public ListenerBuilder WithGroup(string groupId) => Configure(options => options.GroupId = groupId);
 
-    /// <summary>Sets how many handlers may run at once, and which records stay in order.</summary>
-    public ListenerBuilder WithConcurrency(int handlers, Ordering ordering = Ordering.PerPartition) =>
-        Configure(options => (options.Concurrency, options.Ordering) = (handlers, ordering));
+    /// <summary>
+    /// Reads as a member of a share group: any number of handlers and processes take the records of a partition, in no order. A new group
+    /// starts at the end, unless its <c>share.auto.offset.reset</c> says otherwise.
+    /// </summary>
+    public ListenerBuilder WithShareGroup(string groupId) => WithGroup(groupId).Configure(static options => options.IsShareGroup = true);
+
+    /// <summary>Sets how many handlers may run at once, and the <see cref="ListenerOptions.Ordering"/>.</summary>
+    public ListenerBuilder WithConcurrency(int handlers, Ordering? ordering = null) =>
+        Configure(options => (options.Concurrency, options.ChosenOrdering) = (handlers, ordering));
 
     /// <summary>Sets how often a record is tried.</summary>
     /// <param name="inPlace">The attempts, including the first, during which the records behind it wait.</param>
@@ -81,7 +87,7 @@ public sealed class ListenerBuilder
         });
     }
 
-    /// <summary>Moves a record to a dead letter topic after its last attempt. Without this, it blocks its partition.</summary>
+    /// <summary>Moves a record to a dead letter topic after its last attempt. Without this, it blocks or is released.</summary>
     public ListenerBuilder WithDeadLetter(Action<DeadLetterOptions>? configure = null) => Configure(options =>
     {
         options.Retry.WhenExhausted = ExhaustedAction.DeadLetter;

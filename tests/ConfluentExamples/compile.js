@@ -1,11 +1,12 @@
 const { execFileSync, spawnSync } = require('child_process');
 const fs = require('fs');
 const path = require('path');
+const addons = require('./addons');
 const { addresses } = require('./cluster');
 
 const libraries = path.resolve(__dirname, '../../src/Sluice.Confluent.SchemaRegistry/bin/Debug/net10.0');
 
-// These are all the changes to the examples.
+// These are all the changes to the examples, except those in addons.js.
 const changes = [
   [/^(\uFEFF?using (?:\w+ = )?)Confluent(?:\.Kafka)?/gm, '$1Sluice.Confluent'],
   // An example inside Confluent's namespace sees its types without a using.
@@ -37,7 +38,7 @@ const project = `<Project Sdk="Microsoft.NET.Sdk.Web">
     <PackageReference Include="RocksDbNative" Version="6.2.2" />
   </ItemGroup>
   <Target Name="ListReferences" AfterTargets="Build">
-    <WriteLinesToFile File="../../references.rsp" Lines="@(ReferencePath->'-r:&quot;%(FullPath)&quot;')" Overwrite="true" />
+    <WriteLinesToFile File="../../out.rsp" Lines="@(ReferencePath->'-r:&quot;%(FullPath)&quot;')" Overwrite="true" />
     <WriteLinesToFile File="../../compiler.txt" Lines="$(RoslynTargetsPath)/bincore/csc.dll" Overwrite="true" />
   </Target>
 </Project>`;
@@ -52,19 +53,34 @@ function dotnet(...args) {
 
 // Copies the examples into the current folder, and changes them.
 exports.copy = repository => {
-  execFileSync('git', ['-C', repository, 'archive', '-o', path.resolve('examples.tar'), 'HEAD', 'examples']);
+  execFileSync('git', ['-C', repository, 'archive', '-o', path.resolve('examples.tar'), 'HEAD', 'examples', 'src']);
   execFileSync('tar', ['-xf', 'examples.tar', '--exclude', '*.props']);
-  for (const file of filesIn('examples').filter(name => /\.(cs|json)$/.test(name)))
-    fs.writeFileSync(file, changes.reduce((text, change) => text.replace(...change), fs.readFileSync(file, 'utf8')));
+  for (const file of filesIn('examples').filter(name => /\.(cs|json)$/.test(name))) {
+    const chosen = addons.areUsedBy(file) ? addons.changes : changes;
+    fs.writeFileSync(file, chosen.reduce((text, change) => text.replace(...change), fs.readFileSync(file, 'utf8')));
+  }
   fs.writeFileSync('examples/Web/Web.csproj', project);
   dotnet('build', 'examples/Web', '-o', 'out', '-v', 'q', '-nr:false', '--use-current-runtime', '-p:RunAnalyzers=false');
   // RocksDbSharp asks for this library by a name that glibc has given up.
   fs.copyFileSync(execFileSync('/sbin/ldconfig', ['-p']).toString().match(/\/\S+\/libdl\.so\.2/)[0], 'out/libdl.so');
 };
 
+const csc = (...args) => dotnet(fs.readFileSync('compiler.txt', 'utf8').trim(), '-shared', '-nologo', '-warn:0', ...args);
+
+function buildAddons() {
+  fs.writeFileSync(`${addons.folder}/${path.basename(addons.folder)}.csproj`, addons.project);
+  dotnet('build', addons.folder, '-o', 'addons', '-v', 'q', '-nr:false', '-p:RunAnalyzers=false');
+  csc('@addons.rsp', '-t:library', '-out:addons/Confluent.Kafka.OAuthBearer.Aws.dll',
+    '-recurse:src/Confluent.Kafka.OAuthBearer.Aws/*.cs', 'src/Confluent.Kafka/Internal/LibrdkafkaStringParser.cs');
+  // This adds the packages that Sluice's client needs.
+  fs.cpSync(libraries, 'addons', { recursive: true });
+}
+
 // Returns the path of the program.
 exports.compile = name => {
-  const assembly = path.resolve(`out/${name}.dll`);
+  const out = addons.areUsedBy(name) ? 'addons' : 'out';
+  if (!fs.existsSync(`${out}.rsp`)) buildAddons();
+  const assembly = path.resolve(`${out}/${name}.dll`);
   if (name === 'Web') return assembly;
   const sources = filesIn(`examples/${name}`).filter(file => file.endsWith('.cs'));
   if (filesIn(`examples/${name}`).some(file => fs.readFileSync(file).includes('<ImplicitUsings>enable'))) {
@@ -72,8 +88,7 @@ exports.compile = name => {
     sources.push('usings.cs');
   }
   if (fs.existsSync(`examples/${name}/appsettings.json`)) fs.copyFileSync(`examples/${name}/appsettings.json`, 'out/appsettings.json');
-  const compiler = fs.readFileSync('compiler.txt', 'utf8').trim();
-  dotnet(compiler, '-shared', '-nologo', '-warn:0', '@references.rsp', `-out:${assembly}`, ...sources);
-  fs.copyFileSync('out/Web.runtimeconfig.json', `out/${name}.runtimeconfig.json`);
+  csc(`@${out}.rsp`, `-out:${assembly}`, ...sources);
+  fs.copyFileSync('out/Web.runtimeconfig.json', `${out}/${name}.runtimeconfig.json`);
   return assembly;
 };

@@ -1,18 +1,11 @@
 // How each example is used, and what it must print. A check gets two functions: one starts the example, and one runs a command of sluice.
 const assert = require('assert');
 const { setTimeout: sleep } = require('timers/promises');
-const { addresses: { plain, tls, sasl, registry, web } } = require('./cluster');
+const { addresses: { plain, tls, sasl, cloud, registry, web } } = require('./cluster');
 const { token } = require('./registry');
 
-const encrypts = 'it encrypts fields with keys from AWS, Azure, Google or Vault, by rules that Sluice does not have';
-
 exports.leftOut = {
-  AvroGenericEncryption: encrypts,
-  AvroSpecificEncryption: encrypts,
-  JsonEncryption: encrypts,
-  ProtobufEncryption: encrypts,
-  AvroGenericMigration: 'it migrates records by rules in JSONata, which Sluice does not have',
-  OAuthBearerAws: 'it needs the token service of AWS, which Sluice cannot ask',
+  AvroGenericMigration: 'its rules need the package Jsonata.Net.Native, which our NuGet feed does not have',
 };
 
 // These examples read only what is written after they have joined their group, so the name is typed until it comes back.
@@ -21,6 +14,17 @@ const echoes = (topic, echo, ...atEnd) => async (start, sluice) => {
   const example = start(plain, registry, topic);
   await example.see(echo, () => example.type('Ada'));
   await example.type('q').end(...atEnd);
+};
+
+// The name must come back, although the topic has only the color in plain text.
+const encrypts = topic => async (start, sluice) => {
+  await sluice('topic', 'create', topic);
+  const example = start(plain, registry, topic, topic, 'local-kms', 'key');
+  await example.see(/name: Lovelace/, () => example.type('Lovelace'));
+  await example.type('q').end();
+  const stored = Buffer.from((await sluice('consume', topic, '-f', '%v{hex}')).replace(/\s/g, ''), 'hex').toString();
+  assert.match(stored, /blue|green/);
+  assert.doesNotMatch(stored, /Lovelace/);
 };
 
 // Two examples use the same topics and groups, and may end without leaving the groups.
@@ -71,7 +75,9 @@ exports.checks = {
   },
   AvroGeneric: echoes('generic', /Key: Ada\nValue: .*name: Ada/),
   AvroGenericAssociation: echoes('associated', /Consumed - Key: Ada.*name: Ada/, /Deleted associations/),
+  AvroGenericEncryption: encrypts('secret-generic'),
   AvroSpecific: echoes('specific', /user name: Ada.*hourly_rate: 67.99/),
+  AvroSpecificEncryption: encrypts('secret-specific'),
   async Configuration(start, sluice) {
     await sluice('topic', 'create', 'my-test-topic');
     await start().end(/Read value: 'testvalue'/);
@@ -89,6 +95,7 @@ exports.checks = {
   },
   ExactlyOnce: countsWords('map', 'reduce'),
   ExactlyOnceOldBroker: countsWords('proc'),
+  JsonEncryption: encrypts('secret-json'),
   JsonSerialization: echoes('json', /user name: Ada.*color: blue/, /"required": \[\s+"name",\s+"favorite_color"/),
   JsonWithReferences: echoes('products', /CONSUMER: product name Ada.*Latitude: 37.7749/),
   async MultiProducer(start, sluice) {
@@ -96,6 +103,7 @@ exports.checks = {
     assert.match(await sluice('consume', 'first-topic'), /my-value/);
     assert.match(await sluice('consume', 'second-topic', '-f', '%v{hex}'), /0000002a/i);
   },
+  OAuthBearerAws: (start, sluice) => exports.checks.OAuthOIDC(start, sluice, cloud),
   async OAuthConsumer(start, sluice) {
     await sluice('topic', 'create', 'private');
     await sluice('produce', 'private', 'hello');
@@ -103,8 +111,8 @@ exports.checks = {
     await consumer.see(/Refreshing the token[^]*@0: hello/);
     await consumer.interrupt().end(/Closing consumer/);
   },
-  async OAuthOIDC(start) {
-    const example = start(sasl);
+  async OAuthOIDC(start, _, address = sasl) {
+    const example = start(address);
     await example.see(/Produced message .*@0, (.*)\nReceived message .*@0: \1/);
     await example.interrupt().end();
   },
@@ -119,6 +127,7 @@ exports.checks = {
     assert.match(await sluice('consume', 'written'), /first[^]*second/);
   },
   Protobuf: echoes('protobuf', /user name: Ada.*color: green/),
+  ProtobufEncryption: encrypts('secret-protobuf'),
   SchemaRegistryOAuth: start =>
     start('', registry, 'ada', 'secret', 'all', `http://${registry}/token`, 'cluster', 'pool', token).end(/(cluster, pool\n){3}/),
   SchemaRegistryOAuthAzureIMDS: start =>

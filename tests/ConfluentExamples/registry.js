@@ -1,9 +1,10 @@
-// What the examples need over HTTP: a schema registry that checks no schemas, two issuers of tokens, and a text whose words they count.
+// What the examples need over HTTP: a schema registry that checks no schemas, three issuers of tokens, and a text whose words they count.
 const http = require('http');
 const { text } = require('stream/consumers');
 const { addresses } = require('./cluster');
 
 const schemas = [];
+const keys = {};
 let associations = [];
 
 const now = Math.floor(Date.now() / 1000);
@@ -20,6 +21,9 @@ const routes = {
     && { access_token: token, token_type: 'Bearer', expires_in: 3600 },
   'GET /azure': (_, { metadata }, url) => metadata === 'true' && /\?api-version=.+&resource=.+&client_id=ada$/.test(url)
     && { access_token: token, token_type: 'Bearer', expires_in: '3600' },
+  'POST /': body => body.includes('Action=GetWebIdentityToken') && `<GetWebIdentityTokenResponse><GetWebIdentityTokenResult>
+    <WebIdentityToken>${token}</WebIdentityToken><Expiration>${new Date(Date.now() + 3600000).toISOString()}</Expiration>
+    </GetWebIdentityTokenResult></GetWebIdentityTokenResponse>`,
   'GET /subjects': (_, headers) => headers.authorization === `Bearer ${token}`
     && [headers['target-sr-cluster'], headers['confluent-identity-pool-id']],
   'GET /schemas/ids/(.+)': id => schemas[id - 1],
@@ -29,6 +33,9 @@ const routes = {
       ?? schemas.push({ ...JSON.parse(body), subject, id: schemas.length + 1, version: versionsOf(subject).length + 1 }),
   }),
   'POST /subjects/(.+)': find,
+  'POST /dek-registry/v1/keks': body => keys[JSON.parse(body).name] = JSON.parse(body),
+  'POST /dek-registry/v1/keks/(.+)': (name, body) => keys[name] = { ...JSON.parse(body), version: 1, ts: Date.now() },
+  'GET /dek-registry/v1/keks/(.+)': name => keys[name.split('/versions/')[0]],
   'POST /associations': body => {
     const request = JSON.parse(body);
     associations.push(...request.associations.map(one => ({ ...request, ...one })));

@@ -13,7 +13,8 @@ async function check(name) {
   if (leftOut[name]) return `left out: ${leftOut[name]}`;
   if (!checks[name]) throw new Error('examples.js does not know this example.');
   const assembly = compile(name);
-  const env = { ...process.env, SSL_CERT_FILE: `${folder}/certificate.pem`, TMPDIR: folder };
+  const secrets = { LOCAL_SECRET: 'secret', AWS_ACCESS_KEY_ID: 'ada', AWS_SECRET_ACCESS_KEY: 'secret' };
+  const env = { ...process.env, ...secrets, SSL_CERT_FILE: `${folder}/certificate.pem`, TMPDIR: folder };
   const programs = [];
   const start = (...args) => {
     programs.push(new Program('dotnet', [assembly, ...args], { cwd: `examples/${name}`, env }));

@@ -39,4 +39,28 @@ public sealed class SampleTests
         Assert.True((await http.GetAsync("/")).Headers.CacheControl?.NoStore, "A browser would show this page for the next sample.");
         await sample.KillAsync();
     }
+
+    [Fact]
+    public async Task The_check_of_the_ranking_says_which_place_and_which_records_differ()
+    {
+        using var data = new TemporaryDirectory();
+        await using Child sample = Child.OfSample("Ranking", "--data", data.Path, "--urls", "http://127.0.0.1:0");
+        await sample.StartAsync();
+        using var http = new HttpClient { BaseAddress = new Uri(sample.FindAfter("Now listening on: ")), Timeout = Eventually.Patience };
+        await using var kafka = new KafkaClient(sample.FindAfter("Sluice runs on "));
+        var order = new { product = "Teapot", quantity = 1, completedAt = DateTimeOffset.UtcNow };
+        DeliveryResult sent = await kafka.ProduceAsync("completed-orders", "1", order);
+        await Eventually.GetAsync(async () =>
+        {
+            Assert.Contains("Teapot", await http.GetStringAsync("/ranking"), StringComparison.Ordinal);
+            return true;
+        });
+
+        Assert.Single(await kafka.Admin.DeleteRecordsAsync([new("completed-orders", sent.Partition, 1)])).EnsureSuccess();
+
+        Verdict verdict = (await http.GetFromJsonAsync<Verdict>("/sample/check"))!;
+        Assert.False(verdict.Holds);
+        Assert.Matches(@"place 1 is Teapot with \d+ points, but the log gives nothing", verdict.Text);
+        Assert.Matches($"partition {sent.Partition}, the listener got 1 of the offsets 0 to 0, and the log has none", verdict.Text);
+    }
 }

@@ -11,6 +11,7 @@ internal sealed class Session : IDisposable
     private readonly Handlers _handlers;
     private readonly KafkaClient _kafka;
     private readonly ApplicationTokens? _tokens;
+    private readonly AwsTokens? _aws;
     private readonly IReadOnlyList<ConfigProblem> _warnings;
     private readonly string _type;
     private readonly int _statisticsMs;
@@ -27,9 +28,11 @@ internal sealed class Session : IDisposable
         var level = (SyslogLevel)settings.TakeNumber("log_level", (int)SyslogLevel.Info);
         Log = new HandlerLog(Name, settings.Take("debug") is null ? level : SyslogLevel.Debug, handlers.OnLog ?? Loggers.ConsoleLogger);
         _statisticsMs = settings.TakeNumber("statistics.interval.ms", 0);
-        _tokens = CreateTokens(settings, handlers.OnTokenDue);
+        _aws = handlers.OnTokenDue is null ? AwsTokens.Create(settings) : null;
+        _tokens = _aws is null ? CreateTokens(settings, handlers.OnTokenDue) : null;
         var options = new KafkaClientOptions { LoggerFactory = Log, OnConnectingFailed = OnConnectingFailed };
         if (_tokens is not null) options.GetOAuthToken = _tokens.GetAsync;
+        if (_aws is not null) options.GetOAuthToken = _aws.GetAsync;
         try
         {
             // Sluice has this setting only for consumers, but that of a client also counts for its producers.
@@ -43,6 +46,7 @@ internal sealed class Session : IDisposable
         }
         catch (ConfigException wrong)
         {
+            _aws?.Dispose();
             throw wrong.ToConfluent();
         }
         Library.CountHandles(1);
@@ -128,6 +132,7 @@ internal sealed class Session : IDisposable
         Events.Wake();
         Library.CountHandles(-1);
         _kafka.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        _aws?.Dispose();
     }
 
     /// <summary>Unsigned tokens are made only if the settings ask for them.</summary>

@@ -8,6 +8,8 @@ namespace Sluice.Hosting;
 [AttributeUsage(AttributeTargets.Method | AttributeTargets.Class)]
 public sealed class KafkaListenerAttribute(params string[] topics) : Attribute
 {
+    private Ordering? _ordering;
+
     public string[] Topics => topics;
 
     /// <inheritdoc cref="ListenerBuilder.WithId"/>
@@ -16,13 +18,16 @@ public sealed class KafkaListenerAttribute(params string[] topics) : Attribute
     /// <inheritdoc cref="ListenerBuilder.WithGroup"/>
     public string? GroupId { get; set; }
 
+    /// <inheritdoc cref="ListenerOptions.IsShareGroup"/>
+    public bool IsShareGroup { get; set; }
+
     /// <summary>The name of a keyed client, or null for the client to which the listener is added.</summary>
     public string? Client { get; set; }
 
     /// <summary>How many handlers may run at once.</summary>
     public int Concurrency { get; set; } = 1;
 
-    public Ordering Ordering { get; set; }
+    public Ordering Ordering { get => _ordering ?? default; set => _ordering = value; }
 
     public AckMode AckMode { get; set; }
 
@@ -31,6 +36,7 @@ public sealed class KafkaListenerAttribute(params string[] topics) : Attribute
         if (Id is not null) listener.WithId(Id);
         if (Client is not null) listener.WithClient(Client);
         if (GroupId is not null) listener.WithGroup(GroupId);
-        listener.WithTopics(topics).WithConcurrency(Concurrency, Ordering).Configure(options => options.AckMode = AckMode);
+        listener.WithTopics(topics).WithConcurrency(Concurrency, _ordering)
+            .Configure(options => (options.AckMode, options.IsShareGroup) = (AckMode, IsShareGroup));
     }
 }

@@ -69,6 +69,7 @@ internal sealed class ListenerPlanner(HostedClient[] clients, IServiceProvider s
     private void Check(ListenerPlan plan)
     {
         foreach (string problem in plan.Options.FindProblems()) problems.AddError(StartProblems.WrongSetting, plan.Path, problem);
+        if (plan.Options.IsShareGroup) CheckShareConsumer(plan);
         if (plan is { Options.AckMode: AckMode.Manual, Handler.TakesContext: false })
         {
             const string Message = "AckMode is Manual, but the handler can't acknowledge.";
@@ -81,11 +82,30 @@ internal sealed class ListenerPlanner(HostedClient[] clients, IServiceProvider s
         }
     }
 
+    /// <summary>What is set for all consumers may be meant for other listeners, so the client only warns of that.</summary>
+    private void CheckShareConsumer(ListenerPlan plan)
+    {
+        SettingLayers<ConsumerConfig> ofAll = plan.Client.Settings.DeriveConsumer();
+        foreach (string name in (string[])["auto.offset.reset", "isolation.level"])
+        {
+            if (plan.Options.Consumer.Get(name) is not { } value || value == ofAll.Get(name)) continue;
+            problems.AddError(
+                StartProblems.WrongSetting, plan.Path, $"A member of a share group can't choose {name}.",
+                $"Set it for the group: sluice config set --group {plan.Options.GroupId} share.{name}={value}");
+        }
+    }
+
     private void Compare(ListenerPlan plan, ListenerPlan other)
     {
         if (plan.Id.Equals(other.Id, StringComparison.OrdinalIgnoreCase))
         {
             problems.AddError(StartProblems.WrongListener, plan.Path, "Two listeners have this id.", "Give them different groups or ids.");
+        }
+        else if (plan.Client == other.Client && plan.Options.GroupId == other.Options.GroupId
+            && plan.Options.IsShareGroup != other.Options.IsShareGroup)
+        {
+            string message = $"{other.Id} has the same group, which can't be both a consumer group and a share group.";
+            problems.AddError(StartProblems.WrongListener, plan.Path, message, "Give them different groups.");
         }
         else if (plan.Client == other.Client && plan.Options.GroupId == other.Options.GroupId
             && plan.Options.Topics.Intersect(other.Options.Topics).FirstOrDefault() is { } topic)

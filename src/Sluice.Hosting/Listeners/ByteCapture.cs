@@ -15,11 +15,12 @@ internal sealed class ByteCapture(ListenerRuntime runtime)
 
     public ReadOnlySpan<RecordBytes> Records => _records.AsSpan(0, _count);
 
-    public IDeserializer<T> Wrap<T>(IDeserializer<T> inner) => _records.Length == 0 ? inner : new Capturing<T>(this, inner);
+    public IDeserializer<T> Wrap<T>(IDeserializer<T> inner) =>
+        _records.Length == 0 ? inner : _copies ? new Capturing<T>(this, inner) : new Hashing<T>(this, inner);
 
     public void Clear()
     {
-        Array.Clear(_records, 0, _count);
+        if (_copies) Array.Clear(_records, 0, _count);
         _count = 0;
     }
 
@@ -31,9 +32,20 @@ internal sealed class ByteCapture(ListenerRuntime runtime)
 
     private void Note(ReadOnlySpan<byte> data, bool isNull, MessageComponentType component)
     {
-        byte[]? copy = _copies && !isNull ? data.ToArray() : null;
+        byte[]? copy = isNull ? null : data.ToArray();
         if (component == MessageComponentType.Key) _records[_count] = new RecordBytes(isNull ? null : RecordBytes.Hash(data), copy, null);
         else _records[_count++].Value = copy;
+    }
+
+    private sealed class Hashing<T>(ByteCapture capture, IDeserializer<T> inner) : IDeserializer<T>
+    {
+        public T Deserialize(ReadOnlySpan<byte> data, bool isNull, SerializationContext context)
+        {
+            T result = inner.Deserialize(data, isNull, context);
+            if (context.Component == MessageComponentType.Value) capture._count++;
+            else capture._records[capture._count].KeyHash = isNull ? null : RecordBytes.Hash(data);
+            return result;
+        }
     }
 
     private sealed class Capturing<T>(ByteCapture capture, IDeserializer<T> inner) : IDeserializer<T>

@@ -33,6 +33,14 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
 
     public int InFlight { get; private set; }
 
+    /// <summary>True if handing records to other threads would cost more than it gains.</summary>
+    public bool IsHandlerQuick { get; set; }
+
+    /// <summary>The job that stands for all chains of its partition, or null. While it does, the partition has no other job.</summary>
+    public Job? Sweep { get; private set; }
+
+    public bool CanSweep { get; } = !isBatch && options.Ordering != Ordering.PerPartition && options.AckMode != AckMode.Manual;
+
     public bool HasFreeSlot => Running < Concurrency;
 
     public bool CanTake => HasFreeSlot && !IsPaused && _queue.HasReady;
@@ -63,13 +71,16 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
     /// <summary>Takes over the next records of a partition, at most <see cref="RunSize"/>.</summary>
     /// <param name="bytes">One for each record, or none.</param>
     /// <param name="poison">Why the only record could not be deserialized, or null.</param>
+    /// <param name="buffer">A rented array that begins with the records and is given to the run, or null. Not for batches.</param>
     public void Add<TKey, TValue>(
         ReadOnlySpan<ConsumeResult<TKey, TValue>> records,
         ReadOnlySpan<RecordBytes> bytes,
         Exception? poison,
         TimeSpan now,
-        DateTimeOffset utcNow)
+        DateTimeOffset utcNow,
+        ConsumeResult<TKey, TValue>[]? buffer = null)
     {
+        SplitSweep();
         OwnedPartition partition = Partitions[records[0].TopicPartition];
         if (poison is not null || records[0].Offset < partition.ReadUpTo) CloseBatch(partition);
         partition.OnRead(records[^1].Offset + 1, records[^1].LeaderEpoch);
@@ -86,11 +97,23 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
         if (used < records.Length)
         {
             var run = new TypedRun<TKey, TValue>(partition) { Poison = poison };
-            run.Append(records[used..], bytes.IsEmpty ? bytes : bytes[used..]);
+            if (buffer is not null) run.Adopt(buffer, records.Length, bytes);
+            else run.Append(records[used..], bytes.IsEmpty ? bytes : bytes[used..]);
             partition.Runs.Add(run);
-            CreateJobs(run, now, utcNow);
+            if (!TrySweep(run)) CreateJobs(run, 0, now, utcNow);
         }
         if (Merges && InFlight >= RunSize) _queue.HurryIfEnough(RunSize);
+    }
+
+    /// <summary>Leaves only its current record to the sweep, and gives each later one a job of its own.</summary>
+    public void SplitSweep()
+    {
+        if (Sweep is not { } job) return;
+        Sweep = null;
+        job.Cut();
+        job.Chain = FindChain(job.Run, job.End - 1);
+        if (job.Chain is { } chain) job.Partition.Chains[chain] = job;
+        CreateJobs(job.Run, job.End, default, default); // only batches and retries need the time
     }
 
     public void OnTime(TimeSpan now) => _queue.OnTime(now);
@@ -122,6 +145,7 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
     {
         foreach (Job companion in job.Companions) Return(companion);
         job.Companions = [];
+        if (job == Sweep && (job.Start == job.End || job.Failures > 0)) SplitSweep();
         OwnedPartition partition = job.Partition;
         if (job.BlockedBy is { } cause) partition.BlockedJobs[job] = cause;
         else if (partition.BlockedJobs.Count > 0) partition.BlockedJobs.Remove(job);
@@ -204,19 +228,29 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
         if (partition is { IsHalted: true, IsBusy: false }) partition.Drained.TrySetResult();
     }
 
-    private void CreateJobs(Run run, TimeSpan now, DateTimeOffset utcNow)
+    private bool TrySweep(Run run)
+    {
+        if (!CanSweep || !IsHandlerQuick || run.Count == 1 || run.Partition is not { Runs.Count: 1, Route.IsRetry: false }) return false;
+        Sweep = new Job(run, 0, run.Count, null, isBatch) { IsSweep = true };
+        run.OpenJobs++;
+        Enqueue(Sweep);
+        return true;
+    }
+
+    private int? FindChain(Run run, int index) => options.Ordering switch
+    {
+        Ordering.None => null,
+        Ordering.PerKey when !isBatch => run.Bytes[index].KeyHash,
+        _ => 0,
+    };
+
+    private void CreateJobs(Run run, int first, TimeSpan now, DateTimeOffset utcNow)
     {
         TopicRoute route = run.Partition.Route;
         int size = !route.IsRetry && (isBatch || options.Ordering == Ordering.PerPartition) ? run.Count : 1;
-        for (int i = 0; i < run.Count; i += size)
+        for (int i = first; i < run.Count; i += size)
         {
-            int? chain = options.Ordering switch
-            {
-                Ordering.None => null,
-                Ordering.PerKey when !isBatch => run.Bytes[i].KeyHash,
-                _ => 0,
-            };
-            var job = new Job(run, i, i + size, chain, isBatch);
+            var job = new Job(run, i, i + size, FindChain(run, i), isBatch);
             if (route.IsRetry)
             {
                 job.DueAt = now + FailureHeaders.ReadWait(run[i].Headers, utcNow, route.Delay);
@@ -256,6 +290,6 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
         if (--run.OpenJobs > 0 || !run.Partition.Runs.Remove(run)) return;
         run.Partition.InFlight -= run.Count;
         InFlight -= run.Count;
-        if (!run.HasContexts) run.Recycle();
+        run.Recycle();
     }
 }

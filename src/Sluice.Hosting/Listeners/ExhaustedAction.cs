@@ -14,4 +14,7 @@ public enum ExhaustedAction
 
     /// <summary>The application stops. It gets the record again when it starts.</summary>
     StopHost,
+
+    /// <summary>It goes back to its share group, which delivers it again, or drops it at <c>share.delivery.count.limit</c>.</summary>
+    Release,
 }

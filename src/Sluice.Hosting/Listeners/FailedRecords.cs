@@ -25,7 +25,7 @@ internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver
     public Task HandleAsync(Job job)
     {
         if (job.Partition.Removal.IsCancellationRequested) return Task.CompletedTask; // the next owner gets the record
-        if (runtime.Environment.ApplicationStopping.IsCancellationRequested)
+        if (runtime.Environment.IsHostEnding())
         {
             job.DueAt = TimeSpan.MaxValue; // The stop may be the cause, so the record is left to the next owner too.
             return Task.CompletedTask;
@@ -47,6 +47,9 @@ internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver
                 break;
             case FailureStep.Skip:
                 runtime.Log.RecordWasSkipped(runtime.Id, position, cause);
+                break;
+            case FailureStep.Release:
+                runtime.Log.RecordWasReleased(runtime.Id, position, job.Run.FindHeld(job.Start - 1)!.DeliveryCount, cause);
                 break;
             case FailureStep.StopHost:
                 runtime.Log.RecordStopsHost(runtime.Id, position, cause);
@@ -130,7 +133,7 @@ internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver
         runtime.Log.RecordWasMoved(runtime.Id, job.Position, topic, cause);
         if (delay is null) await OnDeadLetterAsync(job, bytes, context).ConfigureAwait(false);
         else runtime.OnRetry();
-        job.Complete(1);
+        job.GiveUp(AcknowledgeType.Reject);
     }
 
     private async Task OnDeadLetterAsync(Job job, RecordBytes bytes, MessageContext context)

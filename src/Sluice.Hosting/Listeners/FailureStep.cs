@@ -8,6 +8,7 @@ internal enum FailureStep
     RetryTopic,
     DeadLetter,
     Skip,
+    Release,
     Block,
     StopHost,
 }

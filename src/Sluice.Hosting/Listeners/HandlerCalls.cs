@@ -1,10 +1,12 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 
 namespace Sluice.Hosting.Listeners;
 
 /// <summary>Calls the handler with the records of a job. A record pays only for what the listener uses.</summary>
 /// <param name="onSettled">Called with the lock after a late acknowledgement.</param>
+[SuppressMessage("Reliability", "CA2012", Justification = "A call that has not ended at once is passed on, and awaited once.")]
 internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, ListenerHandler<TKey, TValue> handler, Action onSettled)
 {
     private readonly Dispatcher _dispatcher = runtime.Dispatcher;
@@ -16,7 +18,7 @@ internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, Listen
     {
         ConsumeResult<TKey, TValue>[] records = ((TypedRun<TKey, TValue>)job.Run).Records;
         CancellationToken removed = job.Partition.Removal.Token;
-        bool isPlain = handler is { IsBatch: false, NeedsContext: false } && _ackMode == AckMode.OnSuccess
+        bool isPlain = !handler.IsBatch && _ackMode == AckMode.OnSuccess
             && _timeout == Timeout.InfiniteTimeSpan && !ListenerTelemetry.ObservesCalls;
         try
         {
@@ -24,8 +26,12 @@ internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, Listen
             {
                 if (!isPlain)
                 {
-                    await CallAsync(job, records, removed).ConfigureAwait(false);
+                    await CallAsync(job, records, new MessageContext(runtime, job, job.Failures), null, removed).ConfigureAwait(false);
                     if (job.IsMerged) return;
+                }
+                else if (handler.NeedsContext)
+                {
+                    await CallWithContextsAsync(job, records, turn, removed).ConfigureAwait(false);
                 }
                 else if (CallUntilPending(job, records, turn, removed) is { } pending)
                 {
@@ -51,7 +57,7 @@ internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, Listen
                 ValueTask call = handler.HandleAsync(in records[job.Start], null, removed);
                 if (!call.IsCompletedSuccessfully) return call;
                 call.GetAwaiter().GetResult();
-                job.Complete(1);
+                job.CompleteOne();
             }
             return null;
         }
@@ -61,11 +67,43 @@ internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, Listen
         }
     }
 
-    private async ValueTask CallAsync(Job job, ConsumeResult<TKey, TValue>[] records, CancellationToken removed)
+    /// <summary>The hot path for scopes. It ends with the first call that has not succeeded at once.</summary>
+    private ValueTask CallWithContextsAsync(Job job, ConsumeResult<TKey, TValue>[] records, int turn, CancellationToken removed)
     {
-        var context = new MessageContext(runtime, job, job.Failures);
+        ExecutionContext? clean = ExecutionContext.Capture();
+        while (job.Start < job.End && turn == _dispatcher.Turn)
+        {
+            var context = new MessageContext(runtime, job, job.Failures);
+            ValueTask step;
+            try
+            {
+                step = handler.HandleAsync(in records[job.Start], context, removed);
+                if (step.IsCompletedSuccessfully)
+                {
+                    step.GetAwaiter().GetResult();
+                    step = context.EndScopeAsync();
+                }
+            }
+            catch (Exception thrown)
+            {
+                step = ValueTask.FromException(thrown);
+            }
+            if (clean is not null) ExecutionContext.Restore(clean); // the next record must not see this one's async locals
+            if (!context.HasEnded || !step.IsCompletedSuccessfully || context.HasOutcome)
+                return CallAsync(job, records, context, step, removed);
+            step.GetAwaiter().GetResult();
+            runtime.OnProcessed(1);
+            job.CompleteOne();
+        }
+        return default;
+    }
+
+    /// <summary>Makes a call with everything that options can ask for, or finishes one that has begun.</summary>
+    private async ValueTask CallAsync(
+        Job job, ConsumeResult<TKey, TValue>[] records, MessageContext context, ValueTask? begun, CancellationToken removed)
+    {
         if (_ackMode == AckMode.OnReceive) MarkDone(job);
-        using Activity? span = ListenerTelemetry.StartProcessing(runtime, job, handler.IsBatch);
+        Activity? span = ListenerTelemetry.StartProcessing(runtime, job, handler.IsBatch);
         long? start = ListenerTelemetry.StartMeasuring(runtime);
         using CancellationTokenSource? limit = _timeout == Timeout.InfiniteTimeSpan ? null : new(_timeout, runtime.Time);
         using CancellationTokenSource? any = limit is null && !job.IsMerged ? null : CancellationTokenSource.CreateLinkedTokenSource(
@@ -74,7 +112,7 @@ internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, Listen
         {
             try
             {
-                await InvokeAsync(job, records, context, any?.Token ?? removed).ConfigureAwait(false);
+                await (begun ?? InvokeAsync(job, records, context, any?.Token ?? removed)).ConfigureAwait(false);
                 // A handler that is canceled, by its time limit or for one of its partitions, may return without having done its work.
                 if (!context.HasOutcome) any?.Token.ThrowIfCancellationRequested();
             }
@@ -127,7 +165,6 @@ internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, Listen
     private void Fail(Job job, Exception failure)
     {
         if (!job.Partition.Removal.IsCancellationRequested) runtime.OnFailed(failure);
-        if (job.Start == job.End) return; // a listener for spans can throw after the last record
         if (job.IsMerged) runtime.Log.AttemptFailed(runtime.Id, job.Position, TimeSpan.Zero, failure.Message);
         job.Fail(failure);
         foreach (Job companion in job.Companions) companion.Fail(failure);

@@ -1,15 +1,17 @@
+using System.Buffers;
+
 namespace Sluice.Hosting.Listeners;
 
 /// <summary>Brings records from the consumer to the dispatcher, and pauses partitions that have enough. One read runs at a time.</summary>
-internal sealed class Intake<TKey, TValue>(ListenerRuntime runtime, Membership<TKey, TValue> membership, ByteCapture capture)
+internal sealed class Intake<TKey, TValue>(ListenerRuntime runtime, Membership<TKey, TValue> membership, ByteCapture capture) : IIntake
 {
     private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan PartitionBackoff = TimeSpan.FromSeconds(5);
 
     private readonly Dispatcher _dispatcher = runtime.Dispatcher;
     private readonly IConsumer<TKey, TValue> _consumer = membership.Consumer;
-    private readonly ConsumeResult<TKey, TValue>[] _buffer = new ConsumeResult<TKey, TValue>[runtime.Dispatcher.RunSize];
     private readonly List<OwnedPartition> _paused = [];
+    private ConsumeResult<TKey, TValue>[] _buffer = ArrayPool<ConsumeResult<TKey, TValue>>.Shared.Rent(runtime.Dispatcher.RunSize);
     private OwnedPartition? _last; // from which the last records came
     private bool _othersHaveRecords;
     private TimeSpan _positionsDue;
@@ -90,11 +92,12 @@ internal sealed class Intake<TKey, TValue>(ListenerRuntime runtime, Membership<T
     {
         TimeSpan now = runtime.Now;
         _failures = 0;
+        ConsumeResult<TKey, TValue>[]? given = !runtime.IsBatch && count > _buffer.Length / 2 ? _buffer : null;
         lock (runtime.Lock)
         {
             if (count > 0 && _dispatcher.Partitions.TryGetValue(_buffer[0].TopicPartition, out _last))
             {
-                _dispatcher.Add<TKey, TValue>(_buffer.AsSpan(0, count), bytes, poison, now, runtime.Time.GetUtcNow());
+                _dispatcher.Add<TKey, TValue>(_buffer.AsSpan(0, count), bytes, poison, now, runtime.Time.GetUtcNow(), given);
                 _othersHaveRecords = _dispatcher.IsFull(_last)
                     && _dispatcher.Partitions.Values.Any(other => other != _last && _consumer.GetProgress(other.Id)?.Lag is not 0);
             }
@@ -104,7 +107,8 @@ internal sealed class Intake<TKey, TValue>(ListenerRuntime runtime, Membership<T
                 _positionsDue = now + runtime.Options.CommitInterval;
             }
         }
-        Array.Clear(_buffer, 0, count);
+        if (given is null) Array.Clear(_buffer, 0, count);
+        else _buffer = ArrayPool<ConsumeResult<TKey, TValue>>.Shared.Rent(_dispatcher.RunSize);
     }
 
     private void AddPoison(DeserializationException poison)

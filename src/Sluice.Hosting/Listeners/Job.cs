@@ -6,6 +6,7 @@ namespace Sluice.Hosting.Listeners;
 internal sealed class Job(Run run, int start, int end, int? chain, bool isBatch)
 {
     private int _suspectsEnd; // while a batch is split: the bad record is before this index
+    private int _claimed; // of a sweep: the record that it may handle, or −1 after it was cut
 
     public Run Run { get; } = run;
 
@@ -17,7 +18,10 @@ internal sealed class Job(Run run, int start, int end, int? chain, bool isBatch)
     public int End { get; set; } = end;
 
     /// <summary>The jobs of a partition that have the same chain run one after the other. Null waits for nothing.</summary>
-    public int? Chain { get; } = chain;
+    public int? Chain { get; set; } = chain;
+
+    /// <summary>The job began as a whole run of independent records. It claims them one by one, so that it can lose the rest.</summary>
+    public bool IsSweep { get; init; }
 
     /// <summary>The job that follows in the chain.</summary>
     public Job? Next { get; set; }
@@ -64,6 +68,22 @@ internal sealed class Job(Run run, int start, int end, int? chain, bool isBatch)
         Pass(count);
     }
 
+    /// <summary>The next record is done without success.</summary>
+    /// <param name="type">What a share group is told.</param>
+    public void GiveUp(AcknowledgeType type)
+    {
+        Run.FindHeld(Start)?.End(type);
+        Complete(1);
+    }
+
+    /// <summary>The next record is done. This is short enough to be inlined.</summary>
+    public void CompleteOne()
+    {
+        Run.MarkDone(Start);
+        if (IsSweep || Failures > 0) Pass(1);
+        else Start++;
+    }
+
     /// <summary>Goes on after the records of the last call, and returns a job for them.</summary>
     public Job Detach()
     {
@@ -72,9 +92,13 @@ internal sealed class Job(Run run, int start, int end, int? chain, bool isBatch)
         return detached;
     }
 
+    /// <summary>Ends a sweep after its current record. Its worker may be running.</summary>
+    public void Cut() => End = Interlocked.Exchange(ref _claimed, -1) + 1;
+
     private void Pass(int count)
     {
         Start += count;
+        if (IsSweep && Start < End && Interlocked.CompareExchange(ref _claimed, Start, Start - count) < 0) End = Start;
         (Failure, BlockedBy) = (null, null);
         if (Start >= _suspectsEnd) (Failures, Waits) = (0, 0);
     }

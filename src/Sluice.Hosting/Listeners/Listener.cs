@@ -95,6 +95,7 @@ internal abstract class Listener(ListenerRuntime runtime) : IListener
                 return (isLate ? HealthStatus.Unhealthy : HealthStatus.Degraded, $"The listener has not joined {options.GroupId}.");
             }
         }
+        if (Runtime.IsDenied) return (HealthStatus.Degraded, "The listener lacks a permission. Its log says which.");
         if (status.Blocked.Count > 0) return (HealthStatus.Degraded, $"The listener is blocked in {string.Join(", ", status.Blocked)}.");
         if (status.Lag > options.LagDegraded) return (HealthStatus.Degraded, $"The listener is {status.Lag} records behind.");
         if (status.LagTime > options.LagTimeDegraded)

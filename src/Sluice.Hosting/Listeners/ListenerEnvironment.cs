@@ -13,4 +13,18 @@ internal sealed record ListenerEnvironment(
 
     /// <summary>Is canceled when the application begins to stop, which can be long before the listener is stopped.</summary>
     public CancellationToken ApplicationStopping { get; init; }
+
+    /// <summary>A host that is disposed without a stop gives no signal, and may dispose a handler's services before the listener.</summary>
+    public bool IsHostEnding()
+    {
+        try
+        {
+            _ = Services.GetService(typeof(IServiceProvider));
+            return ApplicationStopping.IsCancellationRequested;
+        }
+        catch (ObjectDisposedException)
+        {
+            return true;
+        }
+    }
 }

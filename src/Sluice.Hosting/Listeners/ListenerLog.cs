@@ -25,6 +25,11 @@ internal static partial class ListenerLog
     [LoggerMessage(9004, LogLevel.Error, "The listener {Listener} failed with {Record}, and has skipped it.")]
     public static partial void RecordWasSkipped(this ILogger log, string listener, TopicPartitionOffset record, Exception cause);
 
+    [LoggerMessage(9700, LogLevel.Error, "The listener {Listener} failed with {Record} in delivery {Delivery}, and has released it. The "
+        + "group drops it at share.delivery.count.limit. To keep such records, give the listener a dead letter topic.")]
+    public static partial void RecordWasReleased(
+        this ILogger log, string listener, TopicPartitionOffset record, int delivery, Exception cause);
+
     [LoggerMessage(9005, LogLevel.Critical, "The listener {Listener} failed with {Record}, and stops the application.")]
     public static partial void RecordStopsHost(this ILogger log, string listener, TopicPartitionOffset record, Exception cause);
 

@@ -8,9 +8,14 @@ public sealed class ListenerOptions
     /// <summary>Timers can't wait much longer.</summary>
     private static readonly TimeSpan MaxTime = TimeSpan.FromDays(49);
 
+    private static readonly TimeSpan UsualCommitInterval = TimeSpan.FromSeconds(1);
+
     public IList<string> Topics { get; } = [];
 
     public string? GroupId { get; set; }
+
+    /// <summary>True if <see cref="GroupId"/> names a share group. See <see cref="ListenerBuilder.WithShareGroup"/>.</summary>
+    public bool IsShareGroup { get => Retry.IsShareGroup; set => Retry.IsShareGroup = value; }
 
     /// <summary>The settings of the consumer. Unless <c>auto.offset.reset</c> is set, a new group starts at the beginning.</summary>
     public ConsumerConfig Consumer { get; } = new();
@@ -18,7 +23,12 @@ public sealed class ListenerOptions
     /// <summary>How many calls of the handler may run at once in this process, over all partitions.</summary>
     public int Concurrency { get; set; } = 1;
 
-    public Ordering Ordering { get; set; } = Ordering.PerPartition;
+    /// <summary>The default is the order of each partition. A share group has none.</summary>
+    public Ordering Ordering
+    {
+        get => ChosenOrdering ?? (IsShareGroup ? Ordering.None : Ordering.PerPartition);
+        set => ChosenOrdering = value;
+    }
 
     /// <summary>When this many deserialized records are in memory, the partitions that have the most are paused.</summary>
     /// <remarks>The others go on. So there can be twice as many, or two more records or batches for each partition.</remarks>
@@ -26,7 +36,7 @@ public sealed class ListenerOptions
 
     public AckMode AckMode { get; set; } = AckMode.OnSuccess;
 
-    public TimeSpan CommitInterval { get; set; } = TimeSpan.FromSeconds(1);
+    public TimeSpan CommitInterval { get; set; } = UsualCommitInterval;
 
     /// <summary>After this time, the token of a handler is canceled. The next attempt still waits until the handler has ended.</summary>
     /// <remarks>The attempt has then failed even if the handler returns, unless it has acknowledged by hand.</remarks>
@@ -52,6 +62,8 @@ public sealed class ListenerOptions
 
     /// <summary>The health is degraded while <see cref="ListenerStatus.LagTime"/> is above this.</summary>
     public TimeSpan? LagTimeDegraded { get; set; }
+
+    internal Ordering? ChosenOrdering { get; set; }
 
     internal bool HasDeadLetters => Retry.WhenExhausted == ExhaustedAction.DeadLetter;
 
@@ -79,9 +91,22 @@ public sealed class ListenerOptions
             Check("Retry:InPlaceBackoff", Retry.InPlaceBackoff, TimeSpan.Zero),
             Check("Retry:MaxBlockBackoff", Retry.MaxBlockBackoff, shortest),
             .. Retry.TopicDelays.Select(static delay => Check("Retry:TopicDelays", delay, TimeSpan.Zero)),
+            Retry.WhenExhausted == ExhaustedAction.Release && !IsShareGroup ? "Only a share group can release. Call WithShareGroup." : null,
+            .. IsShareGroup ? FindShareProblems() : [],
         ];
         return problems.OfType<string>().Concat(TopicRoute.FindProblems(this));
     }
+
+    private string?[] FindShareProblems() =>
+    [
+        Ordering != Ordering.None ? $"Ordering is {Ordering}, but a share group keeps no order. Remove it, or use a consumer group." : null,
+        Retry.TopicDelays.Count > 0 ? "A share group can't have Retry:TopicDelays. Use attempts in place, which others can pass." : null,
+        CommitInterval != UsualCommitInterval ? "A share group acknowledges each record at once. Remove CommitInterval." : null,
+        LagDegraded is not null ? "A member of a share group doesn't know its lag. Replace LagDegraded with LagTimeDegraded." : null,
+        AckMode == AckMode.OnReceive && Retry.WhenExhausted == ExhaustedAction.Release
+            ? "With the AckMode OnReceive, a failed record can't be released. Set Retry:WhenExhausted to Skip or DeadLetter."
+            : null,
+    ];
 
     private static string? Check(string name, int? value) => value < 1 ? $"{name} is {value}, but must be at least 1." : null;
 

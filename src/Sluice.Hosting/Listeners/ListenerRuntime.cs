@@ -7,13 +7,19 @@ namespace Sluice.Hosting.Listeners;
 /// <summary>What the parts of one listener share.</summary>
 internal sealed class ListenerRuntime(string id, ListenerOptions options, ListenerEnvironment environment, bool isBatch)
 {
+    /// <summary>Nothing says that a permission is back. But while it is missing, the clients try again much sooner than this.</summary>
+    private static readonly TimeSpan DenialTime = TimeSpan.FromSeconds(30);
+
     private readonly long _start = environment.Time.GetTimestamp();
     private long _processed;
     private long _failed;
     private long _retries;
     private long _deadLettered;
+    private long _deniedUntil;
 
     public string Id => id;
+
+    public bool IsBatch { get; } = isBatch;
 
     public ListenerOptions Options => options;
 
@@ -47,6 +53,9 @@ internal sealed class ListenerRuntime(string id, ListenerOptions options, Listen
 
     public long DeadLettered => Volatile.Read(ref _deadLettered);
 
+    /// <summary>True if a broker has lately refused something for lack of a permission.</summary>
+    public bool IsDenied => Now.Ticks < Volatile.Read(ref _deniedUntil);
+
     public void OnProcessed(int records) => Interlocked.Add(ref _processed, records);
 
     public void OnRetry() => Interlocked.Increment(ref _retries);
@@ -64,5 +73,35 @@ internal sealed class ListenerRuntime(string id, ListenerOptions options, Listen
     {
         if (LastError?.Message != failure.Message) Log.OperationFailed(id, action, failure.Message);
         LastError = failure;
+        if (failure is KafkaException { Error.IsAuthorizationFailure: true }) Volatile.Write(ref _deniedUntil, (Now + DenialTime).Ticks);
+    }
+
+    /// <summary>Begins no more jobs of these partitions.</summary>
+    public OwnedPartition[] Halt(IEnumerable<TopicPartition> ids)
+    {
+        lock (Lock)
+        {
+            OwnedPartition[] partitions = [.. ids.Select(Dispatcher.Partitions.GetValueOrDefault).OfType<OwnedPartition>()];
+            Dispatcher.Halt(partitions);
+            return partitions;
+        }
+    }
+
+    /// <summary>Waits for the handlers and acknowledgements of halted partitions.</summary>
+    public async Task DrainAsync(OwnedPartition[] partitions, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(partitions.Select(static partition => partition.Drained.Task))
+            .WaitAsync(limit, Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (OwnedPartition partition in partitions)
+        {
+            if (!partition.Drained.Task.IsCompleted) Log.DrainWasCutShort(id, partition.Id);
+        }
+    }
+
+    /// <summary>Forgets halted partitions, and cancels their handlers.</summary>
+    public void Remove(OwnedPartition[] partitions)
+    {
+        lock (Lock) Array.ForEach(partitions, Dispatcher.Remove);
+        foreach (OwnedPartition partition in partitions) _ = partition.Removal.CancelAsync(); // handlers must not go on in this thread
     }
 }

@@ -29,13 +29,35 @@ internal static class ListenerTelemetry
 
     public static long? StartMeasuring(ListenerRuntime runtime) => Duration.Enabled ? runtime.Time.GetTimestamp() : null;
 
-    public static Activity? StartProcessing(ListenerRuntime runtime, Job job, bool isBatch) =>
-        Activities.HasListeners() && IsAccepted(runtime, job) ? StartSpan(runtime, job, isBatch) : null;
+    /// <summary>Starts a span. An observer's exception must not count as a failure of the record, so this never throws.</summary>
+    public static Activity? StartProcessing(ListenerRuntime runtime, Job job, bool isBatch)
+    {
+        try
+        {
+            return Activities.HasListeners() && IsAccepted(runtime, job) ? StartSpan(runtime, job, isBatch) : null;
+        }
+        catch (Exception thrown)
+        {
+            runtime.OnTrouble("start a span", thrown);
+            return null;
+        }
+    }
 
+    /// <summary>Measures the call and ends its span. This never throws either.</summary>
     public static void OnProcessed(ListenerRuntime runtime, Job job, Activity? span, long? start, Exception? failure)
     {
-        if (failure is not null) MarkFailed(span, failure);
-        if (start is not null) Measure(runtime, job, start.Value, failure);
+        try
+        {
+            using (span)
+            {
+                if (failure is not null) MarkFailed(span, failure);
+                if (start is not null) Measure(runtime, job, start.Value, failure);
+            }
+        }
+        catch (Exception thrown)
+        {
+            runtime.OnTrouble("report a span or a duration", thrown);
+        }
     }
 
     /// <summary>Returns the trace in which a record is handled, or else that in which it was sent, or null.</summary>

@@ -1,7 +1,7 @@
 namespace Sluice.Hosting.Listeners;
 
 /// <summary>The listener as a member of its group: it takes partitions, commits their offsets, and gives them up.</summary>
-internal sealed class Membership<TKey, TValue>
+internal sealed class Membership<TKey, TValue> : IMembership
 {
     /// <summary>The rest of the time that a rebalance may take is left for the commit.</summary>
     private const double DrainPartOfRebalance = 0.8;
@@ -33,7 +33,7 @@ internal sealed class Membership<TKey, TValue>
             OnRevoked = (_, ids, _) => new ValueTask(ReleaseAsync(ids)),
             OnLost = (_, ids, _) =>
             {
-                Remove(Halt(ids));
+                runtime.Remove(runtime.Halt(ids));
                 return default;
             },
         });
@@ -41,6 +41,12 @@ internal sealed class Membership<TKey, TValue>
     }
 
     public IConsumer<TKey, TValue> Consumer { get; }
+
+    public bool IsJoined => Consumer.Group.GenerationOrEpoch > 0;
+
+    public long? FindUnread(TopicPartition partition) => Consumer.GetProgress(partition)?.Lag;
+
+    public Task CloseAsync() => Consumer.CloseAsync(_stop.GivenUp);
 
     /// <summary>
     /// Learns where the consumer has moved without a record. The caller has the lock, and no record may be on its way to the dispatcher.
@@ -87,19 +93,14 @@ internal sealed class Membership<TKey, TValue>
     /// <summary>Waits for the handlers of partitions, commits, and drops what is left. No read may return records meanwhile.</summary>
     public async Task ReleaseAsync(IEnumerable<TopicPartition> ids)
     {
-        OwnedPartition[] partitions = Halt(ids);
+        OwnedPartition[] partitions = _runtime.Halt(ids);
         if (partitions.Length == 0) return;
         TimeSpan limit = new[] { _runtime.Options.DrainTimeout, _runtime.Options.MaxPollInterval * DrainPartOfRebalance }.Min();
-        await Task.WhenAll(partitions.Select(static partition => partition.Drained.Task))
-            .WaitAsync(limit, _runtime.Time, _stop.DrainEnded).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        foreach (OwnedPartition partition in partitions)
-        {
-            if (!partition.Drained.Task.IsCompleted) _runtime.Log.DrainWasCutShort(_runtime.Id, partition.Id);
-        }
+        await _runtime.DrainAsync(partitions, limit, _stop.DrainEnded).ConfigureAwait(false);
         lock (_runtime.Lock) ReadPositions();
         // The offsets are chosen before handlers are canceled, because one may return normally without having done its work.
         Task commit = CommitAsync();
-        Remove(partitions);
+        _runtime.Remove(partitions);
         await commit.ConfigureAwait(false);
     }
 
@@ -143,21 +144,5 @@ internal sealed class Membership<TKey, TValue>
             foreach (OwnedPartition partition in partitions) _dispatcher.Partitions.TryAdd(partition.Id, partition);
         }
         if (ids.Count > 0) _runtime.Log.PartitionsWereAssigned(_runtime.Id, ids);
-    }
-
-    private OwnedPartition[] Halt(IEnumerable<TopicPartition> ids)
-    {
-        lock (_runtime.Lock)
-        {
-            OwnedPartition[] partitions = [.. ids.Select(_dispatcher.Partitions.GetValueOrDefault).OfType<OwnedPartition>()];
-            _dispatcher.Halt(partitions);
-            return partitions;
-        }
-    }
-
-    private void Remove(OwnedPartition[] partitions)
-    {
-        lock (_runtime.Lock) Array.ForEach(partitions, _dispatcher.Remove);
-        foreach (OwnedPartition partition in partitions) _ = partition.Removal.CancelAsync(); // handlers must not go on in this thread
     }
 }

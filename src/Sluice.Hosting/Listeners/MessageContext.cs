@@ -15,35 +15,38 @@ public sealed class MessageContext
     private static readonly object Ended = new();
 
     private readonly ListenerRuntime _runtime;
-    private readonly Run _run;
-    private readonly int _index;
+    private readonly OwnedPartition _partition;
+    private readonly RecordFacts _record; // a copy, because the application may keep the context for longer than the run lives
     private readonly int _failures;
     private object? _outcome; // null, Acknowledged, an exception, or the callback that waits for one of these
     private object? _scope; // null, the scope, or Ended
 
     internal MessageContext(ListenerRuntime runtime, Job job, int failures)
     {
-        (_runtime, _run, _index, _failures) = (runtime, job.Run, job.Start, failures);
-        _run.HasContexts = true;
+        (_runtime, _partition, _record, _failures) = (runtime, job.Partition, job.Run[job.Start], failures);
+        DeliveryCount = job.Run.FindHeld(job.Start)?.DeliveryCount ?? 1;
     }
 
-    public string Topic => _run.Partition.Id.Topic;
+    public string Topic => _partition.Id.Topic;
 
-    public int Partition => _run.Partition.Id.Partition;
+    public int Partition => _partition.Id.Partition;
 
-    public Offset Offset => _run[_index].Offset;
+    public Offset Offset => _record.Offset;
 
-    public Headers Headers => _run[_index].Headers;
+    public Headers Headers => _record.Headers;
 
-    public Timestamp Timestamp => _run[_index].Timestamp;
+    public Timestamp Timestamp => _record.Timestamp;
 
     public string GroupId => _runtime.Options.GroupId!;
 
     /// <summary>1 for the first delivery. It counts attempts in place and in retry topics. Only the latter survive a rebalance.</summary>
-    public int Attempt => (_run.Partition.Route.IsRetry ? FailureHeaders.ReadAttempts(Headers) : 0) + _failures + 1;
+    public int Attempt => (_partition.Route.IsRetry ? FailureHeaders.ReadAttempts(Headers) : 0) + _failures + 1;
+
+    /// <summary>How often a share group has delivered the record, each time with new attempts. In other groups, it is always 1.</summary>
+    public int DeliveryCount { get; }
 
     /// <summary>The topic from which the listener first read the record, also if it now comes from a retry topic.</summary>
-    public string OriginalTopic => _run.Partition.Route.Source;
+    public string OriginalTopic => _partition.Route.Source;
 
     /// <summary>The services of a scope that ends when the handler has returned.</summary>
     public IServiceProvider Services
@@ -59,6 +62,8 @@ public sealed class MessageContext
                 ?? throw new ObjectDisposedException(nameof(Services), "The handler has returned. Create a scope for work that goes on.");
         }
     }
+
+    internal bool HasEnded => _scope == Ended;
 
     internal bool HasOutcome => Volatile.Read(ref _outcome) is not null;
 

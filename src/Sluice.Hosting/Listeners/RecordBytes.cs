@@ -4,7 +4,8 @@ namespace Sluice.Hosting.Listeners;
 /// <param name="KeyHash">Null if the record has no key. Keys with the same hash wait for each other, which is harmless.</param>
 /// <param name="Key">A copy of the key, if the record may be written to another topic.</param>
 /// <param name="Value">A copy of the value, likewise.</param>
-internal record struct RecordBytes(int? KeyHash, byte[]? Key, byte[]? Value)
+/// <param name="Held">The lock of a share group, or null.</param>
+internal record struct RecordBytes(int? KeyHash, byte[]? Key, byte[]? Value, HeldRecord? Held = null)
 {
     public static int Hash(ReadOnlySpan<byte> key)
     {

@@ -3,6 +3,8 @@ namespace Sluice.Hosting;
 /// <summary>What a listener does when its handler fails: attempts in place, then retry topics, then <see cref="WhenExhausted"/>.</summary>
 public sealed class RetryOptions
 {
+    private ExhaustedAction? _whenExhausted;
+
     /// <summary>The attempts during which the record keeps its place in the order, the first one included.</summary>
     public int InPlaceAttempts { get; set; } = 3;
 
@@ -15,11 +17,18 @@ public sealed class RetryOptions
     /// <summary>If this returns false, <see cref="WhenExhausted"/> applies at once.</summary>
     public Func<Exception, bool> ShouldRetry { get; set; } = static _ => true;
 
-    public ExhaustedAction WhenExhausted { get; set; } = ExhaustedAction.BlockPartition;
+    /// <summary>The default is to block the partition, and in a share group to release the record.</summary>
+    public ExhaustedAction WhenExhausted
+    {
+        get => _whenExhausted ?? (IsShareGroup ? ExhaustedAction.Release : ExhaustedAction.BlockPartition);
+        set => _whenExhausted = value;
+    }
 
     /// <summary>The time between two attempts doesn't grow beyond this.</summary>
     public TimeSpan MaxBlockBackoff { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The names of the retry topics. A delay is written like <c>500ms</c>, <c>10s</c>, <c>1m</c> or <c>2h</c>.</summary>
     public string TopicFormat { get; set; } = "{topic}.{group}.retry.{delay}";
+
+    internal bool IsShareGroup { get; set; }
 }

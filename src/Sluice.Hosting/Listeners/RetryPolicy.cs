@@ -15,8 +15,8 @@ internal static class RetryPolicy
         {
             case FailureStep.RetryTopic or FailureStep.DeadLetter:
                 return step;
-            case FailureStep.Skip:
-                job.Complete(1);
+            case FailureStep.Skip or FailureStep.Release:
+                job.GiveUp(step == FailureStep.Skip ? AcknowledgeType.Reject : AcknowledgeType.Release);
                 return step;
             case FailureStep.RetryInPlace:
                 Postpone(job, options.InPlaceBackoff, Max(options.InPlaceBackoff, options.MaxBlockBackoff), now);
@@ -48,6 +48,7 @@ internal static class RetryPolicy
         {
             ExhaustedAction.DeadLetter => FailureStep.DeadLetter,
             ExhaustedAction.Skip => FailureStep.Skip,
+            ExhaustedAction.Release => FailureStep.Release,
             ExhaustedAction.StopHost => FailureStep.StopHost,
             _ => FailureStep.Block,
         };

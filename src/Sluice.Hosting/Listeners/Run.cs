@@ -10,17 +10,14 @@ internal abstract class Run(OwnedPartition partition)
 
     public int Count { get; private set; }
 
-    /// <summary>One for each record, or none unless the listener orders by key or writes to other topics.</summary>
-    public List<RecordBytes> Bytes { get; } = [];
+    /// <summary>By the index of the record. It is empty unless the listener orders by key, forwards, or has a share group.</summary>
+    public RecordBytes[] Bytes { get; protected set; } = [];
 
     /// <summary>Why the only record could not be deserialized, or null.</summary>
     public Exception? Poison { get; init; }
 
     /// <summary>The number of its jobs that have not ended.</summary>
     public int OpenJobs { get; set; }
-
-    /// <summary>A context refers to the records, and the application may keep it for as long as it likes.</summary>
-    public bool HasContexts { get; set; }
 
     public abstract RecordFacts this[int index] { get; }
 
@@ -39,8 +36,17 @@ internal abstract class Run(OwnedPartition partition)
     /// <summary>Needs no lock: only the owner of a record's job writes, and a commit that misses it is merely behind.</summary>
     public void MarkDone(int start, int count)
     {
-        for (int i = start; i < start + count; i++) Volatile.Write(ref _isDone[i], true);
+        for (int i = start; i < start + count; i++) MarkDone(i);
     }
+
+    /// <summary>In a share group, this accepts the record, unless it was released or rejected before.</summary>
+    public void MarkDone(int index)
+    {
+        Volatile.Write(ref _isDone[index], true);
+        FindHeld(index)?.End(AcknowledgeType.Accept);
+    }
+
+    public HeldRecord? FindHeld(int index) => Bytes.Length == 0 ? null : Bytes[index].Held;
 
     /// <summary>Returns the first record that is not done, or null.</summary>
     public RecordFacts? FindOpen() =>

@@ -3,23 +3,33 @@ namespace Sluice.Hosting.Listeners;
 /// <summary>Puts the parts of a listener together, and leads them from the start to the stop.</summary>
 internal sealed class TypedListener<TKey, TValue>(ListenerRuntime runtime, ListenerHandler<TKey, TValue> handler) : Listener(runtime)
 {
-    private IConsumer<TKey, TValue>? _consumer;
+    private IMembership? _membership;
 
-    protected override bool IsJoined => _consumer?.Group.GenerationOrEpoch > 0;
+    protected override bool IsJoined => _membership?.IsJoined == true;
 
-    protected override long? FindUnread(TopicPartition partition) => _consumer?.GetProgress(partition)?.Lag;
+    protected override long? FindUnread(TopicPartition partition) => _membership?.FindUnread(partition);
 
     protected override Task Open()
     {
         SerdeRegistry serdes = Runtime.Environment.Serdes;
-        var capture = new ByteCapture(Runtime);
-        var membership = new Membership<TKey, TValue>(
-            Runtime, capture.Wrap(serdes.Get<TKey>()), capture.Wrap(serdes.Get<TValue>()), Stop);
-        _consumer = membership.Consumer;
-        return RunAsync(membership, new Intake<TKey, TValue>(Runtime, membership, capture), new FailedRecords(Runtime, handler.Observer));
+        (_membership, IIntake intake) = Subscribe(serdes.Get<TKey>(), serdes.Get<TValue>());
+        return RunAsync(_membership, intake, new FailedRecords(Runtime, handler.Observer));
     }
 
-    private async Task RunAsync(Membership<TKey, TValue> membership, Intake<TKey, TValue> intake, FailedRecords failed)
+    private (IMembership, IIntake) Subscribe(IDeserializer<TKey> keys, IDeserializer<TValue> values)
+    {
+        var capture = new ByteCapture(Runtime);
+        (keys, values) = (capture.Wrap(keys), capture.Wrap(values));
+        if (Runtime.Options.IsShareGroup)
+        {
+            var shared = new ShareMembership<TKey, TValue>(Runtime, keys, values, Stop);
+            return (shared, new ShareIntake<TKey, TValue>(Runtime, shared, capture));
+        }
+        var membership = new Membership<TKey, TValue>(Runtime, keys, values, Stop);
+        return (membership, new Intake<TKey, TValue>(Runtime, membership, capture));
+    }
+
+    private async Task RunAsync(IMembership membership, IIntake intake, FailedRecords failed)
     {
         using var workers = new Workers<TKey, TValue>(Runtime, intake, handler, failed, Stop.Requested);
         ListenerTelemetry.Add(this);
@@ -41,13 +51,13 @@ internal sealed class TypedListener<TKey, TValue>(ListenerRuntime runtime, Liste
         }
         BeginStop();
         await TryAsync("finish its records", DrainAsync(membership, workers)).ConfigureAwait(false);
-        await TryAsync("leave its group", membership.Consumer.CloseAsync(Stop.GivenUp)).ConfigureAwait(false);
+        await TryAsync("leave its group", membership.CloseAsync()).ConfigureAwait(false);
         Stop.EndDrain();
         await TryAsync("close its producer", failed.CloseAsync()).ConfigureAwait(false);
         ListenerTelemetry.Remove(this);
     }
 
-    private async Task CommitUntilEndAsync(Membership<TKey, TValue> membership)
+    private async Task CommitUntilEndAsync(IMembership membership)
     {
         Task crash = Runtime.Crash.Task;
         Task commit = Task.CompletedTask;
@@ -63,7 +73,7 @@ internal sealed class TypedListener<TKey, TValue>(ListenerRuntime runtime, Liste
         }
     }
 
-    private async Task DrainAsync(Membership<TKey, TValue> membership, Workers<TKey, TValue> workers)
+    private async Task DrainAsync(IMembership membership, Workers<TKey, TValue> workers)
     {
         await workers.WaitForReadsAsync().ConfigureAwait(false);
         await membership.ReleaseAsync(Runtime.Dispatcher.Partitions.Keys).ConfigureAwait(false);

@@ -24,20 +24,37 @@ internal sealed class TypedRun<TKey, TValue>(OwnedPartition partition) : Run(par
     public override void Recycle()
     {
         ArrayPool<ConsumeResult<TKey, TValue>>.Shared.Return(_records, clearArray: true);
-        _records = [];
+        ArrayPool<RecordBytes>.Shared.Return(Bytes, clearArray: true);
+        (_records, Bytes) = ([], []);
+    }
+
+    /// <summary>Makes a rented array the memory of an empty run, which saves copying its records.</summary>
+    public void Adopt(ConsumeResult<TKey, TValue>[] records, int count, ReadOnlySpan<RecordBytes> bytes)
+    {
+        _records = records;
+        Bytes = Extend(Bytes, bytes);
+        OnAppended(count, count);
     }
 
     /// <summary>Adds records. No handler may have seen the run yet.</summary>
     public void Append(ReadOnlySpan<ConsumeResult<TKey, TValue>> records, ReadOnlySpan<RecordBytes> bytes)
     {
-        if (Count + records.Length > _records.Length)
-        {
-            ConsumeResult<TKey, TValue>[] larger = ArrayPool<ConsumeResult<TKey, TValue>>.Shared.Rent(Count + records.Length);
-            _records.AsSpan(0, Count).CopyTo(larger);
-            _records = larger;
-        }
-        records.CopyTo(_records.AsSpan(Count));
-        Bytes.AddRange(bytes);
+        _records = Extend(_records, records);
+        Bytes = Extend(Bytes, bytes);
         OnAppended(records.Length, _records.Length);
+    }
+
+    /// <summary>Puts items behind those of the run's records, in a larger rented array if necessary.</summary>
+    private T[] Extend<T>(T[] array, ReadOnlySpan<T> items)
+    {
+        if (items.IsEmpty) return array;
+        if (Count + items.Length > array.Length)
+        {
+            T[] larger = ArrayPool<T>.Shared.Rent(Count + items.Length);
+            array.AsSpan(0, Count).CopyTo(larger);
+            array = larger;
+        }
+        items.CopyTo(array.AsSpan(Count));
+        return array;
     }
 }

@@ -7,11 +7,18 @@ namespace Sluice.Hosting.Listeners;
 /// </summary>
 internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
 {
+    /// <summary>A handler counts as quick after this many quick jobs in a row.</summary>
+    private const int MinQuickJobs = 64;
+
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan QuickCall = TimeSpan.FromMicroseconds(10);
+
+    /// <summary>How long a handler that was quick, and now blocks its thread, can hold up other keys.</summary>
+    private static readonly TimeSpan MaxSweepTime = TimeSpan.FromMilliseconds(20);
 
     private readonly ListenerRuntime _runtime;
     private readonly Dispatcher _dispatcher;
-    private readonly Intake<TKey, TValue> _intake;
+    private readonly IIntake _intake;
     private readonly HandlerCalls<TKey, TValue> _calls;
     private readonly FailedRecords _failed;
     private readonly CancellationToken _stopping;
@@ -19,6 +26,8 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
     private readonly TaskCompletionSource _readsEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TimeSpan _nextTick;
     private TimeSpan _timerDue;
+    private TimeSpan _lastRead; // when the sweep began, if there is one
+    private int _quickJobs; // written without the lock, because a wrong count costs only time
     private int _ticksWithoutRead;
     private int _lastInFlight;
     private bool _isReading;
@@ -26,7 +35,7 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
 
     public Workers(
         ListenerRuntime runtime,
-        Intake<TKey, TValue> intake,
+        IIntake intake,
         ListenerHandler<TKey, TValue> handler,
         FailedRecords failed,
         CancellationToken stopping)
@@ -38,8 +47,8 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
 
     private bool IsEnding => _stopping.IsCancellationRequested || _runtime.Crash.Task.IsCompleted;
 
-    private bool ShouldRead =>
-        !_isReading && (_ticksWithoutRead > 1 || (_dispatcher.HasFreeSlot && !_dispatcher.CanTake && !_intake.ShouldWait));
+    private bool ShouldRead => !_isReading
+        && (_ticksWithoutRead > 1 || (_dispatcher is { HasFreeSlot: true, CanTake: false, Sweep: null } && !_intake.ShouldWait));
 
     public void Start() => OnTimer();
 
@@ -62,10 +71,11 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
             if (now >= _nextTick)
             {
                 _nextTick = now + Tick;
-                if (!_isReading) _ticksWithoutRead++;
+                if (!_isReading && !_runtime.Options.IsShareGroup) _ticksWithoutRead++; // a share group keeps members that don't read
                 _dispatcher.EndTurn(); // a long job lets those of other partitions go first
                 _intake.Resume();
             }
+            if (now >= _lastRead + MaxSweepTime) _dispatcher.SplitSweep();
             _dispatcher.OnTime(now);
             SetTimer(_nextTick);
             OnChanged();
@@ -86,6 +96,7 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
         if (_dispatcher.InFlight != _lastInFlight) _intake.Resume();
         _lastInFlight = _dispatcher.InFlight;
         if (_dispatcher.NextDue is { } due && due < _timerDue) SetTimer(due);
+        if (_dispatcher.Sweep is not null && _lastRead + MaxSweepTime < _timerDue) SetTimer(_lastRead + MaxSweepTime);
         if (_isWorkerComing || !(_dispatcher.CanTake || ShouldRead)) return;
         _isWorkerComing = true;
         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
@@ -101,7 +112,7 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
             try
             {
                 if (job is null) await _intake.ReadAsync(_stopping).ConfigureAwait(false);
-                else await _calls.RunAsync(job, turn).ConfigureAwait(false);
+                else await RunAsync(job, turn).ConfigureAwait(false);
                 if (job?.Failure is not null) await RecoverAsync(Interlocked.Exchange(ref job, null)).ConfigureAwait(false);
             }
             catch (Exception failure)
@@ -111,13 +122,35 @@ internal sealed class Workers<TKey, TValue> : IThreadPoolWorkItem, IDisposable
         }
     }
 
+    /// <summary>Runs a job, and learns whether the handler is quick. A sweep that has to wait gives its other records up.</summary>
+    private ValueTask RunAsync(Job job, int turn)
+    {
+        if (!_dispatcher.CanSweep) return _calls.RunAsync(job, turn);
+        (int first, TimeSpan start) = (job.Start, _runtime.Now);
+        ValueTask calls = _calls.RunAsync(job, turn);
+        bool waits = !calls.IsCompleted || job.Failure is not null;
+        TimeSpan time = _runtime.Now - start;
+        if (waits || time > QuickCall * (job.Start - first)) _quickJobs = 0;
+        else if (time > TimeSpan.Zero && _quickJobs < MinQuickJobs) _quickJobs++; // a test's clock that stands still would split no sweep
+        if (waits && job.IsSweep)
+        {
+            lock (_runtime.Lock)
+            {
+                _dispatcher.SplitSweep();
+                OnChanged();
+            }
+        }
+        return calls;
+    }
+
     /// <summary>Ends what a worker has done, and chooses what it does next: a job or a read. Returns false if there is neither.</summary>
     private bool TryContinue(ref Job? job, ref bool reads, out int turn)
     {
         lock (_runtime.Lock)
         {
             turn = _dispatcher.Turn;
-            if (reads) (_isReading, _ticksWithoutRead) = (false, 0);
+            if (reads) (_isReading, _ticksWithoutRead, _lastRead) = (false, 0, _runtime.Now);
+            _dispatcher.IsHandlerQuick = _quickJobs >= MinQuickJobs;
             if (job is not null)
             {
                 _dispatcher.FreeSlot();

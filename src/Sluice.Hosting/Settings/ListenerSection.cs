@@ -15,6 +15,7 @@ internal static class ListenerSection
     {
         ["Topics"] = static (options, text) => Replace(options.Topics, ToList(text)),
         ["GroupId"] = static (options, text) => options.GroupId = text,
+        ["IsShareGroup"] = static (options, text) => options.IsShareGroup = ToFlag(text),
         ["Concurrency"] = static (options, text) => options.Concurrency = ToNumber(text),
         ["Ordering"] = static (options, text) => options.Ordering = ToChoice<Ordering>(text),
         ["MaxInFlight"] = static (options, text) => options.MaxInFlight = ToNumber(text),

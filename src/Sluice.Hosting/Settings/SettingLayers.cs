@@ -8,6 +8,8 @@ internal sealed class SettingLayers<TConfig>(StartProblems problems) where TConf
     private readonly Dictionary<string, string> _paths = []; // by Kafka's names
     private TConfig _config = new();
 
+    public string? Get(string name) => _config.Get(name);
+
     /// <summary>Begins another configuration with those of these settings that its kind of client has.</summary>
     public SettingLayers<TChild> Derive<TChild>() where TChild : Config, new()
     {

@@ -33,6 +33,16 @@ public sealed class ProducerTests(Broker broker)
     }
 
     [Fact]
+    public void The_login_for_AWS_names_the_package_that_it_lacks()
+    {
+        var builder = broker.Producer("sasl.oauthbearer.metadata.authentication.type=aws_iam");
+
+        string message = Assert.Throws<InvalidOperationException>(builder.Build).Message;
+
+        Assert.Contains("Confluent.Kafka.OAuthBearer.Aws", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_few_records_without_a_key_reach_all_partitions()
     {
         string topic = await broker.Cluster.NewTopicAsync(2);

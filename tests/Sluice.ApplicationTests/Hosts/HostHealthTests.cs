@@ -36,6 +36,29 @@ public sealed class HostHealthTests : TestHost
         Assert.Equal("orders-0 IOException", $"{entry.Data["blocked"]} {entry.Data["lastErrorId"]}");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_listener_is_degraded_while_it_may_not_read_its_topic(bool isShareGroup)
+    {
+        TestCluster cluster = await UseClusterAsync("alice");
+        await using KafkaClient root = cluster.CreateClient();
+        Acl reading = new("User:alice", AclOperation.Read, AclResourceType.Topic, "orders");
+        await root.Admin.CreateAclAsync(reading with { Operation = AclOperation.Describe }, Token);
+        await root.Admin.CreateAclAsync(reading with { ResourceType = AclResourceType.Group, ResourceName = "g" }, Token);
+        Builder.AddSluice();
+        App.MapTopic("orders", static () => { }).WithGroup("g").Configure(options => options.IsShareGroup = isShareGroup);
+        await App.StartAsync(Token);
+        while (!Warnings.Any(static line => line.Contains("Grant Read", StringComparison.Ordinal))) await Task.Delay(10, Token);
+        HealthReportEntry entry = await WaitForHealthAsync("sluice-listener:orders", HealthStatus.Degraded);
+        Assert.Contains("lacks a permission", entry.Description, StringComparison.Ordinal);
+
+        await root.Admin.CreateAclAsync(reading, Token);
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(45), Token);
+
+        await WaitForHealthAsync("sluice-listener:orders", HealthStatus.Healthy);
+    }
+
     [Fact]
     public async Task A_fenced_producer_is_unhealthy()
     {

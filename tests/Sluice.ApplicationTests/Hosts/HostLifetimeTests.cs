@@ -56,6 +56,27 @@ public sealed class HostLifetimeTests : TestHost
         Assert.Equal(0, (await cluster.Group("Shop.orders").GetCommittedAsync()).Sum(static one => one.Offset.Value));
     }
 
+    [Fact]
+    public async Task No_record_is_given_up_while_a_host_is_disposed_without_a_stop()
+    {
+        TestCluster cluster = await UseClusterAsync();
+        Builder.AddSluice();
+        Builder.Services.AddScoped(static _ => new MemoryStream()).AddSingleton<SlowDisposal>();
+        App.MapTopic("orders", static (int _, MemoryStream scoped) => scoped.Flush()).WithConcurrency(1, Ordering.None)
+            .Configure(static options => (options.Retry.InPlaceAttempts, options.Retry.WhenExhausted) = (1, ExhaustedAction.Skip));
+        await App.StartAsync(Token);
+        (KafkaClient kafka, IListener listener, SlowDisposal slow) = (Kafka, Get<IListenerRegistry>()["orders"], Get<SlowDisposal>());
+        Task disposal = ((IAsyncDisposable)App).DisposeAsync().AsTask();
+        for (int i = 1; i <= 3; i++)
+        {
+            await kafka.ProduceAsync("orders", i, Token);
+            while (listener.Status.Failed < i) await Task.Delay(10, Token);
+        }
+        slow.End.SetResult();
+        await disposal;
+        Assert.Equal(0, (await cluster.Group("Shop.orders").GetCommittedAsync()).Sum(static one => one.Offset.Value));
+    }
+
     [Theory]
     [InlineData("orders", true, "partitions")]
     [InlineData("orders", false, "needs 2 partitions")]
@@ -117,6 +138,13 @@ public sealed class HostLifetimeTests : TestHost
         await App.StopAsync(new CancellationToken(canceled: true));
         await ((IAsyncDisposable)App).DisposeAsync().AsTask().WaitAsync(Token);
         Assert.Contains("The producers of kafka have not delivered all records before the host stopped.", Warnings);
+    }
+
+    private sealed class SlowDisposal : IAsyncDisposable
+    {
+        public TaskCompletionSource End { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ValueTask DisposeAsync() => new(End.Task);
     }
 
     private sealed class Farewell(IProducer<string, string> log) : IHostedService

@@ -43,10 +43,17 @@ public abstract class TestHost : IAsyncDisposable
     }
 
     /// <summary>The cluster has the topic orders.</summary>
-    protected async Task<TestCluster> UseClusterAsync()
+    /// <param name="user">If there is one, the host logs in as that user, who has no permissions yet.</param>
+    protected async Task<TestCluster> UseClusterAsync(string? user = null)
     {
-        _cluster = await TestCluster.StartAsync(static options => options.Topic("orders"), Token);
-        Builder.Services.UseTestCluster(_cluster);
+        _cluster = await TestCluster.StartAsync(
+            options =>
+            {
+                options.Topic("orders");
+                if (user is not null) options.User(user, "secret").UseAuthorizer = true;
+            },
+            Token);
+        Builder.Services.UseTestCluster(_cluster, user: user);
         return _cluster;
     }
 

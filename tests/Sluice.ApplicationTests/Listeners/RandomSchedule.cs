@@ -39,7 +39,7 @@ internal sealed class RandomSchedule
             Batch = new BatchOptions { MaxRecords = _random.Next(1, 9), PerPartition = _random.Next(3) == 0 },
             Retry = { InPlaceAttempts = _random.Next(1, 4), WhenExhausted = (ExhaustedAction)_random.Next(2) },
         };
-        _dispatcher = new Dispatcher(_options, _isBatch);
+        _dispatcher = new Dispatcher(_options, _isBatch) { IsHandlerQuick = true };
         for (int i = 0; i < Partitions; i++) Assign(i);
     }
 
@@ -64,8 +64,11 @@ internal sealed class RandomSchedule
     private void Step()
     {
         OwnedPartition partition = _dispatcher.Partitions[new TopicPartition("t", _random.Next(Partitions))];
-        switch (_random.Next(40))
+        switch (_random.Next(48))
         {
+            case 40: _dispatcher.IsHandlerQuick = _random.Next(4) > 0; break;
+            case 41: _dispatcher.SplitSweep(); break;
+            case > 41: ContinueSweep(); break;
             case < 8: Read(partition); break;
             case < 18: Take(); break;
             case < 28 when _taken.Count > 0: Finish(Pick(_taken)); break;
@@ -115,6 +118,13 @@ internal sealed class RandomSchedule
                 Assert.True(_isDone[partition, earlier] || !AreOrdered(earlier, offset), "A record was overtaken.");
         }
         _taken.Add(job);
+    }
+
+    private void ContinueSweep()
+    {
+        if (_taken.Find(static one => one.IsSweep && one.Start + 1 < one.End) is not { } job || RecordsOf(job).Contains((0, Bad))) return;
+        MarkDone(job);
+        job.Complete(1);
     }
 
     private void Finish(Job job)

@@ -1,0 +1,109 @@
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>The listener as a member of a share group: it keeps the locks of its records, and releases what it won't handle.</summary>
+internal sealed class ShareMembership<TKey, TValue> : IMembership
+{
+    /// <summary>The shortest lock that a group can have lasts a second.</summary>
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+
+    private readonly ListenerRuntime _runtime;
+    private readonly Dispatcher _dispatcher;
+    private readonly StopStages _stop;
+    private readonly List<HeldRecord> _held = [];
+    private ITimer? _timer;
+
+    public ShareMembership(ListenerRuntime runtime, IDeserializer<TKey> keys, IDeserializer<TValue> values, StopStages stop)
+    {
+        (_runtime, _dispatcher, _stop) = (runtime, runtime.Dispatcher, stop);
+        ListenerOptions options = runtime.Options;
+        ShareConsumerConfig config = Config.Combine<ShareConsumerConfig>(options.Consumer);
+        (config.GroupId, config.ShareAcknowledgementMode) = (options.GroupId, ShareAcknowledgementMode.Explicit);
+        config.ShareAcquireMode ??= ShareAcquireMode.RecordLimit;
+        Consumer = runtime.Environment.Client.CreateShareConsumer(config, new ShareConsumerOptions<TKey, TValue>
+        {
+            KeyDeserializer = keys,
+            ValueDeserializer = values,
+            ReturnsUndecodable = true,
+            OnAcknowledged = OnAcknowledged,
+        });
+        Consumer.Subscribe([.. runtime.Routes.Keys]);
+    }
+
+    public IShareConsumer<TKey, TValue> Consumer { get; }
+
+    public bool IsJoined => Consumer.HasJoined;
+
+    /// <summary>Brokers don't tell the members of a share group where a partition ends.</summary>
+    public long? FindUnread(TopicPartition partition) => null;
+
+    /// <summary>Renews the lock of a record from now on, until it has ended. The caller has the listener's lock.</summary>
+    public HeldRecord Hold(ShareRecord<TKey, TValue> record, TimeSpan now)
+    {
+        Own(record.Record.TopicPartition);
+        _timer ??= _runtime.Time.CreateTimer(_ => OnTick(), null, Tick, Tick);
+        if (_held.Count > 2 * _dispatcher.InFlight) _held.RemoveAll(static one => one.IsDone);
+        _held.Add(new HeldRecord(record.Acknowledge, record.DeliveryCount, now));
+        return _held[^1];
+    }
+
+    /// <summary>Each record is acknowledged when it is done, so this only follows the assignment.</summary>
+    public Task CommitAsync()
+    {
+        HashSet<TopicPartition> assigned = [.. Consumer.Assignment];
+        lock (_runtime.Lock)
+        {
+            foreach (TopicPartition id in assigned) Own(id);
+            Drop([.. _dispatcher.Partitions.Values.Where(one => one.InFlight == 0 && !assigned.Contains(one.Id))]);
+        }
+        return Task.CompletedTask;
+    }
+
+    public async Task ReleaseAsync(IEnumerable<TopicPartition> ids)
+    {
+        OwnedPartition[] partitions = _runtime.Halt(ids);
+        await _runtime.DrainAsync(partitions, _runtime.Options.DrainTimeout, _stop.DrainEnded).ConfigureAwait(false);
+        lock (_runtime.Lock) Drop(partitions);
+    }
+
+    public Task CloseAsync()
+    {
+        _timer?.Dispose();
+        return Consumer.CloseAsync(_stop.GivenUp);
+    }
+
+    private void Own(TopicPartition id)
+    {
+        if (!_dispatcher.Partitions.ContainsKey(id) && _runtime.Routes.TryGetValue(id.Topic, out TopicRoute? route))
+            _dispatcher.Partitions[id] = new OwnedPartition(id, route);
+    }
+
+    private void OnTick()
+    {
+        (TimeSpan now, TimeSpan? duration) = (_runtime.Now, Consumer.LockDuration);
+        lock (_runtime.Lock)
+        {
+            if (_dispatcher.IsPaused) Drop([.. _dispatcher.Partitions.Values.Where(static one => one is { InFlight: > 0, IsBusy: false })]);
+            _held.RemoveAll(static one => one.IsDone);
+            if (duration is not null) _held.ForEach(one => one.RenewIfDue(now, duration.Value));
+        }
+    }
+
+    /// <summary>Records are released before handlers are canceled, because one may return normally without having done its work.</summary>
+    private void Drop(OwnedPartition[] partitions)
+    {
+        if (partitions.Length == 0) return;
+        _dispatcher.Halt(partitions);
+        foreach (Run run in partitions.SelectMany(static one => one.Runs))
+        {
+            for (int i = 0; i < run.Count; i++) run.FindHeld(i)?.End(AcknowledgeType.Release);
+        }
+        _runtime.Remove(partitions);
+    }
+
+    private void OnAcknowledged(IReadOnlyList<AcknowledgeResult> results)
+    {
+        if (results.FirstOrDefault(static one => one.Error is not null) is not { Error: { } error } failed) return;
+        string action = failed.Type == AcknowledgeType.Renew ? "renew the locks of" : "acknowledge";
+        _runtime.OnTrouble($"{action} records of {failed.TopicPartition}", new KafkaException(error));
+    }
+}
