@@ -1,0 +1,28 @@
+using Sluice.WebConsole.Access;
+using Sluice.WebConsole.Brokers;
+using Sluice.WebConsole.Groups;
+using Sluice.WebConsole.Messages;
+using Sluice.WebConsole.Overview;
+using Sluice.WebConsole.Quorum;
+using Sluice.WebConsole.Settings;
+using Sluice.WebConsole.Topics;
+using Sluice.WebConsole.Transactions;
+
+namespace Sluice.WebConsole;
+
+/// <summary>The list of everything that the API offers.</summary>
+internal static class Areas
+{
+    public static void Map(Routes routes)
+    {
+        OverviewApi.Map(routes);
+        TopicsApi.Map(routes);
+        MessagesApi.Map(routes);
+        GroupsApi.Map(routes);
+        BrokersApi.Map(routes);
+        QuorumApi.Map(routes);
+        TransactionsApi.Map(routes);
+        SettingsApi.Map(routes);
+        AccessApi.Map(routes);
+    }
+}

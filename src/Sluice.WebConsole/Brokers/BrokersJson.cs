@@ -1,0 +1,13 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Sluice.WebConsole.Brokers;
+
+/// <summary>The JSON of <see cref="BrokersApi"/>.</summary>
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, UseStringEnumConverter = true, RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(BrokerList))]
+[JsonSerializable(typeof(DirectoryRow[]))]
+[JsonSerializable(typeof(Page<ReplicaRow>))]
+internal sealed partial class BrokersJson : JsonSerializerContext;

@@ -1,0 +1,75 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Sluice.WebConsole.Sessions;
+using Sluice.WebConsole.Watching;
+
+namespace Sluice.WebConsole;
+
+/// <summary>One request or subscription: its arguments, and the cluster as its user may see it.</summary>
+internal sealed class Call(ConsoleUser user, Func<string, string?> query, ConsoleOptions options, CancellationToken cancellation)
+{
+    /// <summary>How many times its size a body may take as objects, as a list of <c>{}</c> does.</summary>
+    private const int Expansion = 32;
+
+    private string? _search;
+
+    public KafkaClient Kafka => user.Kafka;
+
+    public IAdminClient Admin => user.Kafka.Admin;
+
+    public ClusterWatch Watch => user.Watch;
+
+    /// <summary>The name of the user, or null if the console has no login.</summary>
+    public string? User => user.Name;
+
+    public TimeProvider Time => options.Time;
+
+    /// <summary>Canceled when the tab has gone, the session has ended, or a request takes too long.</summary>
+    public CancellationToken Cancellation => cancellation;
+
+    /// <summary>The parts of the route's pattern, each with the part of the path that it has matched.</summary>
+    public IEnumerable<(string Pattern, string Value)> Parts { private get; init; } = [];
+
+    public Stream Body { private get; init; } = Stream.Null;
+
+    /// <summary>What was given to <see cref="Audit"/>.</summary>
+    public string? Remark { get; private set; }
+
+    public string Path(string name) => Parts.First(part => part.Pattern == $"{{{name}}}").Value;
+
+    public string? Query(string name) => query(name);
+
+    public string Required(string name) => query(name) ?? throw new ProblemException(400, $"The argument {name} is missing.");
+
+    /// <summary>True if a list should have a row with this name, by the argument <c>search</c>.</summary>
+    public bool IsSought(string name) =>
+        name.Contains(_search ??= query("search")?.Trim() ?? "", StringComparison.OrdinalIgnoreCase);
+
+    public long Number(string name, long fallback, long min, long max) =>
+        query(name) is not { Length: > 0 } text ? fallback
+        : long.TryParse(text, CultureInfo.InvariantCulture, out long number) && number >= min && number <= max ? number
+        : throw new ProblemException(400, $"The argument {name} must be a whole number from {min} to {max}.");
+
+    /// <summary>The part of a sorted list that the arguments <c>skip</c> and <c>limit</c> ask for.</summary>
+    public Page<T> Page<T>(IEnumerable<T> items)
+    {
+        IReadOnlyList<T> all = items as IReadOnlyList<T> ?? [.. items];
+        return new([.. all.Skip((int)Number("skip", 0, 0, int.MaxValue)).Take((int)Number("limit", 50, 0, 1000))], all.Count);
+    }
+
+    /// <summary>The body becomes objects only when all of it is there, so that a slow sender holds no more than it has sent.</summary>
+    public async Task<T> ReadAsync<T>(JsonTypeInfo<T> type)
+    {
+        using var bytes = new MemoryStream();
+        await Body.CopyToAsync(bytes, cancellation);
+        bytes.Position = 0;
+        using IDisposable reserved = options.Memory.TryReserve(bytes.Length * Expansion)
+            ?? throw new ProblemException(503, ConsoleMemory.Advice);
+        return await JsonSerializer.DeserializeAsync(bytes, type, cancellation)
+            ?? throw new ProblemException(400, "The request has no content.");
+    }
+
+    /// <summary>Adds to a change's line in the log, which has the path and the query but not the body. Never pass a secret.</summary>
+    public void Audit(string remark) => Remark = remark;
+}

@@ -1,0 +1,26 @@
+namespace Sluice.WebConsole;
+
+/// <summary>The bounds that keep visitors from taking memory, descriptors or processor time from the broker.</summary>
+internal static class ConsoleLimits
+{
+    /// <summary>Calls and sockets together must be fewer than half of this, because their connections never make room for others.</summary>
+    public const int Connections = 96;
+    public const int Calls = 12;
+    public const int Sockets = 32;
+    public const int Subscriptions = 128;
+    public const int SubscriptionsPerSocket = 16;
+    public const int Arguments = 32;
+    public const int ArgumentBytes = 64 * 1024;
+    public const int BodyBytes = 2 * 1024 * 1024;
+    public const int LoginBytes = 4 * 1024;
+    public const int Logins = 4;
+    public const int WrongLoginsPerAddress = 5;
+    public const int WrongLogins = 100;
+    public const int Users = 16;
+    public const int SessionsPerUser = 16;
+
+    public static readonly TimeSpan CallTime = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan WrongLoginTime = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan SessionIdleTime = TimeSpan.FromMinutes(30);
+    public static readonly TimeSpan SessionTime = TimeSpan.FromHours(12);
+}

@@ -1,0 +1,13 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Sluice.WebConsole.Watching;
+
+namespace Sluice.WebConsole.Groups;
+
+/// <summary>The JSON of groups.</summary>
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(WatchedPage<GroupRow>))]
+[JsonSerializable(typeof(GroupPage))]
+[JsonSerializable(typeof(LagHistory))]
+[JsonSerializable(typeof(ResetPlan))]
+internal sealed partial class GroupsJson : JsonSerializerContext;

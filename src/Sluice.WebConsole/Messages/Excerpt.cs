@@ -1,0 +1,36 @@
+using Sluice.Protocol.Records;
+
+namespace Sluice.WebConsole.Messages;
+
+/// <summary>Which bytes of a record are copied. They are counted through the key, the value and the headers, in this order.</summary>
+internal readonly record struct Excerpt(int SkipBytes, int MaxBytes, int MaxFieldBytes, int MaxHeaders)
+{
+    /// <summary>What a list shows.</summary>
+    public static Excerpt Preview => new(0, 2560, 1024, 16);
+
+    public static Excerpt Part(int skipBytes, int maxBytes) => new(skipBytes, maxBytes, maxBytes, 10_000);
+
+    public Message Copy(int partition, in RecordReader record)
+    {
+        (int skip, int left, int most) = (SkipBytes, MaxBytes, MaxFieldBytes);
+        Field? key = record.KeyIsNull ? null : Cut(record.Key);
+        Field? value = record.ValueIsNull ? null : Cut(record.Value);
+        List<MessageHeader> headers = [];
+        RecordHeaderReader header = record.Headers;
+        while (headers.Count < MaxHeaders && header.Read())
+            headers.Add(new MessageHeader(Cut(header.Key), header.ValueIsNull ? null : Cut(header.Value)));
+        return new Message(partition, record.Offset, record.Timestamp)
+        {
+            Key = key, Value = value, Headers = headers, HeaderCount = record.HeaderCount,
+        };
+
+        Field Cut(ReadOnlySpan<byte> bytes)
+        {
+            int start = Math.Min(skip, bytes.Length);
+            int length = Math.Min(bytes.Length - start, Math.Min(left, most));
+            skip -= start;
+            left -= length;
+            return new Field(bytes.Slice(start, length).ToArray(), bytes.Length);
+        }
+    }
+}

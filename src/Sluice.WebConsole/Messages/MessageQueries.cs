@@ -1,0 +1,60 @@
+namespace Sluice.WebConsole.Messages;
+
+/// <summary>Turns the query of a call into ranges of offsets, and scans them.</summary>
+internal static class MessageQueries
+{
+    /// <summary>With more partitions, it pays to ask which of them have the newest messages.</summary>
+    private const int FewPartitions = 8;
+
+    /// <summary>So many offsets behind the end of a time range are always searched for messages that came late.</summary>
+    private const int FewOffsets = 1000;
+
+    public static async Task<MessagePage> ListAsync(Call call, TopicLogs logs)
+    {
+        var filter = new MessageFilter(call);
+        int limit = (int)call.Number("limit", 50, 1, 200);
+        if (call.Query("cursor") is { Length: > 0 } cursor) return await ScanAsync(Cursor.Read(logs.Id, cursor));
+
+        // The high watermarks come first, so that records which arrive in between are not taken for an open transaction.
+        var watermarks = await logs.FindAsync(logs.Partitions, OffsetSpec.Latest, IsolationLevel.ReadUncommitted);
+        OffsetRange[] all = await logs.FindRangesAsync();
+        if (all.Sum(one => Math.Max(0, watermarks[one.Partition].Offset.Value - one.End)) is > 0 and long open)
+            logs.Notes.Add($"An open transaction holds back the newest messages (up to {open}). They are shown when it has ended.");
+
+        OffsetRange[] ranges = [.. all.Select(filter.Narrow)];
+        if (filter.Since is { } since)
+            ranges = [.. ranges.Zip(await logs.FindOffsetsAsync(ranges, since), static (one, start) => one with { Start = start })];
+        long later = 0;
+        if (filter.Until is { } until && call.Query("late") != "true")
+        {
+            // A log can tell where it first passed a time, but not whether older messages follow.
+            long[] ends = await logs.FindOffsetsAsync(ranges, until + 1);
+            later = ranges.Sum(static one => one.End) - ends.Sum();
+            if (later <= FewOffsets) later = 0;
+            else ranges = [.. ranges.Zip(ends, static (one, end) => one with { End = end })];
+        }
+        if (ranges.Length > FewPartitions)
+        {
+            Dictionary<int, long> newest = await logs.FindTimesAsync(ranges, OffsetSpec.MaxTimestamp);
+            ranges = [.. ranges.Select(one => one with { Time = newest.GetValueOrDefault(one.Partition, one.Time) })];
+        }
+        return await ScanAsync(ranges) with { Position = Cursor.Write(logs.Id, all), Later = later };
+
+        Task<MessagePage> ScanAsync(OffsetRange[] some) =>
+            new MessageScan(logs, new BatchSearch(filter, Excerpt.Preview, ScanBudget.ForPage(call.Time))).RunAsync(some, limit);
+    }
+
+    public static async Task<Message> FindAsync(Call call, TopicLogs logs, Excerpt excerpt)
+    {
+        string place = $"offset {call.Required("offset")} of partition {call.Required("partition")}";
+        long offset = call.Number("offset", 0, 0, long.MaxValue - 1);
+        if (await logs.FindRangesAsync() is not [var range])
+            throw new ProblemException(503, "The partition has no leader. Try again when its broker is back.");
+        var search = new BatchSearch(new MessageFilter(call), excerpt, ScanBudget.ForPage(call.Time));
+        var reader = new BackwardReader(logs, search, range with { Start = offset, End = Math.Min(range.End, offset + 1) });
+        await reader.ReadAsync(1);
+        Message message = reader.Take() ?? throw new ProblemException(
+            404, $"There is no message at {place}. It may have been deleted or compacted away, or was never committed.");
+        return message.Problem is null ? message : throw new ProblemException(422, message.Problem);
+    }
+}

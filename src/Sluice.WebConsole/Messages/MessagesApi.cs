@@ -1,0 +1,35 @@
+namespace Sluice.WebConsole.Messages;
+
+/// <summary>Reads, follows and produces the messages of a topic.</summary>
+internal static class MessagesApi
+{
+    /// <summary>A large message is sent in parts, so that a slow browser holds little memory.</summary>
+    private const int PartBytes = 512 << 10;
+
+    public static void Map(Routes routes)
+    {
+        // A reader holds one response and one decompressed batch at a time.
+        var readers = new Turns(2);
+        var histograms = new Turns(2);
+        var producers = new Turns(1);
+        MessagesJson json = MessagesJson.Default;
+
+        routes.Get("topics/{topic}/messages", json.MessagePage, call =>
+            readers.RunAsync(call, call.Path("topic"), logs => MessageQueries.ListAsync(call, logs)));
+        routes.Get("topics/{topic}/message", json.Message, call =>
+        {
+            Excerpt part = Excerpt.Part((int)call.Number("skipBytes", 0, 0, int.MaxValue), PartBytes);
+            return readers.RunAsync(call, call.Path("topic"), logs => MessageQueries.FindAsync(call, logs, part));
+        });
+        routes.Get("topics/{topic}/histogram", json.Histogram, call =>
+            histograms.RunAsync(call, call.Path("topic"), logs => Histogram.MeasureAsync(logs, new MessageFilter(call), call.Time)));
+        routes.Live("tail", new Tails(readers).RunAsync);
+        routes.Change("POST", "topics/{topic}/messages", json.Receipt, async call =>
+        {
+            Draft draft = await call.ReadAsync(json.Draft);
+            return await producers.RunAsync(call, call.Path("topic"), logs => MessageSending.ProduceAsync(call, logs, draft));
+        });
+        routes.Change("POST", "topics/{topic}/message/copies", json.Receipt, call =>
+            producers.RunAsync(call, call.Path("topic"), logs => MessageSending.CopyAsync(call, logs)));
+    }
+}

@@ -1,0 +1,11 @@
+using System.Text.Json.Serialization;
+
+namespace Sluice.WebConsole.Messages;
+
+/// <summary>The JSON of the API for messages.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(MessagePage))]
+[JsonSerializable(typeof(Histogram))]
+[JsonSerializable(typeof(Draft))]
+[JsonSerializable(typeof(Receipt))]
+internal sealed partial class MessagesJson : JsonSerializerContext;

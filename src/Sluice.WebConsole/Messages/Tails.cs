@@ -1,0 +1,97 @@
+namespace Sluice.WebConsole.Messages;
+
+/// <summary>
+/// Sends new messages to tabs. A tail looks at the ends of the logs a few times a second, and reads backwards from there until its budget
+/// is spent. So its cost doesn't depend on how much is produced. What it leaves out is the cursor of its page, and can be read later.
+/// </summary>
+internal sealed class Tails(Turns turns)
+{
+    private const int MaxMessages = 100;
+    private const int MaxTails = 32;
+    private const int MaxLookBytes = 1 << 20;
+    private const double MessagesPerSecond = 200;
+    private const double LooksPerSecond = 4;
+
+    // All tails share these rates.
+    private const double SharedBytesPerSecond = 4 << 20;
+    private const double SharedLooksPerSecond = 16;
+    private const double SharedPartitionsPerSecond = 4000;
+
+    private readonly Slots _running = new(MaxTails);
+
+    /// <summary>Returns how long a tail rests after a look.</summary>
+    public static TimeSpan FindRest(int messages, long bytes, int partitions, int tails)
+    {
+        double shared = Math.Max(1 / SharedLooksPerSecond, Math.Max(bytes / SharedBytesPerSecond, partitions / SharedPartitionsPerSecond));
+        return TimeSpan.FromSeconds(Math.Max(shared * tails, Math.Max(1 / LooksPerSecond, messages / MessagesPerSecond)));
+    }
+
+    public async Task RunAsync(Call call, Feed feed)
+    {
+        if (!_running.TryTake())
+            throw new ProblemException(429, $"{MaxTails} live tails are running already. Pause one of them, or try again later.");
+        try
+        {
+            await FollowAsync(call, feed);
+        }
+        finally
+        {
+            _running.Return();
+        }
+    }
+
+    private async Task FollowAsync(Call call, Feed feed)
+    {
+        string topic = call.Required("topic");
+        var filter = new MessageFilter(call);
+        var held = new HeldMessages(call.Time);
+        string? position = call.Query("after");
+        IReadOnlyList<string>? notes = null;
+        while (true)
+        {
+            MessagePage page;
+            int partitions = 0;
+            try
+            {
+                (page, partitions) = await turns.RunAsync(
+                    call, topic, async logs => (await LookAsync(logs, filter, position, held, call.Time), logs.Partitions.Count));
+            }
+            catch (Exception failure) when (IsTemporary(failure))
+            {
+                page = new MessagePage([], null, 0, 0, 0, 0) { Position = position, Notes = [$"The tail is waiting. {failure.Message}"] };
+            }
+            if (page.Position != position || notes?.SequenceEqual(page.Notes) != true)
+                await feed.SendAsync(page, MessagesJson.Default.MessagePage);
+            (position, notes) = (page.Position, page.Notes);
+            TimeSpan rest = FindRest(page.Messages.Count, page.ReadBytes, partitions, _running.Taken);
+            await Task.Delay(rest, call.Time, call.Cancellation);
+        }
+    }
+
+    private static async Task<MessagePage> LookAsync(
+        TopicLogs logs, MessageFilter filter, string? position, HeldMessages held, TimeProvider time)
+    {
+        // A partition that has no leader for a while keeps its position, and one that is new begins at 0.
+        Dictionary<int, long> seen = position is null
+            ? []
+            : Cursor.Read(logs.Id, position).ToDictionary(static one => one.Partition, static one => one.End);
+        List<OffsetRange> ranges = [];
+        Dictionary<int, PartitionOffset> ends = await logs.FindAsync(logs.Partitions, OffsetSpec.Latest);
+        await held.NoteAsync(logs, ends);
+        foreach ((int partition, PartitionOffset end) in ends)
+        {
+            // If the budget is not enough for all partitions, it must not always be the same that are shown.
+            long turn = OffsetRange.LastTime - (ushort)HashCode.Combine(partition, end.Offset.Value);
+            var range = new OffsetRange(partition, seen.GetValueOrDefault(partition), end.Offset, turn);
+            if (position is not null) ranges.Add(filter.Narrow(range));
+            seen[partition] = range.End;
+        }
+        var budget = new ScanBudget(time, TimeSpan.FromSeconds(5), MaxLookBytes, MaxMessages);
+        var scan = new MessageScan(logs, new BatchSearch(filter, Excerpt.Preview, budget)) { SkipsUnread = true };
+        MessagePage page = await scan.RunAsync([.. ranges], MaxMessages);
+        return page with { Position = Cursor.Write(logs.Id, seen.Select(static one => new OffsetRange(one.Key, 0, one.Value, 0))) };
+    }
+
+    private static bool IsTemporary(Exception failure) => failure is ProblemException { Status: 503 or 504 }
+        or KafkaTimeoutException or KafkaException { IsRetriable: true, Error.Code: not ErrorCode.UnknownTopicOrPartition };
+}

@@ -1,0 +1,43 @@
+using Sluice.WebConsole.Watching;
+
+namespace Sluice.WebConsole.Overview;
+
+/// <summary>The cluster at a glance. The counts leave out internal topics.</summary>
+internal sealed class OverviewPage(ClusterSnapshot snapshot, Histories histories)
+{
+    private const int MostRows = 5;
+
+    public Freshness Freshness => snapshot.Freshness;
+
+    public string ClusterId => snapshot.Cluster.Id;
+
+    public Health Health => snapshot.Health;
+
+    public int Brokers => snapshot.Cluster.Brokers.Count;
+
+    public int BrokersUp => snapshot.Cluster.Brokers.Count(static broker => !broker.IsFenced);
+
+    public int Topics => OwnTopics.Count();
+
+    public int Partitions => OwnTopics.Sum(static topic => topic.Partitions);
+
+    public int Groups => snapshot.Groups.Count;
+
+    public double? RecordsInPerSecond => snapshot.RecordsInPerSecond;
+
+    public double? RecordsOutPerSecond => snapshot.RecordsOutPerSecond;
+
+    public double? BytesInPerSecond => snapshot.BytesInPerSecond;
+
+    public IReadOnlyList<BrokerStorage> Storage => snapshot.Storage;
+
+    public IEnumerable<TopicRow> BusiestTopics => OwnTopics
+        .Where(static topic => topic.RecordsPerSecond > 0).OrderByDescending(static topic => topic.RecordsPerSecond).Take(MostRows);
+
+    public IEnumerable<GroupRow> LaggingGroups => snapshot.GroupRows
+        .Where(static group => group.Lag > 0).OrderByDescending(static group => group.Lag).Take(MostRows).Select(histories.AddTrend);
+
+    public IReadOnlyList<ClusterEvent> Events => snapshot.Events;
+
+    private IEnumerable<TopicRow> OwnTopics => snapshot.TopicRows.Where(static topic => !topic.IsInternal);
+}

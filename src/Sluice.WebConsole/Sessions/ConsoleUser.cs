@@ -1,0 +1,76 @@
+using Sluice.WebConsole.Watching;
+
+namespace Sluice.WebConsole.Sessions;
+
+/// <summary>The client and the watch that all sessions of one user share.</summary>
+internal sealed class ConsoleUser : IAsyncDisposable
+{
+    private static readonly TimeSpan ClosePatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckPatience = TimeSpan.FromSeconds(30);
+
+    private readonly ClientConfig _config;
+    private readonly KafkaClientOptions _clientOptions;
+    private readonly KafkaClient _controllers;
+    private volatile bool _isRefused;
+
+    /// <param name="options">The console's options.</param>
+    /// <param name="name">The name, or null if the console has no login.</param>
+    /// <param name="login">How the user logs in to the cluster, or null to use the settings as they are.</param>
+    public ConsoleUser(ConsoleOptions options, string? name, (SaslMechanism Mechanism, string Password)? login = null)
+    {
+        Name = name;
+        _config = new ClientConfig { ClientId = "sluice-console" };
+        foreach ((string key, string value) in options.Client)
+        {
+            if (login is null || !key.StartsWith("sasl.", StringComparison.Ordinal)) _config.Set(key, value);
+        }
+        if (login is var (mechanism, password))
+        {
+            // Without SASL, the cluster would not look at the password, and everybody would get in.
+            bool hasTls = options.Client.SecurityProtocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl;
+            _config.SecurityProtocol = hasTls ? SecurityProtocol.SaslSsl : SecurityProtocol.SaslPlaintext;
+            (_config.SaslMechanism, _config.SaslUsername, _config.SaslPassword) = (mechanism, name, password);
+        }
+        _clientOptions = new KafkaClientOptions
+        {
+            Dial = options.Dial,
+            MayCreateTopic = _ => false,
+            ReserveMemory = options.Memory.TryReserve,
+            OnConnectingFailed = error =>
+            {
+                if (login is not null && error.Code == ErrorCode.SaslAuthenticationFailed) _isRefused = true;
+            },
+        };
+        Kafka = new KafkaClient(_config, _clientOptions);
+        _controllers = new KafkaClient(_config, _clientOptions);
+        Watch = new ClusterWatch(Kafka, options.Time, options.Log) { Controllers = _controllers.Admin };
+    }
+
+    public string? Name { get; }
+
+    public KafkaClient Kafka { get; }
+
+    public ClusterWatch Watch { get; }
+
+    /// <summary>True once the cluster has refused the password, for example because it was changed.</summary>
+    public bool IsRefused => _isRefused;
+
+    public bool HasLoginOf(ConsoleUser other) =>
+        (Name, _config.SaslMechanism, _config.SaslPassword) == (other.Name, other._config.SaslMechanism, other._config.SaslPassword);
+
+    /// <summary>Updates <see cref="IsRefused"/>. That needs a new connection, because open ones outlive their password.</summary>
+    public async Task CheckPasswordAsync()
+    {
+        await using var client = new KafkaClient(_config, _clientOptions);
+        using var patience = new CancellationTokenSource(CheckPatience);
+        await client.PingAsync(patience.Token);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Watch.DisposeAsync();
+        await _controllers.DisposeAsync();
+        using var patience = new CancellationTokenSource(ClosePatience);
+        await Kafka.CloseAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+}

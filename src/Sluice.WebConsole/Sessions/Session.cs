@@ -1,0 +1,44 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+
+namespace Sluice.WebConsole.Sessions;
+
+/// <summary>The time from a login in one browser to its end.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and requests may ask for its token after the end.")]
+internal sealed class Session(ConsoleUser user, TimeProvider time)
+{
+    private readonly CancellationTokenSource _end = new();
+    private readonly long _start = time.GetTimestamp();
+    private long _lastUse = time.GetTimestamp();
+    private int _sockets;
+
+    public ConsoleUser User => user;
+
+    /// <summary>The value of the cookie, or null if the console has no login.</summary>
+    public string? Token { get; } = user.Name is null ? null : RandomNumberGenerator.GetHexString(64);
+
+    public CancellationToken Ended => _end.Token;
+
+    /// <summary>A session is not idle while one of its tabs has a socket.</summary>
+    public TimeSpan IdleTime => Volatile.Read(ref _sockets) > 0 ? TimeSpan.Zero : time.GetElapsedTime(Volatile.Read(ref _lastUse));
+
+    public bool IsExpired => Token is not null
+        && (user.IsRefused || IdleTime >= ConsoleLimits.SessionIdleTime || time.GetElapsedTime(_start) >= ConsoleLimits.SessionTime);
+
+    public bool HasToken(string token) =>
+        CryptographicOperations.FixedTimeEquals(MemoryMarshal.AsBytes(token.AsSpan()), MemoryMarshal.AsBytes(Token.AsSpan()));
+
+    public void OnUsed() => Volatile.Write(ref _lastUse, time.GetTimestamp());
+
+    public void OnSocketOpened() => Interlocked.Increment(ref _sockets);
+
+    public void OnSocketClosed()
+    {
+        OnUsed();
+        Interlocked.Decrement(ref _sockets);
+    }
+
+    /// <summary>Cancels the calls and closes the sockets, on other threads.</summary>
+    public void End() => _ = _end.CancelAsync();
+}

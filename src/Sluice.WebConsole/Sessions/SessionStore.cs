@@ -1,0 +1,127 @@
+namespace Sluice.WebConsole.Sessions;
+
+/// <summary>
+/// The sessions, which exist only in memory. A user of the cluster has a client until their last session ends. If users don't log in to the
+/// cluster, all share one client, whose watch goes on without visitors so that the next one sees a history.
+/// </summary>
+internal sealed class SessionStore : IAsyncDisposable
+{
+    public const string Admin = "admin";
+
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _lock = new();
+    private readonly List<Session> _sessions = [];
+    private readonly List<Task> _closing = [];
+    private readonly ConsoleOptions _options;
+    private readonly ConsoleUsage _usage;
+    private readonly ITimer _timer;
+    private ConsoleUser? _shared;
+    private bool _hasSwept;
+    private bool _isDisposed;
+
+    public SessionStore(ConsoleOptions options, ConsoleUsage usage)
+    {
+        (_options, _usage) = (options, usage);
+        _timer = options.Time.CreateTimer(state => _ = SweepAsync(), null, SweepInterval, SweepInterval);
+    }
+
+    public ConsoleUser GetSharedUser()
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            return _shared ??= new ConsoleUser(_options, _options.HasLogin ? Admin : null);
+        }
+    }
+
+    /// <summary>If the console has no login, everybody has the same session.</summary>
+    public Session? Find(string? token)
+    {
+        lock (_lock)
+        {
+            if (!_options.HasLogin) return _sessions.Count > 0 ? _sessions[0] : Open(GetSharedUser());
+            Session? session = token is null ? null : _sessions.Find(one => one.HasToken(token) && !one.IsExpired);
+            session?.OnUsed();
+            return session;
+        }
+    }
+
+    /// <summary>Takes over a user whose password is right. If there is no room, what has been idle for the longest time ends.</summary>
+    public Session Open(ConsoleUser user)
+    {
+        lock (_lock)
+        {
+            if (_isDisposed) Close(user);
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            End(one => one.IsExpired || (one.User.Name == user.Name && !one.User.HasLoginOf(user)));
+            List<Session> own = _sessions.FindAll(one => one.User.Name == user.Name);
+            if (own.Count > 0 && own[0].User != user)
+            {
+                Close(user);
+                user = own[0].User;
+            }
+            if (own.Count >= ConsoleLimits.SessionsPerUser) End(own.MaxBy(one => one.IdleTime)!);
+            ILookup<ConsoleUser, Session> users = _sessions.ToLookup(one => one.User);
+            if (own.Count == 0 && users.Count >= ConsoleLimits.Users) End(users.MaxBy(all => all.Min(one => one.IdleTime))!.Contains);
+
+            _sessions.Add(new Session(user, _options.Time));
+            _usage.Sessions = _sessions.Count;
+            return _sessions[^1];
+        }
+    }
+
+    public void End(Session session) => End(one => one == session);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _timer.DisposeAsync();
+        Task closed;
+        lock (_lock)
+        {
+            _isDisposed = true;
+            End(_ => true);
+            if (_shared is not null) Close(_shared);
+            _shared = null;
+            closed = Task.WhenAll(_closing);
+        }
+        await closed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private void End(Predicate<Session> isOver)
+    {
+        lock (_lock)
+        {
+            foreach (Session session in _sessions.FindAll(isOver))
+            {
+                _sessions.Remove(session);
+                session.End();
+                if (session.User != _shared && !_sessions.Exists(one => one.User == session.User)) Close(session.User);
+            }
+            _usage.Sessions = _sessions.Count;
+        }
+    }
+
+    private void Close(ConsoleUser user)
+    {
+        _closing.RemoveAll(task => task.IsCompleted);
+        _closing.Add(Task.Run(() => user.DisposeAsync().AsTask()));
+    }
+
+    /// <summary>Nobody waits for this. If the watch fails, the next visitor is told why.</summary>
+    private async Task SweepAsync()
+    {
+        End(one => one.IsExpired);
+        if (_options.Mechanisms.Count > 0) await CheckPasswordsAsync();
+        else if (!Interlocked.Exchange(ref _hasSwept, true)) await GetSharedUser().Watch.GetAsync(CancellationToken.None);
+    }
+
+    /// <summary>Only a refusal ends sessions. People need the console most while the cluster does not respond.</summary>
+    private async Task CheckPasswordsAsync()
+    {
+        ConsoleUser[] users;
+        lock (_lock) users = [.. _sessions.Select(one => one.User).Distinct()];
+        await Task.WhenAll(users.Select(one => one.CheckPasswordAsync())).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        End(one => one.IsExpired);
+    }
+}

@@ -1,0 +1,88 @@
+using Sluice.Inspection;
+using Sluice.WebConsole.Brokers;
+
+namespace Sluice.WebConsole.Settings;
+
+/// <summary>The settings of a topic (<c>?topic=</c>), group (<c>?group=</c>) or broker (<c>?broker=</c>), or of all brokers.</summary>
+internal static class SettingsApi
+{
+    public static void Map(Routes routes)
+    {
+        routes.Get("settings", SettingsJson.Default.SettingRowArray, ListAsync);
+        routes.Change("POST", "settings/preview", SettingsJson.Default.SettingPreview, PreviewAsync);
+        routes.Change("PUT", "settings", ChangeAsync);
+    }
+
+    private static async Task<SettingRow[]> ListAsync(Call call)
+    {
+        ConfigTarget target = await FindTargetAsync(call);
+        IReadOnlyDictionary<string, ConfigValue> own = await call.Admin.DescribeConfigAsync(target, call.Cancellation);
+        SettingRow[] inherited = target == ConfigTarget.AllBrokers ? await ListInheritedAsync(call) : [];
+        return
+        [
+            .. own.Select(one => SettingRow.Of(target, one.Key, one.Value)).UnionBy(inherited, static row => row.Name)
+                .OrderBy(static row => row.Name, StringComparer.Ordinal),
+        ];
+    }
+
+    /// <summary>For all brokers, a cluster names only what was set. The rest is what the first broker has, less its own changes.</summary>
+    private static async Task<SettingRow[]> ListInheritedAsync(Call call)
+    {
+        ClusterDescription cluster = (await call.Watch.GetAsync(call.Cancellation)).Cluster;
+        if (cluster.Brokers.FirstOrDefault(static one => !one.IsFenced) is not { } broker) return [];
+        return
+        [
+            .. from one in await call.Admin.DescribeConfigAsync(ConfigTarget.Broker(broker.Id), call.Cancellation)
+               select SettingRow.Of(ConfigTarget.AllBrokers, one.Key, Inherit(one.Key, one.Value)) with { CanReset = false },
+        ];
+
+        static ConfigValue Inherit(string name, ConfigValue setting)
+        {
+            if (setting.Origin != ConfigOrigin.Broker) return setting;
+            ConfigLayer? next = setting.Layers.FirstOrDefault(layer => layer.Origin != ConfigOrigin.Broker && layer.Name == name);
+            return setting with { Value = next?.Value, Origin = next?.Origin ?? ConfigOrigin.Default };
+        }
+    }
+
+    /// <summary>This is no GET, because the value may be a secret, and because a broker opens the files that it names.</summary>
+    private static async Task<SettingPreview> PreviewAsync(Call call)
+    {
+        SettingEdit edit = await call.ReadAsync(SettingsJson.Default.SettingEdit);
+        call.Audit($"dry run for {edit.Name}");
+        return new SettingPreview(await CheckAsync(call, await FindTargetAsync(call), ToChange(edit)));
+    }
+
+    private static async Task ChangeAsync(Call call)
+    {
+        ConfigTarget target = await FindTargetAsync(call);
+        SettingEdit edit = await call.ReadAsync(SettingsJson.Default.SettingEdit);
+
+        // A setting that the catalogue doesn't know may be the password of a plugin.
+        call.Audit(edit.Value is null ? $"reset {edit.Name} of {target}"
+            : SettingRow.FindDefinition(target, edit.Name) is { IsSensitive: false } ? $"set {edit.Name} of {target} to {edit.Value}"
+            : $"set {edit.Name} of {target}");
+        ConfigChange change = ToChange(edit);
+        if (!edit.AcceptsDeletion && await CheckAsync(call, target, change) is { } warning)
+            throw new ProblemException(409, $"{warning} Nothing was changed, because you have not agreed to that.");
+        await call.Admin.AlterConfigAsync(target, [change], validateOnly: false, call.Cancellation);
+    }
+
+    /// <summary>Lets the cluster check a change. Returns a warning if it may delete records.</summary>
+    private static async Task<string?> CheckAsync(Call call, ConfigTarget target, ConfigChange change)
+    {
+        await call.Admin.AlterConfigAsync(target, [change], validateOnly: true, call.Cancellation);
+        ConfigValue? before = (await call.Admin.DescribeConfigAsync(target, call.Cancellation)).GetValueOrDefault(change.Name);
+        return RetentionRisk.MayDeleteRecords(target, change, before)
+            ? $"With this change, records of {target} may be deleted that would have been kept. They can't be brought back."
+            : null;
+    }
+
+    private static ConfigChange ToChange(SettingEdit edit) =>
+        edit.Value is null ? ConfigChange.Reset(edit.Name) : ConfigChange.Set(edit.Name, edit.Value);
+
+    private static async Task<ConfigTarget> FindTargetAsync(Call call) =>
+        call.Query("topic") is { } topic ? ConfigTarget.Topic(topic)
+        : call.Query("group") is { } group ? ConfigTarget.Group(group)
+        : call.Query("broker") is { } broker ? ConfigTarget.Broker(await BrokersApi.FindRunningAsync(call, broker))
+        : ConfigTarget.AllBrokers;
+}

@@ -1,0 +1,112 @@
+using Sluice.WebConsole.Watching;
+
+namespace Sluice.WebConsole.Topics;
+
+/// <summary>Lists topics from the snapshot, and reads and changes single ones in the cluster.</summary>
+internal static class TopicsApi
+{
+    private const int MostGroups = 100;
+
+    public static void Map(Routes routes)
+    {
+        routes.Get("topics", TopicsJson.Default.WatchedPageTopicRow, ListAsync);
+        routes.Get("topics/{topic}", TopicsJson.Default.TopicPage, DescribeAsync);
+        routes.Change("POST", "topics", CreateAsync);
+        routes.Change("POST", "topics/{topic}/partitions", AddPartitionsAsync);
+        routes.Change("DELETE", "topics/{topic}", DeleteAsync);
+    }
+
+    private static async Task<WatchedPage<TopicRow>> ListAsync(Call call)
+    {
+        ClusterSnapshot snapshot = await call.Watch.GetAsync(call.Cancellation);
+        bool wantsInternal = call.Query("internal") == "true";
+        IEnumerable<TopicRow> rows = snapshot.TopicRows.Where(row => wantsInternal || !row.IsInternal);
+        Page<TopicRow> page = call.List(rows, static row => row.Name, FindColumn);
+        return new WatchedPage<TopicRow>(page.Items, page.Total, snapshot.Freshness);
+    }
+
+    private static Func<TopicRow, double?>? FindColumn(string name) => name switch
+    {
+        "partitions" => static row => row.Partitions,
+        "replicationFactor" => static row => row.ReplicationFactor,
+        "records" => static row => row.Records,
+        "size" => static row => row.SizeBytes,
+        "rate" => static row => row.RecordsPerSecond,
+        "groups" => static row => row.Groups,
+        "lag" => static row => row.Lag,
+        "warnings" => static row => row.Warnings.Count + (row.IsFailing ? 1 : 0),
+        _ => null,
+    };
+
+    /// <summary>Only the rate, and which groups read the topic, come from the snapshot.</summary>
+    private static async Task<TopicPage> DescribeAsync(Call call)
+    {
+        string name = call.Path("topic");
+        ClusterSnapshot snapshot = await call.Watch.GetAsync(call.Cancellation);
+        Reading reading = call.BeginReading();
+        TopicDescription description = await reading.FindAsync("the topic", limit => call.Admin.DescribeTopicsAsync([name], limit))
+            ?? throw reading.CreateProblem();
+        GroupListing[] readers =
+        [
+            .. from one in snapshot.Groups.Values
+               where Array.Exists(one.Positions, position => position.Partition.Topic == name)
+               orderby one.InTopic(name).Positions.Sum(static position => position.Lag) descending
+               select one.Listing,
+        ];
+        var groupReader = new GroupReader(reading, snapshot, call.Watch.Ends);
+        WatchedGroup[] groups = [.. (await groupReader.ReadAsync([.. readers.Take(MostGroups)])).Values.Select(one => one.InTopic(name))];
+        var topics = new TopicReader(reading, [description]);
+        IEnumerable<int> leaders = description.Partitions.Select(static one => one.Leader).OfType<int>();
+        await Task.WhenAll(topics.ReadOffsetsAsync(), topics.ReadSizesAsync(leaders));
+        await topics.ReadMinimumsAsync();
+        await groupReader.MeasureAsync(groups, topics);
+        GroupRow[] rows = [.. groups.Select(one => call.Watch.Histories.AddTrend(one.ToRow(reading.Now)))];
+        WatchedTopic topic = topics.Topics[name];
+        double? rate = snapshot.TopicRows.FirstOrDefault(row => row.Name == name)?.RecordsPerSecond;
+        return new TopicPage(
+            TopicRow.Create(topic, rate, rows) with { Groups = readers.Length },
+            description.Id.ToString(),
+            [.. description.Partitions.Zip(topic.Contents, Describe)],
+            rows,
+            reading.Finish() with { LacksController = snapshot.Freshness.LacksController });
+    }
+
+    private static TopicPage.Partition Describe(PartitionDescription partition, PartitionContents contents) =>
+        new(partition.Id, partition.Leader, partition.Replicas, partition.InSync, contents.Start, contents.End, contents.SizeBytes);
+
+    private static async Task CreateAsync(Call call)
+    {
+        TopicCreation topic = await call.ReadAsync(TopicsJson.Default.TopicCreation);
+        string name = topic.Name ?? "";
+        if (NewTopic.FindNameProblem(name) is { } problem) throw new ProblemException(400, problem);
+        call.Audit($"create the topic {name}");
+        await call.Admin.CreateTopicAsync(name, topic.Partitions ?? -1, topic.ReplicationFactor ?? -1, topic.Configs, call.Cancellation);
+        await call.Watch.ShowAsync(snapshot => snapshot.Topics.ContainsKey(name), call.Cancellation);
+    }
+
+    private static async Task AddPartitionsAsync(Call call)
+    {
+        string name = call.Path("topic");
+        int count = (await call.ReadAsync(TopicsJson.Default.PartitionCount)).Count;
+        call.Audit($"give the topic {name} {count} partitions");
+        await RefuseInternalAsync(call, name);
+        await call.Admin.CreatePartitionsAsync(name, count, cancellationToken: call.Cancellation);
+        await call.Watch.ShowAsync(snapshot => snapshot.Topics.GetValueOrDefault(name)?.Contents.Length >= count, call.Cancellation);
+    }
+
+    private static async Task DeleteAsync(Call call)
+    {
+        string name = call.Path("topic");
+        call.Audit($"delete the topic {name}");
+        await RefuseInternalAsync(call, name);
+        await call.Admin.DeleteTopicAsync(name, call.Cancellation);
+        await call.Watch.ShowAsync(snapshot => !snapshot.Topics.ContainsKey(name), call.Cancellation);
+    }
+
+    /// <summary>Apache Kafka would even add partitions to such a topic, which breaks its coordinators.</summary>
+    private static async Task RefuseInternalAsync(Call call, string name)
+    {
+        if ((await call.Admin.DescribeTopicAsync(name, call.Cancellation)).IsInternal)
+            throw new ProblemException(409, $"The console leaves \"{name}\" as it is, because the cluster keeps its own state in it.");
+    }
+}

@@ -1,0 +1,13 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Sluice.WebConsole.Watching;
+
+namespace Sluice.WebConsole.Topics;
+
+/// <summary>The JSON of topics.</summary>
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(WatchedPage<TopicRow>))]
+[JsonSerializable(typeof(TopicPage))]
+[JsonSerializable(typeof(TopicCreation))]
+[JsonSerializable(typeof(PartitionCount))]
+internal sealed partial class TopicsJson : JsonSerializerContext;

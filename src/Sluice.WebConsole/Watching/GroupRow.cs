@@ -1,0 +1,8 @@
+namespace Sluice.WebConsole.Watching;
+
+/// <summary>A group in a list. Its lag in seconds is the age of the oldest record that it has not committed.</summary>
+internal sealed record GroupRow(string Name, string Kind, string State, int? Members, int Topics, long? Lag, double? LagSeconds)
+{
+    /// <summary>Its lag in the last quarter of an hour.</summary>
+    public IReadOnlyList<float> Trend { get; init; } = [];
+}

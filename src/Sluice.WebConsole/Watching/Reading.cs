@@ -1,0 +1,90 @@
+using System.Collections.Concurrent;
+
+namespace Sluice.WebConsole.Watching;
+
+/// <summary>
+/// The calls for one snapshot or page. People look at a cluster most when a broker is down, so each call has a short limit, and what fails
+/// becomes a note.
+/// </summary>
+internal sealed class Reading(IAdminClient admin, TimeProvider time, CancellationToken cancellation)
+{
+    public const int LimitSeconds = 3;
+
+    private readonly ConcurrentDictionary<string, string> _notes = new();
+
+    public IAdminClient Admin => admin;
+
+    /// <summary>True once a response was dropped because of <see cref="ConsoleMemory"/>.</summary>
+    public bool LacksMemory => _notes.Values.Contains(ConsoleMemory.Advice);
+
+    public long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public string[] ListNotes() => [.. _notes.Select(static one => $"Could not read {one.Key}. {one.Value}").Order(StringComparer.Ordinal)];
+
+    /// <summary>Returns null if the call fails or takes too long.</summary>
+    public async Task<T?> TryAsync<T>(string what, Func<CancellationToken, Task<T>> read)
+        where T : class
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(LimitSeconds), time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
+        try
+        {
+            return await read(either.Token);
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (e is KafkaException kafka && ConsoleMemory.IsRefusal(kafka.Error)) _notes[what] = ConsoleMemory.Advice;
+            _notes.TryAdd(what, e is KafkaException ? e.Message : $"There was no response within {LimitSeconds} seconds.");
+            return null;
+        }
+    }
+
+    /// <summary>Passes on the items that succeed. Returns false if the whole call fails, or if the memory is used up.</summary>
+    public async Task<bool> TryEachAsync<TItem, TValue>(
+        string what, Func<CancellationToken, Task<IReadOnlyList<AdminResult<TItem, TValue>>>> read, Action<TItem, TValue> take)
+        where TValue : class
+    {
+        if (await TryAsync(what, read) is not { } results) return false;
+        foreach (AdminResult<TItem, TValue> result in results)
+        {
+            if (result.IsSuccess) take(result.Item, result.Value);
+            else if (ConsoleMemory.IsRefusal(result.Error!)) _notes[what] = ConsoleMemory.Advice;
+            else if (!IsDeleted(result.Error!.Code)) _notes.TryAdd(what, result.Error.Reason);
+        }
+        return _notes.GetValueOrDefault(what) != ConsoleMemory.Advice;
+    }
+
+    /// <summary>Reads the topic or group that a page is about. Returns null if the cluster does not respond.</summary>
+    /// <exception cref="KafkaException">It does not exist, or the user may not see it.</exception>
+    public async Task<T?> FindAsync<T>(string what, Func<CancellationToken, Task<IReadOnlyList<AdminResult<string, T>>>> describe)
+        where T : class => (await TryAsync(what, describe))?[0].EnsureSuccess();
+
+    public void Note(string what, string why) => _notes.TryAdd(what, why);
+
+    public ProblemException CreateProblem() => new(503, string.Join(" ", ListNotes()));
+
+    public Freshness Finish() => new(Now, RefreshPause.ShortestMs, ListNotes());
+
+    /// <summary>Reads the offsets of the topics that exist.</summary>
+    public async Task<TopicReader> ReadTopicsAsync(IEnumerable<string> names)
+    {
+        List<TopicDescription> found = [];
+        await TryEachAsync("all topics", limit => Admin.DescribeTopicsAsync(names, limit), (_, topic) => found.Add(topic));
+        var topics = new TopicReader(this, found);
+        await topics.ReadOffsetsAsync();
+        return topics;
+    }
+
+    /// <summary>Reads the start offsets of a share group. Returns null if the cluster does not respond.</summary>
+    public async Task<IReadOnlyList<ShareGroupOffset>?> ReadStartsAsync(string group)
+    {
+        const string What = "all start offsets";
+        IReadOnlyList<ShareGroupOffset>? starts = await TryAsync(What, limit => Admin.ListShareGroupOffsetsAsync(group, limit));
+        if (starts?.FirstOrDefault(static one => one.Error is not null)?.Error is { } error) Note(What, error.Reason);
+        return starts;
+    }
+
+    private static bool IsDeleted(ErrorCode code) =>
+        code is ErrorCode.UnknownTopicOrPartition or ErrorCode.GroupIdNotFound or ErrorCode.OffsetOutOfRange;
+}

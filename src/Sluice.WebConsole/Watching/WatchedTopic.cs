@@ -1,0 +1,34 @@
+namespace Sluice.WebConsole.Watching;
+
+/// <summary>A topic with the contents of its partitions, in the same order.</summary>
+internal sealed record WatchedTopic(TopicDescription Description, PartitionContents[] Contents)
+{
+    /// <summary>The value of min.insync.replicas, or 0 if it was not read.</summary>
+    public int MinInSync { get; init; }
+
+    /// <summary>Counts the partitions that have a leader, but refuse writes with acks=all.</summary>
+    public int CountBelowMinimum() =>
+        Description.Partitions.Count(one => one.Leader is not null && one.InSync.Count < Math.Min(MinInSync, one.Replicas.Count));
+
+    public PartitionContents GetContents(int partition) => (uint)partition < Contents.Length ? Contents[partition] : default;
+
+    /// <summary>Returns null if a part is missing.</summary>
+    public long? Sum(Func<PartitionContents, long?> part)
+    {
+        long? sum = 0;
+        foreach (PartitionContents one in Contents) sum += part(one);
+        return sum;
+    }
+
+    /// <summary>Returns how much the partitions have grown that are known both times, or null if there is none.</summary>
+    public long? MeasureGrowth(WatchedTopic? before, Func<PartitionContents, long?> part)
+    {
+        if (before?.Description.Id != Description.Id) return null;
+        long? sum = null;
+        for (int i = 0; i < Contents.Length; i++)
+        {
+            if (part(Contents[i]) - part(before!.GetContents(i)) is { } growth) sum = (sum ?? 0) + Math.Max(0, growth);
+        }
+        return sum;
+    }
+}

@@ -1,0 +1,80 @@
+// `./campaign console` runs this. It needs Linux, and a machine on which nothing else runs.
+import { expect, test } from "@playwright/test";
+import { writeFileSync } from "node:fs";
+import { SluiceNode } from "../tests/SluiceNode";
+import { timePage } from "./pages";
+import { compareProducing } from "./producing";
+
+const topicCount = Number(process.env.SLUICE_SCALE_TOPICS ?? 10_000);
+const rounds = Number(process.env.SLUICE_SCALE_ROUNDS ?? 5);
+const topicsPerGroup = 10;
+const groupCount = Math.ceil(topicCount / topicsPerGroup);
+const limitMs = 200;
+
+const paths = [
+  "/",
+  "/topics",
+  "/topics?sort=-lag",
+  "/topics?search=9",
+  ...["messages", "produce", "partitions", "groups", "settings", "access"].map(tab => `/topics/topic-0/${tab}`),
+  "/groups",
+  "/groups?sort=-lagSeconds",
+  "/group?name=group-0",
+  "/transactions",
+  "/brokers",
+  "/brokers/1",
+  "/quorum",
+  "/settings",
+  "/access",
+];
+
+test(`the console is quick and harmless with ${topicCount} topics and ${groupCount} groups`, async ({ page }, info) => {
+  const node = await SluiceNode.start({ "log.segment.delete.delay.ms": "0" });
+  try {
+    await fill(node, info.outputPath("offsets.csv"));
+    const overview = await node.api<{ freshness: { intervalMs: number } }>("GET", "overview");
+    expect(overview).toMatchObject({ topics: topicCount, groups: groupCount });
+    console.log(`While somebody looks, the snapshot is refreshed every ${overview.freshness.intervalMs} ms.`);
+
+    await page.goto(`${node.url}/nowhere`);
+    await page.getByRole("heading", { name: "Not found" }).waitFor();
+    const times = [];
+    for (const path of paths) times.push(await timePage(page, path, rounds));
+    console.table(times);
+    expect
+      .soft(
+        times.filter(one => one.slowestCallMs > limitMs || one.medianDrawnMs > limitMs),
+        "slow pages",
+      )
+      .toEqual([]);
+
+    await compareProducing(node, page, rounds);
+  } finally {
+    await node.stop();
+  }
+});
+
+/** Each group has offsets in ten topics, and lags in one of them. */
+async function fill(node: SluiceNode, file: string) {
+  const topics = Array.from({ length: topicCount }, (_, index) => `topic-${index}`);
+  for (let first = 0; first < topicCount; first += 1000) await node.run("topic", "create", "-p", "1", ...topics.slice(first, first + 1000));
+  for (let index = 0; index < topicCount; index += topicsPerGroup) {
+    await node.api("POST", `topics/${topics[index]}/messages`, { value: { text: "{{uuid}}" }, count: 100 - (index % 97) });
+  }
+  const groups = topics.map((_, index) => `group-${Math.floor(index / topicsPerGroup)}`);
+  writeFileSync(file, topics.map((topic, index) => `${groups[index]},${topic},0,0\n`).join(""));
+  const flags = [
+    "--reset-offsets",
+    "--from-file",
+    file,
+    "--execute",
+    "--export",
+    ...[...new Set(groups)].flatMap(name => ["--group", name]),
+  ];
+  await node.run("kafka-consumer-groups", "--bootstrap-server", node.bootstrap, ...flags);
+
+  // A change through the console refreshes the snapshot.
+  const start = performance.now();
+  await node.api("POST", "topics/topic-0/partitions", { count: 12 });
+  console.log(`A change with its refresh took ${Math.round(performance.now() - start)} ms.`);
+}

@@ -1,0 +1,36 @@
+import type { Freshness } from "../ui";
+
+export interface BrokerList {
+  items: Broker[];
+  freshness: Freshness;
+}
+
+export interface Space {
+  freeBytes: number | null;
+  totalBytes: number | null;
+}
+
+export interface Broker extends Space {
+  id: number;
+  address: string;
+  rack: string | null;
+  isFenced: boolean;
+  leaders: number;
+  replicas: number;
+  outOfSync: number;
+  usedBytes: number | null;
+}
+
+export interface Directory extends Space {
+  path: string;
+  isCordoned: boolean;
+  error: string | null;
+}
+
+export interface Replica {
+  topic: string;
+  partition: number;
+  leader: number | null;
+  replicas: number[];
+  isInSync: boolean;
+}

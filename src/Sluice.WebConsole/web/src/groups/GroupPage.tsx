@@ -1,0 +1,124 @@
+import { useState } from "react";
+import { change, cli, format, groupPath, navigate, useApi, useParam } from "../lib";
+import { Settings } from "../settings/Settings";
+import { Button, Chart, FormDialog, Freshness, Link, Loaded, Notice, Page, Section, Stat, Stats, Tabs, toast, useRange } from "../ui";
+import { commandOf, formatSeconds, StateBadge } from "./columns";
+import { ResetDialog } from "./ResetDialog";
+import { Members, Partitions, Tasks } from "./tables";
+import type { GroupDetails, GroupRow, LagHistory } from "./types";
+
+export function GroupPage() {
+  const [name] = useParam("name");
+  return <Group key={name} name={name} />;
+}
+
+function Group({ name }: { name: string }) {
+  const details = useApi<GroupDetails>("group", { name });
+  const [dialog, setDialog] = useState<"reset" | "delete">();
+  const [tab] = useParam("tab");
+  const tabs = [
+    { id: "", label: "Overview", to: groupPath(name) },
+    { id: "settings", label: "Settings", to: `${groupPath(name)}&tab=settings` },
+  ];
+  const close = () => setDialog(undefined);
+  const actions = details.data && (
+    <>
+      <Button changes disabled={details.data.partitions.length === 0} onClick={() => setDialog("reset")}>
+        Reset offsets
+      </Button>
+      <Button kind="quiet" icon="trash" changes onClick={() => setDialog("delete")}>
+        Delete group
+      </Button>
+    </>
+  );
+  return (
+    <Page
+      title={name || "Group"}
+      parent={{ label: "Groups", to: "/groups" }}
+      note={details.data && <StateBadge state={details.data.group.state} />}
+      cli={cli(commandOf(details.data?.group), "describe", name)}
+      code={`await kafka.Admin.DescribeGroupLagAsync(${JSON.stringify(name)});`}
+      actions={actions}
+    >
+      <Loaded from={details}>
+        {data => (
+          <>
+            {data.group.kind !== "Classic" && <Tabs label="Parts of the group" current={tab} tabs={tabs} />}
+            {tab === "settings" ? (
+              <Settings target={{ group: name }} prefix={`${data.group.kind.toLowerCase()}.`} />
+            ) : (
+              <>
+                <Figures {...data} />
+                <LagCharts name={name} />
+                <Partitions {...data} />
+                <Members {...data} />
+                {data.group.kind === "Streams" && <Tasks {...data} />}
+                <Freshness of={data.freshness} />
+              </>
+            )}
+            {dialog === "reset" && (
+              <ResetDialog group={data.group} topics={[...new Set(data.partitions.map(row => row.topic))]} onClose={close} />
+            )}
+            {dialog === "delete" && <DeleteDialog group={data.group} onClose={close} />}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function Figures({ group, assignor, coordinator }: GroupDetails) {
+  return (
+    <Stats>
+      <Stat label="Lag" value={format.count(group.lag)} note="records" />
+      <Stat label="Behind" value={formatSeconds(group.lagSeconds)} note="oldest waiting record" />
+      <Stat label="Members" value={format.count(group.members)} />
+      <Stat label="Protocol" value={group.kind} note={assignor} />
+      {coordinator >= 0 && <Stat label="Coordinator" value={<Link to={`/brokers/${coordinator}`}>Broker {coordinator}</Link>} />}
+    </Stats>
+  );
+}
+
+function LagCharts({ name }: { name: string }) {
+  const { range, buttons } = useRange();
+  const history = useApi<LagHistory>("group/lag", { name, range });
+  return (
+    <Section title="Lag over time" actions={buttons}>
+      <Loaded from={history}>
+        {({ times, records, seconds }) => (
+          <div className="columns">
+            <Chart title="Lag in records" times={times} series={[{ label: "Lag", values: records }]} />
+            <Chart title="Lag in time" times={times} series={[{ label: "Behind", values: seconds }]} format={formatSeconds} />
+          </div>
+        )}
+      </Loaded>
+    </Section>
+  );
+}
+
+function DeleteDialog({ group, onClose }: { group: GroupRow; onClose: () => void }) {
+  const { name, members } = group;
+  const [state, setting] =
+    group.kind === "Share" ? ["what it has delivered", "share.auto.offset.reset"] : ["its committed offsets", "auto.offset.reset"];
+  async function remove() {
+    await change("DELETE", "group", undefined, { name });
+    toast(`Deleted the group ${name}.`);
+    navigate("/groups");
+  }
+  return (
+    <FormDialog
+      title={`Delete ${name}`}
+      submit="Delete group"
+      danger
+      disabled={!!members}
+      cli={cli(commandOf(group), "delete", name)}
+      onSubmit={remove}
+      onClose={onClose}
+    >
+      <p>
+        The group forgets {state}. Consumers that join it later begin where <code>{setting}</code> says. No records are deleted.
+      </p>
+      {!!members && <Notice tone="warn">The group has {format.plural(members, "member")}. Stop its consumers first.</Notice>}
+    </FormDialog>
+  );
+}

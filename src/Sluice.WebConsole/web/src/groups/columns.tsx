@@ -1,0 +1,24 @@
+import { format, groupPath } from "../lib";
+import { Badge, Link, Sparkline, type Column } from "../ui";
+import type { GroupRow } from "./types";
+
+export const formatSeconds = (seconds: number | null) => format.duration(seconds === null ? null : seconds * 1000);
+
+/** The command for groups of this kind. */
+export const commandOf = (group?: GroupRow) => (group?.kind === "Share" ? "share-group" : "group");
+
+export function StateBadge({ state }: { state: string }) {
+  const tone = state === "Stable" ? "good" : state === "Empty" || state === "Unknown" ? undefined : "warn";
+  return <Badge tone={tone}>{state.replace(/\B[A-Z]/g, letter => ` ${letter.toLowerCase()}`)}</Badge>;
+}
+
+export const groupColumns: Column<GroupRow>[] = [
+  { title: "Group", sort: "name", cell: row => <Link to={groupPath(row.name)}>{row.name || "(no name)"}</Link> },
+  { title: "State", sort: "state", cell: row => <StateBadge state={row.state} /> },
+  { title: "Protocol", cell: row => row.kind },
+  { title: "Members", sort: "members", numeric: true, cell: row => format.count(row.members) },
+  { title: "Topics", sort: "topics", numeric: true, cell: row => format.count(row.topics) },
+  { title: "Lag", sort: "lag", numeric: true, cell: row => format.count(row.lag) },
+  { title: "Behind", sort: "lagSeconds", numeric: true, cell: row => formatSeconds(row.lagSeconds) },
+  { title: "Lag in 15 min", cell: row => <Sparkline values={row.trend} label={`Lag of ${row.name}`} /> },
+];

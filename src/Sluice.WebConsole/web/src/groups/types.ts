@@ -1,0 +1,71 @@
+import type { Offset } from "../lib";
+import type { Freshness } from "../ui";
+
+export interface GroupRow {
+  name: string;
+  kind: string;
+  state: string;
+  members: number | null;
+  topics: number;
+  lag: number | null;
+  lagSeconds: number | null;
+  trend: number[];
+}
+
+export interface Member {
+  id: string;
+  instanceId: string | null;
+  clientId: string;
+  host: string;
+  partitions: number;
+  process: string | null;
+  endpoint: string | null;
+  lag: number | null;
+}
+
+export interface Position {
+  topic: string;
+  partition: number;
+  committed: Offset | null;
+  end: Offset | null;
+  lag: number | null;
+  lagSeconds: number | null;
+  memberId: string | null;
+  members: number;
+}
+
+export interface Task {
+  name: string;
+  topics: string[];
+  active: string | null;
+  target: string | null;
+  standbys: string[];
+}
+
+export interface GroupDetails {
+  group: GroupRow;
+  coordinator: number;
+  assignor: string;
+  members: Member[];
+  partitions: Position[];
+  tasks: Task[];
+  freshness: Freshness;
+}
+
+export interface LagHistory {
+  times: number[];
+  records: (number | null)[];
+  seconds: (number | null)[];
+}
+
+export interface Move {
+  topic: string;
+  partition: number;
+  from: Offset | null;
+  to: Offset;
+}
+
+export interface ResetPlan {
+  moves: Move[];
+  obstacle: string | null;
+}

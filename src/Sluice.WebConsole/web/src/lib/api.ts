@@ -1,0 +1,42 @@
+import { parseJson } from "./json";
+import { href, type Query } from "./router";
+import { session } from "./session";
+import { createStore } from "./store";
+
+/** A request that failed. The status is 0 if there was no response, and the code is the name of Kafka's error. */
+export class ApiError extends Error {
+  constructor(
+    readonly status: number,
+    message: string,
+    readonly code?: string,
+  ) {
+    super(message);
+  }
+}
+
+/** Counts the changes that this tab has asked for. Whatever is shown is loaded again after each. */
+export const changes = createStore(0);
+
+export const apiPath = (path: string, query?: Query) => href(`/api/v1/${path}`, query);
+
+export const get = <T>(path: string, query?: Query, signal?: AbortSignal) => send<T>(apiPath(path, query), { signal });
+
+export async function change<T = void>(method: "POST" | "PUT" | "DELETE", path: string, body?: unknown, query?: Query) {
+  const headers = { "X-Sluice": "1", "Content-Type": "application/json" };
+  const result = await send<T>(apiPath(path, query), { method, headers, body: body == null ? undefined : JSON.stringify(body) });
+  // The caller comes first, because it may leave the page of what it has deleted.
+  setTimeout(() => changes.set(changes.get() + 1));
+  return result;
+}
+
+async function send<T>(url: string, request: RequestInit): Promise<T> {
+  const response = await fetch(url, request).catch((error: Error) => {
+    throw error.name === "AbortError" ? error : new ApiError(0, "The console can't be reached. Check that Sluice is running.");
+  });
+  if (response.ok) return response.status === 204 ? (undefined as T) : parseJson(await response.text());
+
+  const current = session.get();
+  if (response.status === 401 && current?.loggedIn) session.set({ ...current, loggedIn: false });
+  const problem = await response.json().catch(() => ({}));
+  throw new ApiError(response.status, problem.detail ?? `The request failed with status ${response.status}.`, problem.code);
+}

@@ -1,0 +1,12 @@
+export * from "./api";
+export * from "./cli";
+export * as format from "./format";
+export * from "./live";
+export * from "./preferences";
+export * from "./router";
+export * from "./session";
+export * from "./shortcuts";
+export * from "./store";
+export * from "./useApi";
+export * from "./useList";
+export { distance, type Offset } from "./json";

@@ -1,0 +1,52 @@
+import { useEffect, useState } from "react";
+import { changes, get, type ApiError } from "./api";
+import { preferences } from "./preferences";
+import { href, type Query } from "./router";
+
+export interface Resource<T> {
+  /** The last response. It stays while another query of the same path loads, and while the cluster can't be reached. */
+  data?: T;
+  error?: ApiError;
+  /** Whether the first response to the current query is still missing. */
+  loading: boolean;
+}
+
+// Without a limit, a node that hangs would leave its last figures on the screen as if they were true.
+const patienceMs = 30_000;
+
+/** Loads a path of the API, and keeps it fresh while the tab is visible. A null path loads nothing; `refreshMs` 0 loads once. */
+export function useApi<T>(path: string | null, query?: Query, refreshMs = 2000): Resource<T> {
+  const url = path === null ? null : href(path, query);
+  const [last, setLast] = useState<{ path?: string | null; url?: string; data?: T; error?: ApiError }>({});
+  const changeCount = changes.use();
+
+  useEffect(() => {
+    if (url === null) return;
+    const abort = new AbortController();
+    let timer = 0;
+    const schedule = () => {
+      if (refreshMs === 0 || abort.signal.aborted) return;
+      timer = window.setTimeout(() => (document.hidden || !preferences.get().refresh ? schedule() : load()), refreshMs);
+    };
+    const onFailed = (error: ApiError) => {
+      const temporary = error.status === 0 || error.status >= 429;
+      setLast(old => ({ path, url, error, data: temporary && old.url === url ? old.data : undefined }));
+    };
+    const load = () =>
+      get<T>(url, undefined, refreshMs === 0 ? abort.signal : AbortSignal.any([abort.signal, AbortSignal.timeout(patienceMs)]))
+        .then(data => abort.signal.aborted || setLast({ path, url, data }))
+        .catch(error => abort.signal.aborted || onFailed(error))
+        .finally(schedule);
+    void load();
+    return () => {
+      abort.abort();
+      clearTimeout(timer);
+    };
+  }, [path, url, refreshMs, changeCount]);
+
+  return {
+    data: last.path === path ? last.data : undefined,
+    error: last.url === url ? last.error : undefined,
+    loading: url !== null && last.url !== url,
+  };
+}

@@ -1,0 +1,83 @@
+import { useLayoutEffect, useState, type ReactNode, type SyntheticEvent } from "react";
+import { format, preferences, setParams } from "../lib";
+import { Button, Search, TextField } from "../ui";
+
+const labels = {
+  text: "Text",
+  key: "Key",
+  header: "Header",
+  partition: "Partition",
+  fromOffset: "From offset",
+  toOffset: "To offset",
+  since: "Since",
+  until: "Until",
+  late: "Late messages",
+};
+const names = Object.keys(labels) as (keyof Filter)[];
+const isTime = (name: string) => name === "since" || name === "until";
+
+export type Filter = Record<keyof typeof labels, string>;
+
+export const readFilter = (query: URLSearchParams) => Object.fromEntries(names.map(name => [name, query.get(name) ?? ""])) as Filter;
+
+/** A search costs the broker something, so it begins with Enter and not with each letter. */
+export function Filters({ filter, onSearch, children }: { filter: Filter; onSearch: () => void; children: ReactNode }) {
+  const [edits, setEdits] = useState<Partial<Filter>>({});
+  const [isOpen, setIsOpen] = useState(false);
+  const isUtc = preferences.use().timeZone === "utc";
+  const active = names.filter(name => filter[name]);
+  useLayoutEffect(() => setEdits({}), Object.values(filter));
+
+  const show = (name: keyof Filter) => (isTime(name) && filter[name] ? format.exactTime(Number(filter[name])) : filter[name]);
+  const bind = (name: keyof Filter) => ({
+    label: labels[name] + (isTime(name) && isUtc ? " (UTC)" : ""),
+    value: edits[name] ?? (isTime(name) ? show(name).replace(" ", "T") : filter[name]),
+    onChange: (value: string) => setEdits({ ...edits, [name]: value }),
+  });
+
+  function search(event: SyntheticEvent) {
+    event.preventDefault();
+    const readTime = (text: string) => text && Date.parse(isUtc ? `${text}Z` : text);
+    setParams(Object.fromEntries(Object.entries(edits).map(([name, text]) => [name, isTime(name) ? readTime(text) : text])));
+    onSearch();
+  }
+
+  function remove(name: keyof Filter) {
+    setParams({ [name]: null });
+    document.querySelector("main")?.focus({ preventScroll: true });
+  }
+
+  return (
+    <form className="message-filters" role="search" aria-label="Messages" onSubmit={search}>
+      <div className="toolbar" onKeyDown={event => event.key === "Enter" && event.target instanceof HTMLInputElement && search(event)}>
+        <Search label="Text in key, value or headers" list={{ search: bind("text").value, setSearch: bind("text").onChange }} />
+        <Button type="submit">Search</Button>
+        <Button kind="quiet" className="expander" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
+          More filters
+        </Button>
+        <div className="actions">{children}</div>
+      </div>
+      {isOpen && (
+        <div className="card filter-fields">
+          <TextField {...bind("key")} placeholder="The whole key" />
+          <TextField {...bind("header")} placeholder="name or name=value" />
+          <TextField {...bind("since")} type="datetime-local" step="any" />
+          <TextField {...bind("until")} type="datetime-local" step="any" />
+          <TextField {...bind("partition")} type="number" min={0} placeholder="All" />
+          <TextField {...bind("fromOffset")} type="number" min={0} />
+          <TextField {...bind("toOffset")} type="number" min={0} />
+        </div>
+      )}
+      {active.length > 0 && (
+        <div className="toolbar">
+          {active.map(name => (
+            <Button key={name} className="filter-chip" icon="close" onClick={() => remove(name)}>
+              <span className="visually-hidden">Remove </span>
+              {name === "late" ? labels.late : `${labels[name]}: ${show(name)}`}
+            </Button>
+          ))}
+        </div>
+      )}
+    </form>
+  );
+}

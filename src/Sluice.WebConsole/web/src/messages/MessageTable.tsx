@@ -1,0 +1,129 @@
+import { Fragment, memo, useState, type MouseEvent } from "react";
+import { format, preferences, setParams, useParam } from "../lib";
+import { Badge, Button } from "../ui";
+import { decode, isCut } from "./decode";
+import { MessageDetail } from "./MessageDetail";
+import type { Field, Message } from "./types";
+import type { Run } from "./useMessages";
+
+interface Paging {
+  loading: boolean;
+  loadMore: (run: Run) => void;
+}
+
+const columns = ["Time", "Partition", "Offset", "Key", "Value", "Size"];
+
+/** Whoever looks closer at a row doesn't want it to move away. */
+const pauseTail = () => new URLSearchParams(location.search).get("tail") === "live" && setParams({ tail: "paused" });
+
+export function MessageTable({ topic, runs, startsOpen, ...paging }: { topic: string; runs: Run[]; startsOpen: boolean } & Paging) {
+  return (
+    <div className="table">
+      <div className="table-scroll" role="group" aria-label="Messages" tabIndex={0}>
+        <table className="messages">
+          <caption className="visually-hidden">Messages, the newest first</caption>
+          <thead>
+            <tr>
+              {columns.map(title => (
+                <th key={title} scope="col" data-column={title}>
+                  {title}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {runs.map(run => (
+              <Fragment key={run.id}>
+                {run.messages.map((message, index) => (
+                  <Row key={index} topic={topic} message={message} startsOpen={startsOpen} />
+                ))}
+                <Gap run={run} {...paging} />
+              </Fragment>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </div>
+  );
+}
+
+const Row = memo(function Row({ topic, message, startsOpen }: { topic: string; message: Message; startsOpen: boolean }) {
+  const [isOpen, setIsOpen] = useState(startsOpen);
+  const [keyAs] = useParam("keyAs");
+  const [valueAs] = useParam("valueAs");
+  preferences.use();
+  const { time, partition, offset, key, value, problem } = message;
+
+  function toggle(event: MouseEvent) {
+    if (getSelection()?.type === "Range" && !(event.target as Element).closest("button")) return;
+    pauseTail();
+    setIsOpen(!isOpen);
+  }
+
+  return (
+    <>
+      <tr data-row tabIndex={-1} onClick={toggle}>
+        <td>
+          <button type="button" className="expander" aria-expanded={isOpen}>
+            {time < 0 ? "No time" : format.exactTime(time)}
+          </button>
+        </td>
+        <td className="numeric">{partition}</td>
+        <td className="numeric">{offset}</td>
+        <td>{key ? <Preview field={key} as={keyAs} /> : <span className="muted">–</span>}</td>
+        <td>
+          {problem ? <Badge tone="bad">Batch not shown</Badge> : value ? <Preview field={value} as={valueAs} /> : <Badge>Tombstone</Badge>}
+        </td>
+        <td className="numeric muted">{format.bytes(value?.size)}</td>
+      </tr>
+      {isOpen && (
+        <tr className="detail">
+          <td colSpan={columns.length}>{problem ?? <MessageDetail topic={topic} preview={message} keyAs={keyAs} valueAs={valueAs} />}</td>
+        </tr>
+      )}
+    </>
+  );
+});
+
+function Preview({ field, as }: { field: Field; as: string }) {
+  if (field.size === 0) return <Badge>Empty</Badge>;
+  const { text, format } = decode(field, as);
+  return (
+    <>
+      {format === "hex" && <small>hex </small>}
+      <code>{text.length > 200 || isCut(field) ? `${text.slice(0, 200)}…` : text}</code>
+    </>
+  );
+}
+
+/** Says what is missing below a run. The button stays when all is loaded, so that it keeps the focus. */
+function Gap({ run, loading, loadMore }: { run: Run } & Paging) {
+  const [wasUsed, setWasUsed] = useState(false);
+  const missing = run.remaining + run.passed;
+  const isOfTail = run.id > 0;
+  if (missing + run.deleted === 0 && !wasUsed) return null;
+
+  function load() {
+    pauseTail();
+    setWasUsed(true);
+    if (run.cursor) loadMore(run);
+  }
+
+  return (
+    <tr className={isOfTail && missing + run.deleted > 0 ? "skipped" : "muted"}>
+      <td colSpan={columns.length}>
+        <div className="toolbar">
+          {(run.cursor || wasUsed) && (
+            <Button aria-disabled={loading || !run.cursor} onClick={load}>
+              {isOfTail ? "Load skipped" : "Load older"}
+            </Button>
+          )}
+          {missing === 0 && wasUsed && "Nothing more to load. "}
+          {missing > 0 && `Up to ${format.plural(missing, "message")} ${isOfTail ? "skipped to keep up" : "not read yet"}. `}
+          {run.passed > 0 && !run.cursor && "Refresh to search them. "}
+          {run.deleted > 0 && `Up to ${format.plural(run.deleted, "message")} deleted from the topic before being read.`}
+        </div>
+      </td>
+    </tr>
+  );
+}

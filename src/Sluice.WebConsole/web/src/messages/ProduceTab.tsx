@@ -1,0 +1,155 @@
+import { useRef, useState, type KeyboardEvent } from "react";
+import { change, format, passedState, useSession } from "../lib";
+import { Button, Checkbox, Form, Link, Notice, Select, TextArea, TextField } from "../ui";
+import { formats } from "./decode";
+import { messagePath, topicApi } from "./message";
+import "./messages.css";
+import type { Draft, DraftField, Receipt } from "./types";
+
+const blank: DraftField = { text: "", format: "text" };
+const writable = formats.filter(({ value }) => ["text", "json", "hex"].includes(value));
+
+export function ProduceTab({ topic }: { topic: string }) {
+  const [original] = useState(passedState as Draft | undefined);
+  const [key, setKey] = useState(original?.key ?? blank);
+  const [value, setValue] = useState(original?.value ?? blank);
+  const [headers, setHeaders] = useState(original?.headers ?? []);
+  const [tombstone, setTombstone] = useState(original?.value === null);
+  const [partition, setPartition] = useState("");
+  const [count, setCount] = useState("1");
+  const [receipt, setReceipt] = useState<Receipt>();
+  const readOnly = useSession()?.readOnly;
+
+  async function send() {
+    setReceipt(undefined);
+    const body = {
+      key: key.text === "" && key !== original?.key ? null : key,
+      value: tombstone ? null : value,
+      headers,
+      tombstone,
+      partition: partition === "" ? null : Number(partition),
+      count: Number(count),
+    };
+    setReceipt(await change<Receipt>("POST", topicApi(topic, "messages"), body));
+  }
+
+  function onKeyDown(event: KeyboardEvent<HTMLTextAreaElement>) {
+    if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) event.currentTarget.form?.requestSubmit();
+  }
+
+  return (
+    <div className="produce">
+      <div className="card">
+        <Form submit={Number(count) > 1 ? `Send ${format.plural(Number(count), "message")}` : "Send"} onSubmit={send}>
+          {readOnly && (
+            <Notice>
+              This console is read-only. Use <code>sluice produce</code> to send messages.
+            </Notice>
+          )}
+          <div className="draft-row">
+            <TextField label="Key" className="mono" placeholder="None" value={key.text} onChange={text => setKey({ ...key, text })} />
+            <Select label="Key format" options={writable} value={key.format} onChange={format => setKey({ ...key, format })} />
+          </div>
+          <div className="draft-row">
+            <TextArea
+              label="Value"
+              rows={6}
+              disabled={tombstone}
+              value={value.text}
+              onChange={text => setValue({ ...value, text })}
+              onKeyDown={onKeyDown}
+              hint="Ctrl+Enter sends. In the format JSON, it is checked first."
+            />
+            <Select
+              label="Value format"
+              options={writable}
+              disabled={tombstone}
+              value={value.format}
+              onChange={format => setValue({ ...value, format })}
+            />
+          </div>
+          <Checkbox
+            label="Tombstone"
+            hint="Has no value, and removes the key from a compacted topic."
+            checked={tombstone}
+            onChange={setTombstone}
+          />
+          <HeaderFields headers={headers} onChange={setHeaders} />
+          <div className="field-row">
+            <TextField label="Partition" type="number" min={0} placeholder="Chosen by the key" value={partition} onChange={setPartition} />
+            <TextField label="Number of messages" type="number" required min={1} max={1000} value={count} onChange={setCount} />
+          </div>
+        </Form>
+        <div role="status">
+          {receipt && (
+            <Notice tone="good">
+              Sent {format.plural(receipt.count, "message")}. {receipt.count > 1 ? "The last" : "It"} is at{" "}
+              <Link to={messagePath(topic, receipt)}>{`offset ${receipt.offset} of partition ${receipt.partition}`}</Link>.
+            </Notice>
+          )}
+        </div>
+      </div>
+      <Placeholders />
+    </div>
+  );
+}
+
+function HeaderFields({ headers, onChange }: { headers: Draft["headers"]; onChange: (headers: Draft["headers"]) => void }) {
+  const addButton = useRef<HTMLButtonElement>(null);
+  function remove(index: number) {
+    onChange(headers.toSpliced(index, 1));
+    addButton.current?.focus();
+  }
+  return (
+    <>
+      {headers.map(({ key, value }, index) => {
+        const name = `Header ${index + 1}`;
+        const setValue = (part: Partial<DraftField>) => onChange(headers.with(index, { key, value: { ...blank, ...value, ...part } }));
+        return (
+          <div key={index} className="draft-row">
+            <TextField
+              label={`${name} name`}
+              className="mono"
+              required
+              autoFocus={key === ""}
+              value={key}
+              onChange={key => onChange(headers.with(index, { key, value }))}
+            />
+            <TextField
+              label={`${name} value`}
+              className="mono"
+              placeholder={value ? "" : "null"}
+              value={value?.text ?? ""}
+              onChange={text => setValue({ text })}
+            />
+            <Select label={`${name} format`} options={writable} value={value?.format ?? "text"} onChange={format => setValue({ format })} />
+            <Button kind="quiet" icon="close" aria-label={`Remove header ${index + 1}`} onClick={() => remove(index)} />
+          </div>
+        );
+      })}
+      <div>
+        <Button ref={addButton} onClick={() => onChange([...headers, { key: "", value: blank }])}>
+          Add header
+        </Button>
+      </div>
+    </>
+  );
+}
+
+function Placeholders() {
+  const meanings = { "{{seq}}": "1, 2, 3 and so on", "{{uuid}}": "A random id", "{{now}}": "The time, in ISO 8601" };
+  return (
+    <div className="card stack">
+      <h2>Placeholders</h2>
+      <dl className="facts">
+        {Object.entries(meanings).map(([name, meaning]) => (
+          <div key={name}>
+            <dt className="mono">{name}</dt>
+            <dd>{meaning}</dd>
+          </div>
+        ))}
+      </dl>
+      <p className="muted">They are replaced for each message, and are the same in its key, its value and the values of its headers.</p>
+    </div>
+  );
+}

@@ -1,0 +1,75 @@
+import { get, href, topicPath } from "../lib";
+import { decode, isCut, loadedSize, readText } from "./decode";
+import type { Draft, Field, Message, Place } from "./types";
+
+export const topicApi = (topic: string, part: string) => `topics/${encodeURIComponent(topic)}/${part}`;
+
+export const messagePath = (topic: string, { partition, offset }: Place, formats = {}) =>
+  href(topicPath(topic, "messages"), { partition, fromOffset: offset, toOffset: offset, ...formats });
+
+const listFields = ({ key, value, headers }: Message) =>
+  [key, value, ...headers.flatMap(header => [header.key, header.value])].filter(field => field !== null);
+
+export const isWhole = (message: Message) => message.headers.length === message.headerCount && !listFields(message).some(isCut);
+
+/** Loads what a list has left out of a message. The server sends it in parts. */
+export async function loadWhole(topic: string, message: Message): Promise<Message> {
+  if (isWhole(message)) return message;
+  const load = (skipBytes: number) =>
+    get<Message>(topicApi(topic, "message"), { partition: message.partition, offset: message.offset, skipBytes });
+  const whole = await load(0);
+  const fields = listFields(whole);
+  if (whole.headers.length < whole.headerCount)
+    throw new Error(`The message at offset ${whole.offset} has too many headers. Read it with “sluice consume”.`);
+  while (fields.some(isCut)) {
+    const parts = listFields(await load(fields.reduce((sum, field) => sum + loadedSize(field), 0)));
+    if (fields.some((field, index) => field.size !== parts[index]?.size)) throw new Error("The topic has changed. Load its messages anew.");
+    // Only the last group of base64 can be incomplete.
+    fields.forEach(
+      (field, index) => (field.bytes = field.bytes.slice(0, -4) + btoa(atob(field.bytes.slice(-4)) + atob(parts[index].bytes))),
+    );
+  }
+  return whole;
+}
+
+/** Saves messages as `sluice consume --json` prints them. The oldest comes first, so that `sluice produce --json` keeps their order. */
+export async function exportMessages(topic: string, newestFirst: Message[]) {
+  const lines = [];
+  for (const message of newestFirst.toReversed()) {
+    if (message.problem) throw new Error(`Nothing was exported. ${message.problem}`);
+    lines.push(`${writeLine(topic, await loadWhole(topic, message))}\n`);
+  }
+  const url = URL.createObjectURL(new Blob(lines, { type: "application/jsonl" }));
+  Object.assign(document.createElement("a"), { href: url, download: `${topic}.jsonl` }).click();
+  setTimeout(() => URL.revokeObjectURL(url), 60_000);
+}
+
+function writeLine(topic: string, { partition, offset, time, key, value, headers }: Message) {
+  const write = (name: string, field: Field | null) => {
+    const text = field && readText(field);
+    return field && text === null ? { [`${name}Base64`]: field.bytes } : { [name]: text };
+  };
+  return JSON.stringify({
+    topic,
+    partition,
+    offset,
+    timestamp: time < 0 ? null : time < Date.UTC(10_000, 0) ? new Date(time) : time,
+    ...write("key", key),
+    ...write("value", value),
+    headers: headers.map(header => ({ key: decode(header.key, "text").text, ...write("value", header.value) })),
+  }).replace(/"offset":"(\d+)"/, '"offset":$1');
+}
+
+/** Fills the form for producing. Text that its fields or its placeholders would change becomes hex. */
+export function makeDraft({ key, value, headers }: Message): Draft {
+  const write = (field: Field | null, lineEnds = /[\r\n]/) => {
+    if (!field) return null;
+    const decoded = decode(field);
+    return lineEnds.test(decoded.text) || /\{\{(uuid|now|seq)\}\}/.test(decoded.text) ? decode(field, "hex") : decoded;
+  };
+  return {
+    key: write(key),
+    value: write(value, /\r/),
+    headers: headers.map(header => ({ key: decode(header.key, "text").text, value: write(header.value) })),
+  };
+}

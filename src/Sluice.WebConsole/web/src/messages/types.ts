@@ -1,0 +1,56 @@
+import type { Offset } from "../lib";
+
+/** A key or a value: some of its bytes in base64, and the size of all of them. */
+export interface Field {
+  bytes: string;
+  size: number;
+}
+
+export interface Place {
+  partition: number;
+  offset: Offset;
+}
+
+export interface Message extends Place {
+  time: number;
+  key: Field | null;
+  value: Field | null;
+  headers: { key: Field; value: Field | null }[];
+  headerCount: number;
+  /** If it is set, this stands for a whole batch that can't be shown. */
+  problem: string | null;
+}
+
+/** The numbers count offsets, which markers and compacted records have too. */
+export interface MessagePage {
+  messages: Message[];
+  cursor: string | null;
+  position: string | null;
+  scanned: number;
+  remaining: number;
+  deleted: number;
+  later: number;
+  notes: string[];
+}
+
+export interface Spans {
+  start: number;
+  stepMs: number;
+  counts: number[];
+  isEstimate: boolean;
+}
+
+export interface DraftField {
+  text: string;
+  format: string;
+}
+
+export interface Draft {
+  key: DraftField | null;
+  value: DraftField | null;
+  headers: { key: string; value: DraftField | null }[];
+}
+
+export interface Receipt extends Place {
+  count: number;
+}

@@ -1,0 +1,36 @@
+import type { GroupRow } from "../groups/types";
+import type { TopicRow } from "../topics/types";
+import type { Freshness } from "../ui";
+
+export type Level = "ok" | "info" | "warning" | "error";
+
+export interface Overview {
+  freshness: Freshness;
+  clusterId: string;
+  health: { level: Level; sentence: string; since: number; problems: string[] };
+  brokers: number;
+  brokersUp: number;
+  topics: number;
+  partitions: number;
+  groups: number;
+  recordsInPerSecond: number | null;
+  recordsOutPerSecond: number | null;
+  bytesInPerSecond: number | null;
+  storage: BrokerStorage[];
+  busiestTopics: TopicRow[];
+  laggingGroups: GroupRow[];
+  events: { time: number; level: Level; text: string }[];
+}
+
+export interface BrokerStorage {
+  broker: number;
+  usedBytes: number;
+  freeBytes: number | null;
+  totalBytes: number | null;
+}
+
+export interface Throughput {
+  times: number[];
+  recordsIn: (number | null)[];
+  recordsOut: (number | null)[];
+}

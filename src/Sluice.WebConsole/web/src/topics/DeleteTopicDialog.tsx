@@ -1,0 +1,33 @@
+import { useState } from "react";
+import { change, cli, format } from "../lib";
+import { FormDialog, Notice, TextField, toast } from "../ui";
+import type { TopicRow } from "./types";
+
+export function DeleteTopicDialog({ topic, onDeleted, onClose }: { topic: TopicRow; onDeleted?: () => void; onClose: () => void }) {
+  const { name, records, groups } = topic;
+  const [typed, setTyped] = useState("");
+
+  async function remove() {
+    await change("DELETE", `topics/${name}`);
+    toast(`Deleted the topic ${name}.`);
+    onDeleted?.();
+  }
+
+  return (
+    <FormDialog
+      title={`Delete ${name}?`}
+      submit="Delete"
+      danger
+      disabled={typed !== name}
+      cli={cli("topic", "delete", name)}
+      onSubmit={remove}
+      onClose={onClose}
+    >
+      <Notice tone="warn">
+        This deletes the topic and its {records ? format.plural(records, "record") : "records"}, and can't be undone.
+        {groups > 0 && ` It is read by ${format.plural(groups, "group")}.`}
+      </Notice>
+      <TextField label="Type the name of the topic to confirm" value={typed} onChange={setTyped} />
+    </FormDialog>
+  );
+}

@@ -1,0 +1,75 @@
+import { useState, type ReactNode } from "react";
+import { Acls } from "../access/Acls";
+import { cli, format, navigate, topicPath, useApi } from "../lib";
+import { MessagesTab } from "../messages/MessagesTab";
+import { ProduceTab } from "../messages/ProduceTab";
+import { Settings } from "../settings/Settings";
+import { Button, Loaded, Page, Stat, Stats, Tabs } from "../ui";
+import { TopicHealth } from "./columns";
+import { DeleteTopicDialog } from "./DeleteTopicDialog";
+import { GroupsTab } from "./GroupsTab";
+import { PartitionsTab } from "./PartitionsTab";
+import type { TopicDetails, TopicRow } from "./types";
+
+const tabs: { id: string; label: string; draw: (details: TopicDetails) => ReactNode }[] = [
+  { id: "messages", label: "Messages", draw: ({ topic }) => <MessagesTab topic={topic.name} /> },
+  { id: "produce", label: "Produce", draw: ({ topic }) => <ProduceTab topic={topic.name} /> },
+  { id: "partitions", label: "Partitions", draw: details => <PartitionsTab {...details} /> },
+  { id: "groups", label: "Groups", draw: details => <GroupsTab {...details} /> },
+  { id: "settings", label: "Settings", draw: ({ topic }) => <Settings target={{ topic: topic.name }} /> },
+  { id: "access", label: "Access", draw: ({ topic }) => <Acls topic={topic.name} /> },
+];
+
+export function TopicPage({ topic, tab }: { topic: string; tab?: string }) {
+  const details = useApi<TopicDetails>(`topics/${encodeURIComponent(topic)}`);
+  const [deleting, setDeleting] = useState(false);
+  const current = tabs.find(({ id }) => id === tab) ?? tabs[0];
+  const row = details.data?.topic;
+
+  return (
+    <Page
+      title={topic}
+      part={current.label}
+      parent={{ label: "Topics", to: "/topics" }}
+      note={row && <TopicHealth topic={row} />}
+      cli={cli("topic", "describe", topic)}
+      code={`await kafka.Admin.DescribeTopicAsync(${JSON.stringify(topic)});`}
+      actions={
+        row &&
+        !row.isInternal && (
+          <Button kind="quiet" icon="trash" changes onClick={() => setDeleting(true)}>
+            Delete topic
+          </Button>
+        )
+      }
+    >
+      <Loaded from={details}>
+        {data => (
+          <>
+            <Figures topic={data.topic} />
+            <Tabs
+              label="Parts of the topic"
+              current={current.id}
+              tabs={tabs.map(({ id, label }) => ({ id, label, to: topicPath(topic, id) }))}
+            />
+            {current.draw(data)}
+          </>
+        )}
+      </Loaded>
+      {row && deleting && <DeleteTopicDialog topic={row} onDeleted={() => navigate("/topics")} onClose={() => setDeleting(false)} />}
+    </Page>
+  );
+}
+
+function Figures({ topic }: { topic: TopicRow }) {
+  return (
+    <Stats>
+      <Stat label="Records" value={format.count(topic.records)} />
+      <Stat label="Size" value={format.bytes(topic.sizeBytes)} />
+      <Stat label="Produced" value={format.rate(topic.recordsPerSecond)} />
+      <Stat label="Partitions" value={format.count(topic.partitions)} />
+      <Stat label="Replicas" value={topic.replicationFactor} />
+      <Stat label="Worst lag" value={format.count(topic.lag)} />
+    </Stats>
+  );
+}

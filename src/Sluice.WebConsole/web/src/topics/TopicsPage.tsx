@@ -1,0 +1,48 @@
+import { useState } from "react";
+import { cli, format, useApi, useList, useParam, type Paged } from "../lib";
+import { actionsColumn, Button, Checkbox, Freshness, Loaded, Page, Search, Table, type Column } from "../ui";
+import { topicColumns } from "./columns";
+import { CreateTopic, NoTopics } from "./CreateTopic";
+import { DeleteTopicDialog } from "./DeleteTopicDialog";
+import type { TopicRow } from "./types";
+
+export function TopicsPage() {
+  const list = useList("name");
+  const [internal, setInternal] = useParam("internal");
+  const topics = useApi<Paged<TopicRow> & { freshness: Freshness }>("topics", { ...list.query, internal });
+  const [deleting, setDeleting] = useState<TopicRow>();
+  const actions: Column<TopicRow> = {
+    ...actionsColumn,
+    cell: topic =>
+      !topic.isInternal && (
+        <Button kind="quiet" icon="trash" changes aria-label={`Delete ${topic.name}`} onClick={() => setDeleting(topic)} />
+      ),
+  };
+
+  return (
+    <Page title="Topics" cli={cli("topic", "list")} code="await kafka.Admin.ListTopicsAsync();" actions={<CreateTopic />}>
+      <div className="toolbar">
+        <Search list={list} label="Search topics" />
+        <Checkbox label="Show internal topics" checked={internal === "true"} onChange={shown => setInternal(shown ? "true" : "")} />
+        <span className="actions muted">{topics.data && format.plural(topics.data.total, "topic")}</span>
+      </div>
+      <Loaded from={topics}>
+        {({ items, total, freshness }) => (
+          <>
+            <Table
+              caption="Topics"
+              columns={[...topicColumns, actions]}
+              rows={items}
+              rowKey={topic => topic.name}
+              list={list}
+              total={total}
+              empty={<NoTopics />}
+            />
+            <Freshness of={freshness} />
+          </>
+        )}
+      </Loaded>
+      {deleting && <DeleteTopicDialog topic={deleting} onClose={() => setDeleting(undefined)} />}
+    </Page>
+  );
+}

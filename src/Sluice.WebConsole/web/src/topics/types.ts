@@ -1,0 +1,37 @@
+import type { Offset } from "../lib";
+import type { GroupRow } from "../groups/types";
+import type { Freshness } from "../ui";
+
+export interface TopicRow {
+  name: string;
+  isInternal: boolean;
+  partitions: number;
+  replicationFactor: number;
+  records: number | null;
+  sizeBytes: number | null;
+  recordsPerSecond: number | null;
+  groups: number;
+  lag: number | null;
+  lagSeconds: number | null;
+  warnings: string[];
+  isFailing: boolean;
+}
+
+export interface Partition {
+  id: number;
+  leader: number | null;
+  replicas: number[];
+  inSync: number[];
+  start: Offset | null;
+  end: Offset | null;
+  sizeBytes: number | null;
+}
+
+export interface TopicDetails {
+  topic: TopicRow;
+  id: string;
+  partitions: Partition[];
+  /** Their lag counts only this topic. */
+  groups: GroupRow[];
+  freshness: Freshness;
+}

@@ -1,0 +1,21 @@
+import type { Offset } from "../lib";
+
+export interface Transaction {
+  id: string;
+  state: "Ongoing" | "PrepareCommit" | "PrepareAbort" | "PrepareEpochFence";
+  coordinator: number;
+  started: number | null;
+  ageMs: number | null;
+  timeoutMs: number;
+  partitionCount: number;
+  /** The first few. */
+  partitions: { topic: string; partition: number }[];
+}
+
+export interface Hanging {
+  topic: string;
+  partition: number;
+  producerId: number;
+  startOffset: Offset;
+  lastRecord: number;
+}

@@ -1,0 +1,47 @@
+using System.Text.Json.Nodes;
+using Xunit;
+
+namespace Sluice.ConsoleTests;
+
+public sealed class BrokersTests
+{
+    [Fact]
+    public async Task A_broker_shows_its_replicas_and_directories()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("orders", 3).Topic("other"));
+        string path = $"brokers/{console.Cluster.Brokers[0].Id}";
+        JsonNode broker = await WaitForAsync(console, path, row => (int)row["leaders"]! == 4);
+        Assert.Equal((console.Cluster.Brokers[0].Address, 4), ((string)broker["address"]!, (int)broker["replicas"]!));
+        JsonNode replicas = await console.GetAsync($"{path}/replicas?search=ORD%20&skip=2");
+        Assert.Equal((3, 2), ((int)replicas["total"]!, (int)replicas["items"]![0]!["partition"]!));
+        Assert.True((long)(await console.GetAsync($"{path}/directories"))[0]!["freeBytes"]! > 0);
+        Assert.NotNull((await console.GetAsync("brokers"))["freshness"]);
+        Assert.Equal(404, (await console.TryAsync("GET", "brokers/77/directories")).Status);
+    }
+
+    [Fact]
+    public async Task A_stopped_node_is_down_and_lags_and_a_move_to_it_waits()
+    {
+        await using TestConsole console =
+            await TestConsole.StartAsync(cluster => cluster.Topic("orders", 1, 3).Topic("moving", 1, 1).Brokers = 3);
+        int controller = (await console.Cluster.GetControllerAsync()).Id;
+        int owner = (await console.Cluster.Topic("moving").GetLeaderAsync()).Id;
+        var stopped = console.Cluster.Brokers.First(one => one.Id != controller && one.Id != owner);
+        await stopped.StopAsync();
+        await console.Kafka.Admin.AlterPartitionReassignmentsAsync(
+            new Dictionary<TopicPartition, IReadOnlyList<int>?> { [new("moving", 0)] = [stopped.Id] });
+
+        JsonNode broker =
+            await WaitForAsync(console, $"brokers/{stopped.Id}", row => (bool)row["isFenced"]! && (int)row["outOfSync"]! == 2);
+        Assert.Equal(0, (int)broker["leaders"]!);
+        Assert.Equal(503, (await console.TryAsync("GET", $"settings?broker={stopped.Id}")).Status);
+        JsonArray voters = (await console.WaitForAsync("quorum", _ => true))["voters"]!.AsArray();
+        Assert.True((long?)voters.Single(voter => (int)voter!["id"]! == stopped.Id)!["lag"] is null or > 0);
+        JsonNode move = Assert.Single((await console.WaitForAsync("reassignments", _ => true))["items"]!.AsArray())!;
+        Assert.Equal((stopped.Id, owner), ((int)move["adding"]![0]!, (int)move["removing"]![0]!));
+        Assert.Contains((await console.GetAsync("features")).AsArray(), feature => (string?)feature!["name"] == "metadata.version");
+    }
+
+    private static async Task<JsonNode> WaitForAsync(TestConsole console, string path, Func<JsonNode, bool> condition) =>
+        (await console.WaitForAsync(path, list => condition(list["items"]![0]!)))["items"]![0]!;
+}

@@ -1,0 +1,19 @@
+namespace Sluice.ConsoleTests;
+
+/// <summary>A clock that only the test moves. Its timers never fire, so no limit ends a call on a slow machine.</summary>
+internal sealed class StillClock : TimeProvider
+{
+    public DateTimeOffset Now { get; set; } = DateTimeOffset.UtcNow;
+
+    /// <summary>Lets the short timers fire after all, with which the console pauses between two attempts.</summary>
+    public bool RunsPauses { get; init; }
+
+    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+    public override DateTimeOffset GetUtcNow() => Now;
+
+    public override long GetTimestamp() => Now.UtcTicks;
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        base.CreateTimer(callback, state, RunsPauses && dueTime.TotalSeconds < 2 ? dueTime : Timeout.InfiniteTimeSpan, period);
+}

@@ -1,0 +1,63 @@
+using System.Text.Json.Nodes;
+using Xunit;
+
+namespace Sluice.ConsoleTests;
+
+public sealed class TransactionsTests
+{
+    private const string Hanging = "transactions/hanging?topic=orders&partition=0&startOffset=0";
+
+    private static readonly ProducerConfig Billing = new() { TransactionalId = "billing", TransactionTimeoutMs = 900_000 };
+
+    [Fact]
+    public async Task Only_the_open_transaction_that_the_user_has_seen_is_aborted()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("orders"));
+        ITransaction<string, string> transaction = await OpenAsync(console);
+        JsonNode row = Assert.Single((await console.GetAsync("transactions"))["items"]!.AsArray())!;
+        Assert.Equal(("Ongoing", "orders"), ((string)row["state"]!, (string)row["partitions"]![0]!["topic"]!));
+        Assert.Equal(409, (await console.TryAsync("DELETE", Hanging)).Status);
+        Assert.Equal(409, (await console.TryAsync("DELETE", "transactions?id=billing&started=1")).Status);
+
+        await console.SendAsync("DELETE", $"transactions?id=billing&started={row["started"]}");
+        await console.WaitForAsync("transactions", page => (int)page["total"]! == 0);
+        await Assert.ThrowsAnyAsync<KafkaException>(() => transaction.CommitAsync());
+    }
+
+    [Fact]
+    public async Task A_transaction_that_its_coordinator_has_lost_is_found_and_aborted()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("orders"));
+        await OpenAsync(console);
+        await console.Kafka.Admin.DeleteTopicAsync("__transaction_state");
+        JsonNode found = await console.WaitForAsync("transactions/hanging", page => (int)page["total"]! == 1);
+        Assert.Equal("orders", (string?)found["items"]![0]!["topic"]);
+        await console.SendAsync("DELETE", Hanging);
+        Assert.Equal(0, (int)(await console.GetAsync(Hanging))["total"]!);
+    }
+
+    [Theory]
+    [InlineData("other", "another")]
+    [InlineData("*", "billing")]
+    public async Task A_transaction_that_the_user_may_not_see_is_not_taken_for_a_hanging_one(string allowed, string denied)
+    {
+        await using TestConsole console =
+            await TestConsole.StartAsync(cluster => cluster.Topic("orders").User("ann", "secret").UseAuthorizer = true);
+        await console.Kafka.Admin.CreateAclAsync(new Acl("User:ann", AclOperation.All, AclResourceType.Cluster, Acl.ClusterName));
+        await console.Kafka.Admin.CreateAclAsync(new Acl("User:ann", AclOperation.All, AclResourceType.Topic, "*"));
+        var acl = new Acl("User:ann", AclOperation.Describe, AclResourceType.TransactionalId, allowed);
+        await console.Kafka.Admin.CreateAclsAsync([acl, acl with { ResourceName = denied, Permission = AclPermissionType.Deny }]);
+        ITransaction<string, string> transaction = await OpenAsync(console);
+        await console.LogInAsync("ann", "secret");
+        Assert.Contains("all transactional ids", (string?)(await console.TryAsync("DELETE", Hanging)).Body["detail"]);
+        await transaction.CommitAsync();
+    }
+
+    /// <summary>The record is old enough to make its transaction a suspect. The client disposes the producer.</summary>
+    private static async Task<ITransaction<string, string>> OpenAsync(TestConsole console)
+    {
+        ITransaction<string, string> transaction = await console.Kafka.CreateProducer<string, string>(Billing).BeginTransactionAsync();
+        await transaction.ProduceAsync(new("orders", "key", "value") { Timestamp = DateTimeOffset.UtcNow.AddHours(-1) });
+        return transaction;
+    }
+}

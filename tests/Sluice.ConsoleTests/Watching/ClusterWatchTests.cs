@@ -1,0 +1,141 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Sluice.Protocol;
+using Sluice.Testing;
+using Sluice.WebConsole.Watching;
+using Xunit;
+
+namespace Sluice.ConsoleTests.Watching;
+
+public sealed class ClusterWatchTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Many_groups_take_few_requests_and_another_look_takes_none()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders"), Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        await Task.WhenAll(Enumerable.Range(0, 150).Select(i => kafka.Admin.AlterGroupOffsetsAsync($"{i}", [new("orders", 0, i)], Token)));
+        await using var watch = new ClusterWatch(kafka, new StillClock(), NullLogger.Instance);
+
+        ClusterSnapshot snapshot = await watch.GetAsync(Token);
+
+        Assert.Same(snapshot, await watch.GetAsync(Token));
+        Assert.Equal(150, snapshot.Groups.Count(static one => one.Key == $"{one.Value.Positions.Single().Committed}"));
+        Assert.Equal(2, cluster.Faults.Count(ApiKey.OffsetFetch));
+    }
+
+    [Fact]
+    public async Task Rates_and_lags_follow_the_offsets()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders"), Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        var clock = new StillClock();
+        await using var watch = new ClusterWatch(kafka, clock, NullLogger.Instance);
+        await kafka.Admin.AlterGroupOffsetsAsync("billing", [new("orders", 0, 0)], Token);
+        await watch.GetAsync(Token);
+
+        for (int i = 0; i < 10; i++) await kafka.ProduceAsync("orders", "value", Token);
+        await kafka.Admin.AlterGroupOffsetsAsync("billing", [new("orders", 0, 2)], Token);
+        clock.Now += TimeSpan.FromSeconds(4);
+        ClusterSnapshot snapshot = await watch.GetAsync(Token);
+
+        Assert.Equal((2.5, 0.5), (snapshot.RecordsInPerSecond, snapshot.RecordsOutPerSecond));
+        TopicRow topic = snapshot.TopicRows.Single(static row => !row.IsInternal);
+        Assert.Equal((10, 2.5, 1, 8, 3), (topic.Records, topic.RecordsPerSecond, topic.Groups, topic.Lag, topic.LagSeconds));
+        Assert.Equal([0, 8], watch.Histories.ReadLag("billing", wholeDay: false).Records);
+        Assert.Equal(0, cluster.Faults.Count(ApiKey.Fetch));
+    }
+
+    [Fact]
+    public async Task A_record_from_before_the_watch_is_fetched_once_for_its_age()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders"), Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        DeliveryResult record = await kafka.ProduceAsync("orders", "value", Token);
+        await kafka.Admin.AlterGroupOffsetsAsync("billing", [new("orders", 0, 0)], Token);
+        var clock = new StillClock { Now = record.Timestamp.Utc.AddHours(1) };
+        await using var watch = new ClusterWatch(kafka, clock, NullLogger.Instance);
+
+        Assert.Equal(3600, (await watch.GetAsync(Token)).GroupRows[0].LagSeconds);
+        clock.Now += TimeSpan.FromSeconds(5);
+        Assert.Equal(3605, (await watch.GetAsync(Token)).GroupRows[0].LagSeconds);
+        Assert.Equal(1, cluster.Faults.Count(ApiKey.Fetch));
+    }
+
+    [Fact]
+    public async Task Missing_permissions_give_notes_and_do_not_count_against_the_health()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(
+            options => options.Topic("orders").User("alice", "secret").UseAuthorizer = true, Token);
+        await using KafkaClient admin = cluster.CreateClient();
+        await admin.Admin.CreateAclsAsync([new("User:alice", AclOperation.Describe, AclResourceType.Topic, "orders")], Token);
+        await using KafkaClient kafka = cluster.CreateClientFor("alice");
+        while (await kafka.Admin.ListTopicsAsync(cancellationToken: Token) is []) await Task.Delay(10, Token);
+        await using var watch = new ClusterWatch(kafka, new StillClock(), NullLogger.Instance);
+
+        ClusterSnapshot snapshot = await watch.GetAsync(Token);
+
+        Assert.Equal(("ok", 2), (snapshot.Health.Level, snapshot.Freshness.Notes.Count));
+        Assert.Equal(new PartitionContents(0, 0, null), snapshot.Topics["orders"].Contents[0]);
+    }
+
+    [Fact]
+    public async Task A_broker_that_does_not_respond_takes_away_only_its_own_figures()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(options => options.Topic("orders", 2, 1).Brokers = 2);
+        int silent = (await console.Cluster.Topic("orders").GetLeaderAsync(1, Token)).Id;
+        console.Cluster.Faults.On(ApiKey.ListOffsets).ToBroker(silent).Times(int.MaxValue).DropConnection();
+
+        var page = await console.WaitForAsync("topics/orders", static page => page["partitions"]![0]!["end"] is not null);
+
+        Assert.Null(page["partitions"]![1]!["end"]);
+        Assert.Contains($"the offsets on broker {silent}", page["freshness"]!["notes"]!.ToJsonString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_controller_that_does_not_respond_holds_up_no_other_page()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(
+            options => options.Topic("orders"), options => options.Client.Set("request.timeout.ms", "3600000"));
+        FaultGate gate = console.Cluster.Faults.On(ApiKey.DescribeQuorum).Hold();
+
+        await console.WaitForAsync(
+            "overview", static page => $"{page["health"]}".Contains("No controller responds", StringComparison.Ordinal));
+        await console.WaitForAsync("topics/orders", static page => page["topic"]!["records"] is not null);
+        gate.Release();
+    }
+
+    [Fact]
+    public async Task A_partition_without_a_leader_is_an_error()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(options => options.Topic("orders"), Token);
+        await using KafkaClient kafka = cluster.CreateClient();
+        TopicDescription topic = await kafka.Admin.DescribeTopicAsync("orders", Token);
+
+        Health health = await Health.ReadAsync(
+            new Reading(kafka.Admin, new StillClock(), Token), kafka.Admin, await kafka.Admin.DescribeClusterAsync(Token),
+            [new(topic with { Partitions = [topic.Partitions[0] with { Leader = null }] }, [])]);
+
+        Assert.Equal(("error", "The broker is up, and 1 partition has no leader."), (health.Level, health.Sentence));
+    }
+
+    [Fact]
+    public async Task Calls_with_little_patience_get_past_a_silent_broker()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(options => options.Brokers = 2, Token);
+        await using KafkaClient kafka = cluster.CreateClient(config => config.Set("request.timeout.ms", "3600000"));
+        await kafka.Admin.ListTopicsAsync(cancellationToken: Token);
+        FaultGate gate = cluster.Faults.On(ApiKey.DescribeCluster).Hold();
+
+        bool hasResponse = false;
+        for (int limitMs = 100; limitMs < 5000 && !hasResponse; limitMs += 100)
+        {
+            using var limit = new CancellationTokenSource(limitMs);
+            hasResponse = await Record.ExceptionAsync(() => kafka.Admin.DescribeClusterAsync(limit.Token)) is null;
+        }
+
+        Assert.True(hasResponse);
+        gate.Release();
+    }
+}

@@ -1,0 +1,43 @@
+using Sluice.Protocol;
+using Sluice.Testing;
+using Xunit;
+
+namespace Sluice.ConsoleTests.Watching;
+
+public sealed class OutageTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Pages_say_which_topics_refuse_writes_and_that_a_lag_is_incomplete()
+    {
+        await using TestConsole console =
+            await TestConsole.StartAsync(options => options.Topic("single", 3, 1).Topic("lenient", 1, 3).Brokers = 3);
+        Dictionary<string, string> settings = new() { ["min.insync.replicas"] = "3" };
+        await console.Kafka.Admin.CreateTopicAsync("strict", 1, 3, configs: settings, cancellationToken: Token);
+        await console.Kafka.Admin.AlterGroupOffsetsAsync("billing", [new("single", 0, 0)], Token);
+        TestBroker stopped = await console.Cluster.Topic("single").GetLeaderAsync(0, Token);
+
+        await stopped.StopAsync(Token);
+
+        await WaitForTextAsync(console, "overview", $"down or starting: node {stopped.Id}.", "such as strict.", "not in sync: lenient-0");
+        await WaitForTextAsync(console, "topics?search=lenient", "1 under-replicated", "\"isFailing\":false");
+        await WaitForTextAsync(console, "topics/strict", "1 below min.insync.replicas", "\"isFailing\":true");
+        await WaitForTextAsync(console, "groups", "the whole lag");
+    }
+
+    [Fact]
+    public async Task Pages_say_that_no_controller_responds()
+    {
+        await using TestConsole console = await TestConsole.StartAsync();
+        console.Cluster.Faults.On(ApiKey.DescribeQuorum).Times(int.MaxValue).DropConnection();
+
+        var quorum = console.TryAsync("GET", "quorum");
+
+        await WaitForTextAsync(console, "brokers", "\"lacksController\":true");
+        Assert.StartsWith("No controller responds.", (string?)(await quorum).Body["detail"], StringComparison.Ordinal);
+    }
+
+    private static async Task WaitForTextAsync(TestConsole console, string path, params string[] parts) =>
+        await console.WaitForAsync(path, page => parts.All(part => page.ToJsonString().Contains(part, StringComparison.Ordinal)));
+}
