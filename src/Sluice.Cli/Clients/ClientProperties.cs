@@ -17,6 +17,9 @@ internal sealed class ClientProperties
     /// <summary>True if the command begins transactions. Any other could not produce with a transactional id.</summary>
     public bool UsesTransactions { get; init; }
 
+    /// <summary>False inside a node, where the JAAS file of KAFKA_OPTS has the node's own login.</summary>
+    public bool UsesJaasFile { get; init; } = true;
+
     /// <summary>Adds the settings of a Java properties file. Does nothing for null.</summary>
     public ClientProperties AddFile(string? path)
     {
@@ -106,7 +109,7 @@ internal sealed class ClientProperties
         }
         var java = new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable));
         AddTrustStore(config, java);
-        AddJaasEntry(config, java);
+        if (UsesJaasFile) AddJaasEntry(config, java);
         return (config, warnings);
     }
 

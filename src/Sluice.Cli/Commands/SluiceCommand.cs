@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using Sluice.Cli.Commands.Acls;
+using Sluice.Cli.Commands.Backups;
 using Sluice.Cli.Commands.Bench;
+using Sluice.Cli.Commands.Capacity;
 using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Commands.Completion;
 using Sluice.Cli.Commands.Configs;
@@ -32,12 +34,16 @@ internal static class SluiceCommand
         ("consume", static _ => new ConsumeCommand(isTail: false)),
         ("tail", static _ => new ConsumeCommand(isTail: true)),
         ("group", static _ => GroupCommands.Create()),
+        ("share-group", static _ => GroupCommands.CreateForShareGroups()),
         ("dlt", static _ => DltCommands.Create()),
         ("config", static _ => ConfigCommands.Create()),
         ("cluster", static _ => ClusterCommands.Create()),
+        ("console", static _ => new ConsoleCommand()),
         ("user", static _ => UserCommands.Create()),
         ("acl", static _ => AclCommands.Create()),
+        ("backup", static _ => BackupCommands.Create()),
         ("bench", static _ => new BenchCommand()),
+        ("capacity", static _ => new CapacityCommand()),
         ("context", static _ => ContextCommands.Create()),
         ("doctor", static _ => new DoctorCommand()),
         ("tls", static _ => DevCertsCommand.CreateGroup()),

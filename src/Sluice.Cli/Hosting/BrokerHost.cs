@@ -30,6 +30,7 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
             Heap = new ProcessHeap(),
             Java = new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable)),
         };
+        using var console = new ConsoleHost(settings, seams.Log);
         INode node = INode.Open(settings, seams);
         OpenListeners.Report(settings.Listeners, node.Endpoints, seams.Log);
         using var ended = new ManualResetEventSlim();
@@ -41,12 +42,12 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
                 + "The process ends now, and the next start recovers the logs.");
             ended.Set();
         });
-        int missing = 2;
-        HttpServer? http = null;
+        using var ready = new ManualResetEventSlim();
+        using var stopping = new ManualResetEventSlim();
         node.Start(() =>
         {
             onReady(Describe(node, settings));
-            PrintHttp();
+            ready.Set();
         }, _ =>
         {
             failed = true;
@@ -55,26 +56,27 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
         signals.OnStop(() =>
         {
             overdue.Change(settings.Cluster.StopTimeoutMs, Timeout.Infinite);
+            stopping.Set();
             node.Stop(ended.Set);
         });
         using var meter = new NodeMeter(node.Telemetry, settings.NodeId);
-        using (http = HttpServer.TryStart(settings.HttpListeners, node.Telemetry, seams.Log))
+        using (HttpServer? http = HttpServer.TryStart(settings.HttpListeners, node.Telemetry, seams.Log, console))
         {
-            PrintHttp();
+            if (WaitHandle.WaitAny([ready.WaitHandle, ended.WaitHandle]) == 0) OnReady(http?.Addresses ?? []);
+            if (!stopping.IsSet && !ended.IsSet) console.Start(node.Endpoints, output);
+            WaitHandle.WaitAny([stopping.WaitHandle, ended.WaitHandle]);
+            console.Dispose();
             ended.Wait();
         }
         if (failed) scheduler.StopPatienceMs = 0; // the process ends with the threads that still run
         return !failed;
+    }
 
-        // The address is printed below the line that says that the node is ready, whichever is ready first.
-        void PrintHttp()
-        {
-            if (Interlocked.Decrement(ref missing) > 0) return;
-            IReadOnlyList<string> addresses = http?.Addresses ?? [];
-            foreach (string address in addresses) output.Print($"  see   {address}/metrics   {address}/health/ready");
-            ThreadPool.UnsafeQueueUserWorkItem(static _ => StartProfile.OnReady(), null);
-            ThreadPool.UnsafeQueueUserWorkItem(_ => ProgramFiles.Load(addresses), null);
-        }
+    private void OnReady(IReadOnlyList<string> addresses)
+    {
+        foreach (string address in addresses) output.Print($"  see   {address}/metrics   {address}/health/ready");
+        ThreadPool.UnsafeQueueUserWorkItem(static _ => StartProfile.OnReady(), null);
+        ThreadPool.UnsafeQueueUserWorkItem(_ => ProgramFiles.Load(addresses), null);
     }
 
     private static ReadyBroker Describe(INode node, BrokerSettings settings) => new(settings.NodeId,

@@ -38,14 +38,21 @@ internal static class Machine
     {
         if (!OperatingSystem.IsLinux()) return DescriptorShares.Unlimited;
         long limit = ProcessCalls.DescriptorLimit().Value;
-        int leastLimit = DescriptorShares.LeastLimit(
-            loops: Math.Min(settings.Network.NetworkThreads, Environment.ProcessorCount),
-            cores: Environment.ProcessorCount,
-            directories: settings.Disk.AllDirs.Count,
-            httpConnections: settings.HttpListeners.Count > 0 ? HttpServer.MaxConnections : 0);
+        bool hasConsole = settings.Console.Listeners.Count > 0 && HasRoomForConsole(settings);
+        int leastLimit = LeastLimit(settings) + (hasConsole ? ConsoleHost.Descriptors : 0);
         return limit >= leastLimit ? DescriptorShares.Of(limit, leastLimit) : throw new CommandFailedException(string.Create(
             CultureInfo.InvariantCulture,
             $"This process may open only {limit} files and connections. A node needs at least {leastLimit}, and more with "
             + $"many clients. Raise the limit (ulimit -n), then start again."));
     }
+
+    /// <summary>False if the console would leave too few descriptors for the broker.</summary>
+    public static bool HasRoomForConsole(BrokerSettings settings) =>
+        !OperatingSystem.IsLinux() || ProcessCalls.DescriptorLimit().Value >= LeastLimit(settings) + (ConsoleHost.Descriptors * 3 / 2);
+
+    private static int LeastLimit(BrokerSettings settings) => DescriptorShares.LeastLimit(
+        loops: Math.Min(settings.Network.NetworkThreads, Environment.ProcessorCount),
+        cores: Environment.ProcessorCount,
+        directories: settings.Disk.AllDirs.Count,
+        httpConnections: settings.HttpListeners.Count > 0 ? HttpServer.MaxConnections : 0);
 }

@@ -10,7 +10,8 @@ namespace Sluice.Cli.Http;
 /// The pages <c>/metrics</c> for Prometheus, and <c>/health/live</c> and <c>/health/ready</c> for orchestrators. They ask the node's lanes
 /// and wait for the answers, but no lane ever waits for a page.
 /// </summary>
-internal sealed partial class TelemetryPages(NodeTelemetry telemetry, ILogger log) : IHttpApplication<HttpContext>, IDisposable
+internal sealed partial class TelemetryPages(NodeTelemetry telemetry, ILogger log, ConsoleHost? console)
+    : IHttpApplication<HttpContext>, IDisposable
 {
     private const string PlainText = "text/plain; charset=utf-8";
 
@@ -60,6 +61,7 @@ internal sealed partial class TelemetryPages(NodeTelemetry telemetry, ILogger lo
             await WaitFor(complete.Task, ReadPatience);
             var text = new PrometheusText(context.Response.BodyWriter);
             ProcessMetrics.Write(text);
+            console?.WriteMetrics(text);
             foreach (long _ in reading.Write(text)) await context.Response.BodyWriter.FlushAsync(context.RequestAborted);
         }
         finally

@@ -11,6 +11,34 @@ internal sealed class RecordEnds(OutputBuffer output)
     /// <summary>Notes that the next record of the batch is done, whether anything was written for it or not.</summary>
     public void Add() => _ends.Add(output.WrittenBytes);
 
+    /// <summary>Writes the records of a batch, by their indexes, until one is refused. Flushes also after a failure.</summary>
+    public void Write(int count, Func<int, bool> tryWrite)
+    {
+        Clear();
+        try
+        {
+            for (int i = 0; i < count && tryWrite(i); i++) Add();
+        }
+        finally
+        {
+            output.Flush();
+        }
+    }
+
+    /// <summary>Writes the records of a share group in the same way, and acknowledges those that have gone out.</summary>
+    public void WriteShared(
+        IReadOnlyList<ShareRecord<byte[]?, byte[]?>> batch, AcknowledgeType type, Func<ShareRecord<byte[]?, byte[]?>, bool> tryWrite)
+    {
+        try
+        {
+            Write(batch.Count, i => tryWrite(batch[i]));
+        }
+        finally
+        {
+            for (int i = 0, count = CountFlushed(); i < count; i++) batch[i].Acknowledge(type);
+        }
+    }
+
     /// <summary>Returns how many records from the start of the batch have gone out to their last byte.</summary>
     public int CountFlushed()
     {

@@ -35,6 +35,7 @@ internal static class KafkaTools
         ("kafka-configs", ConfigsTool.Describe),
         ("kafka-console-consumer", ConsoleConsumerTool.Describe),
         ("kafka-console-producer", ConsoleProducerTool.Describe),
+        ("kafka-console-share-consumer", ConsoleShareConsumerTool.Describe),
         ("kafka-consumer-groups", ConsumerGroupsTool.Describe),
         ("kafka-consumer-perf-test", ConsumerPerfTool.Describe),
         ("kafka-delegation-tokens", DelegationTokensTool.Describe),
@@ -52,20 +53,28 @@ internal static class KafkaTools
         ("kafka-producer-perf-test", ProducerPerfTool.Describe),
         ("kafka-reassign-partitions", ReassignTool.Describe),
         ("kafka-replica-verification", ReplicaVerificationTool.Describe),
+        ("kafka-share-consumer-perf-test", ShareConsumerPerfTool.Describe),
+        ("kafka-share-groups", ShareGroupsTool.Describe),
         ("kafka-storage", StorageTool.Describe),
+        ("kafka-streams-application-reset", ApplicationResetTool.Describe),
+        ("kafka-streams-groups", StreamsGroupsTool.Describe),
         ("kafka-topics", TopicsTool.Describe),
         ("kafka-transactions", TransactionsTool.Describe),
         ("kafka-verifiable-consumer", VerifiableConsumerTool.Describe),
         ("kafka-verifiable-producer", VerifiableProducerTool.Describe),
+        ("kafka-verifiable-share-consumer", VerifiableShareConsumerTool.Describe),
     ];
 
     /// <summary>The names of all tools that Sluice has.</summary>
     public static IEnumerable<string> Names => All.Select(static tool => tool.Name).Append(ServerStart).Order(StringComparer.Ordinal);
 
+    /// <summary>Describes all tools except kafka-server-start, which reads its arguments itself.</summary>
+    public static IEnumerable<ToolDefinition> Describe() => All.Select(static tool => tool.Describe());
+
     /// <summary>Describes the tools for the completion of <c>sluice</c>. They are never invoked in this way.</summary>
     public static IEnumerable<Command> DescribeCommands() =>
     [
-        .. All.Select(static tool => ToCommand(tool.Describe())),
+        .. Describe().Select(ToCommand),
         new Command(ServerStart, "Starts a node with a server.properties.") { new Option<string>("--override"), LogLevelOption.Create() },
     ];
 

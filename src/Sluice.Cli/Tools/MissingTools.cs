@@ -5,22 +5,11 @@ namespace Sluice.Cli.Tools;
 /// <summary>Explains what to do instead of running one of Kafka's tools that Sluice does not have.</summary>
 internal static class MissingTools
 {
-    /// <summary>Tools for something that Sluice does not have.</summary>
-    private static readonly Dictionary<string, string> Useless = new(StringComparer.Ordinal)
-    {
-        ["kafka-console-share-consumer"] = "share groups",
-        ["kafka-share-consumer-perf-test"] = "share groups",
-        ["kafka-share-groups"] = "share groups",
-        ["kafka-streams-groups"] = "streams groups",
-        ["kafka-verifiable-share-consumer"] = "share groups",
-    };
-
     /// <summary>Returns a text for the user.</summary>
     /// <param name="tool">The tool's name without ".sh".</param>
     public static string Explain(string tool)
     {
         if (tool == "kafka-server-stop") return "stop Sluice with Ctrl-C, or with: kill PID";
-        if (Useless.TryGetValue(tool, out string? what)) return $"this version of Sluice has no {what}.";
         string? meant = NearestName.Find(tool, KafkaTools.Names);
         return meant is null ? "Sluice does not have this tool." : $"there is no such tool. Did you mean {meant}?";
     }

@@ -64,6 +64,19 @@ internal static class ToolClient
         }
     }
 
+    /// <summary>Subscribes to the topic of <c>--topic</c>.</summary>
+    public static void Subscribe<TKey, TValue>(IShareConsumer<TKey, TValue> consumer, ToolArguments arguments)
+    {
+        try
+        {
+            consumer.Subscribe(arguments.Value("topic")!);
+        }
+        catch (ArgumentException e)
+        {
+            throw new CommandFailedException(e.Message);
+        }
+    }
+
     private static string? FindAddresses(ClientProperties properties) =>
         properties.Values.GetValueOrDefault("bootstrap.servers") ?? properties.Values.GetValueOrDefault("bootstrap.controllers");
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Commands.Doctor;
 using Sluice.CliTests.Replay;
+using Sluice.Inspection;
 using Xunit;
 
 namespace Sluice.CliTests.Commands;

@@ -1,4 +1,4 @@
-using Sluice.Cli.Commands.Clusters;
+using Sluice.Inspection;
 using Xunit;
 
 namespace Sluice.CliTests.Commands;
@@ -17,7 +17,7 @@ public sealed class HealthReportTests
         HealthReport report = Judge(isFenced: true, Quorum(lagSeconds: 60), new(0, 1, [1, 2], [1]), new(1, null, [2], []));
 
         Assert.Equal(
-            ["controller-silent 2.", "broker-down 2.", "no-leader a-1.", "under-replicated a-0."],
+            ["controller-silent node 2.", "broker-down node 2.", "no-leader a-1.", "under-replicated a-0."],
             report.Problems.Select(static one => one.Kind + one.Text.Split(':')[1]));
     }
 

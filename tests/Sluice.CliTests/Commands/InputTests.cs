@@ -1,7 +1,7 @@
 using Sluice.Cli;
-using Sluice.Cli.Commands.Configs;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
+using Sluice.Inspection;
 using Xunit;
 
 namespace Sluice.CliTests.Commands;

@@ -50,6 +50,7 @@ internal sealed class TranscriptPlayer(RealCluster cluster)
             case ["mask", string pattern]: _masks.Add(new Regex(pattern, RegexOptions.Multiline)); break;
             case ["keep", string pattern]: _keeping = new Regex(pattern); break;
             case ["open" or "hang", _]: RawTransaction.BeginAsync(cluster.Broker, step.Text.Split(' ')).GetAwaiter().GetResult(); break;
+            case ["join" or "leave", _]: RawMember.ObeyAsync(cluster.Broker, step.Text.Split(' ')).GetAwaiter().GetResult(); break;
             case ["unmask"]: _masks.Clear(); break;
             case ["sorted"]: _isNextSorted = true; break;
             case ["shutdown", string id]: cluster.ShutDown(int.Parse(id, CultureInfo.InvariantCulture)); break;

@@ -7,7 +7,6 @@ public sealed class MissingToolsTests
 {
     [Theory]
     [InlineData("kafka-server-stop", "stop Sluice with Ctrl-C, or with: kill PID")]
-    [InlineData("kafka-share-groups", "this version of Sluice has no share groups.")]
     [InlineData("kafka-storge", "there is no such tool. Did you mean kafka-storage?")]
     [InlineData("kafka-something-else", "Sluice does not have this tool.")]
     public void A_missing_tool_is_explained(string tool, string text) => Assert.Equal(text, MissingTools.Explain(tool));

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Net;
-using Sluice.Cli.Clients;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Inspection;
 using Sluice.Metadata.Acls;
 
 namespace Sluice.Cli.Commands.Acls;

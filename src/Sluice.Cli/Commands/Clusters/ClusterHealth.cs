@@ -1,6 +1,9 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Terminals.Tables;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Clusters;
 
@@ -43,8 +46,20 @@ internal sealed class ClusterHealth : FriendlyCommand
         if (run.Get(_watch) || run.Get(_untilHealthy)) return await WatchAsync(run, timeout);
         await using KafkaClient client = await run.ConnectAsync();
         HealthReport report = await CheckAsync(client.Admin, CancellationToken.None);
-        run.Print(report.ToTable());
+        run.Print(ToTable(report));
         return report.IsHealthy ? ExitCode.Ok : ExitCode.Failed;
+    }
+
+    private static Table ToTable(HealthReport report)
+    {
+        var problems = new Table("kind", "problem");
+        foreach ((string kind, string text) in report.Problems) problems.Add(kind, text);
+        return Table.OfDetails(
+            ("healthy", (Cell)report.IsHealthy with { Tint = report.IsHealthy ? Tint.Green : Tint.Red }),
+            ("activeController", report.Controller),
+            ("brokersUp", report.BrokersUp),
+            ("partitions", Cell.Count(report.Partitions)),
+            ("problems", problems));
     }
 
     private static async Task<HealthReport> CheckAsync(IAdminClient admin, CancellationToken stop)
@@ -89,7 +104,7 @@ internal sealed class ClusterHealth : FriendlyCommand
             while (true)
             {
                 HealthReport report = await ConnectAndCheckAsync(cluster, limit.Token);
-                view.Show(report.ToTable());
+                view.Show(ToTable(report));
                 if (report.IsHealthy && run.Get(_untilHealthy)) return ExitCode.Ok;
                 await LiveView.PauseAsync(limit.Token);
             }

@@ -16,7 +16,8 @@ internal sealed class ConfigCheck : FriendlyCommand
         : base("check", "Finds the mistakes in a server.properties, without starting a node.", SharedFlags.Output)
     {
         Add(_file);
-        Remarks = "KAFKA_… variables count as they do for 'sluice server'. The exit code is 1 if a node would refuse the settings.";
+        Remarks = "KAFKA_… variables count as they do for 'sluice server'. The exit code is 1 if it finds an error.\n"
+            + "Key stores and JAAS entries are only read when a node starts.";
         Examples = [new("Check a file before a restart", "sluice config check server.properties")];
     }
 
@@ -56,7 +57,7 @@ internal sealed class ConfigCheck : FriendlyCommand
     {
         if (settings.Roles != (ProcessRoles.Broker | ProcessRoles.Controller)) yield break;
         if (settings.Quorum.Voters.Count > 1 || settings.Quorum.BootstrapServers.Count > 1) yield break;
-        foreach (CoordinatorTopic topic in (CoordinatorTopic[])[CoordinatorTopic.OfGroups, CoordinatorTopic.OfTransactions])
+        foreach (CoordinatorTopic topic in CoordinatorTopic.All)
         {
             int factor = settings.Int(topic.FactorSetting);
             if (factor == 1) continue;

@@ -2,7 +2,9 @@ using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Terminals.Tables;
+using Sluice.Inspection;
 using Sluice.Metadata.Configs;
+using Sluice.Server.Settings;
 
 namespace Sluice.Cli.Commands.Configs;
 
@@ -35,13 +37,17 @@ internal sealed class ConfigDocs : FriendlyCommand
     /// <summary>A name that is in several scopes is explained for the first one.</summary>
     public static SettingScope[] Scopes => [SettingScope.Topic, SettingScope.Broker, SettingScope.Group];
 
+    /// <summary>Sluice's own settings are internal only so that clients see the same list as with Kafka.</summary>
+    public static IEnumerable<SettingDefinition> ListDocumented(SettingScope scope) => SettingCatalog.Instance.All(scope)
+        .Where(static one => !one.IsInternal || one.Name.StartsWith(OwnSettings.Prefix, StringComparison.Ordinal));
+
     protected override Task<int> RunAsync(CommandRun run)
     {
         string name = run.Get(_name) ?? "";
         SettingScope[] scopes = run.Get(_scope) is { } scope ? [Enum.Parse<SettingScope>(scope, ignoreCase: true)]
             : name is "" ? [SettingScope.Topic]
             : Scopes;
-        SettingDefinition[] all = [.. scopes.SelectMany(SettingCatalog.Instance.All).Where(static one => !one.IsInternal)];
+        SettingDefinition[] all = [.. scopes.SelectMany(ListDocumented)];
         SettingDefinition[] found = Array.FindAll(all, one => one.Name.Contains(name, StringComparison.OrdinalIgnoreCase));
         if (found.Length == 0)
         {

@@ -1,7 +1,7 @@
-using Sluice.Cli.Clients;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Commands.Topics;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Configs;
 
@@ -37,24 +37,8 @@ internal static class SettingChanges
         if (!run.IsDryRun) await admin.AlterConfigAsync(target, changes);
         foreach (ConfigChange change in changes) run.Say(Describe(target, change, settings.GetValueOrDefault(change.Name), run.IsDryRun));
 
-        bool IsRisky(ConfigChange change)
-        {
-            ConfigValue? before = settings.GetValueOrDefault(change.Name);
-            if (change.Value is null && !IsOwn(target, before)) return false;
-            return RetentionRisk.MayDeleteRecords(change.Name, before?.Value, change.Value ?? FindFallback(target, change.Name, before!));
-        }
+        bool IsRisky(ConfigChange change) => RetentionRisk.MayDeleteRecords(target, change, settings.GetValueOrDefault(change.Name));
     }
-
-    /// <summary>True if the value was set for exactly this target, and is not inherited.</summary>
-    private static bool IsOwn(ConfigTarget target, ConfigValue? setting) =>
-        setting is not null && setting.Origin == OwnOrigin.Of(target.Type, target == ConfigTarget.AllBrokers);
-
-    /// <summary>Returns the value that counts after the target's own is unset, or null if it is unknown or has another unit.</summary>
-    private static string? FindFallback(ConfigTarget target, string name, ConfigValue setting) =>
-        target.Type != ConfigTargetType.Topic ? null
-        : setting.Layers.ElementAtOrDefault(1) is not { Origin: not ConfigOrigin.Default } next ? SettingInput.Find(target, name)?.Default
-        : next.Name == $"log.{name}" ? next.Value
-        : null;
 
     private static async Task<bool> MayHaveRecordsAsync(CommandRun run, IAdminClient admin, ConfigTarget target)
     {
@@ -68,7 +52,7 @@ internal static class SettingChanges
         string what = $"{change.Name} of {Describe(target)}";
         string was = before?.Value is null ? "" : $" It {(isDryRun ? "is" : "was")} {Show(before.Value)}.";
         if (change.Value is not null) return $"{(isDryRun ? "Would set" : "Set")} {what} to {Show(change.Value)}.{was}";
-        return IsOwn(target, before) ? $"{(isDryRun ? "Would unset" : "Unset")} {what}.{was}" : $"{what} was not set.";
+        return OwnOrigin.IsOwn(target, before) ? $"{(isDryRun ? "Would unset" : "Unset")} {what}.{was}" : $"{what} was not set.";
 
         string Show(string value) => before is { IsSecret: true } || SettingInput.Find(target, change.Name) is not { IsSensitive: false }
             ? "(not shown)"

@@ -19,6 +19,11 @@ internal sealed class ConsumeCommand : FriendlyCommand
         Description = "Reads as a member of a group: goes on where it has stopped, and commits what was printed or filtered out.",
     };
 
+    private readonly Option<string?> _shareGroup = new("--share-group")
+    {
+        HelpName = "GROUP", Description = "Takes records from a queue, as a member of a share group, and accepts what was printed.",
+    };
+
     private readonly Option<string?> _from = new("--from")
     {
         HelpName = "POSITION",
@@ -66,7 +71,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
     {
         _isTail = _follow.Hidden = _until.Hidden = isTail;
         Add(_topics);
-        Option[] options = [_group, _from, _until, _count, _partitions, _format, _json, _filter, _follow, _readCommitted];
+        Option[] options = [_group, _shareGroup, _from, _until, _count, _partitions, _format, _json, _filter, _follow, _readCommitted];
         foreach (Option option in options) Add(option);
         Examples =
         [
@@ -74,6 +79,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
             new("Print the last ten records of each partition, with details", $"sluice {Name} orders --from -10 -f '%p %o %d %k %v'"),
             new("Search the last hour", $"sluice {Name} orders --from @-1h --filter 'coffee|tea' --json"),
             new("Take the next five records of a group", $"sluice {Name} orders -g billing -n 5"),
+            new("Take a job from a queue", $"sluice {Name} jobs --share-group workers -n 1"),
             new("Watch for new records", "sluice tail orders --from end"),
         ];
     }
@@ -92,6 +98,14 @@ internal sealed class ConsumeCommand : FriendlyCommand
             Filter = run.Get(_filter) is { } pattern ? new RecordFilter(pattern) : null,
         };
 
+        if (run.Get(_shareGroup) is { } queue)
+            await new ShareReading(queue, printer, run).RunAsync(run.Get(_topics), run.Get(_from) is null ? null : from, Follows(run));
+        else await ReadPartitionsAsync(numbers, from, until, printer, run);
+        return ExitCode.Ok;
+    }
+
+    private async Task ReadPartitionsAsync(int[] numbers, Position from, Position? until, RecordPrinter printer, CommandRun run)
+    {
         ChosenCluster cluster = ChooseCluster(run);
         await using KafkaClient client = await cluster.ConnectAsync<ConsumerConfig>(run.Terminal);
         TopicDescription[] topics = await client.Admin.FindTopicsAsync(run.Get(_topics));
@@ -99,6 +113,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
         bool readsCommitted = cluster.Properties.Values.GetValueOrDefault(Isolation)?.ToUpperInvariant() == "READ_COMMITTED";
         IsolationLevel isolation = readsCommitted ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted;
         ReadingPlan plan = await ReadingPlan.FindAsync(client.Admin, partitions, from, until, run.Get(_group), isolation);
+        if (!plan.HasGroupOffsets && run.Get(_group) is { } group) await client.Admin.RefuseShareGroupAsync(group);
         if (plan.HasGroupOffsets && run.Get(_from) is not null)
             run.Warn("--from has no effect where the group has offsets. 'sluice group reset' moves them.");
         if (Follows(run) && run.Terminal.IsErrorInteractive) run.Say("Following the end. Ctrl-C stops.");
@@ -110,7 +125,6 @@ internal sealed class ConsumeCommand : FriendlyCommand
             string others = plan.HeldBack.Count > 1 ? $", and in {plan.HeldBack.Count - 1} more of the partitions" : "";
             run.Warn($"Records wait for an open transaction from offset {plan.Ends![held]} of {held} on{others}. --follow waits too.");
         }
-        return ExitCode.Ok;
     }
 
     private static void Summarize(RecordPrinter printer, ReadingPlan plan, CommandRun run)
@@ -130,6 +144,15 @@ internal sealed class ConsumeCommand : FriendlyCommand
         InputText.AllowOne(("--group", run.Get(_group) is not null), ("--partition", run.Get(_partitions) is [_, ..]));
         if (run.Get(_count) < 0) throw CommandFailedException.Usage("--count must be at least 0.");
         if (run.Get(_group) is { } group && string.IsNullOrWhiteSpace(group)) throw CommandFailedException.Usage("--group needs a name.");
+        if (run.Get(_shareGroup) is not { } queue) return;
+        if (string.IsNullOrWhiteSpace(queue)) throw CommandFailedException.Usage("--share-group needs a name.");
+        (string, bool)[] others =
+        [
+            ("--group", run.Get(_group) is not null), ("--partition", run.Get(_partitions) is [_, ..]),
+            ("--until", run.Get(_until) is not null), ("--filter", run.Get(_filter) is not null),
+            ("--read-committed", run.Get(_readCommitted)),
+        ];
+        foreach ((string, bool) other in others) InputText.AllowOne(("--share-group", true), other);
     }
 
     private ChosenCluster ChooseCluster(CommandRun run)

@@ -102,7 +102,7 @@ internal sealed class Reading(
         {
             if (HasReachedEnd()) await end.CancelAsync();
             if (group is not null && ticks % TicksPerCommit == 0) await group.CommitAsync(consumer);
-            if (ticks == TicksUntilNote && consumer.Assignment.Count == 0)
+            if (ticks == TicksUntilNote && consumer.Assignment.Count == 0 && run.Terminal.IsErrorInteractive)
                 run.Say("Waiting for partitions. Other members of the group may have all of them. Ctrl-C stops.");
         }
     }

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Sluice.Cli.Clients;
-using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
+using Sluice.Inspection;
 using Sluice.Protocol;
 
 namespace Sluice.Cli.Commands.Doctor;
@@ -36,8 +36,7 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             CheckAsync(ClusterFindings.QuorumCheck, "Check that the majority of the controllers runs.", CheckQuorumAsync),
             CheckAsync(ClusterFindings.PartitionsCheck, LookAtLog, CheckPartitionsAsync),
             .. cluster.Brokers.Zip(probes, CheckDisksAsync),
-            CheckTopicAsync(CoordinatorTopic.OfGroups, cluster.Brokers, probes),
-            CheckTopicAsync(CoordinatorTopic.OfTransactions, cluster.Brokers, probes),
+            .. CoordinatorTopic.All.Select(topic => CheckTopicAsync(topic, cluster.Brokers, probes)),
         ];
         foreach (Task<Finding[]> check in checks)
         {

@@ -1,5 +1,5 @@
-using Sluice.Cli.Commands.Clusters;
 using Sluice.Cli.Terminals;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Doctor;
 

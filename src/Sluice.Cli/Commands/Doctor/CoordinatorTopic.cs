@@ -7,14 +7,15 @@ namespace Sluice.Cli.Commands.Doctor;
 /// <param name="Name">The name of the topic.</param>
 /// <param name="FactorSetting">The setting for its number of replicas.</param>
 /// <param name="Users">Who needs it.</param>
-/// <param name="IfImpossible">How bad it is if it can't be created. Many clusters never see a transaction.</param>
+/// <param name="IfImpossible">How bad it is if it can't be created. Many clusters never see a transaction or a share group.</param>
 internal sealed record CoordinatorTopic(string Check, string Name, string FactorSetting, string Users, Verdict IfImpossible)
 {
-    public static CoordinatorTopic OfGroups { get; } =
-        new("groups", "__consumer_offsets", "offsets.topic.replication.factor", "Consumer groups", Verdict.Problem);
-
-    public static CoordinatorTopic OfTransactions { get; } =
-        new("transactions", "__transaction_state", "transaction.state.log.replication.factor", "Transactions", Verdict.Warning);
+    public static CoordinatorTopic[] All { get; } =
+    [
+        new("groups", "__consumer_offsets", "offsets.topic.replication.factor", "Consumer groups", Verdict.Problem),
+        new("transactions", "__transaction_state", "transaction.state.log.replication.factor", "Transactions", Verdict.Warning),
+        new("share-groups", "__share_group_state", "share.coordinator.state.topic.replication.factor", "Share groups", Verdict.Warning),
+    ];
 
     /// <summary>Judges whether the topic, which doesn't exist yet, can be created.</summary>
     /// <param name="factor">How many replicas it would have.</param>

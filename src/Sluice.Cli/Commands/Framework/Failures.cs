@@ -47,7 +47,7 @@ internal static class Failures
         ErrorCode.GroupIdNotFound => "\n'sluice group list' shows the groups.",
         ErrorCode.TopicAlreadyExists => "\nChoose another name, or add --if-not-exists.",
         ErrorCode.InvalidReplicationFactor => "\nEach replica needs a broker of its own. 'sluice cluster brokers' lists them.",
-        ErrorCode.SaslAuthenticationFailed => "\n'sluice doctor' looks closer.",
+        ErrorCode.SaslAuthenticationFailed or ErrorCode.CoordinatorNotAvailable => "\n'sluice doctor' looks closer.",
         ErrorCode.InvalidConfig => "\n'sluice config docs' explains the settings.",
         ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed =>
             "\nAn administrator can allow it with 'sluice acl grant'.",

@@ -3,13 +3,19 @@ using Sluice.Cli.Terminals;
 
 namespace Sluice.Cli.Commands.Groups;
 
-/// <summary><c>sluice group</c>.</summary>
+/// <summary><c>sluice group</c> and <c>sluice share-group</c>.</summary>
 internal static class GroupCommands
 {
-    public static Command Create() => new("group", "Shows how far consumer groups have read, and resets or deletes them.")
+    public static Command Create() => new("group", "Shows how far groups of all kinds have read, and resets or deletes them.")
     {
-        new GroupList(), new GroupDescribe(), new GroupMembers(), new GroupLagCommand(), new GroupReset(), new GroupDelete(),
-        new GroupDeleteOffsets(),
+        new GroupList(GroupScope.All), new GroupDescribe(GroupScope.All), new GroupMembers(), new GroupLagCommand(),
+        new GroupReset(GroupScope.All), new GroupDelete(GroupScope.All), new GroupDeleteOffsets(),
+    };
+
+    public static Command CreateForShareGroups() => new("share-group", "Shows, resets and deletes the groups that use topics as queues.")
+    {
+        new GroupList(GroupScope.Share), new GroupDescribe(GroupScope.Share), new GroupReset(GroupScope.Share),
+        new GroupDelete(GroupScope.Share),
     };
 
     /// <summary>Returns why the offsets of a group cannot be changed now, or null.</summary>

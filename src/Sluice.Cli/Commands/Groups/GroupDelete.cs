@@ -1,10 +1,9 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
-using Sluice.Cli.Commands.Lookups;
 
 namespace Sluice.Cli.Commands.Groups;
 
-/// <summary><c>sluice group delete</c>.</summary>
+/// <summary><c>sluice group delete</c> and <c>sluice share-group delete</c>.</summary>
 internal sealed class GroupDelete : FriendlyCommand
 {
     private readonly Argument<string[]> _groups = new("GROUP")
@@ -12,14 +11,17 @@ internal sealed class GroupDelete : FriendlyCommand
         Description = "The name of a group. Its consumers must be stopped.", Arity = ArgumentArity.OneOrMore,
     };
 
-    public GroupDelete()
+    private readonly GroupScope _scope;
+
+    public GroupDelete(GroupScope scope)
         : base("delete", "Deletes groups with their offsets. The records stay.", SharedFlags.Cluster | SharedFlags.DryRun | SharedFlags.Yes)
     {
+        _scope = scope;
         Add(_groups);
         Examples =
         [
-            new("Delete a group, after a question", "sluice group delete billing"),
-            new("Delete two in a script", "sluice group delete billing shipping --yes"),
+            new("Delete a group, after a question", $"{scope.Command} delete billing"),
+            new("Delete two in a script", $"{scope.Command} delete billing shipping --yes"),
         ];
     }
 
@@ -27,7 +29,7 @@ internal sealed class GroupDelete : FriendlyCommand
     {
         string[] names = [.. run.Get(_groups).Distinct()];
         await using KafkaClient client = await run.ConnectAsync();
-        GroupDescription[] groups = await Task.WhenAll(names.Select(client.Admin.FindGroupAsync));
+        GroupDescription[] groups = await Task.WhenAll(names.Select(name => _scope.FindAsync(client.Admin, name)));
         foreach (string obstacle in groups.Select(GroupCommands.FindObstacle).OfType<string>()) run.RefuseUnlessDryRun(obstacle);
         string loss = string.Join(", and ", names.Select(static name => $"the group \"{name}\" with its offsets"));
         if (run.IsDryRun) return run.Finish($"Would delete {loss}.");

@@ -34,6 +34,7 @@ internal sealed class GroupDeleteOffsets : FriendlyCommand
         (string topic, int[] numbers) = (run.Get(_topic)!, _partitions.Read(run));
         await using KafkaClient client = await run.ConnectAsync();
         GroupDescription group = await client.Admin.FindGroupAsync(run.Get(_group));
+        if (group.Kind == GroupKind.Share) return await DeleteStartsAsync(run, client.Admin, group);
         if (group.Members.Any(member => member.Partitions.Any(one => one.Topic == topic)))
             run.RefuseUnlessDryRun(GroupCommands.FindObstacle(group)!);
         TopicPartitionOffset[] offsets =
@@ -41,8 +42,7 @@ internal sealed class GroupDeleteOffsets : FriendlyCommand
             .. (await client.Admin.ListGroupOffsetsAsync(group.Id))
             .Where(one => one.Topic == topic && (numbers.Length == 0 || numbers.Contains(one.Partition))),
         ];
-        if (offsets.Length == 0)
-            throw CommandFailedException.NotFound($"The group \"{group.Id}\" has no such offsets.\n'sluice group lag' shows those it has.");
+        if (offsets.Length == 0) throw NoOffsets(group);
         var table = new Table("topic", "partition", "committed");
         foreach (TopicPartitionOffset one in offsets) table.Add(one.Topic, one.Partition, one.Offset.Value);
         run.Print(table);
@@ -55,4 +55,21 @@ internal sealed class GroupDeleteOffsets : FriendlyCommand
 
         string Describe(int count) => $"{HumanText.FormatCount(count, "offset")} of the group \"{group.Id}\"";
     }
+
+    private async Task<int> DeleteStartsAsync(CommandRun run, IAdminClient admin, GroupDescription group)
+    {
+        if (_partitions.Read(run).Length > 0)
+            throw CommandFailedException.Usage("A share group can only forget whole topics.\nLeave out -p, or use 'sluice group reset'.");
+        if (GroupCommands.FindObstacle(group) is { } obstacle) run.RefuseUnlessDryRun(obstacle);
+        string topic = run.Get(_topic)!;
+        if (!(await admin.ListShareGroupOffsetsAsync(group.Id)).Any(one => one.Partition.Topic == topic)) throw NoOffsets(group);
+        string loss = $"the offsets of the share group \"{group.Id}\" in the topic \"{topic}\"";
+        if (run.IsDryRun) return run.Finish($"Would delete {loss}.");
+        run.Confirm($"This deletes {loss}.");
+        (await admin.DeleteShareGroupOffsetsAsync(group.Id, [topic]))[0].EnsureSuccess();
+        return run.Finish($"Deleted {loss}.");
+    }
+
+    private static CommandFailedException NoOffsets(GroupDescription group) =>
+        CommandFailedException.NotFound($"The group \"{group.Id}\" has no such offsets.\n'sluice group lag' shows those it has.");
 }

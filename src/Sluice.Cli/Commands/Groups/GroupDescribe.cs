@@ -5,30 +5,35 @@ using Sluice.Cli.Terminals.Tables;
 
 namespace Sluice.Cli.Commands.Groups;
 
-/// <summary><c>sluice group describe</c>.</summary>
+/// <summary><c>sluice group describe</c> and <c>sluice share-group describe</c>.</summary>
 internal sealed class GroupDescribe : FriendlyCommand
 {
     private readonly Argument<string> _group = new("GROUP") { Description = "The name of the group." };
 
-    public GroupDescribe()
+    private readonly GroupScope _scope;
+
+    public GroupDescribe(GroupScope scope)
         : base("describe", "Shows the state, the members and the offsets of a group.", SharedFlags.Cluster | SharedFlags.Output)
     {
+        _scope = scope;
         Add(_group);
         Examples =
         [
-            new("Look at a group", "sluice group describe billing"),
-            new("Get the same for a program", "sluice group describe billing -o json"),
+            new("Look at a group", $"{scope.Command} describe billing"),
+            new("Get the same for a program", $"{scope.Command} describe billing -o json"),
         ];
     }
 
     protected override async Task<int> RunAsync(CommandRun run)
     {
         await using KafkaClient client = await run.ConnectAsync();
-        GroupDescription group = await client.Admin.FindGroupAsync(run.Get(_group));
+        GroupDescription group = await _scope.FindAsync(client.Admin, run.Get(_group));
         GroupLag? lag = await run.TryReadAsync("offsets", limit => client.Admin.DescribeGroupLagAsync(group.Id, limit));
-        IReadOnlyList<TopicPartitionOffset>? committed =
-            lag is null ? null : await run.TryReadAsync("blocks", limit => client.Admin.ListGroupOffsetsAsync(group.Id, null, limit));
-        run.Print(Table.OfDetails(
+        IReadOnlyList<TopicPartitionOffset>? committed = lag is null || group.Kind == GroupKind.Share
+            ? null
+            : await run.TryReadAsync("blocks", limit => client.Admin.ListGroupOffsetsAsync(group.Id, null, limit));
+        List<(string, Cell)> details =
+        [
             ("group", group.Id),
             ("type", GroupRows.DescribeKind(group.Kind)),
             ("state", GroupRows.DescribeState(group.State)),
@@ -37,7 +42,11 @@ internal sealed class GroupDescribe : FriendlyCommand
             ("lag", GroupRows.SumLag(lag)),
             ("members", GroupRows.ListMembers(group)),
             ("offsets", GroupRows.ListLag(lag is null ? [] : [lag])),
-            ("blocked", GroupRows.ListBlocked(committed ?? []))));
+            ("blocked", GroupRows.ListBlocked(committed ?? [])),
+        ];
+        if (group.Topology is { } topology)
+            details.AddRange(("subtopologies", GroupRows.ListSubtopologies(topology)), ("tasks", GroupRows.ListTasks(group)));
+        run.Print(Table.OfDetails([.. details]));
         return ExitCode.Ok;
     }
 }

@@ -4,21 +4,25 @@ using Sluice.Cli.Terminals.Tables;
 
 namespace Sluice.Cli.Commands.Groups;
 
-/// <summary><c>sluice group list</c>.</summary>
+/// <summary><c>sluice group list</c> and <c>sluice share-group list</c>.</summary>
 internal sealed class GroupList : FriendlyCommand
 {
-    public GroupList()
+    private readonly GroupScope _scope;
+
+    public GroupList(GroupScope scope)
         : base("list", "Lists the groups, with the number of records that each has yet to read.", SharedFlags.Cluster | SharedFlags.Output)
     {
-        Examples = [new("List the groups", "sluice group list"), new("Print only the names", "sluice group list -o name")];
+        _scope = scope;
+        Examples = [new("List the groups", $"{scope.Command} list"), new("Print only the names", $"{scope.Command} list -o name")];
     }
 
     protected override async Task<int> RunAsync(CommandRun run)
     {
         await using KafkaClient client = await run.ConnectAsync();
         IAdminClient admin = client.Admin;
-        IReadOnlyList<GroupListing> groups = await admin.ListGroupsAsync();
-        if (groups.Count == 0) run.Say("There are no groups. A consumer makes one, as in 'sluice consume TOPIC -g GROUP'.");
+        GroupListing[] groups = [.. (await admin.ListGroupsAsync()).Where(group => _scope.Includes(group.Kind))];
+        (string kind, string flag) = _scope.IsShareOnly ? ("share groups", "--share-group") : ("groups", "-g");
+        if (groups is []) run.Say($"There are no {kind}. A consumer makes one, as in 'sluice consume TOPIC {flag} GROUP'.");
         if (run.Format == OutputFormat.Name) return run.PrintNames(groups.Select(static group => group.Id));
         Dictionary<string, GroupLag> lags = (await run.TryReadAsync("lags", limit => admin.ReadLagsAsync(groups, limit)) ?? [])
             .ToDictionary(static lag => lag.Group);

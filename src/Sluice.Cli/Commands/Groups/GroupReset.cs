@@ -4,7 +4,7 @@ using Sluice.Cli.Commands.Lookups;
 
 namespace Sluice.Cli.Commands.Groups;
 
-/// <summary><c>sluice group reset</c>.</summary>
+/// <summary><c>sluice group reset</c> and <c>sluice share-group reset</c>.</summary>
 internal sealed class GroupReset : FriendlyCommand
 {
     private const SharedFlags Flags = SharedFlags.Cluster | SharedFlags.Output | SharedFlags.DryRun | SharedFlags.Yes;
@@ -28,9 +28,12 @@ internal sealed class GroupReset : FriendlyCommand
 
     private readonly PartitionsOption _partitions = new();
 
-    public GroupReset()
+    private readonly GroupScope _scope;
+
+    public GroupReset(GroupScope scope)
         : base("reset", "Lets a group read records again, or skip them. It shows the plan first.", Flags)
     {
+        _scope = scope;
         Add(_group);
         Add(_to);
         Add(_shift);
@@ -38,9 +41,9 @@ internal sealed class GroupReset : FriendlyCommand
         Add(_partitions);
         Examples =
         [
-            new("Read everything again", "sluice group reset billing --to start"),
-            new("See what going back an hour would do", "sluice group reset billing --to @-1h --dry-run"),
-            new("Skip one bad record, without a question", "sluice group reset billing -t orders -p 3 --shift 1 --yes"),
+            new("Read everything again", $"{scope.Command} reset billing --to start"),
+            new("See what going back an hour would do", $"{scope.Command} reset billing --to @-1h --dry-run"),
+            new("Skip one bad record, without a question", $"{scope.Command} reset billing -t orders -p 3 --shift 1 --yes"),
         ];
     }
 
@@ -54,30 +57,38 @@ internal sealed class GroupReset : FriendlyCommand
         IAdminClient admin = client.Admin;
 
         // With a topic, a group can get its first offsets before any consumer has joined it.
-        GroupDescription? group = run.Get(_topics) is [_, ..] ? await admin.TryFindGroupAsync(name) : await admin.FindGroupAsync(name);
+        GroupDescription? group = run.Get(_topics) is [_, ..]
+            ? await _scope.TryFindAsync(admin, name)
+            : await _scope.FindAsync(admin, name);
+        bool isShare = _scope.IsShareOnly || group?.Kind == GroupKind.Share;
         if (group is null) run.Warn($"There is no group \"{name}\" yet. A reset creates it.");
         else if (GroupCommands.FindObstacle(group) is { } obstacle) run.RefuseUnlessDryRun(obstacle);
-        OffsetMove[] plan = await PlanAsync(run, admin, to);
+        OffsetMove[] plan = await PlanAsync(run, admin, to, group is null ? [] : await ReadOffsetsAsync(admin, name, isShare));
         run.Print(OffsetMove.List(plan));
 
-        var moves = plan.Where(static move => move.From != move.To).ToDictionary(static move => move.Partition);
+        // A share group also forgets what it has finished behind its start, so a reset to the same offset changes something.
+        var moves = plan.Where(move => isShare || move.From != move.To).ToDictionary(static move => move.Partition);
         if (moves.Count == 0) return run.Finish($"The group \"{name}\" is there already, so nothing was changed.");
         if (run.IsDryRun) return run.Finish($"The group \"{name}\" would {OffsetMove.Summarize(moves.Values)}. Nothing was changed.");
         run.Confirm($"After the reset, the group \"{name}\" will {OffsetMove.Summarize(moves.Values)}.");
-        var results = await admin.AlterGroupOffsetsAsync(
-            name, moves.Values.Select(static move => new TopicPartitionOffset(move.Partition.Topic, move.Partition.Partition, move.To)));
+        var offsets = moves.Values.Select(static move => new TopicPartitionOffset(move.Partition.Topic, move.Partition.Partition, move.To));
+        var results = await (isShare ? admin.AlterShareGroupOffsetsAsync(name, offsets) : admin.AlterGroupOffsetsAsync(name, offsets));
         OffsetMove[] done = [.. results.Where(static one => one.Error is null).Select(one => moves[one.Item])];
         if (done.Length > 0) run.Say($"Reset the group \"{name}\". It will {OffsetMove.Summarize(done)}.");
         return run.Report(results);
     }
 
-    private async Task<OffsetMove[]> PlanAsync(CommandRun run, IAdminClient admin, Position to)
+    /// <summary>A share group has no offset in a partition that it has not read yet.</summary>
+    private static async Task<Dictionary<TopicPartition, Offset>> ReadOffsetsAsync(IAdminClient admin, string name, bool isShare) => isShare
+        ? (await admin.ListShareGroupOffsetsAsync(name))
+            .ToDictionary(static one => one.Partition, static one => one.Error is null ? one.Start : throw new KafkaException(one.Error))
+        : (await admin.ListGroupOffsetsAsync(name)).ToDictionary(static one => one.TopicPartition, static one => one.Offset);
+
+    private async Task<OffsetMove[]> PlanAsync(CommandRun run, IAdminClient admin, Position to, Dictionary<TopicPartition, Offset> current)
     {
         string group = run.Get(_group);
         int[] numbers = _partitions.Read(run);
-        Dictionary<TopicPartition, long> committed = (await admin.ListGroupOffsetsAsync(group))
-            .ToDictionary(static one => one.TopicPartition, static one => one.Offset.Value);
-        IEnumerable<string> names = run.Get(_topics) is [_, ..] named ? named : committed.Keys.Select(static one => one.Topic);
+        IEnumerable<string> names = run.Get(_topics) is [_, ..] named ? named : current.Keys.Select(static one => one.Topic);
         TopicDescription[] topics = await admin.FindTopicsAsync(names);
         IReadOnlyList<FoundPosition> found = await to.FindAsync(admin, [.. topics.SelectMany(topic => topic.SelectPartitions(numbers))]);
         OffsetMove[] plan = [.. found.Select(Plan).OfType<OffsetMove>()];
@@ -87,9 +98,9 @@ internal sealed class GroupReset : FriendlyCommand
 
         OffsetMove? Plan(FoundPosition one)
         {
-            long? from = committed.TryGetValue(one.Partition, out long offset) ? offset : null;
+            long? from = current.TryGetValue(one.Partition, out Offset offset) && !offset.IsSpecial ? offset.Value : null;
             if (run.Get(_shift) is not { } shift) return new OffsetMove(one.Partition, from, one.Offset);
-            return from is null ? null : new OffsetMove(one.Partition, from, Math.Clamp(offset + shift, one.Start, one.End));
+            return from is null ? null : new OffsetMove(one.Partition, from, Math.Clamp(offset.Value + shift, one.Start, one.End));
         }
     }
 }

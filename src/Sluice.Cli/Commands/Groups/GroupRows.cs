@@ -14,8 +14,7 @@ internal static class GroupRows
     };
 
     /// <summary>
-    /// The lag of all partitions. It is unknown if the end of one cannot be read, or if members read without any committed offset, as
-    /// those of a share group do.
+    /// The lag of all partitions. It is unknown if the end of one cannot be read, or if members read without any committed offset.
     /// </summary>
     public static Cell SumLag(GroupLag? lag)
     {
@@ -37,6 +36,33 @@ internal static class GroupRows
                 member.Partitions.Count == 0 ? cell : cell with { Text = string.Join(' ', topics) });
         }
         return table;
+    }
+
+    public static Table ListSubtopologies(StreamsTopology topology)
+    {
+        var table = new Table("subtopology", "sources", "repartitions", "changelogs");
+        foreach (StreamsSubtopology part in topology.Subtopologies)
+        {
+            table.Add(
+                part.Id, Sort(part.SourceTopics.Concat(part.RepartitionSourceTopics)), Sort(part.RepartitionSinkTopics),
+                Sort(part.ChangelogTopics));
+        }
+        return table;
+
+        static Cell Sort(IEnumerable<string> topics) => Cell.List(topics.Order(StringComparer.Ordinal));
+    }
+
+    public static Table ListTasks(GroupDescription group)
+    {
+        var table = new Table("member", "process", "endpoint", "active", "standby", "warmup");
+        foreach (GroupMember member in group.Members.OrderBy(static member => member.Id, StringComparer.Ordinal))
+        {
+            if (member.Streams is { Tasks: var tasks } streams)
+                table.Add(member.Id, streams.ProcessId, streams.Endpoint, Name(tasks.Active), Name(tasks.Standby), Name(tasks.Warmup));
+        }
+        return table;
+
+        static Cell Name(IEnumerable<StreamsTask> some) => Cell.List(some.Select(static task => task.ToString()));
     }
 
     public static Table ListLag(params IEnumerable<GroupLag> groups)

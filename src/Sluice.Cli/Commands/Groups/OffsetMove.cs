@@ -29,7 +29,7 @@ internal sealed record OffsetMove(TopicPartition Partition, long? From, long To)
         if (again > 0) parts.Add($"read {HumanText.FormatCount(again, "record")} again");
         if (skipped > 0) parts.Add($"skip {HumanText.FormatCount(skipped, "record")}");
         if (added > 0) parts.Add($"have a first offset in {HumanText.FormatCount(added, "partition")}");
-        return string.Join(" and ", parts);
+        return parts is [] ? "start again at the same offsets" : string.Join(" and ", parts);
     }
 
     private Cell Describe() => Change switch

@@ -39,6 +39,13 @@ internal static class ClusterLookup
         return result.Error?.Code == ErrorCode.GroupIdNotFound ? null : result.EnsureSuccess();
     }
 
+    /// <summary>Throws if a consumer can't join a group because it is a share group. Other problems show when it joins.</summary>
+    public static async Task RefuseShareGroupAsync(this IAdminClient admin, string name)
+    {
+        if (await admin.DescribeGroupsAsync([name]) is [{ Value.Kind: GroupKind.Share }])
+            throw CommandFailedException.Usage($"The group \"{name}\" is a share group.\nUse --share-group instead of --group.");
+    }
+
     /// <summary>
     /// Returns the partitions with these numbers, or all if there are no numbers. If one has no leader, it says so at once, because the
     /// client would wait for one in silence.

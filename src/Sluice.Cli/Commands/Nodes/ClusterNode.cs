@@ -1,4 +1,5 @@
 using System.Globalization;
+using Sluice.Cli.Http;
 using Sluice.Server.Settings;
 using Sluice.Storage.Disks;
 
@@ -18,6 +19,9 @@ internal sealed record ClusterNode(int Id, string Folder, int FirstPort)
 
     /// <summary>With other ports than the usual ones, the system chooses it, because another cluster may have the usual one.</summary>
     public int HttpPort => FirstPort == UpSettings.DefaultPort ? UpSettings.DefaultHttpPort + Id - 1 : 0;
+
+    /// <summary>Each node has a console, so that one is left when a node is killed.</summary>
+    public string ConsoleAddress => Id == 1 && FirstPort == UpSettings.DefaultPort ? ConsoleStart.UsualAddress : ConsoleStart.FreeAddress;
 
     /// <summary>The settings file. With it, <c>sluice server</c> starts the node again.</summary>
     public string File => Path.Combine(Folder, "server.properties");
@@ -61,8 +65,11 @@ internal sealed record ClusterNode(int Id, string Folder, int FirstPort)
             Line("offsets.topic.replication.factor", $"{replicas}"),
             Line("transaction.state.log.replication.factor", $"{replicas}"),
             Line("transaction.state.log.min.isr", $"{Math.Max(1, replicas - 1)}"),
+            Line("share.coordinator.state.topic.replication.factor", $"{replicas}"),
+            Line("share.coordinator.state.topic.min.isr", $"{Math.Max(1, replicas - 1)}"),
             "group.initial.rebalance.delay.ms=0",
             Line(OwnSettings.HttpListeners, $"http://localhost:{HttpPort}"),
+            $"{ConsoleSettings.ListenersName}={ConsoleAddress}",
             .. overrides.Select(static one => $"{one.Name}={one.Value.Replace(@"\", @"\\", StringComparison.Ordinal)}"),
         ];
         Directory.CreateDirectory(Folder);

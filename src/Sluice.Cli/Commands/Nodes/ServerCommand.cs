@@ -44,7 +44,11 @@ internal static class ServerCommand
     {
         StartProfile.Begin();
         StopSignals signals = StopSignals.Listen();
-        var run = new BrokerRun(signals, LogLevels.Choose(logLevel, Environment.GetEnvironmentVariable), output);
+        var run = new BrokerRun(signals, LogLevels.Choose(logLevel, Environment.GetEnvironmentVariable), output)
+        {
+            // The container image sets this to the words of Kafka's log for which other programs wait.
+            Hints = Environment.GetEnvironmentVariable("SLUICE_READY_TEXT") is { } text ? [text] : [],
+        };
         return Run(run, file, overrides, output);
     }
 

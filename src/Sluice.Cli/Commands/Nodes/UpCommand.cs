@@ -96,7 +96,7 @@ internal sealed class UpCommand(Output output)
         using EphemeralDirectory? temporary = isEphemeral ? new EphemeralDirectory() : null;
         if (temporary is not null) flags.AddRange(UpSettings.ForDirectory(temporary.Path, "--ephemeral"));
         flags.AddRange(SettingsLoader.ParseOverrides(parsed.GetValue(_overrides) ?? []));
-        BrokerSettings settings = SettingsLoader.Load(UpSettings.Defaults(), flags, output);
+        BrokerSettings settings = SettingsLoader.Load(UpSettings.Defaults(hasOtherPort: parsed.GetValue(_port) is not null), flags, output);
         var run = new BrokerRun(signals, logLevel, output)
         {
             // With --ephemeral, directories that --override names are not deleted.

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Sluice.Cli.Http;
 using Sluice.Server.Settings;
 
 namespace Sluice.Cli.Commands.Nodes;
@@ -25,7 +26,8 @@ internal static class UpSettings
     ];
 
     /// <summary>What one node on a developer's machine needs.</summary>
-    public static ServerProperties Defaults()
+    /// <param name="hasOtherPort">With <c>--port</c>, the console leaves its usual port to a first node.</param>
+    public static ServerProperties Defaults(bool hasOtherPort = false)
     {
         var properties = new ServerProperties();
         Set("process.roles", "broker,controller");
@@ -35,6 +37,7 @@ internal static class UpSettings
         Set("group.initial.rebalance.delay.ms", "0");
         Set("group.consumer.assignment.interval.ms", "0"); // otherwise a consumer that is started again waits for a heartbeat
         Set(OwnSettings.HttpListeners, string.Create(CultureInfo.InvariantCulture, $"http://localhost:{DefaultHttpPort}"));
+        Set(ConsoleSettings.ListenersName, hasOtherPort ? ConsoleStart.FreeAddress : ConsoleStart.UsualAddress);
         foreach (RawSetting setting in Listeners(DefaultPort, DefaultPort + 1, Assumed)) Set(setting.Name, setting.Value);
         return properties;
 

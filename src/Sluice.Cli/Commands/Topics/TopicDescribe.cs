@@ -30,11 +30,13 @@ internal sealed class TopicDescribe : FriendlyCommand
         TopicDescription topic = await admin.FindTopicAsync(run.Get(_topic));
         var readingSettings = run.TryReadAsync("settings", limit => admin.DescribeConfigAsync(ConfigTarget.Topic(topic.Name), limit));
         var readingGroups = run.TryReadAsync("groups", limit => ReadGroupsAsync(admin, topic.Name, limit));
+        var readingShares = run.TryReadAsync("share groups", limit => ReadShareLagsAsync(admin, topic.Name, limit));
         TopicContents contents = await TopicContents.ReadAsync(run, admin, [topic]);
         IReadOnlyDictionary<string, ConfigValue> settings = await readingSettings ?? new Dictionary<string, ConfigValue>();
         var groups = new Table("group", "lag");
         foreach ((string group, TopicPartitionOffset[] offsets) in await readingGroups ?? [])
             groups.Add(group, Cell.Count(SumLag(offsets, contents)));
+        foreach ((string group, long? lag) in await readingShares ?? []) groups.Add(group, Cell.Count(lag));
         run.Print(Table.OfDetails(
             ("topic", topic.Name),
             ("id", topic.Id.ToString()),
@@ -83,5 +85,17 @@ internal sealed class TopicDescribe : FriendlyCommand
             where offsets.Length > 0
             select (result.Item, offsets),
         ];
+    }
+
+    private static async Task<List<(string Group, long? Lag)>> ReadShareLagsAsync(IAdminClient admin, string topic, CancellationToken limit)
+    {
+        List<(string, long?)> groups = [];
+        foreach (GroupListing group in (await admin.ListGroupsAsync(limit)).Where(static one => one.Kind == GroupKind.Share))
+        {
+            IReadOnlyList<ShareGroupOffset> offsets = await admin.ListShareGroupOffsetsAsync(group.Id, limit);
+            long?[] lags = [.. offsets.Where(one => one.Partition.Topic == topic).Select(static one => one.Lag)];
+            if (lags.Length > 0) groups.Add((group.Id, lags.All(static lag => lag is null) ? null : lags.Sum()));
+        }
+        return groups;
     }
 }

@@ -1,6 +1,6 @@
 using System.Text;
-using Sluice.Cli.Clients;
 using Sluice.Cli.Tools.Java;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Tools.Configs;
 

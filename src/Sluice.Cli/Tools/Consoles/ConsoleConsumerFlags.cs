@@ -19,6 +19,19 @@ internal static class ConsoleConsumerFlags
         "property",
         RenameWording.ConsoleConsumer);
 
+    /// <summary>The flags that kafka-console-share-consumer has too.</summary>
+    public static ToolFlag[] Printing =>
+    [
+        new("max-messages", "COUNT", "Ends after this many records."),
+        new("timeout-ms", "MS", "Ends when no record has come for this long."),
+        new("formatter", "CLASS", "The Java name of one of Kafka's built-in formatters.") { Default = Formatters.Default },
+        .. FormatterProperty.Both,
+        new("formatter-config", "FILE", "A file with properties as in --formatter-property."),
+        new("key-deserializer", "CLASS", "The Java name of one of Kafka's built-in deserializers, for keys."),
+        new("value-deserializer", "CLASS", "The same for values."),
+        new("enable-systest-events", "Prints shutdown_complete at the end."),
+    ];
+
     public static ToolFlag[] All =>
     [
         ToolClient.BootstrapServer,
@@ -28,16 +41,9 @@ internal static class ConsoleConsumerFlags
         new("from-beginning", "Begins with the oldest record, unless the group has an offset."),
         new("partition", "NUMBER", "Reads only this partition, without a group."),
         new("offset", "OFFSET", "Where to begin in the partition: a number, earliest or latest.") { Default = "latest" },
-        new("max-messages", "COUNT", "Ends after this many records."),
-        new("timeout-ms", "MS", "Ends when no record has come for this long."),
         new("isolation-level", "LEVEL", "read_committed leaves out open and aborted transactions.") { Default = "read_uncommitted" },
-        new("formatter", "CLASS", "The Java name of one of Kafka's built-in formatters.") { Default = Formatters.Default },
-        .. FormatterProperty.Both,
-        new("formatter-config", "FILE", "A file with properties as in --formatter-property."),
-        new("key-deserializer", "CLASS", "The Java name of one of Kafka's built-in deserializers, for keys."),
-        new("value-deserializer", "CLASS", "The same for values."),
+        .. Printing,
         new("skip-message-on-error", "Goes on after a record that can't be formatted."),
-        new("enable-systest-events", "Prints shutdown_complete at the end."),
         .. Property.Both,
         .. Config.Both,
     ];

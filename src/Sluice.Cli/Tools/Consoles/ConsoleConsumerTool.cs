@@ -28,21 +28,12 @@ internal static class ConsoleConsumerTool
         ConsoleConsumerFlags.Check(arguments, terminal);
         ClientProperties settings = ReadSettings(arguments);
         Offset start = ReadOffset(arguments);
-        long? timeoutMs = arguments.Number<long>("timeout-ms");
-        IRecordFormatter formatter = CreateFormatter(arguments, terminal);
-
+        var printer = new ConsumerPrinter(arguments, terminal);
         await using KafkaClient client = ToolClient.Create<ConsumerConfig>(settings, terminal);
         IConsumer<byte[]?, byte[]?> consumer = client.CreateConsumer<byte[]?, byte[]?>();
-        var printer = new ConsumerPrinter(consumer, formatter, new OutputBuffer(terminal.RawOut), terminal)
-        {
-            MaxRecords = arguments.Number<int>("max-messages") is { } count and not -1 ? count : long.MaxValue,
-            Patience = timeoutMs is >= 0 and < uint.MaxValue ? TimeSpan.FromMilliseconds(timeoutMs.Value) : Timeout.InfiniteTimeSpan,
-            SkipsErrors = arguments.Has("skip-message-on-error"),
-        };
-        int code = TryChoosePartitions(arguments, consumer, start, terminal) ? await printer.PrintAllAsync() : ExitCode.Ok;
+        int code = TryChoosePartitions(arguments, consumer, start, terminal) ? await printer.PrintAllAsync(consumer) : ExitCode.Ok;
         await consumer.CloseAsync();
-        terminal.Error.WriteLine($"Processed a total of {printer.Count} messages");
-        if (arguments.Has("enable-systest-events")) terminal.Out.WriteLine("shutdown_complete");
+        printer.PrintTotal();
         return code;
     }
 
@@ -88,19 +79,6 @@ internal static class ConsoleConsumerTool
             ? offset
             : throw new ToolUsageException(
                 $"The provided offset value '{text}' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.");
-    }
-
-    private static IRecordFormatter CreateFormatter(ToolArguments arguments, Output output)
-    {
-        string name = arguments.Value("formatter")!;
-        Func<ClientProperties, IRecordFormatter> create = Formatters.Find(name, output)
-            ?? throw new ToolUsageException($"{name}\nThis is none of Kafka's built-in formatters, and Sluice can't load Java classes.");
-        string pairsFlag = ConsoleConsumerFlags.FormatterProperty.Choose(arguments, output);
-        return create(new ClientProperties()
-            .AddFile(arguments.Value("formatter-config"))
-            .Set("key.deserializer", arguments.Value("key-deserializer") is { Length: > 0 } forKeys ? forKeys : null)
-            .Set("value.deserializer", arguments.Value("value-deserializer") is { Length: > 0 } forValues ? forValues : null)
-            .AddPairs(arguments.Values(pairsFlag)));
     }
 
     /// <summary>Returns false for a topic or partition that can't exist. Kafka's tool ends with 0 for those.</summary>

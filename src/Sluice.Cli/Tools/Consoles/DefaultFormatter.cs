@@ -32,6 +32,9 @@ internal sealed class DefaultFormatter(ClientProperties properties, Output warni
         Value,
     }
 
+    /// <summary>How often a share group has delivered the next record, or null.</summary>
+    public int? DeliveryCount { get; set; }
+
     public void Write(in ConsumeResult<byte[]?, byte[]?> record, OutputBuffer output)
     {
         foreach (Field field in _fields)
@@ -56,7 +59,8 @@ internal sealed class DefaultFormatter(ClientProperties properties, Output warni
                 WriteLabeled("Offset:"u8, record.Offset, output);
                 break;
             case Field.Delivery:
-                output.Write("Delivery:NOT_PRESENT"u8);
+                if (DeliveryCount is { } count) WriteLabeled("Delivery:"u8, count, output);
+                else output.Write("Delivery:NOT_PRESENT"u8);
                 break;
             case Field.Epoch:
                 // Kafka's tool never shows the leader's epoch, although records have one.

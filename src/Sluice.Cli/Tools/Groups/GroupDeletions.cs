@@ -1,73 +1,87 @@
+using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Groups;
 
-/// <summary><c>kafka-consumer-groups --delete</c> and <c>--delete-offsets</c>.</summary>
-internal sealed class GroupDeletions(GroupQueries queries, Output output)
+/// <summary><c>--delete</c>.</summary>
+internal sealed class GroupDeletions(GroupQueries queries, GroupArguments request, Terminal terminal)
 {
-    /// <summary>The partition in the result for a topic whose partitions are unknown.</summary>
-    private const int NoPartition = -1;
+    private bool IsStreams => request.Kind == GroupKind.Streams;
 
-    public async Task DeleteGroupsAsync(string[] groups)
+    public async Task RunAsync(string[] groups)
     {
-        IReadOnlyList<AdminResult<string>> results = await queries.RunAsync(
-            "deleteConsumerGroups(api=FIND_COORDINATOR)",
-            queries.Admin.DeleteGroupsAsync(groups),
-            error => groups.Select(group => new AdminResult<string>(group, error)));
-        string deleted = string.Join(", ", Select(hasFailed: false).Select(static result => $"'{result.Item}'"));
-        AdminResult<string>[] failed = Select(hasFailed: true);
-        if (failed is [])
+        Dictionary<string, string> failures = request.Kind == GroupKind.Consumer ? [] : await FindObstaclesAsync(groups);
+
+        // The tool for share groups copies its obstacles into a table of their size.
+        int capacity = request.Kind == GroupKind.Share && failures.Count > 0
+            ? JavaOrder.CapacityOfCopy(failures.Count)
+            : JavaOrder.DefaultCapacity;
+        string[] chosen = [.. groups.Except(failures.Keys)];
+        Dictionary<string, string[]> topics = [];
+        if (request.Has("delete-all-internal-topics"))
         {
-            output.Out.WriteLine($"Deletion of requested consumer groups ({deleted}) was successful.");
+            foreach (GroupDescription one in await queries.RequireAsync(chosen))
+                topics[one.Id] = StreamsTopics.FindDeletable(one, terminal);
+
+            // Once a group is gone, nobody knows its topics. So Ctrl-C waits until they are deleted too.
+            terminal.ListenForStop();
+        }
+        IReadOnlyList<AdminResult<string>> results = await queries.RunAsync(
+            $"delete{(IsStreams ? GroupKind.Consumer : request.Kind)}Groups(api=FIND_COORDINATOR)",
+            queries.Admin.DeleteGroupsAsync(chosen),
+            error => chosen.Select(group => new AdminResult<string>(group, error)));
+        foreach ((string group, Error? error) in results)
+        {
+            if (error is not null) failures[group] = JavaErrorNames.FormatForGroup(error, group);
+        }
+        string[] deleted = chosen.Except(failures.Keys).InHashOrder(JavaOrder.HashOf);
+        string aboutTopics = await DeleteTopicsAsync([.. deleted.Where(group => topics.GetValueOrDefault(group) is [_, ..])], topics);
+        Report(deleted, failures.InHashOrder(static failure => JavaOrder.HashOf(failure.Key), capacity));
+        terminal.Out.Write(aboutTopics);
+    }
+
+    /// <summary>The request deletes groups of any kind, so the tool must keep those of other kinds out of it.</summary>
+    private async Task<Dictionary<string, string>> FindObstaclesAsync(string[] groups)
+    {
+        var states = (await queries.ListAsync([], [], isWrapped: true)).ToDictionary(static one => one.Id, static one => one.State);
+        string unknown = IsStreams ? "does not exist or is not a streams group" : "is not a share group";
+        return groups.Where(group => states.GetValueOrDefault(group) != GroupState.Empty).ToDictionary(
+            static group => group,
+            group => states.ContainsKey(group)
+                ? JavaErrorNames.Format(ErrorCode.NonEmptyGroup, $"{request.Kind} group '{group}' is not EMPTY.")
+                : $"java.lang.IllegalArgumentException: Group '{group}' {unknown}.");
+    }
+
+    /// <summary>Returns the lines that end the report.</summary>
+    private async Task<string> DeleteTopicsAsync(string[] groups, Dictionary<string, string[]> topics)
+    {
+        if (groups is []) return "";
+        List<string> lines = [];
+        foreach (string group in groups)
+        {
+            AdminResult<string>[] failed = await queries.DeleteTopicsAsync(topics[group]);
+            foreach (AdminResult<string> topic in failed) terminal.Out.WriteLine($"Failed to delete internal topic: {topic.Item}");
+            if (failed is [{ Error: { } why }, ..])
+                lines.Add($"* Internal topics of the streams group '{group}' could not be deleted due to: {JavaErrorNames.Format(why)}\n");
+        }
+        return lines is []
+            ? $"Deletion of associated internal topics of the streams groups ({Quote(groups)}) was successful.\n"
+            : $"Deletion of some associated internal topics failed:\n{string.Concat(lines)}";
+    }
+
+    private void Report(string[] deleted, KeyValuePair<string, string>[] failures)
+    {
+        string groups = $"{GroupActions.NameOf(request.Kind)}s";
+        if (failures is [])
+        {
+            terminal.Out.WriteLine($"Deletion of requested {groups} ({Quote(deleted)}) was successful.");
             return;
         }
-        ConsumerGroupsTool.WriteError(output, "Deletion of some consumer groups failed:");
-        foreach ((string group, Error? error) in failed)
-            output.Out.WriteLine($"* Group '{group}' could not be deleted due to: {JavaErrorNames.FormatForGroup(error!, group)}");
-        if (deleted.Length > 0) output.Out.WriteLine($"\nThese consumer groups were deleted successfully: {deleted}");
-
-        AdminResult<string>[] Select(bool hasFailed) =>
-            results.Where(result => result.Error is not null == hasFailed).InHashOrder(static result => JavaOrder.HashOf(result.Item));
+        GroupActions.WriteError(terminal, $"Deletion of some {groups} failed:");
+        foreach ((string group, string why) in failures) terminal.Out.WriteLine($"* Group '{group}' could not be deleted due to: {why}");
+        if (deleted.Length > 0)
+            terminal.Out.WriteLine($"\nThese {groups} were deleted successfully: {Quote(deleted)}{(IsStreams ? "." : "")}");
     }
 
-    public async Task DeleteOffsetsAsync(string group, IReadOnlyList<string> names)
-    {
-        (string[] topics, TopicPartition[] named) = GroupFlagParser.ParseTopics(names);
-        IReadOnlyList<AdminResult<string, TopicDescription>> described = await queries.DescribeTopicsAsync(topics);
-        TopicPartition[] partitions = named.Union(described.SelectMany(GroupQueries.PartitionsOf)).InHashOrder(JavaOrder.HashOf);
-        IReadOnlyList<AdminResult<TopicPartition>> results = await queries.RunAsync(
-            "deleteConsumerGroupOffsets(api=FIND_COORDINATOR)",
-            queries.Admin.DeleteGroupOffsetsAsync(group, partitions),
-            error => partitions.Select(partition => new AdminResult<TopicPartition>(partition, error)));
-
-        // The client sends no request without partitions, but Kafka's tool tells even then whether the group exists.
-        Error? first = partitions is []
-            ? (await queries.DescribeAsync([group]))[0].Error
-            : results.Select(static result => result.Error).FirstOrDefault(static error => error is not null);
-        if (first is null) output.Out.WriteLine($"Request succeeded for deleting offsets from group {group}.");
-        else ConsumerGroupsTool.WriteError(output, Summarize(first.Code));
-
-        IEnumerable<AdminResult<TopicPartition>> unknown =
-            from topic in described
-            where !topic.IsSuccess
-            select new AdminResult<TopicPartition>(new(topic.Item, NoPartition), topic.Error);
-        output.Out.Write(FormatResults(results.Concat(unknown)));
-    }
-
-    private static string Summarize(ErrorCode code) => code switch
-    {
-        ErrorCode.InvalidGroupId or ErrorCode.GroupIdNotFound or ErrorCode.GroupAuthorizationFailed or ErrorCode.NonEmptyGroup =>
-            code.Message(),
-        ErrorCode.GroupSubscribedToTopic or ErrorCode.TopicAuthorizationFailed or ErrorCode.UnknownTopicOrPartition =>
-            "Encountered some partition-level error, see the follow-up details.",
-        _ => $"Encountered some unknown error: {code.KafkaName()}",
-    };
-
-    /// <summary>Kafka's tool sorts the partitions as texts, so 10 comes before 2.</summary>
-    private static string FormatResults(IEnumerable<AdminResult<TopicPartition>> results) =>
-        "\n" + ColumnTable.Format<AdminResult<TopicPartition>>(
-            [.. results.OrderBy(static result => $"{result.Item.Topic}{result.Item.Partition}", StringComparer.Ordinal)],
-            new("TOPIC", 15, static result => result.Item.Topic) { Grows = true },
-            new("PARTITION", 10, static result => result.Item.Partition < 0 ? null : result.Item.Partition),
-            new("STATUS", 15, static result => result.Error is null ? "Successful" : $"Error: {JavaErrorNames.Format(result.Error)}"));
+    private string Quote(string[] groups) => groups is [] && !IsStreams ? "" : $"'{string.Join("', '", groups)}'";
 }

@@ -11,14 +11,17 @@ internal static class GroupFlagParser
     public static T Parse<T>(string name) where T : struct, Enum =>
         Array.Find(Enum.GetValues<T>(), value => value.ToString().Equals(name, StringComparison.OrdinalIgnoreCase));
 
-    public static GroupState[] ParseStates(string? list) => ParseList<GroupState>(
-        list,
-        "state",
-        "states",
+    public static GroupState[] ParseStates(string? list, GroupKind kind) => ParseList<GroupState>(list, "state", "states", kind switch
+    {
+        GroupKind.Share => [GroupState.Dead, GroupState.Empty, GroupState.Stable],
+        GroupKind.Streams =>
+            [GroupState.Assigning, GroupState.Dead, GroupState.Empty, GroupState.NotReady, GroupState.Reconciling, GroupState.Stable],
+        _ =>
         [
             GroupState.Assigning, GroupState.CompletingRebalance, GroupState.Dead, GroupState.Empty, GroupState.PreparingRebalance,
             GroupState.Reconciling, GroupState.Stable,
-        ]);
+        ],
+    });
 
     public static GroupKind[] ParseKinds(string? list) =>
         ParseList<GroupKind>(list, "types", "types", [GroupKind.Consumer, GroupKind.Classic]);

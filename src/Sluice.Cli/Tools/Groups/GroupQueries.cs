@@ -6,7 +6,10 @@ namespace Sluice.Cli.Tools.Groups;
 /// What the tools for groups ask the cluster. A failure becomes a <see cref="CommandFailedException"/> with the words of Kafka's
 /// tools, and the client's own explanation goes to standard error.
 /// </summary>
-internal sealed class GroupQueries(IAdminClient admin, Output output)
+/// <param name="admin">The client.</param>
+/// <param name="output">Receives the explanations.</param>
+/// <param name="kind">The groups that the tool is for.</param>
+internal sealed class GroupQueries(IAdminClient admin, Output output, GroupKind kind = GroupKind.Consumer)
 {
     /// <summary>Some paths of Kafka's tool wrap an exception once more than others, which shows in the message.</summary>
     private const string Wrapped = "java.util.concurrent.ExecutionException: ";
@@ -40,18 +43,19 @@ internal sealed class GroupQueries(IAdminClient admin, Output output)
     /// <summary>Returns the groups of all kinds, in the order in which Kafka's tools print them.</summary>
     public async Task<GroupListing[]> ListAllAsync() => InJavaOrder(await FindAsync([], failurePrefix: ""));
 
-    /// <summary>Returns the groups of consumers in these states and of these kinds. An empty list stands for all.</summary>
+    /// <summary>Returns the tool's groups in these states and of these kinds. An empty list stands for all.</summary>
     public async Task<GroupListing[]> ListAsync(GroupState[] states, GroupKind[] kinds, bool isWrapped)
     {
         string prefix = $"{(isWrapped ? Wrapped : "")}org.apache.kafka.common.KafkaException: ";
         return InJavaOrder((await FindAsync(states, prefix))
-            .Where(group => IsForConsumers(group.ProtocolType) && (kinds is [] || kinds.Contains(group.Kind))));
+            .Where(group => kind == GroupKind.Consumer ? IsForConsumers(group.ProtocolType) : group.Kind == kind)
+            .Where(group => kinds is [] || kinds.Contains(group.Kind)));
     }
 
-    /// <summary>Returns each group, or why it is not a group of consumers, in the order in which Kafka's tool goes through them.</summary>
+    /// <summary>Returns each group, or why the tool can't use it, in the order in which Kafka's tool goes through them.</summary>
     public async Task<AdminResult<string, GroupDescription>[]> DescribeAsync(string[] groups) =>
         (await RunAsync(
-            "describeConsumerGroups(api=FIND_COORDINATOR)",
+            $"describe{kind}Groups(api=FIND_COORDINATOR)",
             admin.DescribeGroupsAsync(groups),
             error => groups.Select(group => new AdminResult<string, GroupDescription>(group, null, error))))
         .Select(RefuseOtherKinds).InHashOrder(static result => JavaOrder.HashOf(result.Item), JavaOrder.CapacityOfCopy(groups.Length));
@@ -59,7 +63,7 @@ internal sealed class GroupQueries(IAdminClient admin, Output output)
     /// <summary>Returns the description, or throws what Kafka's tool says about a group that it cannot use.</summary>
     public static GroupDescription ValueOf(AdminResult<string, GroupDescription> result, bool isWrapped) => result switch
     {
-        { Value: { } group } when IsForConsumers(group.ProtocolType) => group,
+        { Value: { } group } when group.Kind != GroupKind.Classic || IsForConsumers(group.ProtocolType) => group,
         { Value: { } group } => throw new CommandFailedException(
             $"{(isWrapped ? Wrapped : "")}java.lang.IllegalArgumentException: "
             + $"GroupId {group.Id} is not a consumer group ({group.ProtocolType})."),
@@ -68,6 +72,32 @@ internal sealed class GroupQueries(IAdminClient admin, Output output)
 
     public async Task<Dictionary<string, IReadOnlyList<TopicPartitionOffset>>> ListCommittedAsync(IEnumerable<string> groups) =>
         await CollectAsync("offsetFetch(api=OFFSET_FETCH)", admin.ListOffsetsOfGroupsAsync(groups), static offsets => offsets);
+
+    public async Task<Dictionary<TopicPartition, long>> FindCommittedAsync(string group) =>
+        (await ListCommittedAsync([group]))[group].ToDictionary(static one => one.TopicPartition, static one => one.Offset.Value);
+
+    /// <summary>Returns the groups sorted by name, or throws if one can't be described.</summary>
+    public async Task<GroupDescription[]> RequireAsync(string[] groups, bool isWrapped = false) =>
+        [.. (await DescribeAsync(groups)).Select(one => ValueOf(one, isWrapped)).OrderBy(static one => one.Id, StringComparer.Ordinal)];
+
+    /// <summary>Returns the start offsets of a share group.</summary>
+    public Task<IReadOnlyList<ShareGroupOffset>> ListStartsAsync(string group) => RunAsync(
+        "describeShareGroupOffsets(api=FIND_COORDINATOR)", admin.ListShareGroupOffsetsAsync(group), static error => throw Failure(error));
+
+    /// <summary>Returns the partitions of the input topics in which a streams group has offsets.</summary>
+    public async Task<TopicPartition[]> FindInputPartitionsAsync(string group)
+    {
+        HashSet<string> inputs = StreamsTopics.FindInputs((await RequireAsync([group], isWrapped: true))[0]);
+        return [.. (await FindCommittedAsync(group)).Keys.InHashOrder(JavaOrder.HashOf).Where(one => inputs.Contains(one.Topic))];
+    }
+
+    /// <summary>Deletes topics, and returns those that have failed.</summary>
+    public async Task<AdminResult<string>[]> DeleteTopicsAsync(IReadOnlyList<string> topics)
+    {
+        IReadOnlyList<AdminResult<string>> results = await RunAsync(
+            "deleteTopics", admin.DeleteTopicsAsync(topics), error => topics.Select(topic => new AdminResult<string>(topic, error)));
+        return [.. results.InHashOrder(static one => JavaOrder.HashOf(one.Item), topics.Count).Where(static one => one.Error is not null)];
+    }
 
     /// <summary>Returns each topic, or why it can't be described.</summary>
     public Task<IReadOnlyList<AdminResult<string, TopicDescription>>> DescribeTopicsAsync(string[] topics) => RunAsync(
@@ -120,12 +150,11 @@ internal sealed class GroupQueries(IAdminClient admin, Output output)
 
     private static CommandFailedException Failure(Error error) => new(Wrapped + JavaErrorNames.Format(error));
 
-    /// <summary>Sluice's client describes share groups too, and quotes another response than Java's for streams groups.</summary>
-    private static AdminResult<string, GroupDescription> RefuseOtherKinds(AdminResult<string, GroupDescription> result)
+    /// <summary>Sluice's client describes groups of all kinds, but Java's asks for one kind.</summary>
+    private AdminResult<string, GroupDescription> RefuseOtherKinds(AdminResult<string, GroupDescription> result)
     {
-        bool isStreams = result.Error?.BrokerMessage == $"Group {result.Item} is not a classic group.";
-        if (result.Value?.Kind != GroupKind.Share && !isStreams) return result;
-        string message = $"Group {result.Item} is not a consumer group.";
+        if (result.Value?.Kind is not { } found || kind == (found == GroupKind.Classic ? GroupKind.Consumer : found)) return result;
+        string message = $"Group {result.Item} is not a {GroupActions.NameOf(kind)}.";
         return new(result.Item, null, new Error(ErrorCode.GroupIdNotFound, "SLU4001", message) { BrokerMessage = message });
     }
 }

@@ -1,7 +1,7 @@
 namespace Sluice.Cli.Tools.Groups;
 
-/// <summary><c>kafka-consumer-groups --list</c> and <c>--describe</c>.</summary>
-internal sealed class GroupReports(GroupQueries queries, ConsumerGroupsArguments request, Output output)
+/// <summary><c>--list</c> for all kinds of groups, and <c>kafka-consumer-groups --describe</c>.</summary>
+internal sealed class GroupReports(GroupQueries queries, GroupArguments request, Output output)
 {
     private bool IsVerbose => request.Has("verbose");
 
@@ -11,19 +11,19 @@ internal sealed class GroupReports(GroupQueries queries, ConsumerGroupsArguments
         bool showsState = request.Has("state");
         bool isTable = showsKind || showsState;
         GroupKind[] kinds = GroupFlagParser.ParseKinds(request.Value("type"));
-        GroupListing[] groups = await queries.ListAsync(GroupFlagParser.ParseStates(request.Value("state")), kinds, isWrapped: !isTable);
+        GroupState[] states = GroupFlagParser.ParseStates(request.Value("state"), request.Kind);
+        GroupListing[] groups = await queries.ListAsync(states, kinds, isWrapped: !isTable);
         output.Out.Write(
-            isTable ? GroupTables.FormatListing(groups, showsKind, showsState) : string.Concat(groups.Select(static g => g.Id + "\n")));
+            !isTable ? string.Concat(groups.Select(static one => one.Id + "\n"))
+            : request.Kind == GroupKind.Consumer ? GroupTables.FormatListing(groups, showsKind, showsState)
+            : ColumnTable.Format(
+                groups, new("GROUP", 15, static one => one.Id) { Grows = true }, new("STATE", 0, static one => one.State)));
     }
 
     /// <summary>Prints nothing unless all groups can be described.</summary>
     public async Task DescribeAsync(string[] names)
     {
-        GroupDescription[] groups =
-        [
-            .. (await queries.DescribeAsync(names)).Select(static result => GroupQueries.ValueOf(result, isWrapped: false))
-                .OrderBy(static group => group.Id, StringComparer.Ordinal),
-        ];
+        GroupDescription[] groups = await queries.RequireAsync(names);
         Func<GroupDescription, string> format = request.Has("members") ? group => GroupTables.FormatMembers(group, IsVerbose)
             : request.Has("state") ? await PrepareStatesAsync()
             : await PrepareOffsetsAsync(groups);

@@ -95,7 +95,7 @@ internal static class GroupTables
             new("#MEMBERS", 0, static one => one.Members.Count));
 
     /// <summary>Returns a text such as <c>a:0,1;b:2</c>, or null without partitions.</summary>
-    private static string? FormatAssignment(IReadOnlyList<TopicPartition>? partitions) => partitions is null or []
+    public static string? FormatAssignment(IReadOnlyList<TopicPartition>? partitions) => partitions is null or []
         ? null
         : string.Join(';', partitions.GroupBy(static one => one.Topic, static one => one.Partition)
             .Select(static topic => $"{topic.Key}:{string.Join(',', topic.Order())}").Order(StringComparer.Ordinal));

@@ -4,14 +4,24 @@ using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Groups;
 
-/// <summary><c>kafka-consumer-groups --reset-offsets</c>. It plans for all groups before it changes the first.</summary>
-internal sealed class ResetAction(GroupQueries queries, ConsumerGroupsArguments request, ResetScenario scenario, Terminal terminal)
+/// <summary><c>--reset-offsets</c>. It plans for all groups before it changes the first.</summary>
+internal sealed class ResetAction(GroupQueries queries, GroupArguments request, ResetScenario scenario, Terminal terminal)
 {
+    private bool IsShare => request.Kind == GroupKind.Share;
+
+    private bool IsStreams => request.Kind == GroupKind.Streams;
+
     public async Task RunAsync(string[] groups)
     {
-        List<(string Group, TopicPartitionOffset[] Offsets)> plans = [];
+        List<Plan> plans = [];
         foreach (AdminResult<string, GroupDescription> group in await queries.DescribeAsync(groups))
-            plans.Add((group.Item, IsInactive(group) ? await PlanAsync(group.Item) : []));
+        {
+            TopicPartitionOffset[]? offsets = IsInactive(group) ? await PlanAsync(group.Item) : null;
+            IReadOnlyList<string> topics = offsets is null || group.Value is null ? []
+                : request.Has("delete-all-internal-topics") ? StreamsTopics.FindDeletable(group.Value, terminal)
+                : request.Values("delete-internal-topic");
+            plans.Add(new Plan(group.Item, offsets ?? [], topics));
+        }
         if (request.Has("execute")) await CommitAsync(plans);
 
         GroupOffset[] rows =
@@ -24,35 +34,39 @@ internal sealed class ResetAction(GroupQueries queries, ConsumerGroupsArguments 
         terminal.Out.Write(request.Has("export") ? ResetCsv.Format(rows, hasGroups) + "\n" : Format(groups, rows));
     }
 
-    private static string Format(string[] groups, GroupOffset[] rows) => groups is [] ? "\n" : "\n" + ColumnTable.Format(
+    private string Format(string[] groups, GroupOffset[] rows) => groups is [] ? "\n" : "\n" + ColumnTable.Format(
         rows,
-        new("GROUP", groups.Select(static group => group.Length).Append(15).Max(), static row => row.Group),
-        new("TOPIC", 15, static row => row.Partition.Topic) { Grows = true },
+        new("GROUP", IsStreams ? 30 : groups.Select(static group => group.Length).Append(15).Max(), static row => row.Group),
+        new("TOPIC", IsStreams ? 30 : 15, static row => row.Partition.Topic) { Grows = !IsStreams },
         new("PARTITION", 10, static row => row.Partition.Partition),
-        new("NEW-OFFSET", 0, static row => row.Offset));
+        new("NEW-OFFSET", IsStreams ? 15 : 0, static row => row.Offset));
 
     /// <summary>A group that doesn't exist is created by its first offsets.</summary>
     private bool IsInactive(AdminResult<string, GroupDescription> result)
     {
         if (result.Error?.Code == ErrorCode.GroupIdNotFound) return true;
+        if (IsShare && result.Value?.State != GroupState.Empty)
+            throw new ToolUsageException(result.Error?.Reason ?? $"Share group '{result.Item}' is not empty.");
         GroupState state = GroupQueries.ValueOf(result, isWrapped: true).State;
         if (state == GroupState.Empty) return true;
-        ConsumerGroupsTool.WriteError(
+        GroupActions.WriteError(
             terminal, $"Assignments can only be reset if the group '{result.Item}' is inactive, but the current state is {state}.");
         return false;
     }
 
-    private async Task<TopicPartitionOffset[]> PlanAsync(string group)
+    /// <summary>Returns null if the group is left out.</summary>
+    private async Task<TopicPartitionOffset[]?> PlanAsync(string group)
     {
-        IReadOnlyList<TopicPartitionOffset> committed = (await queries.ListCommittedAsync([group]))[group];
-        TopicPartition[] partitions = request.Has("all-topics")
-            ? committed.Select(static offset => offset.TopicPartition).InHashOrder(JavaOrder.HashOf)
+        Dictionary<TopicPartition, long> current = await FindCurrentAsync(group);
+        TopicPartition[] partitions = request.Has("all-input-topics") ? await queries.FindInputPartitionsAsync(group)
+            : request.Has("all-topics") && !(IsShare && request.Has("topic")) ? current.Keys.InHashOrder(JavaOrder.HashOf)
             : await FindNamedPartitionsAsync();
         Dictionary<TopicPartition, bool> hasLeader = await queries.FindLeadersAsync(partitions);
         Refuse(partitions.Where(partition => !hasLeader.ContainsKey(partition)), "do not exist");
         Refuse(partitions.Where(partition => !hasLeader[partition]), "have no leader");
-        return await scenario.PlanAsync(
-            group, partitions, committed.ToDictionary(static one => one.TopicPartition, static one => one.Offset.Value));
+        if (!IsStreams || partitions.All(current.ContainsKey)) return await scenario.PlanAsync(group, partitions, current);
+        GroupActions.WriteError(terminal, $"One or more topics are not part of the group '{group}'.");
+        return null;
 
         static void Refuse(IEnumerable<TopicPartition> wrong, string problem)
         {
@@ -60,10 +74,17 @@ internal sealed class ResetAction(GroupQueries queries, ConsumerGroupsArguments 
         }
     }
 
+    /// <summary>No reset of a share group depends on its offsets, so they are only needed to find its partitions.</summary>
+    private async Task<Dictionary<TopicPartition, long>> FindCurrentAsync(string group) =>
+        !IsShare ? await queries.FindCommittedAsync(group)
+        : request.Has("topic") ? []
+        : (await queries.ListStartsAsync(group)).ToDictionary(static one => one.Partition, static one => one.Start.Value);
+
     private async Task<TopicPartition[]> FindNamedPartitionsAsync()
     {
-        if (!request.Has("topic") && !request.Has("from-file"))
-            throw new ToolUsageException("One of the reset scopes should be defined: --all-topics, --topic.");
+        string scopes = IsStreams ? "--all-input-topics, --input-topic" : "--all-topics, --topic";
+        if (request.Topics is [] && !request.Has("from-file"))
+            throw new ToolUsageException($"One of the reset scopes should be defined: {scopes}.");
         (string[] topics, TopicPartition[] named) = GroupFlagParser.ParseTopics(request.Topics);
         AdminResult<string, TopicDescription>[] described =
             (await queries.DescribeTopicsAsync(topics)).InHashOrder(static topic => JavaOrder.HashOf(topic.Item), topics.Length);
@@ -73,16 +94,16 @@ internal sealed class ResetAction(GroupQueries queries, ConsumerGroupsArguments 
         throw new CommandFailedException(JavaErrorNames.MessageOf(error));
     }
 
-    private async Task CommitAsync(List<(string Group, TopicPartitionOffset[] Offsets)> plans)
+    private async Task CommitAsync(List<Plan> plans)
     {
         // From here on, Ctrl-C waits until all groups are done and reported.
         terminal.ListenForStop();
         List<string> done = [];
-        foreach ((string group, TopicPartitionOffset[] offsets) in plans.Where(static plan => plan.Offsets.Length > 0))
+        foreach ((string group, TopicPartitionOffset[] offsets, IReadOnlyList<string> topics) in plans)
         {
             IReadOnlyList<AdminResult<TopicPartition>> results = await queries.RunAsync(
                 "offsetCommit(api=OFFSET_COMMIT)",
-                queries.Admin.AlterGroupOffsetsAsync(group, offsets),
+                IsShare ? queries.Admin.AlterShareGroupOffsetsAsync(group, offsets) : queries.Admin.AlterGroupOffsetsAsync(group, offsets),
                 error => offsets.Select(offset => new AdminResult<TopicPartition>(offset.TopicPartition, error)));
             if (results.Where(static result => result.Error is not null).ToArray() is [var first, ..] failed)
             {
@@ -91,7 +112,14 @@ internal sealed class ResetAction(GroupQueries queries, ConsumerGroupsArguments 
                 string partitions = JavaText.FormatList(failed.Select(static result => result.Item));
                 throw new CommandFailedException($"Failed altering group offsets for the following partitions: {partitions}");
             }
-            done.Add(group);
+            if (offsets.Length > 0) done.Add(group);
+            if (await queries.DeleteTopicsAsync(topics) is not [{ Error: { } cause }, ..]) continue;
+            string why = cause.Code == ErrorCode.UnknownTopicOrPartition
+                ? "because the topics do not exist."
+                : $"due to {JavaErrorNames.Format(cause)}";
+            GroupActions.WriteError(terminal, $"Deleting internal topics for group '{group}' failed {why}");
         }
     }
+
+    private sealed record Plan(string Group, TopicPartitionOffset[] Offsets, IReadOnlyList<string> DeletedTopics);
 }

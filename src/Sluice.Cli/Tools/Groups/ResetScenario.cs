@@ -7,29 +7,33 @@ namespace Sluice.Cli.Tools.Groups;
 /// <param name="queries">Asks the cluster.</param>
 /// <param name="request">Names the scenario.</param>
 /// <param name="output">Receives the warnings.</param>
-/// <param name="number">The value of <c>--to-offset</c> or <c>--shift-by</c>.</param>
-internal sealed class ResetScenario(GroupQueries queries, ConsumerGroupsArguments request, Output output, long number)
+internal sealed class ResetScenario(GroupQueries queries, GroupArguments request, Output output)
 {
+    private readonly long _number = request.Number("to-offset") ?? request.Number("shift-by") ?? 0;
+
     /// <summary>The file is read once for all groups, because it may be a pipe.</summary>
     private GroupOffset[]? _file;
+
+    /// <summary>True for <c>kafka-streams-application-reset</c>, which has a default scenario and its own words.</summary>
+    public bool IsOfApplication { get; init; }
 
     /// <summary>Returns the offsets in the order in which Kafka's tool prints them.</summary>
     public async Task<TopicPartitionOffset[]> PlanAsync(
         string group, TopicPartition[] partitions, IReadOnlyDictionary<TopicPartition, long> committed)
     {
-        string? name = Array.Find(ConsumerGroupsArguments.Scenarios, request.Has);
+        string? name = Array.Find(GroupArguments.Scenarios, request.Has) ?? (IsOfApplication ? "to-earliest" : null);
         Dictionary<TopicPartition, long> offsets = await (name switch
         {
             "to-earliest" => queries.FindOffsetsAsync(partitions, OffsetSpec.Earliest),
             "to-latest" => queries.FindOffsetsAsync(partitions, OffsetSpec.Latest),
             "to-current" => KeepAsync(partitions, committed),
-            "to-offset" => LimitAsync(partitions.ToDictionary(static partition => partition, _ => number)),
+            "to-offset" => LimitAsync(partitions.ToDictionary(static partition => partition, _ => _number)),
             "shift-by" => LimitAsync(partitions.ToDictionary(static partition => partition, partition => Shift(partition, committed))),
             "to-datetime" => FindSinceAsync(partitions, ResetTimes.ParseTime(request.FirstValue(name))),
             "by-duration" => FindSinceAsync(partitions, ResetTimes.Subtract(TimeProvider.System.GetUtcNow(), request.Value(name)!)),
             "from-file" => LimitAsync(ReadFile(group)),
             _ => throw new ToolUsageException("Option '[reset-offsets]' requires one of the following scenarios: "
-                + JavaText.FormatList(ConsumerGroupsArguments.Scenarios.Select(static scenario => $"[{scenario}]"))),
+                + JavaText.FormatList(GroupArguments.Scenarios.Select(static scenario => $"[{scenario}]"))),
         });
         TopicPartition[] order = offsets.Keys.InHashOrder(JavaOrder.HashOf);
 
@@ -41,7 +45,7 @@ internal sealed class ResetScenario(GroupQueries queries, ConsumerGroupsArgument
 
     private long Shift(TopicPartition partition, IReadOnlyDictionary<TopicPartition, long> committed) =>
         committed.TryGetValue(partition, out long offset)
-            ? long.CreateSaturating((Int128)offset + number)
+            ? long.CreateSaturating((Int128)offset + _number)
             : throw new ToolUsageException($"Cannot shift offset for partition {partition} since there is no current committed offset");
 
     private async Task<Dictionary<TopicPartition, long>> KeepAsync(
@@ -56,7 +60,11 @@ internal sealed class ResetScenario(GroupQueries queries, ConsumerGroupsArgument
         Dictionary<TopicPartition, long> offsets = await queries.FindOffsetsAsync(partitions, OffsetSpec.At(time));
         TopicPartition[] empty = partitions.Where(partition => offsets[partition] < 0).InHashOrder(JavaOrder.HashOf);
         foreach (TopicPartition one in empty)
-            output.Out.Write($"\nWarn: Partition {one.Partition} from topic {one.Topic} is empty. Falling back to latest known offset.\n");
+        {
+            string what = $"Partition {one.Partition} from topic {one.Topic} is empty";
+            string notice = IsOfApplication ? $"{what}, without a committed record" : $"\nWarn: {what}";
+            output.Out.Write($"{notice}. Falling back to latest known offset.\n");
+        }
         foreach ((TopicPartition partition, long end) in await queries.FindOffsetsAsync(empty, OffsetSpec.Latest)) offsets[partition] = end;
         return offsets;
     }
@@ -67,7 +75,7 @@ internal sealed class ResetScenario(GroupQueries queries, ConsumerGroupsArgument
         if (Array.Exists(_file, static line => line.Offset < 0)) throw new ToolUsageException("Invalid negative offset");
         Dictionary<TopicPartition, long> offsets = [];
         foreach (GroupOffset line in _file.Where(line => line.Group == group)) offsets[line.Partition] = line.Offset;
-        if (offsets.Count == 0) ConsumerGroupsTool.WriteError(output, $"No reset plan for group {group} found");
+        if (offsets.Count == 0) GroupActions.WriteError(output, $"No reset plan for group {group} found");
         return offsets;
     }
 
@@ -76,11 +84,16 @@ internal sealed class ResetScenario(GroupQueries queries, ConsumerGroupsArgument
     {
         Dictionary<TopicPartition, long> starts = await queries.FindOffsetsAsync(wanted.Keys, OffsetSpec.Earliest);
         Dictionary<TopicPartition, long> ends = await queries.FindOffsetsAsync(wanted.Keys, OffsetSpec.Latest);
-        Dictionary<TopicPartition, long> limited = [];
-        foreach ((TopicPartition partition, long offset) in wanted)
+        var limited = wanted.ToDictionary(static one => one.Key, one => Math.Min(Math.Max(one.Value, starts[one.Key]), ends[one.Key]));
+        int capacity = _file is null ? wanted.Count : JavaOrder.DefaultCapacity;
+        foreach (TopicPartition partition in wanted.Keys.InHashOrder(JavaOrder.HashOf, capacity))
         {
-            long nearest = limited[partition] = Math.Min(Math.Max(offset, starts[partition]), ends[partition]);
-            if (nearest != offset) output.Warn($"{partition} has no offset {offset}. The nearest one is {nearest}.");
+            (long offset, long nearest) = (wanted[partition], limited[partition]);
+            string? place = offset >= ends[partition] ? "higher than latest" : offset <= starts[partition] ? "lower than earliest" : null;
+            if (IsOfApplication && place is not null)
+                output.Out.WriteLine($"New offset ({offset}) is {place} offset. Value will be set to {nearest}");
+            else if (nearest != offset)
+                output.Warn($"{partition} has no offset {offset}. The nearest one is {nearest}.");
         }
         return limited;
     }

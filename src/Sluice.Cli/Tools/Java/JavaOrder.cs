@@ -8,7 +8,7 @@ namespace Sluice.Cli.Tools.Java;
 /// </summary>
 internal static class JavaOrder
 {
-    private const int DefaultCapacity = 16;
+    public const int DefaultCapacity = 16;
 
     /// <param name="items">The items in the order in which Java adds them.</param>
     /// <param name="hashOf">Returns the hash code that the key of an item has in Java.</param>

@@ -61,8 +61,8 @@ internal sealed partial class BeanReader
         // These few beans have another form on the page.
         if (attribute == "current-state" && labels.Remove("state", out string? role)) text = role;
         if (bean.EndsWith("RequestHandlerAvgIdlePercent", StringComparison.Ordinal)) attribute = "OneMinuteRate";
-        if (attribute == "consumer-group-count" && labels.TryGetValue("state", out string? state))
-            labels["state"] = CultureInfo.InvariantCulture.TextInfo.ToTitleCase(state);
+        if (attribute.EndsWith("-group-count", StringComparison.Ordinal) && labels.TryGetValue("state", out string? state))
+            labels["state"] = state == "notready" ? "NotReady" : CultureInfo.InvariantCulture.TextInfo.ToTitleCase(state);
         if (labels.TryGetValue("logDirectory", out string? directory)) labels["logDirectory"] = $"\"{directory}\"";
         return new BeanValue(bean + string.Concat(labels.Select(static label => $",{label.Key}={label.Value}")), attribute, text);
     }

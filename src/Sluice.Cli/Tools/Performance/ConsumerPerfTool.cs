@@ -12,13 +12,6 @@ internal static class ConsumerPerfTool
 {
     private const int GroupNumbers = 100_000;
 
-    private static readonly RenamedFlag SettingsFile = new(ToolClient.CommandConfig, "consumer.config", RenameWording.ConsumerPerformance);
-
-    private static readonly RenamedFlag Count = new(
-        new("num-records", "COUNT", "Ends with the poll that reaches so many records. It is required."),
-        "messages",
-        RenameWording.ConsumerPerformance);
-
     public static ToolDefinition Describe() => new("kafka-consumer-perf-test", "Measures how fast records can be read.")
     {
         Flags =
@@ -26,19 +19,11 @@ internal static class ConsumerPerfTool
             ToolClient.BootstrapServer with { IsRequired = true },
             new("topic", "TOPIC", "The topic to read."),
             new("include", "REGEX", "Reads all topics whose names match, instead of --topic."),
-            .. Count.Both,
             new("group", "ID", "The group to join, instead of a new one."),
             new("from-latest", "Begins at the end of partitions for which the group has no offset."),
-            new("timeout", "MS", "Gives up when no record has come for so long.") { IsValueOptional = true, Default = "10000" },
             new("fetch-size", "BYTES", "The most that one response has for a partition.") { Default = "1048576" },
-            new("socket-buffer-size", "BYTES", "Has no effect, because the operating system chooses the size."),
             new("show-detailed-stats", "Prints a line for each interval, instead of one at the end."),
-            new("reporting-interval", "MS", "The interval of --show-detailed-stats.") { Default = "5000" },
-            new("date-format", "PATTERN", "How times are printed, in the notation of Java.") { Default = "yyyy-MM-dd HH:mm:ss:SSS" },
-            new("hide-header", "Leaves out the names of the columns."),
-            MetricsTable.Flag,
-            .. SettingsFile.Both,
-            new("command-property", "NAME=VALUE", "A setting of the consumer. It replaces that of the file. May be repeated."),
+            .. ConsumerPerfFlags.All,
         ],
         Examples = ["kafka-consumer-perf-test --bootstrap-server localhost:9092 --topic test --num-records 1000000"],
         Run = RunAsync,
@@ -47,10 +32,7 @@ internal static class ConsumerPerfTool
     private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
     {
         arguments.RequireOne("topic", "include");
-        arguments.RequireOne("messages", "num-records");
-        arguments.Exclude("consumer.config", "command-config");
-        string countFlag = Count.Choose(arguments, terminal);
-        string fileFlag = SettingsFile.Choose(arguments, terminal);
+        (string countFlag, string fileFlag) = ConsumerPerfFlags.ChooseNames(arguments, terminal);
         if (!arguments.Has("hide-header")) terminal.Out.WriteLine(ConsumerPerfReport.FormatHeader(arguments.Has("show-detailed-stats")));
         await MeasureAsync(arguments, ReadProperties(arguments, fileFlag), arguments.Number<long>(countFlag)!.Value, terminal);
         return ExitCode.Ok;
@@ -59,8 +41,7 @@ internal static class ConsumerPerfTool
     private static async Task MeasureAsync(ToolArguments arguments, ClientProperties properties, long count, Terminal terminal)
     {
         await using KafkaClient kafka = ToolClient.Create<ConsumerConfig>(properties, terminal);
-        TimeSpan interval = arguments.Milliseconds("reporting-interval");
-        if (interval <= TimeSpan.Zero) throw new CommandFailedException("Reporting interval must be greater than 0.");
+        TimeSpan interval = ConsumerPerfFlags.ReadInterval(arguments);
         bool isDetailed = arguments.Has("show-detailed-stats");
         var report = new ConsumerPerfReport(DateTimeOffset.Now, JavaDateFormat.ReadPattern(arguments, "date-format")!, terminal.Out);
         var loop = new ConsumeLoop
@@ -76,12 +57,7 @@ internal static class ConsumerPerfTool
         await using IConsumer<int, int> consumer = kafka.CreateConsumer(null, options);
         Subscribe(consumer, arguments);
         await loop.RunAsync(consumer, CancellationToken.None);
-        if (loop.Traffic.Records < count)
-        {
-            terminal.Out.WriteLine(
-                $"WARNING: Exiting before consuming the expected number of records: timeout ({arguments.Number<long>("timeout")} ms) "
-                + "exceeded. You can use the --timeout option to increase the timeout.");
-        }
+        if (loop.Traffic.Records < count) ConsumerPerfFlags.WarnOfTimeout(arguments, terminal);
         if (!isDetailed) report.PrintTotal(loop.Traffic);
         if (arguments.Has(MetricsTable.Flag.Name))
             MetricsTable.PrintConsumer(consumer.GetMetrics(), properties.Values["client.id"], terminal.Out);
@@ -95,17 +71,10 @@ internal static class ConsumerPerfTool
 
     private static ClientProperties ReadProperties(ToolArguments arguments, string fileFlag)
     {
-        if (arguments.Number<int>("socket-buffer-size") < -1) throw new CommandFailedException("--socket-buffer-size must be at least -1.");
         string group = arguments.Value("group") ?? $"perf-consumer-{Random.Shared.Next(GroupNumbers)}";
-        if (string.IsNullOrWhiteSpace(group)) throw new CommandFailedException("--group must not be empty.");
-        return new ClientProperties()
-            .AddFile(arguments.Value(fileFlag))
-            .AddPairs(arguments.Values("command-property"))
-            .Set("bootstrap.servers", arguments.Value("bootstrap-server"))
-            .Set("group.id", group)
+        return ConsumerPerfFlags.ReadProperties(arguments, fileFlag, group)
             .Set("max.partition.fetch.bytes", $"{arguments.Number<int>("fetch-size")}")
             .Set("auto.offset.reset", arguments.Has("from-latest") ? "latest" : "earliest")
-            .Set("check.crcs", "false")
             .SetDefault("client.id", "perf-consumer-client")
             .SetDefault("group.protocol", "classic")
             .SetDefault("max.poll.records", "500");

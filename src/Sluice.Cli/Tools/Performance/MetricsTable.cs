@@ -13,6 +13,9 @@ internal static class MetricsTable
     public static void PrintConsumer(IReadOnlyDictionary<string, double> metrics, string clientId, TextWriter output) =>
         Print(metrics, FindConsumerGroup, clientId, output);
 
+    public static void PrintShareConsumer(IReadOnlyDictionary<string, double> metrics, string clientId, TextWriter output) =>
+        Print(metrics, static _ => "consumer-share-fetch-manager-metrics", clientId, output);
+
     private static string FindConsumerGroup(string name) =>
         name.Split('-')[0] is "assigned" or "commit" or "rebalance" ? "consumer-coordinator-metrics" : "consumer-fetch-manager-metrics";
 

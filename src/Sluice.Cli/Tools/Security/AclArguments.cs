@@ -1,6 +1,6 @@
-using Sluice.Cli.Clients;
 using Sluice.Cli.Tools.Arguments;
 using Sluice.Cli.Tools.Java;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Tools.Security;
 

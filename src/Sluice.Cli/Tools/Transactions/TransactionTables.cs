@@ -1,4 +1,5 @@
 using Sluice.Cli.Tools.Java;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Tools.Transactions;
 

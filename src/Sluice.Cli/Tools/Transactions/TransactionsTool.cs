@@ -1,5 +1,6 @@
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Tools.Arguments;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Tools.Transactions;
 

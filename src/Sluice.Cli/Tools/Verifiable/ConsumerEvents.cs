@@ -4,7 +4,7 @@ using Sluice.Cli.Tools.Java;
 
 namespace Sluice.Cli.Tools.Verifiable;
 
-/// <summary>The events of the verifiable consumer, with their fields in Kafka's order.</summary>
+/// <summary>The events of the verifiable consumers, with their fields in Kafka's order.</summary>
 internal sealed class ConsumerEvents(EventLog events)
 {
     /// <inheritdoc cref="EventLog.IsClosed"/>
@@ -50,6 +50,30 @@ internal sealed class ConsumerEvents(EventLog events)
         if (error is not null) json.WriteString("error", error);
         json.WriteBoolean("success", error is null);
     });
+
+    /// <summary>Writes <c>records_consumed</c> as the share consumer does, with each offset.</summary>
+    public void WriteAcquired(ILookup<TopicPartition, long> offsets) => events.Write("records_consumed", offsets, WriteOffsets);
+
+    public void WriteAcknowledged(ILookup<TopicPartition, long> offsets, string? error) =>
+        events.Write("offsets_acknowledged", offsets, (json, all) =>
+        {
+            WriteOffsets(json, all);
+            json.WriteBoolean("success", error is null);
+            if (error is not null) json.WriteString("error", error);
+        });
+
+    private static void WriteOffsets(Utf8JsonWriter json, ILookup<TopicPartition, long> offsets)
+    {
+        json.WriteNumber("count", offsets.Sum(static one => one.Count()));
+        WriteList(json, "partitions", offsets, one =>
+        {
+            WritePartition(json, one.Key);
+            json.WriteNumber("count", one.Count());
+            json.WriteStartArray("offsets");
+            foreach (long offset in one.Order()) json.WriteNumberValue(offset);
+            json.WriteEndArray();
+        });
+    }
 
     private static void WriteList<T>(Utf8JsonWriter json, string name, IEnumerable<T> items, Action<T> writeFields)
     {

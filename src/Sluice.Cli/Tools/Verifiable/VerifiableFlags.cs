@@ -7,13 +7,13 @@ namespace Sluice.Cli.Tools.Verifiable;
 internal static class VerifiableFlags
 {
     /// <summary>Returns the flags for the cluster and the topic.</summary>
-    /// <param name="config"><c>--command-config</c> with its deprecated name.</param>
-    public static ToolFlag[] Describe(RenamedFlag config) =>
+    /// <param name="config"><c>--command-config</c> with its deprecated name, or null if it has none.</param>
+    public static ToolFlag[] Describe(RenamedFlag? config) =>
     [
         ToolClient.BootstrapServer with { IsRequired = true },
         new("topic", "NAME", "The topic.") { IsRequired = true },
         new("max-messages", "COUNT", "Ends after this many records. A negative number means never.") { Default = "-1" },
-        .. config.Both,
+        .. config?.Both ?? [ToolClient.CommandConfig],
     ];
 
     /// <summary>Returns the number of records after which to end.</summary>

@@ -1,0 +1,72 @@
+using System.CommandLine;
+using Sluice.Cli.Backups;
+using Sluice.Cli.Clients;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Terminals;
+
+namespace Sluice.Cli.Commands.Backups;
+
+/// <summary><c>sluice backup create</c>.</summary>
+internal sealed class BackupCreate : FriendlyCommand
+{
+    private readonly Argument<string> _folder = BackupCommands.CreateFolderArgument();
+    private readonly Option<bool> _full = new("--full") { Description = "Copies all records again, and not only the new ones." };
+
+    private readonly Option<int?> _keep = new("--keep")
+    {
+        Description = "Afterwards, deletes all but the newest N backups of this cluster.",
+        HelpName = "N",
+    };
+
+    private readonly Option<string?> _controllerConfig = new("--controller-config")
+    {
+        Description = "Client properties for the controllers, if they need another login than the brokers.",
+        HelpName = "FILE",
+    };
+
+    private readonly Option<string?> _metadataDirectory = new("--metadata-dir")
+    {
+        Description = "Reads the metadata from this directory of a running node, and not from a controller.",
+        HelpName = "DIRECTORY",
+    };
+
+    public BackupCreate() : base("create", "Saves topics, records, the offsets of groups, users, ACLs and quotas.", SharedFlags.Cluster)
+    {
+        Add(_folder);
+        foreach (Option option in (Option[])[_keep, _full, _controllerConfig, _metadataDirectory]) Add(option);
+        Examples =
+        [
+            new("Save what is new since the last backup", "sluice backup create /mnt/backups"),
+            new("Keep only the last 48 backups", "sluice backup create /mnt/backups --keep 48"),
+        ];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        (string? login, string? directory) = (run.Get(_controllerConfig), run.Get(_metadataDirectory));
+        InputText.AllowOne((_controllerConfig.Name, login is not null), (_metadataDirectory.Name, directory is not null));
+        if (run.Get(_keep) < 1) throw CommandFailedException.Usage("--keep must be at least 1.");
+        BackupFolder folder = BackupCommands.Open(run.Get(_folder));
+        await using KafkaClient client = await run.ConnectAsync(showsWarnings: false);
+        await using KafkaClient? controllers = login is null ? null : new ClientProperties().AddFile(login)
+            .Set(ChosenCluster.AddressSetting, run.ChooseCluster().Address).CreateClient<ClientConfig>(Output.Nowhere);
+        string clusterId = (await client.Admin.DescribeClusterAsync()).Id;
+
+        using IDisposable held = folder.Lock();
+        Manifest? previous = Enumerable.Reverse(folder.List()).Select(folder.TryRead).FirstOrDefault(one => one?.ClusterId == clusterId);
+        if (previous?.Time > DateTimeOffset.UtcNow)
+            throw new CommandFailedException($"The backup {previous.Name} is from the future. Correct the clock, or delete that file.");
+        var logs = new LogCopies(client, folder, run.Get(_full) ? null : previous);
+        var metadata = new MetadataCopy(client.Admin, controllers ?? client, clusterId, directory);
+        Manifest manifest = await new ClusterCopy(client.Admin, metadata, logs, folder).RunAsync(clusterId);
+        new RestorePlan(folder, manifest, []).CreateMetadata(keepsOldRecords: false); // It throws if a restore would.
+        folder.Write(manifest);
+        run.Say($"Created the backup {manifest.Name} with {HumanText.FormatSize(manifest.Chunks.Sum(static chunk => chunk.Bytes))}. "
+            + $"Copied {HumanText.FormatSize(logs.All.Sum(static log => log.CopiedBytes))} of records.");
+
+        BackupCommands.WarnOfDoubt(run, manifest);
+        bool isPruned = folder.Prune(manifest, run.Get(_keep) ?? int.MaxValue);
+        if (!isPruned) run.Warn("Nothing old was deleted, because a backup can't be read. 'sluice backup list' shows which.");
+        return isPruned && manifest.Doubt is null ? ExitCode.Ok : ExitCode.PartlyDone;
+    }
+}

@@ -1,0 +1,47 @@
+using System.CommandLine;
+using Sluice.Cli.Backups;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Terminals.Tables;
+
+namespace Sluice.Cli.Commands.Backups;
+
+/// <summary><c>sluice backup list</c>.</summary>
+internal sealed class BackupList : FriendlyCommand
+{
+    private readonly Argument<string> _folder = BackupCommands.CreateFolderArgument();
+
+    public BackupList() : base("list", "Lists the backups in a folder, the oldest first.", SharedFlags.Output)
+    {
+        Add(_folder);
+        Examples =
+        [
+            new("See which times can be restored", "sluice backup list /mnt/backups"),
+            new("Get only the names", "sluice backup list /mnt/backups -o name"),
+        ];
+    }
+
+    protected override Task<int> RunAsync(CommandRun run)
+    {
+        BackupFolder folder = BackupCommands.Open(run.Get(_folder));
+        var table = new Table("name", "time", "cluster", "partitions", "groups", "size");
+        int code = ExitCode.Ok;
+        foreach (string name in folder.Choose(null))
+        {
+            try
+            {
+                Manifest one = folder.Read(name);
+                BackupCommands.WarnOfDoubt(run, one);
+                int groups = one.Logs.SelectMany(static log => log.Offsets).DistinctBy(static offset => offset.Group).Count()
+                    + one.Logs.SelectMany(static log => log.Shares ?? []).DistinctBy(static share => share.Group).Count();
+                long bytes = one.Chunks.Sum(static chunk => chunk.Bytes);
+                table.Add(name, Cell.Time(one.Time), one.ClusterId, Cell.Count(one.Logs.Count), Cell.Count(groups), Cell.Size(bytes));
+            }
+            catch (CommandFailedException damage)
+            {
+                code = run.Report(damage);
+            }
+        }
+        run.Print(table);
+        return Task.FromResult(code);
+    }
+}

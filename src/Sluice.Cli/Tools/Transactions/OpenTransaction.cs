@@ -1,7 +1,0 @@
-namespace Sluice.Cli.Tools.Transactions;
-
-/// <summary>A transaction for whose marker a partition waits.</summary>
-internal sealed record OpenTransaction(TopicPartition Partition, ProducerDescription Producer)
-{
-    public DateTimeOffset IdleSince => Producer.LastTime ?? DateTimeOffset.UnixEpoch;
-}

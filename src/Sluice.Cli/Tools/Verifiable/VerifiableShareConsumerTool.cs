@@ -1,0 +1,98 @@
+using Sluice.Cli.Clients;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Tools.Arguments;
+
+namespace Sluice.Cli.Tools.Verifiable;
+
+/// <summary><c>kafka-verifiable-share-consumer</c>. It accepts only records whose events have been written.</summary>
+internal sealed class VerifiableShareConsumerTool(ToolArguments arguments, EventLog log)
+{
+    private readonly ConsumerEvents _events = new(log);
+    private readonly bool _waitsForAcks = arguments.Value("acknowledgement-mode")!.ToLowerInvariant() switch
+    {
+        "sync" => true,
+        "auto" or "async" => false,
+        var mode => throw new ToolUsageException($"argument --acknowledgement-mode: invalid choice: '{mode}' (choose auto, sync or async)"),
+    };
+
+    private long _left = VerifiableFlags.ReadLimit(arguments);
+
+    public static ToolDefinition Describe() => new(
+        "kafka-verifiable-share-consumer", "Reads a topic in a share group, and prints as JSON what it reads and acknowledges.")
+    {
+        Notation = ToolNotation.Argparse,
+        PrintsHelpWithoutArguments = true,
+        Flags =
+        [
+            .. VerifiableFlags.Describe(null),
+            new("group-id", "ID", "The share group.") { IsRequired = true },
+            new("acknowledgement-mode", "MODE", "sync waits for the broker after each batch; auto and async don't.") { Default = "auto" },
+            new("offset-reset-strategy", "NAME", "First sets the group's share.auto.offset.reset: earliest or latest."),
+            new("verbose", "Prints an event for each record."),
+        ],
+        Examples = ["kafka-verifiable-share-consumer --bootstrap-server localhost:9092 --topic numbers --group-id check"],
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
+    {
+        using var log = new EventLog(terminal.RawOut);
+        var tool = new VerifiableShareConsumerTool(arguments, log);
+        ClientProperties settings = ToolClient.ReadProperties(arguments).Set("group.id", arguments.Value("group-id"));
+        await using KafkaClient client = ToolClient.Create<ShareConsumerConfig>(settings, terminal);
+        IShareConsumer<byte[]?, byte[]?> consumer = client.CreateShareConsumer<byte[]?, byte[]?>(
+            new() { ShareAcknowledgementMode = ShareAcknowledgementMode.Explicit }, new() { OnAcknowledged = tool.OnAcknowledged });
+        CancellationToken stop = terminal.ListenForStop();
+        log.Write("startup_complete");
+        try
+        {
+            await tool.SetStartAsync(client.Admin, stop);
+            await tool.ReadAsync(consumer, stop);
+        }
+        catch (Exception e) when (e is KafkaException or ArgumentException or OperationCanceledException)
+        {
+            if (!stop.IsCancellationRequested) terminal.Fail($"Error during processing, terminating share consumer process:\n{e.Message}");
+        }
+        await consumer.DisposeAsync();
+        log.Write("shutdown_complete");
+        return ExitCode.Ok;
+    }
+
+    private async Task SetStartAsync(IAdminClient admin, CancellationToken stop)
+    {
+        if (arguments.Value("offset-reset-strategy")?.ToLowerInvariant() is not { Length: > 0 } strategy) return;
+        var group = ConfigTarget.Group(arguments.Value("group-id")!);
+        await admin.AlterConfigAsync(group, [ConfigChange.Set("share.auto.offset.reset", strategy)], validateOnly: false, stop);
+        log.Write("offset_reset_strategy_set", strategy, static (json, name) => json.WriteString("offsetResetStrategy", name));
+    }
+
+    /// <summary>Reads until enough acknowledgements are confirmed. The records of one that fails are left to do again.</summary>
+    private async Task ReadAsync(IShareConsumer<byte[]?, byte[]?> consumer, CancellationToken stop)
+    {
+        if (_left == 0) return;
+        consumer.Subscribe(arguments.Value("topic")!);
+        await foreach (IReadOnlyList<ShareRecord<byte[]?, byte[]?>> batch in consumer.ConsumeBatchesAsync(stop))
+        {
+            foreach (var one in arguments.Has("verbose") ? batch : []) _events.WriteRecord(one.Record);
+            _events.WriteAcquired(batch.ToLookup(static one => one.Record.TopicPartition, static one => one.Record.Offset.Value));
+            if (log.IsClosed) return;
+            bool wantsMore = Interlocked.Add(ref _left, -batch.Count) > 0;
+            foreach (var one in batch) one.Accept();
+            if (wantsMore && !_waitsForAcks) continue;
+            await consumer.FlushAcksAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // failures become events
+            if (Interlocked.Read(ref _left) <= 0) return;
+        }
+    }
+
+    private void OnAcknowledged(IReadOnlyList<AcknowledgeResult> results)
+    {
+        foreach (var alike in results.Where(static one => one.Type == AcknowledgeType.Accept).GroupBy(static one => one.Error?.Reason))
+        {
+            ILookup<TopicPartition, long> offsets = alike
+                .SelectMany(static one => Enumerable.Sequence(one.FirstOffset, one.LastOffset, 1), static (one, offset) => (one, offset))
+                .ToLookup(static pair => pair.one.TopicPartition, static pair => pair.offset);
+            _events.WriteAcknowledged(offsets, alike.Key);
+            if (alike.Key is not null) Interlocked.Add(ref _left, offsets.Sum(static one => one.Count()));
+        }
+    }
+}

@@ -1,0 +1,37 @@
+using Sluice.Cli;
+using Xunit;
+
+namespace Sluice.CliTests.Commands;
+
+public sealed class CapacityTests
+{
+    /// <summary>A record of 929 bytes that is alone in its batch takes 1,000 bytes.</summary>
+    private const string Megabyte = "capacity --rate 1000/s --size 929 --batch 1 ";
+
+    [Theory]
+    [InlineData("--peak 3x", "network in", "9000000")]
+    [InlineData("--peak 3 --groups 4", "network out", "18000000")]
+    [InlineData("--consumer-rate 300", "partitions, at least", "7")]
+    [InlineData("--retention 1000s --replication 7", "disk", "20737418240")]
+    [InlineData("--retention 1h", "brokers", "3")]
+    [InlineData("--retention 7d --disk 500GB", "brokers", "6")]
+    [InlineData("--network 1MB/s", "brokers", "10")]
+    [InlineData("--replication 1", "brokers", "1")]
+    public void The_estimate_is_the_same_as_by_hand(string flags, string what, string needed) =>
+        Assert.Contains($"\n{what}\t{needed}\t", RunningCommand.Run(Megabyte + flags).Out, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("--peak 0.5x")]
+    [InlineData("--peak NaN")]
+    [InlineData("--peak 1,5")]
+    [InlineData("--replication 0")]
+    [InlineData("--consumer-rate 5/h")]
+    [InlineData("--disk 0")]
+    public void A_wrong_value_is_named(string flag)
+    {
+        ProgramResult result = RunningCommand.Run(Megabyte + flag);
+
+        Assert.Equal(ExitCode.Usage, result.ExitCode);
+        Assert.Contains(flag, result.Error, StringComparison.Ordinal);
+    }
+}
