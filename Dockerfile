@@ -1,0 +1,26 @@
+# Sluice with the variables, paths and user of the image apache/kafka. See docs/how-to/run-in-containers.md.
+FROM node:22-bookworm-slim AS node
+
+FROM mcr.microsoft.com/dotnet/sdk:10.0-noble AS build
+# Node.js builds the web console, and gcc links the native program.
+COPY --from=node /usr/local/ /opt/node/
+ENV PATH=/opt/node/bin:$PATH
+RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev zlib1g-dev
+WORKDIR /source
+COPY . .
+RUN dotnet publish src/Sluice.Cli -c Release -p:RunAnalyzers=false -p:RequireConsole=true -o /out
+
+# The C library must be at least as new as that of the build.
+FROM debian:13-slim
+# The libraries are for TLS and Kerberos. Many existing health checks use nc.
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates libssl3t64 libgssapi-krb5-2 netcat-openbsd \
+    && rm -rf /var/lib/apt/lists/*
+COPY --from=build /out/sluice /opt/kafka/bin/sluice
+COPY LICENSE /opt/kafka/
+COPY deploy/image/ /etc/kafka/docker/
+RUN bash /etc/kafka/docker/lay-out.sh
+ENV PATH=/opt/kafka/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+USER 1000:1000
+VOLUME ["/var/lib/kafka/data"]
+EXPOSE 9092
+CMD ["/etc/kafka/docker/run"]

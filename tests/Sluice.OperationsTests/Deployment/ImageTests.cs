@@ -1,0 +1,117 @@
+using Sluice.Tests.Architecture;
+using Xunit;
+
+namespace Sluice.OperationsTests.Deployment;
+
+/// <summary>Runs the files of the container image. <c>./campaign deploy</c> also runs the explicit cases.</summary>
+public sealed class ImageTests
+{
+    private const string Examples = $"{TestMachine.Folder}/examples.yml";
+    private const string Tls =
+        "-X security.protocol=ssl -X ssl.ca.location=ca.pem -X ssl.certificate.location=client.pem -X ssl.key.location=client.pem";
+
+    private const string Login = "-X security.protocol=sasl_plaintext -X sasl.username=admin -X sasl.password=secret -X sasl.mechanism=";
+
+    [Theory]
+    [InlineData("default", "", Explicit = true)]
+    [InlineData("plaintext", "", Explicit = true)]
+    [InlineData("ssl", Tls)]
+    [InlineData("file-input", Tls, Explicit = true)]
+    [InlineData("sasl", $"{Login}PLAIN", Explicit = true)]
+    [InlineData("combined", "", Explicit = true)]
+    [InlineData("isolated", "", Explicit = true)]
+    [InlineData("testcontainers", "", Explicit = true)]
+    [InlineData("course-with-listeners", "", Explicit = true)]
+    [InlineData("course-with-host-name", "", Explicit = true)]
+    [InlineData("format-flags", $"{Login}SCRAM-SHA-256", Explicit = true)]
+    public async Task An_example_serves_its_records_after_a_restart(string example, string flags)
+    {
+        using var files = new TemporaryDirectory();
+        ComposeService[] nodes = ComposeService.Read(Examples, example, files.Path);
+        using var engine = new ContainerEngine(nodes);
+        if (nodes[0].Volumes.Length > 0) WriteMountedFiles(files);
+        string kcat = $"env -C '{files.Path}' kcat -m 600 -b localhost:{nodes[0].Ports[0].Split(':')[1]} {flags}";
+
+        await engine.StartAsync();
+        engine.Run("sh", "-c", $"echo hello | {kcat} -P -t greetings");
+        await engine.StopAsync();
+
+        await engine.StartAsync();
+        Assert.Equal("hello\n", engine.Run("sh", "-c", $"{kcat} -c 1 -X auto.offset.reset=earliest -G readers greetings"));
+        await engine.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("docker-compose.yml")]
+    [InlineData("deploy/compose/cluster.yml", Explicit = true)]
+    public async Task The_nodes_of_a_compose_file_become_healthy_and_keep_their_records_in_volumes(string file)
+    {
+        ComposeService[] nodes = [.. ComposeService.Read(file).Where(static service => service.IsNode)];
+        using var engine = new ContainerEngine(nodes);
+        Assert.NotEqual(0, engine.Execute(nodes[0], nodes[0].HealthCheck).ExitCode);
+        await engine.StartAsync();
+        engine.Run("sh", "-c", "echo hello | kcat -b localhost:9092 -P -t greetings");
+        await engine.StopAsync();
+
+        engine.CreateContainers();
+        await engine.StartAsync();
+        Assert.All(nodes, node => Assert.True(Until.Holds(() => engine.Execute(node, node.HealthCheck).ExitCode == 0)));
+        ProgramResult read = engine.Execute(nodes[0], "kafka-console-consumer.sh", "--bootstrap-server", "localhost:9092",
+            "--topic", "greetings", "--partition", "0", "--offset", "0", "--max-messages", "1", "--timeout-ms", "600000");
+        Assert.Equal("hello\n", read.Out);
+        string topics = engine.Run("sh", "-c", """
+            curl="curl -sS --fail-with-body --noproxy localhost --retry 600 --retry-delay 1 --retry-all-errors -b /run/jar -c /run/jar"
+            $curl -H 'X-Sluice: 1' --json '{"user": "admin", "password": "sluice-console"}' localhost:8080/api/v1/session
+            until $curl localhost:8080/api/v1/topics | grep greetings; do sleep 1; done
+            """);
+        Assert.Contains("greetings", topics, StringComparison.Ordinal);
+        Assert.DoesNotContain("ignored", await engine.StopAsync(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("docker-compose.yml", "services", 0, "ZooKeeper is no longer needed")]
+    [InlineData(Examples, "course-with-several-brokers", 1, "For a cluster, set KAFKA_PROCESS_ROLES")]
+    [InlineData(Examples, "forgotten-roles", 1, "process.roles")]
+    public void A_container_that_starts_no_node_says_why(string file, string section, int exitCode, string text)
+    {
+        ComposeService service = ComposeService.Read(file, section)[^1];
+        using var engine = new ContainerEngine(service);
+        ProgramResult result = engine.Execute(service);
+        Assert.Contains(text, result.Out + result.Error, StringComparison.Ordinal);
+        Assert.Equal(exitCode, result.ExitCode);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task The_volume_of_a_course_has_the_records_and_can_be_restored()
+    {
+        ComposeService node = ComposeService.Read(Examples, "course-with-volume")[0];
+        using var engine = new ContainerEngine(node);
+        await engine.StartAsync();
+        engine.Run("sh", "-c", "echo hello | kcat -b localhost:9092 -P -t greetings");
+        Assert.Equal(0, engine.Execute(node, "sluice", "backup", "create", "/home/appuser").ExitCode);
+        await engine.StopAsync();
+
+        ProgramResult restore = engine.Execute(node, "bash", "-ec", """
+            mv /var/lib/kafka/data/* /var/lib/kafka/data/.[a-z]* /tmp
+            /etc/kafka/docker/run restore ~
+            """);
+        Assert.True(restore.ExitCode == 0, restore.Error);
+        engine.CreateContainers();
+        await engine.StartAsync();
+        Assert.Equal("hello\n", engine.Run("kcat", "-b", "localhost:9092", "-C", "-e", "-t", "greetings"));
+        await engine.StopAsync();
+    }
+
+    private static void WriteMountedFiles(TemporaryDirectory files)
+    {
+        TestMachine.Run(TestMachine.Program, "tls", "dev-certs", files.Path);
+        File.Copy(Repository.PathOf($"{TestMachine.Folder}/file-input.properties"), files["server.properties"], overwrite: true);
+        File.WriteAllText(files["password"], "changeit\n");
+        File.WriteAllText(files["jaas.conf"], """
+            KafkaServer {
+              org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="secret" user_admin="secret";
+            };
+            """);
+        TestMachine.Run("chmod", "-R", "a+rX", files.Path);
+    }
+}

@@ -1,0 +1,205 @@
+# Ways to start the image, each written like the services of a compose file. Those from "default" to "isolated" have the settings of the
+# examples in apache/kafka's docker/examples, with key stores and passwords that the test makes.
+x-settings:
+  - &all
+    CLUSTER_ID: 4L6g3nShT-eMCtK--X86sw
+    KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
+    KAFKA_LOG_DIRS: /tmp/kraft-combined-logs
+    KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
+    KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1
+    KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 1
+    KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 1
+    KAFKA_SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR: 1
+    KAFKA_SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR: 1
+  - &single
+    <<: *all
+    KAFKA_NODE_ID: 1
+    KAFKA_PROCESS_ROLES: broker,controller
+    KAFKA_CONTROLLER_QUORUM_VOTERS: 1@broker:29093
+    KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT
+    KAFKA_INTER_BROKER_LISTENER_NAME: PLAINTEXT
+  - &combined
+    <<: *single
+    KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka-1:9093,2@kafka-2:9093,3@kafka-3:9093
+    KAFKA_LISTENERS: PLAINTEXT://:19092,CONTROLLER://:9093,PLAINTEXT_HOST://:9092
+  - &controller
+    <<: *all
+    KAFKA_PROCESS_ROLES: controller
+    KAFKA_CONTROLLER_QUORUM_VOTERS: &voters 1@controller-1:9093,2@controller-2:9093,3@controller-3:9093
+    KAFKA_LISTENERS: CONTROLLER://:9093
+  - &broker
+    <<: *single
+    KAFKA_PROCESS_ROLES: broker
+    KAFKA_CONTROLLER_QUORUM_VOTERS: *voters
+    KAFKA_LISTENERS: PLAINTEXT://:19092,PLAINTEXT_HOST://:9092
+
+default:
+  broker:
+    ports: ["127.0.0.1:9092:9092"]
+
+plaintext:
+  broker:
+    ports: ["127.0.0.1:9092:9092"]
+    environment:
+      <<: *single
+      KAFKA_LISTENERS: CONTROLLER://:29093,PLAINTEXT_HOST://:9092,PLAINTEXT://:19092
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT_HOST://localhost:9092,PLAINTEXT://broker:19092
+
+ssl:
+  broker:
+    ports: ["127.0.0.1:9093:9093"]
+    volumes: ["${FILES}:/etc/kafka/secrets"]
+    environment:
+      <<: *single
+      KAFKA_LISTENERS: |
+        SSL://:9093,CONTROLLER\://:29093,\
+          SSL\u002dINTERNAL://:19093
+      KAFKA_ADVERTISED_LISTENERS: SSL://localhost:9093,SSL-INTERNAL://broker:19093
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: SSL:SSL,CONTROLLER:PLAINTEXT,SSL-INTERNAL:SSL
+      KAFKA_INTER_BROKER_LISTENER_NAME: SSL-INTERNAL
+      KAFKA_SSL_KEYSTORE_FILENAME: server.p12
+      KAFKA_SSL_KEYSTORE_CREDENTIALS: password
+      KAFKA_SSL_KEY_CREDENTIALS: password
+      KAFKA_SSL_TRUSTSTORE_FILENAME: truststore.p12
+      KAFKA_SSL_TRUSTSTORE_CREDENTIALS: password
+      KAFKA_SSL_CLIENT_AUTH: required
+      KAFKA_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM: ""
+
+file-input:
+  broker:
+    ports: ["127.0.0.1:9093:9093"]
+    volumes: ["${FILES}:/etc/kafka/secrets", "${FILES}:/mnt/shared/config"]
+    environment:
+      CLUSTER_ID: 4L6g3nShT-eMCtK--X86sw
+      KAFKA_NODE_ID: 1
+      KAFKA_PROCESS_ROLES: broker,controller
+      KAFKA_CONTROLLER_QUORUM_VOTERS: 1@broker:29093
+      KAFKA_LISTENERS: PLAINTEXT_HOST://:9092,SSL://:9093,CONTROLLER://:29093,PLAINTEXT://:19092
+
+sasl:
+  broker:
+    ports: ["127.0.0.1:9094:9094"]
+    volumes: ["${FILES}:/etc/kafka/secrets"]
+    environment:
+      <<: *single
+      KAFKA_LISTENERS: CONTROLLER://:29093,SASL_PLAINTEXT_HOST://:9094,SASL_PLAINTEXT://:19094
+      KAFKA_ADVERTISED_LISTENERS: SASL_PLAINTEXT_HOST://localhost:9094,SASL_PLAINTEXT://broker:19094
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_PLAINTEXT_HOST:SASL_PLAINTEXT
+      KAFKA_INTER_BROKER_LISTENER_NAME: SASL_PLAINTEXT
+      KAFKA_SASL_ENABLED_MECHANISMS: PLAIN
+      KAFKA_SASL_MECHANISM_INTER_BROKER_PROTOCOL: PLAIN
+      KAFKA_OPTS: -Djava.security.auth.login.config=/etc/kafka/secrets/jaas.conf
+
+combined:
+  kafka-1:
+    ports: ["127.0.0.1:29092:9092"]
+    environment:
+      <<: *combined
+      KAFKA_NODE_ID: 1
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-1:19092,PLAINTEXT_HOST://localhost:29092
+  kafka-2:
+    ports: ["127.0.0.1:39092:9092"]
+    environment:
+      <<: *combined
+      KAFKA_NODE_ID: 2
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-2:19092,PLAINTEXT_HOST://localhost:39092
+  kafka-3:
+    ports: ["127.0.0.1:49092:9092"]
+    environment:
+      <<: *combined
+      KAFKA_NODE_ID: 3
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-3:19092,PLAINTEXT_HOST://localhost:49092
+
+isolated:
+  kafka-1:
+    ports: ["127.0.0.1:29092:9092"]
+    environment:
+      <<: *broker
+      KAFKA_NODE_ID: 4
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-1:19092,PLAINTEXT_HOST://localhost:29092
+  kafka-2:
+    ports: ["127.0.0.1:39092:9092"]
+    environment:
+      <<: *broker
+      KAFKA_NODE_ID: 5
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-2:19092,PLAINTEXT_HOST://localhost:39092
+  kafka-3:
+    ports: ["127.0.0.1:49092:9092"]
+    environment:
+      <<: *broker
+      KAFKA_NODE_ID: 6
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-3:19092,PLAINTEXT_HOST://localhost:49092
+  controller-1:
+    environment: { <<: *controller, KAFKA_NODE_ID: 1 }
+  controller-2:
+    environment: { <<: *controller, KAFKA_NODE_ID: 2 }
+  controller-3:
+    environment: { <<: *controller, KAFKA_NODE_ID: 3 }
+
+testcontainers:
+  broker:
+    ports: ["127.0.0.1:32001:9092"]
+    command:
+      - bash
+      - -c
+      - export KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://127.0.0.1:32001,BROKER://10.0.0.2:9093,; exec /etc/kafka/docker/run
+    environment:
+      <<: *single
+      KAFKA_CONTROLLER_QUORUM_VOTERS: 1@localhost:9094
+      KAFKA_LISTENERS: PLAINTEXT://:9092,BROKER://:9093,CONTROLLER://:9094
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
+      KAFKA_INTER_BROKER_LISTENER_NAME: BROKER
+      KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS: 1
+      KAFKA_LOG_FLUSH_INTERVAL_MESSAGES: 9223372036854775807
+
+course-with-listeners:
+  kafka:
+    ports: ["127.0.0.1:9093:9093"]
+    environment:
+      KAFKA_BROKER_ID: 0
+      KAFKA_ZOOKEEPER_CONNECT: zookeeper:2181
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:9092,OUTSIDE://localhost:9093
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: PLAINTEXT:PLAINTEXT,OUTSIDE:PLAINTEXT
+
+course-with-host-name:
+  kafka:
+    ports: ["127.0.0.1:19092:9092"]
+    environment:
+      KAFKA_ZOOKEEPER_CONNECT: zookeeper:2181
+      KAFKA_ADVERTISED_HOST_NAME: 127.0.0.1
+      KAFKA_ADVERTISED_PORT: 19092
+
+course-with-volume:
+  kafka:
+    ports: ["127.0.0.1:9092:9092"]
+    volumes: ["data:/var/lib/kafka/data", "backups:/home/appuser"]
+    environment:
+      KAFKA_ZOOKEEPER_CONNECT: zookeeper:2181
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:19092,OUTSIDE://localhost:9092
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: PLAINTEXT:PLAINTEXT,OUTSIDE:PLAINTEXT
+
+course-with-several-brokers:
+  kafka-2:
+    environment:
+      KAFKA_BROKER_ID: 2
+      KAFKA_ZOOKEEPER_CONNECT: zookeeper:2181
+
+forgotten-roles:
+  kafka-1:
+    environment:
+      KAFKA_NODE_ID: 1
+      KAFKA_CONTROLLER_QUORUM_VOTERS: *voters
+
+format-flags:
+  broker:
+    ports: ["127.0.0.1:9092:9092"]
+    environment:
+      <<: *all
+      SLUICE_FORMAT_FLAGS: --standalone --add-scram SCRAM-SHA-256=[name=admin,password=secret]
+      KAFKA_NODE_ID: 1
+      KAFKA_PROCESS_ROLES: broker,controller
+      KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: broker:9093
+      KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9092,PLAINTEXT://broker:19092,CONTROLLER://broker:9093
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: HOST:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
+      KAFKA_SASL_ENABLED_MECHANISMS: SCRAM-SHA-256
+      KAFKA_LISTENER_NAME_HOST_SCRAM___SHA___256_SASL_JAAS_CONFIG: org.apache.kafka.common.security.scram.ScramLoginModule required;

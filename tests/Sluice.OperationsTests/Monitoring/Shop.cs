@@ -1,0 +1,83 @@
+using Xunit;
+
+namespace Sluice.OperationsTests.Monitoring;
+
+/// <summary>An application that writes and reads a few records a second, and whose consumer can hang.</summary>
+internal sealed class Shop(string bootstrap) : IAsyncDisposable
+{
+    private const string DeadLetters = "orders.shop.DLT";
+
+    private readonly KafkaClient _kafka = new(bootstrap);
+    private readonly CancellationTokenSource _end = new();
+    private Task _work = Task.CompletedTask;
+    private volatile bool _hangs;
+
+    public async Task StartAsync()
+    {
+        IReadOnlyList<AdminResult<string, CreatedTopic>> created = await _kafka.Admin.CreateTopicsAsync(
+        [
+            new("orders") { Replicas = [[1, 2, 3], [2, 3, 1], [3, 1, 2]] },
+            new("payments") { Replicas = [[1, 2, 3]], Configs = new Dictionary<string, string> { ["min.insync.replicas"] = "3" } },
+            new(DeadLetters) { Replicas = [[1, 2, 3]] },
+
+            // Whichever node coordinates the group has only one of these partitions.
+            new("clicks") { Replicas = [[1], [2], [3]] },
+        ]);
+        Assert.All(created, static topic => Assert.Null(topic.Error));
+        await ClickAsync(30);
+        _work = Task.WhenAll(RepeatAsync(OrderAsync), RepeatAsync(ConsumeAsync));
+    }
+
+    public void Hang() => _hangs = true;
+
+    public void Resume() => _hangs = false;
+
+    public Task ClickAsync(int count) =>
+        Task.WhenAll(Enumerable.Range(0, count).Select(i => _kafka.ProduceAsync("clicks", $"{i}", "click").AsTask()));
+
+    public async Task WriteDeadLetterAsync() => await _kafka.ProduceAsync(DeadLetters, "broken");
+
+    public async ValueTask DisposeAsync()
+    {
+        await _end.CancelAsync();
+        await _work;
+        await _kafka.DisposeAsync();
+        _end.Dispose();
+    }
+
+    private async Task OrderAsync()
+    {
+        for (int i = 0; ; i++)
+        {
+            await _kafka.ProduceAsync("orders", $"{i}", "shoes", cancellationToken: _end.Token);
+            await Task.Delay(150, _end.Token);
+        }
+    }
+
+    private async Task ConsumeAsync()
+    {
+        await using IConsumer<string, string> consumer = _kafka.CreateConsumer<string, string>(
+            new ConsumerConfig { GroupId = "shop", EnableAutoCommit = false, AutoOffsetReset = AutoOffsetReset.Earliest });
+        consumer.Subscribe(["orders", "clicks"]);
+        await foreach (ConsumeBatch<string, string> batch in consumer.ConsumeBatchesAsync(cancellationToken: _end.Token))
+        {
+            while (_hangs) await Task.Delay(100, _end.Token);
+            await batch.CommitAsync();
+        }
+    }
+
+    private async Task RepeatAsync(Func<Task> work)
+    {
+        while (!_end.IsCancellationRequested)
+        {
+            try
+            {
+                await work();
+            }
+            catch (Exception failure) when (failure is KafkaException or OperationCanceledException)
+            {
+                // Requests time out while most nodes are down.
+            }
+        }
+    }
+}

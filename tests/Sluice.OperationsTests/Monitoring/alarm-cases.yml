@@ -1,0 +1,87 @@
+# For "promtool test rules": what ./campaign alarms can't easily cause, with the real durations. There is one value for each minute.
+rule_files: [../../../deploy/prometheus/alarms.yml]
+tests:
+  - name: A group is stuck also if its coordinator changes, but not if it is slow, has just got records, or stands before a marker
+    interval: 1m
+    input_series:
+      - { series: 'kafka_topic_partition_current_offset{job="sluice", instance="a", topic="t", partition="0"}', values: 100+0x10 }
+      - { series: 'kafka_topic_partition_current_offset{job="sluice", instance="b", topic="t", partition="0"}', values: 7+0x10 }
+      - { series: 'kafka_topic_partition_current_offset{job="sluice", instance="a", topic="u", partition="0"}', values: 5+0x4 50+0x5 }
+      - series: kafka_consumergroup_current_offset{job="sluice", instance="c", consumergroup="a&b", topic="t", partition="0"}
+        values: 40+0x4 stale
+      - series: kafka_consumergroup_current_offset{job="sluice", instance="d", consumergroup="a&b", topic="t", partition="0"}
+        values: _x4 40+0x6
+      - { series: 'kafka_consumergroup_current_offset{job="sluice", consumergroup="slow", topic="t", partition="0"}', values: 1+1x10 }
+      - { series: 'kafka_consumergroup_current_offset{job="sluice", consumergroup="done", topic="t", partition="0"}', values: 99+0x10 }
+      - { series: 'kafka_consumergroup_current_offset{job="sluice", consumergroup="idle", topic="u", partition="0"}', values: 5+0x10 }
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: SluiceGroupStuck
+        exp_alerts:
+          - exp_labels: { job: sluice, consumergroup: a&b, topic: t, severity: warning }
+            exp_annotations:
+              summary: The group a&b makes no progress in 1 of the partitions of t.
+              description: Its consumers are gone, hang, or fail at the same record again and again. Read their logs.
+              console: /group?name=a%26b
+
+  - name: The first dead letter and later ones count, but not those from before the start of Prometheus
+    interval: 1m
+    input_series:
+      - { series: 'up{job="sluice", instance="a"}', values: 1+0x30 }
+      - { series: 'kafka_server_brokertopicmetrics_messagesin_total{job="sluice", instance="a", topic="old.DLT"}', values: 5+0x30 }
+      - { series: 'kafka_server_brokertopicmetrics_messagesin_total{job="sluice", instance="a", topic="new.DLT"}', values: _x12 1+0x18 }
+      - { series: 'kafka_server_brokertopicmetrics_messagesin_total{job="sluice", instance="a", topic="more-dlq"}', values: 5+0x11 6+0x18 }
+      - { series: 'kafka_server_brokertopicmetrics_messagesin_total{job="sluice", instance="a", topic="orders"}', values: 1+1x30 }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: SluiceDeadLetters, exp_alerts: [] }
+      - { eval_time: 25m, alertname: SluiceDeadLetters, exp_alerts: [] }
+    promql_expr_test:
+      - eval_time: 13m
+        expr: count by (topic) (ALERTS{alertname="SluiceDeadLetters"})
+        exp_samples: [{ labels: '{topic="new.DLT"}', value: 1 }, { labels: '{topic="more-dlq"}', value: 1 }]
+
+  - name: A clock can be wrong in both directions, and a slow scrape is no wrong clock
+    interval: 1m
+    input_series:
+      - { series: 'sluice_time_seconds{instance="ahead"}', values: 0.15+60x6 }
+      - { series: 'sluice_time_seconds{instance="behind"}', values: -0.15+60x6 }
+      - { series: 'sluice_time_seconds{instance="slow"}', values: 2.9+60x6 }
+      - { series: 'scrape_duration_seconds{instance="ahead"}', values: 0.01+0x6 }
+      - { series: 'scrape_duration_seconds{instance="behind"}', values: 0.01+0x6 }
+      - { series: 'scrape_duration_seconds{instance="slow"}', values: 3+0x6 }
+    promql_expr_test:
+      - eval_time: 6m
+        expr: count by (instance) (ALERTS{alertstate="firing"})
+        exp_samples: [{ labels: '{instance="ahead"}', value: 1 }, { labels: '{instance="behind"}', value: 1 }]
+
+  - name: Each cluster needs its own controller, a missing metric is none, and other jobs don't count
+    interval: 1m
+    input_series:
+      - { series: 'up{job="sluice"}', values: 1+0x2 }
+      - { series: 'up{job="sluice-stalled"}', values: 1+0x2 }
+      - { series: 'up{job="database"}', values: 0+0x2 }
+      - { series: 'kafka_controller_kafkacontroller_activecontrollercount{job="sluice"}', values: 1+0x2 }
+    promql_expr_test:
+      - eval_time: 2m
+        expr: count by (alertname, job) (ALERTS)
+        exp_samples: [{ labels: '{alertname="SluiceNoController", job="sluice-stalled"}', value: 1 }]
+
+  - name: The old quantile of a node without producers is no alarm
+    interval: 1m
+    input_series:
+      - { series: 'kafka_network_requestmetrics_totaltimems{job="sluice", request="Produce", quantile="0.99"}', values: 5000+0x20 }
+      - { series: 'kafka_network_requestmetrics_totaltimems_count{job="sluice", request="Produce"}', values: 0 1+0x19 }
+    alert_rule_test:
+      - { eval_time: 15m, alertname: SluiceSlowProduce, exp_alerts: [] }
+
+  - name: A disk that lasts for two days is no alarm, but one that lasts for twelve hours is
+    interval: 1m
+    input_series:
+      - { series: 'sluice_disk_usable_bytes{instance="days"}', values: 2880-1x30 }
+      - { series: 'sluice_disk_usable_bytes{instance="hours"}', values: 2880-4x30 }
+      - { series: 'sluice_disk_total_bytes{instance="days"}', values: 10000+0x30 }
+      - { series: 'sluice_disk_total_bytes{instance="hours"}', values: 10000+0x30 }
+    promql_expr_test:
+      - eval_time: 30m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        exp_samples: [{ labels: '{alertname="SluiceDiskFullWithinADay", instance="hours"}', value: 1 }]

@@ -1,0 +1,60 @@
+using System.CommandLine;
+using Sluice.Cli.Commands;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Tools;
+using Sluice.Cli.Tools.Arguments;
+
+namespace Sluice.OperationsTests.References;
+
+/// <summary>Writes <c>docs/reference/commands.md</c>.</summary>
+internal static class CommandsPage
+{
+    private const int Width = 120;
+
+    public static Markdown Write()
+    {
+        Command root = SluiceCommand.Create(new Terminal(TextWriter.Null, TextWriter.Null));
+        Command[] commands = [.. ListRunnable(root)];
+        var page = new Markdown("Commands", "the help of the commands");
+        page.Add("""
+            This is what `--help` prints for [Sluice's commands](#sluices-commands) and for [Kafka's tools](#kafkas-tools).
+            [The command line](../command-line.md) explains what they have in common.
+            """);
+        page.Add("## Sluice's commands");
+        page.Add(((DocumentedCommand)root).Remarks!);
+        page.AddTable(["Command", "What it does"], commands.Select(static one => Link(HelpText.FormatPath(one), one.Description)));
+        foreach (Command command in commands)
+        {
+            page.Add($"### {HelpText.FormatPath(command)}");
+            page.AddCode(HelpText.Format(command, Width));
+        }
+        AddTools(page);
+        return page;
+    }
+
+    private static void AddTools(Markdown page)
+    {
+        page.Add("## Kafka's tools");
+        page.Add("""
+            Run one as `sluice kafka-topics`, or by its own name after [sluice links](#sluice-links).
+            `kafka-server-start FILE` starts a node as [sluice server](#sluice-server) does.
+            """);
+        page.AddTable(["Tool", "What it does"], KafkaTools.Describe().Select(static tool => Link(tool.Name, tool.Description)));
+        foreach (ToolDefinition tool in KafkaTools.Describe())
+        {
+            page.Add($"### {tool.Name}");
+            page.AddCode(ToolHelp.Format(new ToolArguments(tool)));
+            foreach (ToolDefinition command in tool.Commands)
+            {
+                page.Add($"#### {tool.Name} {command.Name}");
+                page.AddCode(ToolHelp.Format(new ToolArguments(tool with { Examples = [] }) { Command = command }));
+            }
+        }
+    }
+
+    private static IEnumerable<Command> ListRunnable(Command command) =>
+        command.Subcommands.Where(static one => !one.Hidden).SelectMany(ListRunnable).DefaultIfEmpty(command);
+
+    private static string?[] Link(string heading, string? description) => [$"[{heading}](#{heading.Replace(' ', '-')})", description];
+}

@@ -1,0 +1,43 @@
+using Sluice.Cli.Commands.Configs;
+using Sluice.Inspection;
+using Sluice.Server.Settings;
+using Sluice.Tests.Architecture;
+using Xunit;
+
+namespace Sluice.OperationsTests.References;
+
+/// <summary>Compares the pages in <c>docs/reference</c> with the code. With <c>SLUICE_WRITE_API=1</c>, it writes them first.</summary>
+public sealed class ReferenceTests
+{
+    [Fact]
+    public void The_page_of_settings_is_up_to_date() => Compare("settings", SettingsPage.Write());
+
+    [Fact]
+    public void The_page_of_commands_is_up_to_date() => Compare("commands", CommandsPage.Write());
+
+    [Fact]
+    public void The_page_of_errors_is_up_to_date() => Compare("errors", ErrorsPage.Write());
+
+    [Fact]
+    public void The_page_of_metrics_is_up_to_date()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Some metrics of the process exist only on Linux.");
+        Compare("metrics", MetricsPage.Write());
+    }
+
+    [Fact]
+    public void Every_setting_that_has_an_effect_has_a_meaning() => Assert.Empty(
+        from setting in ConfigDocs.Scopes.SelectMany(ConfigDocs.ListDocumented)
+        where SettingMeanings.Find(setting) is null && !SettingsWithoutEffect.IsListed(setting.Name)
+        select $"meanings.tsv lacks {setting.Name}");
+
+    private static void Compare(string name, Markdown page)
+    {
+        string file = Repository.PathOf($"docs/reference/{name}.md");
+        if (Environment.GetEnvironmentVariable("SLUICE_WRITE_API") is { Length: > 0 }) File.WriteAllText(file, page.ToString());
+        Assert.True(
+            File.ReadAllText(file).ReplaceLineEndings("\n") == page.ToString(),
+            $"docs/reference/{name}.md differs from the code. To update it, run:\n"
+            + "SLUICE_WRITE_API=1 dotnet run --project tests/Sluice.OperationsTests -- -class \"*ReferenceTests\"");
+    }
+}
