@@ -136,7 +136,6 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("kafka-server-start FILE --override nonsense", "--override needs key=value, but got \"nonsense\".")]
     [InlineData("up --override log.dirs=/a,", "Configuration 'log.dirs' values must not be empty.")]
     [InlineData("kafka-storage info -c EMPTY", "The name of the configuration file is empty.")]
-    [InlineData("kafka-share-groups.sh list", "kafka-share-groups: this version of Sluice has no share groups.")]
     [InlineData("kafka-server-start FILE --log-level loud", "--log-level: \"loud\" is not a log level.")]
     public void A_wrong_command_says_why_in_its_first_line(string command, string reason) => Fails(command, 1, reason);
 

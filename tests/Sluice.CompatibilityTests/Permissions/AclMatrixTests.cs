@@ -23,11 +23,14 @@ public sealed class AclMatrixTests
         "delegation.token.secret.key=the key of the matrix", "sluice.client.telemetry=true", "sluice.authorizer.audit=none",
         "offsets.topic.replication.factor=1", "offsets.topic.num.partitions=1",
         "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1", "transaction.state.log.num.partitions=1",
-        "transaction.max.timeout.ms=86400000",
+        "transaction.max.timeout.ms=86400000", "share.coordinator.state.topic.num.partitions=1",
+        "share.coordinator.state.topic.replication.factor=1", "share.coordinator.state.topic.min.isr=1",
         // Nothing may expire on a slow machine.
         "log.initial.task.delay.ms=86400000", "producer.id.expiration.check.interval.ms=86400000", "broker.session.timeout.ms=3600000",
         "controller.quorum.fetch.timeout.ms=600000", "controller.quorum.request.timeout.ms=600000",
         "group.consumer.session.timeout.ms=3600000", "group.consumer.max.session.timeout.ms=3600000", "sluice.login.timeout.ms=600000",
+        "group.share.session.timeout.ms=3600000", "group.share.max.session.timeout.ms=3600000",
+        "group.streams.session.timeout.ms=3600000", "group.streams.max.session.timeout.ms=3600000",
     ];
 
     [Fact]

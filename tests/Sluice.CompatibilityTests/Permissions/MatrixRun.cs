@@ -91,6 +91,14 @@ internal sealed partial class MatrixRun(int brokerPort, int controllerPort) : ID
         if (response is CreateTopicsResponse created && row.Groups["until"].Success)
             created.Topics.ForEach(topic => _context.Learn(topic.Name, topic.TopicId));
 
+        // Only its text says whether a status is about permissions.
+        if (response is StreamsGroupHeartbeatResponse heartbeat)
+            heartbeat.Status?.RemoveAll(status => !status.StatusDetail.Contains("Unauthorized", StringComparison.Ordinal));
+
+        // Kafka's order depends on the ids of the topics.
+        if (response is DescribeShareGroupOffsetsResponse offsets)
+            offsets.Groups.ForEach(group => group.Topics.Sort((a, b) => string.CompareOrdinal(b.TopicName, a.TopicName)));
+
         string text = new MessageText(_context).Of(response).Replace($"-for-{user}", "-for-$user", StringComparison.Ordinal);
         return Shorten(text, row.Groups["shown"].Value.Split(',', StringSplitOptions.RemoveEmptyEntries));
     }

@@ -5,8 +5,9 @@ import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.state.Stores;
 
 /**
- * An instance of Kafka Streams: Counter BOOTSTRAP STATE_DIRECTORY. It groups numbers by their last two digits, which needs a repartition,
- * and counts them in a store with a changelog. For each number it writes "COUNT NUMBER". An error that Streams can't handle ends it.
+ * An instance of Kafka Streams: Counter BOOTSTRAP STATE_DIRECTORY GROUP_PROTOCOL. It groups numbers by their last two digits, which needs
+ * a repartition, and counts them in a store with a changelog. For each number it writes "COUNT NUMBER".
+ * An error that Streams can't handle ends it.
  */
 public class Counter {
     public static void main(String[] arguments) {
@@ -27,8 +28,11 @@ public class Counter {
         settings.put("processing.guarantee", "exactly_once_v2");
         settings.put("default.key.serde", Serdes.StringSerde.class);
         settings.put("default.value.serde", Serdes.StringSerde.class);
-        settings.put("session.timeout.ms", "6000");
-        settings.put("heartbeat.interval.ms", "1000");
+        settings.put("group.protocol", arguments[2]);
+        if (arguments[2].equals("classic")) {
+            settings.put("session.timeout.ms", "6000");
+            settings.put("heartbeat.interval.ms", "1000");
+        }
 
         // An instance gets tasks as soon as it has joined, however long the changelog is.
         settings.put("acceptable.recovery.lag", Long.MAX_VALUE);

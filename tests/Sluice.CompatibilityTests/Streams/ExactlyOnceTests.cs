@@ -8,12 +8,17 @@ namespace Sluice.CompatibilityTests.Streams;
 public sealed class ExactlyOnceTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Each_number_is_counted_once_while_instances_and_nodes_are_killed()
+    public void A_classic_group_counts_each_number_once_while_instances_and_nodes_are_killed() => Count("classic");
+
+    [Fact]
+    public void A_streams_group_counts_each_number_once_while_instances_and_nodes_are_killed() => Count("streams");
+
+    private void Count(string protocol)
     {
         int rounds = NumberOf("SLUICE_STREAMS_ROUNDS");
         Assert.SkipWhen(rounds == 0, "run it with ./campaign streams");
         var random = new Prng((ulong)NumberOf("SLUICE_STREAMS_SEED"));
-        using var run = new StreamsRun();
+        using var run = new StreamsRun(protocol);
         run.Start();
         for (int round = 1; round <= rounds; round++)
         {

@@ -14,11 +14,11 @@ internal sealed class StreamsRun : IDisposable
     private readonly int _firstPort = ServerProperties.FreePort();
     private CountChecker? _checker;
 
-    public StreamsRun()
+    public StreamsRun(string protocol)
     {
         Run("javac", "-proc:none", "-cp", Jars, "-d", _directory["java"], $"{AppContext.BaseDirectory}/Streams/Counter.java");
         Nodes = [.. NodeIds.Select(CreateNode)];
-        Instances = [CreateInstance(1), CreateInstance(2)];
+        Instances = [CreateInstance(1, protocol), CreateInstance(2, protocol)];
     }
 
     public Victim[] Nodes { get; }
@@ -88,9 +88,9 @@ internal sealed class StreamsRun : IDisposable
 
     private string ControllerOf(int id) => $"127.0.0.1:{_firstPort + (2 * id) + 1}";
 
-    private Victim CreateInstance(int id) => new(
+    private Victim CreateInstance(int id, string protocol) => new(
         $"instance {id}", "RUNNING", "java", "-XX:TieredStopAtLevel=1", "-Xmx256m", "-cp", $"{Jars}:{_directory["java"]}",
-        "Counter", Bootstrap, _directory[$"state-{id}"]);
+        "Counter", Bootstrap, _directory[$"state-{id}"], protocol);
 
     private Victim CreateNode(int id)
     {
@@ -103,7 +103,9 @@ internal sealed class StreamsRun : IDisposable
                 $"controller.quorum.voters={string.Join(',', NodeIds.Select(voter => $"{voter}@{ControllerOf(voter)}"))}",
                 $"num.partitions={CountChecker.Partitions}", "default.replication.factor=3", "min.insync.replicas=2",
                 "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3", "group.initial.rebalance.delay.ms=0",
-                "transaction.abort.timed.out.transaction.cleanup.interval.ms=1000",
+                "transaction.abort.timed.out.transaction.cleanup.interval.ms=1000", "group.streams.num.standby.replicas=1",
+                "group.streams.min.session.timeout.ms=6000", "group.streams.session.timeout.ms=6000",
+                "group.streams.min.heartbeat.interval.ms=1000", "group.streams.heartbeat.interval.ms=1000",
             ]);
         Run(SluiceProgram.Path, "kafka-storage", "format", "-t", "4L6g3nShT-eMCtK--X86sw", "-c", file);
         return new Victim($"node {id}", " ready in ", SluiceProgram.Path, "kafka-server-start", file);

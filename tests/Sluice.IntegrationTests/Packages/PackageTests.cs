@@ -73,9 +73,9 @@ public sealed class PackageTests(PackageFolder packages) : IClassFixture<Package
     {
         Assert.Equal(
             [
-                "Sluice.Client", "Sluice.Client.Avro", "Sluice.Client.JsonSchema", "Sluice.Client.Protobuf", "Sluice.Client.SchemaRegistry",
-                "Sluice.Confluent", "Sluice.Confluent.SchemaRegistry", "Sluice.Hosting", "Sluice.OpenTelemetry", "Sluice.Outbox",
-                "Sluice.Testing",
+                "Sluice.Aspire", "Sluice.Client", "Sluice.Client.Avro", "Sluice.Client.JsonSchema", "Sluice.Client.Protobuf",
+                "Sluice.Client.SchemaRegistry", "Sluice.Confluent", "Sluice.Confluent.Bridge", "Sluice.Confluent.SchemaRegistry",
+                "Sluice.Hosting", "Sluice.OpenTelemetry", "Sluice.Outbox", "Sluice.Testing",
             ],
             packages.Names);
         string[] assemblies = [.. packages.Names.SelectMany(package => FilesOf(package, "nupkg", ".dll"))];
