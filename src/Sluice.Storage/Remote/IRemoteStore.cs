@@ -1,0 +1,25 @@
+namespace Sluice.Storage.Remote;
+
+/// <summary>The place where tiered storage keeps its objects: a bucket, a container or a folder. All brokers of a cluster share it.</summary>
+/// <remarks>
+/// Keys are names that are joined by '/'. Any number of lanes may call a store at once. Each call blocks, but has a time limit, and throws
+/// only <see cref="IOException"/>. A change that has thrown may still take effect, even later. Disposing ends the calls that are under way.
+/// </remarks>
+public interface IRemoteStore : IDisposable
+{
+    /// <summary>Stores an object durably, or replaces it. The stream must be able to seek.</summary>
+    /// <remarks>
+    /// If the call is interrupted, a part of the object may be left. <see cref="List"/> then shows its key, so that it can be deleted.
+    /// </remarks>
+    void Write(string key, Stream content);
+
+    /// <summary>Fills the buffer with a part of an object, and returns the count of bytes. That is less only at the object's end.</summary>
+    /// <exception cref="FileNotFoundException">There is no such object.</exception>
+    int Read(string key, long position, Span<byte> buffer);
+
+    /// <summary>Lists what is directly in a folder, in any order. The folder is empty or ends with '/'.</summary>
+    IReadOnlyList<RemoteEntry> List(string folder);
+
+    /// <summary>Deletes an object, if it exists.</summary>
+    void Delete(string key);
+}
