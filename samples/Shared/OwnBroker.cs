@@ -87,6 +87,6 @@ internal sealed class OwnBroker(string directory) : IAsyncDisposable
     private static int FindFreePorts()
     {
         HashSet<int> taken = [.. IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(static address => address.Port)];
-        return Enumerable.Range(10_000, 9000).Shuffle().First(port => !taken.Contains(port) && !taken.Contains(port + 1));
+        return Enumerable.Range(30_000, 2000).Shuffle().First(port => !taken.Contains(port) && !taken.Contains(port + 1));
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -11,6 +12,7 @@ public static class ServerProperties
     private const int Blocks = 2_000;
     private const int PortsInBlock = 10;
 
+    private static readonly ConcurrentQueue<UdpClient> Reservations = new();
     private static int _lastBlock = RandomNumberGenerator.GetInt32(Blocks); // two test programs run at the same time
 
     /// <summary>Writes the file. If a setting is named twice, the last value counts.</summary>
@@ -36,7 +38,24 @@ public static class ServerProperties
         while (true)
         {
             int first = FirstPort + (PortsInBlock * (Interlocked.Increment(ref _lastBlock) % Blocks));
-            if (Enumerable.Range(first, PortsInBlock).All(IsFree)) return first;
+            if (TryReserve(first + PortsInBlock - 1) && Enumerable.Range(first, PortsInBlock).All(IsFree)) return first;
+        }
+    }
+
+    /// <summary>
+    /// The ports of a node look free before it has started, and while it restarts. So a test program marks each of its blocks for the
+    /// others, with a UDP socket that stays open until it ends.
+    /// </summary>
+    private static bool TryReserve(int port)
+    {
+        try
+        {
+            Reservations.Enqueue(new UdpClient(new IPEndPoint(IPAddress.Loopback, port)));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
         }
     }
 
