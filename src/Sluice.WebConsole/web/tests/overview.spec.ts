@@ -14,7 +14,7 @@ test("the overview follows the cluster without a reload, and leads to a group th
   await expect(page.getByRole("table", { name: "Records per second" })).toContainText(/\d\d:\d\d:\d\d/);
 
   await page.setViewportSize({ width: 360, height: 700 });
-  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
+  await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
 
   await page.goto("/topics/readings/groups");
   await expect(page.getByRole("row", { name: "forecast" })).toContainText("19,999");
