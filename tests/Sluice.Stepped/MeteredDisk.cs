@@ -34,6 +34,8 @@ internal sealed class MeteredDisk(IDisk disk) : IDisk
 
     public void DeleteFile(string path) => disk.DeleteFile(path);
 
+    public bool DeleteIfEmpty(string directory) => disk.DeleteIfEmpty(directory);
+
     public void DeleteDirectory(string path) => disk.DeleteDirectory(path);
 
     public void SyncDirectory(string path)

@@ -5,6 +5,7 @@ using Sluice.Base.Transports;
 using Sluice.Security;
 using Sluice.Security.OAuth;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Remote;
 
 namespace Sluice.Server.Hosting;
 
@@ -32,6 +33,9 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
 
     /// <summary>The way to OAuth providers. Only a node with OAUTHBEARER uses it.</summary>
     public IProviderNetwork Providers { get; init; } = new HttpProviderNetwork();
+
+    /// <summary>Opens a store of tiered storage that is not a folder. The server itself has no libraries for clouds.</summary>
+    public Func<StoreAddress, IRemoteStore>? OpenCloudStore { get; init; }
 
     /// <summary>What <c>KAFKA_OPTS</c> says.</summary>
     public JavaOptions Java { get; init; } = JavaOptions.None;

@@ -1,6 +1,7 @@
 using Sluice.Metadata.Configs;
 using Sluice.Security.Sasl;
 using Sluice.Server.Network;
+using Sluice.Storage.Remote;
 
 namespace Sluice.Server.Settings;
 
@@ -28,6 +29,7 @@ public sealed class BrokerSettings
         Fetch = FetchSettings.Read(_reader);
         Quotas = QuotaSettings.Read(_reader);
         Disk = DiskSettings.Read(_reader);
+        RemoteStore = RemoteStoreSettings.Read(_reader, Roles);
         Topics = TopicDefaults.Read(_reader);
         Quorum = QuorumSettings.Read(_reader, NodeId, Roles);
         Cluster = ClusterSettings.Read(_reader);
@@ -65,6 +67,9 @@ public sealed class BrokerSettings
     public QuotaSettings Quotas { get; }
 
     public DiskSettings Disk { get; }
+
+    /// <summary>The store of tiered storage, or null if the node uses none.</summary>
+    public StoreAddress? RemoteStore { get; }
 
     public TopicDefaults Topics { get; }
 

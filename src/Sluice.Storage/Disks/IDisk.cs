@@ -41,6 +41,9 @@ public interface IDisk
     /// <summary>Removes a directory and everything in it. Does nothing if it does not exist.</summary>
     void DeleteDirectory(string path);
 
+    /// <summary>Removes a directory only if it is empty, atomically. Returns false if it has not removed one.</summary>
+    bool DeleteIfEmpty(string directory);
+
     /// <summary>Makes creations, renames and removals in a directory durable.</summary>
     void SyncDirectory(string path);
 

@@ -102,6 +102,9 @@ public sealed class LinuxDisk : IDisk
     }
 
     /// <inheritdoc/>
+    public bool DeleteIfEmpty(string directory) => PathCalls.RemoveDirectory(directory) == Errno.None;
+
+    /// <inheritdoc/>
     public void SyncDirectory(string path) => LinuxFailure.ThrowIf(PathCalls.SyncDirectory(path), "fsync", path);
 
     /// <inheritdoc/>

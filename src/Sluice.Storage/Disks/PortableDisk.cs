@@ -83,6 +83,22 @@ public sealed class PortableDisk : IDisk
     });
 
     /// <inheritdoc/>
+    public bool DeleteIfEmpty(string directory)
+    {
+        try
+        {
+            // The library would remove a link, whatever is behind it.
+            if (new DirectoryInfo(directory).LinkTarget is not null) return false;
+            Directory.Delete(directory, recursive: false);
+            return true;
+        }
+        catch (Exception thrown) when (PortableFailure.IsOne(thrown))
+        {
+            return false;
+        }
+    }
+
+    /// <inheritdoc/>
     public void SyncDirectory(string path)
     {
         if (!DirectoryExists(path)) throw new DiskException("fsync", path, "No such directory", DiskFailure.NotFound);

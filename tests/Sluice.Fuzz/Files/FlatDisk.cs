@@ -49,6 +49,8 @@ internal sealed class FlatDisk : IDisk
 
     public void DeleteFile(string path) => _files.Remove(path);
 
+    public bool DeleteIfEmpty(string directory) => false;
+
     public void DeleteDirectory(string path)
     {
     }

@@ -160,6 +160,18 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
     }
 
     /// <inheritdoc/>
+    public bool DeleteIfEmpty(string directory)
+    {
+        using (Occupy())
+        {
+            if (Node(directory) is not MemoryDirectory { Count: 0 } empty) return false;
+            Begin(DiskOperationKind.Delete, "delete", directory, 0, 0);
+            Remove(directory, empty);
+            return true;
+        }
+    }
+
+    /// <inheritdoc/>
     public void SyncDirectory(string path)
     {
         using (Occupy())

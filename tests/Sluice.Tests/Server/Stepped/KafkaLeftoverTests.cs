@@ -6,8 +6,8 @@ namespace Sluice.Tests.Server.Stepped;
 /// <summary>Apache Kafka can leave state in a directory with which Sluice cannot go on.</summary>
 public sealed class KafkaLeftoverTests
 {
-    private readonly SteppedNode _node = SteppedNode.Running(
-        options: SteppedOptions.With(("log.dirs", "/data"), ("remote.log.storage.system.enable", "true")));
+    private readonly SteppedNode _node = SteppedNode.Running(options: SteppedOptions.With(
+        ("log.dirs", "/data"), ("remote.log.storage.system.enable", "true"), ("sluice.remote.storage.url", "file:///remote")));
 
     [Fact]
     public void A_node_does_not_start_if_records_are_only_in_tiered_storage()

@@ -34,6 +34,8 @@ internal sealed class NullDisk : IDisk
     {
     }
 
+    public bool DeleteIfEmpty(string directory) => false;
+
     public void DeleteDirectory(string path)
     {
     }

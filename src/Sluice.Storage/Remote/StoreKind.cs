@@ -1,0 +1,9 @@
+namespace Sluice.Storage.Remote;
+
+/// <summary>What an <see cref="IRemoteStore"/> keeps its objects in.</summary>
+public enum StoreKind
+{
+    Folder,
+    S3,
+    Azure,
+}
