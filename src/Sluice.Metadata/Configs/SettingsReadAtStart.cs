@@ -9,7 +9,7 @@ public static class SettingsReadAtStart
     private static readonly string[] Names =
     [
         "listener.security.protocol.map", "listeners", "log.cleaner.threads", "num.io.threads", "num.network.threads",
-        "num.recovery.threads.per.data.dir",
+        "num.recovery.threads.per.data.dir", "remote.log.manager.copier.thread.pool.size", "remote.log.reader.threads",
     ];
 
     /// <summary>True if a value of this setting in the metadata has no effect.</summary>

@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Server.Requests;
 
@@ -36,7 +37,8 @@ internal sealed partial class FetchOperation
             FetchProgress read = FetchReader.Read(this);
             if (read.IsCold && TryReadCold()) return;
             if (!Parameters.IsConsumer && !_isReported) ReportFollower();
-            if (!mayWait || read.MustRespond || read.Bytes >= Parameters.MinBytes || !pool.MayWait(Count)) break;
+            if (read.IsRemote && AwaitsRemote(read)) return;
+            if (!mayWait || read.IsRemote || read.MustRespond || read.Bytes >= Parameters.MinBytes || !pool.MayWait(Count)) break;
             foreach (ref FetchPartition target in Targets) target.ReleaseRecords();
             if (!TryWait(Parameters.MinBytes - read.Bytes)) continue;
             Context.ReleaseFrame(); // a large request would hold memory for minutes; its content is in Targets
@@ -47,6 +49,32 @@ internal sealed partial class FetchOperation
         if (IsThrottled()) LeaveOutRecords();
         else ChooseIncluded();
         Respond();
+    }
+
+    /// <summary>
+    /// Has records loaded from tiered storage. Returns true if the fetch waits for them, which it does only while it has nothing else to
+    /// tell, and for <c>remote.fetch.max.wait.ms</c> instead of its own time.
+    /// </summary>
+    private bool AwaitsRemote(FetchProgress read)
+    {
+        Lane lane = Context.Loop.Lane;
+        var reads = Context.Loop.RemoteReads;
+        Instant due = Context.ReceivedAt.PlusMs(reads?.FetchWaitMs ?? Parameters.MaxWaitMs);
+        bool waits = read is { Bytes: 0, MustRespond: false } && lane.Now < due && pool.MayWait(Count);
+        if (waits)
+        {
+            // If a log has grown meanwhile, the timer lets the fetch read again at once.
+            lane.Arm(this, TryWait(missingBytes: 1) ? due : lane.Now);
+            Context.ReleaseFrame();
+        }
+
+        // The loads begin last, so that none can end before the fetch waits for it.
+        foreach (ref FetchPartition target in Targets)
+        {
+            if (target.RemoteOffset is { } offset) reads?.Load(target.Partition!, offset, lane);
+        }
+
+        return waits;
     }
 
     /// <summary>Waits for new records in all partitions. Returns false if one got some since it was read.</summary>

@@ -66,6 +66,9 @@ internal struct FetchPartition
     /// <summary>What must be read into the page cache before the partition can be read, or null if nothing is missing.</summary>
     public ColdBytes? Cold;
 
+    /// <summary>The offset that must be loaded from tiered storage before the partition can be read, or null.</summary>
+    public long? RemoteOffset;
+
     /// <summary>The aborted transactions that have some of the records, or null if the client reads uncommitted records.</summary>
     public List<AbortedTxn>? Aborted;
 

@@ -19,12 +19,14 @@ internal static class FetchReader
     {
         long bytes = 0;
         bool isCold = false;
+        bool isRemote = false;
         bool mustRespond = false;
         bool canWait = false;
         long nowMs = fetch.Context.Loop.Lane.NowMs;
         FetchParameters parameters = fetch.Parameters;
         foreach (ref FetchPartition target in fetch.Targets)
         {
+            target.RemoteOffset = null;
             if (target.Partition is not { } partition)
             {
                 mustRespond |= !target.IsUnknown;
@@ -44,9 +46,10 @@ internal static class FetchReader
             mustRespond |= !parameters.IsConsumer && target.Entry is { } entry && entry.SentLogStartOffset != target.LogStartOffset;
             mustRespond |= read.HasMoreSegments;
             isCold |= target.Cold is not null;
+            isRemote |= target.RemoteOffset is not null;
             bytes += target.Records?.Length ?? target.Cold?.Length ?? 0;
         }
-        return new FetchProgress(bytes, mustRespond || !canWait, isCold);
+        return new FetchProgress(bytes, mustRespond || !canWait, isCold, isRemote);
     }
 
     /// <summary>
@@ -82,6 +85,12 @@ internal static class FetchReader
                 Target.Fail(mayExist ? ErrorCode.NotLeaderOrFollower : ErrorCode.OffsetOutOfRange);
                 return;
             }
+            if (!_parameters.IsConsumer && Target.FetchOffset < log.LocalStartOffset)
+            {
+                Target.Fail(ErrorCode.OffsetMovedToTieredStorage);
+                return;
+            }
+
             if (_parameters.Nearer is { } nearer && leader?.FindReadReplica(nearer, Target.FetchOffset) is { } replica)
             {
                 Target.NearerReplica = replica;
@@ -101,10 +110,11 @@ internal static class FetchReader
             }
             Target.Records = read.Region;
             Target.Cold = read.Cold;
+            Target.RemoteOffset = read.RemoteOffset;
             HasMoreSegments = _parameters.MinBytes > 1 && read.Region is not null && log.FindSegmentEnd(Target.FetchOffset) < upper;
             if (!_parameters.ReadCommitted) return;
             Target.Aborted = [];
-            if (read.Region is not null && !log.TryCollectAborted(Target.FetchOffset, read.UpperOffset, Target.Aborted))
+            if (read.Region is not null && !log.TryCollectAborted(Target.FetchOffset, read, Target.Aborted))
                 Target.Fail(ErrorCode.KafkaStorageError);
         }
 

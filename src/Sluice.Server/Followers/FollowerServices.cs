@@ -6,6 +6,7 @@ using Sluice.Server.Partitions;
 using Sluice.Server.Quotas;
 using Sluice.Server.Requests;
 using Sluice.Server.Settings;
+using Sluice.Server.Tiering;
 
 namespace Sluice.Server.Followers;
 
@@ -33,6 +34,9 @@ internal sealed record FollowerServices
 
     /// <summary>Writes all checkpoint files, and then calls back, on any lane.</summary>
     public required Action<Action> WriteCheckpoints { get; init; }
+
+    /// <summary>Null if tiered storage is off.</summary>
+    public TieredStorage? Tiering { get; init; }
 
     public required ILogger Log { get; init; }
 }

@@ -198,6 +198,9 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
                 if (followed.Partition.OnLeaderOffsets(followed.LeaderEpoch, fetched.HighWatermark, fetched.LogStartOffset))
                     IncludeInNextFetch(followed);
                 break;
+            case ErrorCode.OffsetMovedToTieredStorage when services.Tiering is not null:
+                RestartBehindRemote(followed);
+                break;
             case ErrorCode.OffsetOutOfRange:
                 RestartAtLeaderStart(followed);
                 break;
@@ -303,12 +306,24 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         _session.OnLeft(followed);
         int epoch = followed.LeaderEpoch;
         TopicPartition name = followed.Partition.Name;
-        _connection!.Send(LeaderLogStartRequest.CreateRequest(services.Settings.NodeId, name, epoch, offset =>
+        _connection!.Send(LeaderOffsetRequest.Create(services.Settings.NodeId, name, epoch, LeaderOffsetRequest.Earliest, found =>
         {
             followed.IsBusy = false;
-            if (offset is { } start) TruncateAndCheckpoint(followed, nowMs => followed.Partition.RestartAt(start, epoch, nowMs));
+            if (found?.Offset is { } start) TruncateAndCheckpoint(followed, nowMs => followed.Partition.RestartAt(start, epoch, nowMs));
             else RetryLater(followed, _settings.BackoffMs);
         }));
+    }
+
+    private void RestartBehindRemote(FollowedPartition followed)
+    {
+        followed.IsBusy = true;
+        _session.OnLeft(followed);
+        new TieredRestart(services.Tiering!, _connection!, followed.Partition, followed.LeaderEpoch, lane, change =>
+        {
+            followed.IsBusy = false;
+            if (change is not null) TruncateAndCheckpoint(followed, change);
+            else RetryLater(followed, _settings.BackoffMs);
+        }).Begin();
     }
 
     /// <summary>

@@ -61,6 +61,9 @@ internal readonly record struct MemoryShares(long MachineBytes)
     /// <summary>The states of share partitions in their coordinator, and the requests of other brokers for them.</summary>
     public long ShareStates => MachineBytes / 64;
 
+    /// <summary>Records that were read from tiered storage. It comes on top, and only a node with tiered storage uses it.</summary>
+    public long RemoteReads => Math.Min(512 << 20, MachineBytes / 32);
+
     /// <summary>What all connections together may hold beyond the budget of the network. It comes on top, like that budget.</summary>
     public long Overdraft => MachineBytes / 8;
 

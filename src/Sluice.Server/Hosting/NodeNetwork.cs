@@ -51,6 +51,7 @@ internal sealed class NodeNetwork
             loops[i] = new ProcessorLoop($"processor-{i}", limits, dispatcher, Connections, memory, log)
             {
                 ColdReader = ColdReads,
+                RemoteReads = parts.Tiering?.Reads,
             };
             loops[i].Start(seams.Scheduler, seams.Transport, lane, fault);
         }

@@ -16,6 +16,7 @@ using Sluice.Server.Requests;
 using Sluice.Server.Settings;
 using Sluice.Server.ShareStates;
 using Sluice.Server.Sharing;
+using Sluice.Server.Tiering;
 using Sluice.Server.Transactions;
 using Sluice.Storage.Logs;
 
@@ -39,6 +40,7 @@ internal sealed class NodeParts
         Housekeeping = new Housekeeping(
             seams.Scheduler, settings.Disk, directories.Data, () => View.Current.Topics, RequestFlush, seams.Loggers.Logs,
             events.OnLaneFailed);
+        Tiering = TieredStorage.Create(seams, this, events.OnLaneFailed);
         Cleaner = NodeReplicas.CreateCleaner(seams, events, this);
         Mover = new ReplicaMover(seams.Scheduler, new MoverServices
         {
@@ -100,6 +102,9 @@ internal sealed class NodeParts
     public DirectoryLanes DirectoryLanes { get; }
 
     public Housekeeping Housekeeping { get; }
+
+    /// <summary>Null if tiered storage is off.</summary>
+    public TieredStorage? Tiering { get; }
 
     public LogCleaner Cleaner { get; }
 

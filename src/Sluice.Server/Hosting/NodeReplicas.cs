@@ -49,6 +49,7 @@ internal static class NodeReplicas
         View = parts.View,
         IsRegistered = image => parts.Lifecycle.IsRegisteredIn(image),
         Throttle = parts.Partitions.FollowerThrottle,
+        Tiering = parts.Tiering,
         RequestFlush = parts.RequestFlush,
         WriteCheckpoints = parts.Housekeeping.WriteCheckpoints,
         Log = seams.Loggers.Logs,

@@ -88,6 +88,7 @@ internal sealed class NodeStop(
     private void CloseConnections()
     {
         setState(NodeState.ShuttingDown);
+        parts.Tiering?.Stop();
         parts.Replicas.Lane.Post(_ =>
         {
             parts.Fetchers.Close();

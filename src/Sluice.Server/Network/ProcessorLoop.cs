@@ -3,6 +3,7 @@ using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Server.Telemetry;
+using Sluice.Server.Tiering;
 
 namespace Sluice.Server.Network;
 
@@ -71,6 +72,9 @@ internal sealed class ProcessorLoop : ILaneOwner
 
     /// <summary>Reads from disks in place of the loop, which must not wait for them.</summary>
     public required IColdReader ColdReader { get; init; }
+
+    /// <summary>Does the same for tiered storage. It is null if that is off.</summary>
+    public RemoteReads? RemoteReads { get; init; }
 
     /// <summary>What the loop counts for the metrics.</summary>
     internal LoopCounters Counters { get; } = new();

@@ -150,6 +150,14 @@ internal sealed partial class Partition
         wake.PostAll();
     }
 
+    /// <summary>Lets the consumers that wait read again, because records have arrived from tiered storage.</summary>
+    public void WakeConsumers()
+    {
+        var wake = new WakeList();
+        using (_lock.EnterScope()) _waiters.OnVisibleBytes(int.MaxValue, wake);
+        wake.PostAll();
+    }
+
     /// <summary>
     /// The leader says which records are committed, and where its log starts. Returns true if the log of this replica starts at another
     /// offset now.
@@ -178,7 +186,7 @@ internal sealed partial class Partition
             ? CompareEpochs(currentLeaderEpoch, _followedEpoch)
             : CheckLeader(currentLeaderEpoch);
 
-    private bool IsFollowing(int leaderEpoch) => _followedEpoch == leaderEpoch && _leader is null && !_isRetired && _log is not null;
+    public bool IsFollowing(int leaderEpoch) => _followedEpoch == leaderEpoch && _leader is null && !_isRetired && _log is not null;
 
     private void Propose(IsrProposal? proposal)
     {

@@ -87,6 +87,9 @@ internal sealed class BrokerLifecycle
     /// <summary>Returns true if the image has the registration of this process. Can be called from any lane.</summary>
     public bool IsRegisteredIn(MetadataImage image) => image.Cluster.Broker(_settings.NodeId)?.IncarnationId == IncarnationId;
 
+    /// <summary>True if a controller has confirmed within a session timeout that the broker is active. For any lane.</summary>
+    public bool HasSession(Instant now) => !_isFenced && now.MsSince(_heardAt) < _settings.Cluster.SessionTimeoutMs;
+
     /// <summary>Starts to register. <paramref name="bound"/> has the address of each listener. Can be called from any lane.</summary>
     public void Start(IReadOnlyDictionary<string, IPEndPoint> bound) => _metadata.Lane.Post(lane =>
     {

@@ -122,6 +122,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
             TryFinishStop();
             return;
         }
+        TieredLogs.RequireStore(found.Logs.Values, _settings.Layers);
         _isLoaded = true;
         _host.OnLoaded(found, _image, _settings, Lane);
         CheckLag(Lane);

@@ -3,6 +3,7 @@ using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
+using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Server.Replicas;
@@ -39,6 +40,17 @@ internal static class TieredLogs
             && bool.TryParse(image.Configs.Value(resource, "remote.storage.enable"), out bool isTiered) && isTiered;
     }
 
+    /// <summary>Throws if Sluice has moved records to tiered storage, and that is off now. Consumers would wait for ever.</summary>
+    public static void RequireStore(IEnumerable<PartitionLog> logs, BrokerConfigLayers settings)
+    {
+        if (settings.Boolean("remote.log.storage.system.enable")) return;
+        if (logs.FirstOrDefault(static log => log.BeginsRemotely && !log.Settings.DeletesRemote) is not { } tiered) return;
+        throw new MetadataFaultException(
+            $"The records of {tiered.Partition} before offset {tiered.LocalStartOffset} are only in tiered storage, which is off. Set "
+            + "remote.log.storage.system.enable=true. To give the records up, then set remote.storage.enable=false and "
+            + "remote.log.delete.on.disable=true for the topic.");
+    }
+
     /// <summary>Kafka notes the start of each log of a tiered topic, also if that is before its first local segment.</summary>
     private static void RequireNone(LogDirectory directory, HashSet<string> tiered)
     {
@@ -46,12 +58,14 @@ internal static class TieredLogs
         {
             string folder = $"{directory.Path}/{partition}";
             if (!tiered.Contains(partition.Topic) || !directory.Disk.DirectoryExists(folder)) continue;
+            if (directory.Disk.FileExists($"{folder}/{LocalStartFile.Name}")) continue; // Sluice has tiered it
             long? local = directory.Disk.List(folder)
                 .Min(static file => SegmentFiles.TryParse(file.Name, SegmentFiles.Log, out long offset) ? offset : (long?)null);
             if (local is null || local <= start) continue;
             throw new MetadataFaultException(
-                $"The records of {partition} before offset {local} are only in tiered storage, which Sluice cannot read. Keep this node on "
-                + $"Apache Kafka. To give these records up instead, change {start} to {local} in {directory.LogStartOffsets.Path}.");
+                $"The records of {partition} before offset {local} are only in tiered storage, in the format of a Java plug-in, which "
+                + "Sluice cannot read. Keep this node on Apache Kafka. "
+                + $"To give these records up instead, change {start} to {local} in {directory.LogStartOffsets.Path}.");
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Sluice.Metadata.Configs;
+using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Server.Partitions;
 using Sluice.Storage.Logs;
@@ -32,6 +33,10 @@ internal sealed class TopicLogSettings(BrokerConfigLayers layers)
     {
         TopicOrGroupConfig config = TopicOrGroupConfig.OfTopic(topic, layers);
         IReadOnlyList<string> cleanupPolicy = config.List("cleanup.policy");
+        bool isEnabled = config.Boolean("remote.storage.enable");
+
+        // Compaction and the coordinators read only local segments.
+        bool isTiered = isEnabled && !cleanupPolicy.Contains("compact") && !TopicNames.IsInternal(topic);
         return new LogSettings
         {
             SegmentBytes = config.Int("internal.segment.bytes") is > 0 and var bytes ? bytes : config.Int("segment.bytes"),
@@ -42,6 +47,11 @@ internal sealed class TopicLogSettings(BrokerConfigLayers layers)
             MaxMessageBytes = config.Int("max.message.bytes"),
             RetentionBytes = config.Long("retention.bytes"),
             RetentionMs = config.Long("retention.ms"),
+            IsTiered = isTiered,
+            CopiesToRemote = isTiered && !config.Boolean("remote.log.copy.disable"),
+            DeletesRemote = !isEnabled && config.Boolean("remote.log.delete.on.disable"),
+            LocalRetentionBytes = config.Long("local.retention.bytes"),
+            LocalRetentionMs = config.Long("local.retention.ms"),
             DeleteRetentionMs = config.Long("delete.retention.ms"),
             FileDeleteDelayMs = config.Long("file.delete.delay.ms"),
             IsDelete = cleanupPolicy.Contains("delete"),

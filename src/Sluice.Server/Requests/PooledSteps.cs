@@ -17,6 +17,9 @@ internal sealed class PooledSteps(RequestContext context, BlockingPool pool, IEn
     private readonly long _heldBytes = context.HeldBytes;
     private volatile bool _isClosed;
 
+    /// <summary>Takes the response instead of the client, if that has to wait for something else. On a lane of the pool.</summary>
+    public Action<IMessage>? OnDone { get; init; }
+
     /// <summary>Returns false if too much waits already.</summary>
     public bool TryBegin()
     {
@@ -44,7 +47,8 @@ internal sealed class PooledSteps(RequestContext context, BlockingPool pool, IEn
         _steps.MoveNext();
         if (_steps.Current is { } response)
         {
-            context.Respond(response);
+            if (OnDone is null) context.Respond(response);
+            else OnDone(response);
             return false;
         }
         pool.ContinuePatiently(this); // another lane may do that at once

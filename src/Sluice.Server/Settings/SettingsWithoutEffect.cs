@@ -11,8 +11,10 @@ internal static class SettingsWithoutEffect
     private static readonly string[] Prefixes =
     [
         "controller.performance.", "internal.metadata.",
-        "kafka.metrics.", "log.local.retention.", "metrics.",
-        "remote.", "replica.socket.receive.", "socket.connection.setup.",
+        "kafka.metrics.", "metrics.",
+        "remote.log.index.", "remote.log.manager.copy.quota.", "remote.log.manager.expiration.", "remote.log.manager.fetch.quota.",
+        "remote.log.manager.follower.", "remote.log.manager.task.retry.", "remote.log.manager.thread.", "remote.log.metadata.",
+        "remote.log.storage.manager.", "replica.socket.receive.", "socket.connection.setup.",
     ];
 
     private static readonly string[] Names =
@@ -21,7 +23,7 @@ internal static class SettingsWithoutEffect
         "controller.quorum.append.linger.ms", "controller.quorum.fetch.max.bytes",
         "controller.quorum.fetch.snapshot.max.bytes", "controller.socket.timeout.ms",
         "delete.records.purgatory.purge.interval.requests", "fetch.purgatory.purge.interval.requests",
-        "follower.fetch.last.tiered.offset.enable", "group.coordinator.append.linger.ms", "group.coordinator.threads",
+        "group.coordinator.append.linger.ms", "group.coordinator.threads",
         "group.coordinator.cached.buffer.max.bytes", "log.dir.failure.timeout.ms", "log.flush.start.offset.checkpoint.interval.ms",
         "group.share.assignors", "group.share.initialize.retry.interval.ms", "group.share.persister.class.name",
         "log.preallocate",

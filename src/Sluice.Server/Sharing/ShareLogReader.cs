@@ -121,6 +121,7 @@ internal sealed class ShareLogReader(Partition partition, ProcessorLoop loop, Sh
         var read = new Reading(offset, End, maxBytes, wholeFirstBatch, loop.Lane.NowMs) { Aborted = _readsCommitted ? [] : null };
         ErrorCode error = partition.UseLogAsLeader(-1, ref read, static (log, _, ref r) => r.Run(log));
         if (error != ErrorCode.None) read.Error = error;
+        if (read.RemoteOffset is { } remote) LoadRemote(remote);
         if (read.Cold is null) _coldReads = 0;
         else if (loop.Lane.Now >= _nextColdRead)
         {
@@ -129,6 +130,9 @@ internal sealed class ShareLogReader(Partition partition, ProcessorLoop loop, Sh
         }
         return read;
     }
+
+    /// <summary>The load begins when the fetch has joined the line, so that its end wakes the fetch.</summary>
+    private void LoadRemote(long offset) => loop.Lane.Post(lane => loop.RemoteReads?.Load(partition, offset, lane));
 
     private void OnColdBytesRead() => loop.Lane.Post(lane =>
     {
@@ -142,16 +146,17 @@ internal sealed class ShareLogReader(Partition partition, ProcessorLoop loop, Sh
         public ErrorCode Error;
         public FileRegion? Region;
         public ColdBytes? Cold;
+        public long? RemoteOffset;
         public List<AbortedTxn>? Aborted;
         public bool HasMoreSegments;
 
         public void Run(PartitionLog log)
         {
             LogRead read = log.ReadCached(offset, maxBytes, wholeFirstBatch, end, nowMs);
-            (Error, Region, Cold) = (read.Error, read.Region, read.Cold);
+            (Error, Region, Cold, RemoteOffset) = (read.Error, read.Region, read.Cold, read.RemoteOffset);
             if (Region is null) return;
             HasMoreSegments = log.FindSegmentEnd(offset) < end;
-            if (Aborted is not null && !log.TryCollectAborted(offset, read.UpperOffset, Aborted)) Error = ErrorCode.KafkaStorageError;
+            if (Aborted is not null && !log.TryCollectAborted(offset, read, Aborted)) Error = ErrorCode.KafkaStorageError;
         }
     }
 

@@ -18,6 +18,11 @@ internal sealed class ShareStartSearch(TimestampSearch search, long end, Lane la
         partition.UseLogAsLeader(-1, ref found, (log, _, ref result) =>
             result = (reset == "earliest" ? log.LogStartOffset : log.HighWatermark, timeMs is { } ms ? log.SearchTimestamp(ms) : null));
         if (found.Search is null) onFound(found.Offset);
+        else if (found.Search.NeedsStore && loop.Processor.RemoteReads is { } remote)
+        {
+            remote.Search(partition, found.Search, loop.Lane, (hasWorked, first) =>
+                onFound(hasWorked ? Math.Min(first?.Offset ?? found.Offset, found.Offset) : -1));
+        }
         else if (!loop.Pool.TryRunPatiently(new ShareStartSearch(found.Search, found.Offset, loop.Lane, onFound))) onFound(-1);
     }
 
@@ -28,7 +33,7 @@ internal sealed class ShareStartSearch(TimestampSearch search, long end, Lane la
         {
             offset = Math.Min(search.Run()?.Offset ?? end, end);
         }
-        catch (Exception failure) when (failure is DiskException or OutOfMemoryException)
+        catch (Exception failure) when (failure is DiskException or IOException or OutOfMemoryException)
         {
             offset = -1;
         }

@@ -23,6 +23,7 @@ internal static class MetricCatalog
         .. ShareStateMetrics.All,
         .. ExporterMetrics.All,
         .. MachineMetrics.All,
+        .. TieringMetrics.All,
     ];
 
     /// <summary>The metrics of a node that is only a controller.</summary>

@@ -2,6 +2,7 @@ using Sluice.Server.Hosting;
 using Sluice.Server.Requests;
 using Sluice.Server.Sharing;
 using Sluice.Server.Telemetry.Clients;
+using Sluice.Server.Tiering;
 
 namespace Sluice.Server.Telemetry;
 
@@ -36,6 +37,9 @@ internal sealed record NodeReading
 
     /// <summary>The number of all verifications of transactions, and the histogram of the recent ones.</summary>
     public (long Count, long[] Recent) Verifications { get; init; } = (0, []);
+
+    /// <summary>Null if tiered storage is off.</summary>
+    public RemoteReports? Tiering { get; init; }
 
     public CleanerReading Cleaner { get; init; } = new(null, 0, []);
 

@@ -2,6 +2,7 @@ using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Epochs;
 using Sluice.Storage.Producers;
+using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Logs;
@@ -14,10 +15,10 @@ namespace Sluice.Storage.Logs;
 internal sealed class LogLoader
 {
     private readonly LogState _state;
-    private readonly LogOpenState _opening;
     private readonly long _nowMs;
     private readonly List<long> _snapshots = [];
-    private readonly LogRecovery _recovery;
+    private LogOpenState _opening;
+    private LogRecovery _recovery;
 
     public LogLoader(LogState state, LogOpenState opening, long nowMs)
     {
@@ -39,26 +40,43 @@ internal sealed class LogLoader
         _state.TopicIdIsUnsynced = !_opening.CleanShutdown; // the run before may have died before its first flush
         _state.LogStartOffset = Math.Max(0, _opening.LogStartOffset);
         _state.CleanerOffset = Math.Max(0, _opening.CleanerOffset);
+        long knownStart = _state.LogStartOffset;
+        LocalStartFile? tiered = null;
         LoadTopicId();
         if (!isNew)
         {
-            FindSegments(LogLeftovers.Tidy(_state));
+            IReadOnlyList<DiskEntry> listing = LogLeftovers.Tidy(_state);
+            if (listing.Any(static entry => entry.Name == LocalStartFile.Name)) tiered = BeginAtLocalStart(ref listing);
+            FindSegments(listing);
             LoadEpochs();
             _recovery.Run();
             if (_state.Segments.Count > 0) _state.Activate(_state.Segments.Active);
         }
 
+        EpochEntry[] epochs = tiered is null ? [] : _state.Epochs.Entries.ToArray();
         SetOffsets();
         ReportEarlyEnd();
         FindFirstLostOffset();
         LoadProducers();
         _state.SetHighWatermark(_opening.HighWatermark);
+        tiered?.Extend(_state, knownStart, epochs);
         _state.MayHaveRemovedFiles |= !_opening.CleanShutdown;
         if (_state.MayHaveRemovedFiles) _state.RemovedBelow = _opening.LogStartOffset;
         if (_state.LogEndOffset > 0) return;
 
         // The last run may have ended without a flush of this log.
         (_state.IsFolderDurable, _state.DirectoryIsDirty, _state.TopicIdIsUnsynced) = (false, true, true);
+    }
+
+    /// <summary>A log whose first records are in the remote store is recovered as if they were deleted, and gets them back then.</summary>
+    private LocalStartFile BeginAtLocalStart(ref IReadOnlyList<DiskEntry> listing)
+    {
+        var file = LocalStartFile.Recover(_state, listing);
+        listing = _state.Directory.Disk.List(_state.Path);
+        _state.LogStartOffset = Math.Max(_state.LogStartOffset, file.LocalStart);
+        _opening = _opening with { LogStartOffset = _state.LogStartOffset };
+        _recovery = new LogRecovery(_state, _opening, _snapshots, _nowMs);
+        return file;
     }
 
     private void LoadTopicId()

@@ -13,7 +13,7 @@ public readonly struct LogRead
     private readonly LogState? _state;
     private readonly long _segmentBaseOffset;
 
-    internal LogRead(FileRegion region, LogState state, long segmentBaseOffset)
+    internal LogRead(FileRegion region, LogState? state, long segmentBaseOffset)
     {
         Region = region;
         _state = state;
@@ -39,8 +39,11 @@ public readonly struct LogRead
     /// <summary>What must be read from the disk before the read can be repeated, or null.</summary>
     public ColdBytes? Cold { get; }
 
+    /// <summary>The offset that must be loaded from the remote store before the read can be repeated, or null.</summary>
+    public long? RemoteOffset { get; private init; }
+
     /// <summary>
-    /// An offset that is not below any returned batch: the upper bound for <see cref="PartitionLog.TryCollectAborted"/>. Use it under the
+    /// An offset that is not below any returned batch: the upper bound for aborted transactions. Use it under the
     /// lock of the read.
     /// </summary>
     public long UpperOffset
@@ -62,4 +65,6 @@ public readonly struct LogRead
             }
         }
     }
+
+    internal static LogRead InStore(long offset) => new() { RemoteOffset = offset };
 }

@@ -2,6 +2,7 @@ using Sluice.Base.Buffers;
 using Sluice.Protocol.Errors;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Indexes;
+using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Logs;
@@ -34,6 +35,13 @@ internal sealed class LogReader(LogState state)
         if (offset < state.LogStartOffset || offset > state.LogEndOffset) return new LogRead(ErrorCode.OffsetOutOfRange);
         long upper = Math.Min(limits.UpperOffset, state.LogEndOffset);
         if (offset >= upper) return default;
+        if (offset < state.LocalStartOffset)
+        {
+            return CachedRemoteRead.TryRead(state, ref offset, limits.MaxBytes, limits.WholeFirstBatch, upper, out LogRead remote)
+                ? remote
+                : Read(limits with { Offset = offset }, mayWait, nowMs);
+        }
+
         try
         {
             for (int i = state.Segments.FloorIndex(offset); i < state.Segments.Count; i++)

@@ -1,4 +1,5 @@
 using Sluice.Storage.Disks;
+using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Logs;
@@ -12,16 +13,42 @@ internal static class LogRetention
     public static RetentionCounts DeleteOldSegments(LogState state, long nowMs)
     {
         if (state.Directory.IsOffline) return default;
-        RetentionCounts counts = Count(state, nowMs);
+        RetentionCounts remote = state.BeginsRemotely ? TieredRetention.ExpireRemote(state, nowMs) : default;
+        RetentionCounts local = state.BeginsRemotely ? default : DeleteLocal(state, nowMs);
+        if (state.Remote is { } tiered && !state.Directory.IsOffline) TieredRetention.Prepare(state, tiered, nowMs);
+        return new RetentionCounts(local.BelowLogStart, remote.Oversized + local.Oversized, remote.Expired + local.Expired);
+    }
+
+    /// <summary>Removes the first segments. If they were copied to the remote store, the log start stays where it is.</summary>
+    public static void DeleteFirst(LogState state, int count, bool areCopied)
+    {
+        FlushFirst(state, count);
+        LocalStartFile? file = null;
+        if (areCopied)
+        {
+            using (state.Lock.EnterScope()) file = new(state.LogStartOffset, state.Segments[count].BaseOffset, state.Epochs.Entries);
+            state.Directory.Disk.SyncDirectory(state.Path); // the file must not outlast the segment and the snapshot that it names
+            file.Write(state.Directory.Disk, state.Path);
+        }
+        else
+        {
+            LocalStartFile.Delete(state);
+        }
+
+        foreach (LogSegment segment in TakeFirst(state, count, file)) state.DeleteFiles(segment);
+        state.Directory.Disk.SyncDirectory(state.Path);
+        using (state.Lock.EnterScope()) state.RemovedBelow = 0;
+    }
+
+    private static RetentionCounts DeleteLocal(LogState state, long nowMs)
+    {
+        RetentionCounts counts = Count(state, state.Settings, nowMs);
         int count = counts.Total;
         if (count == 0) return default;
         try
         {
             if (count == state.Segments.Count) LogRoll.Roll(state, state.LogEndOffset, nowMs);
-            FlushFirst(state, count);
-            foreach (LogSegment segment in TakeFirst(state, count)) state.DeleteFiles(segment);
-            state.Directory.Disk.SyncDirectory(state.Path);
-            using (state.Lock.EnterScope()) state.RemovedBelow = 0;
+            DeleteFirst(state, count, areCopied: false);
             return counts;
         }
         catch (DiskException e)
@@ -52,12 +79,12 @@ internal static class LogRetention
         return missing;
     }
 
-    private static RetentionCounts Count(LogState state, long nowMs)
+    public static RetentionCounts Count(LogState state, LogSettings settings, long nowMs)
     {
         try
         {
             return RetentionPolicy.CountDeletable(
-                Summaries(state, nowMs), state.Settings, state.LogStartOffset, state.HighWatermark, nowMs);
+                Summaries(state, settings, nowMs), settings, state.LogStartOffset, state.HighWatermark, nowMs);
         }
         catch (DiskException e)
         {
@@ -82,18 +109,20 @@ internal static class LogRetention
         if (newBase >= flushedEnd) LogClose.FlushFile(state, SegmentFiles.Path(state.Path, newBase, SegmentFiles.ProducerSnapshot));
     }
 
-    private static LogSegment[] TakeFirst(LogState state, int count)
+    private static LogSegment[] TakeFirst(LogState state, int count, LocalStartFile? file)
     {
         using var held = state.Lock.EnterScope();
         LogSegment[] taken = state.Segments.TakeFirst(count);
-        state.AdvanceStart(state.Segments[0].BaseOffset);
+        state.LocalStartFile = file;
+        if (file is null) state.AdvanceStart(state.Segments[0].BaseOffset);
+        else Array.ForEach(taken, static segment => segment.IsReplaced = true);
         state.RemovedBelow = state.LogStartOffset;
         return taken;
     }
 
-    private static SegmentSummary[] Summaries(LogState state, long nowMs)
+    private static SegmentSummary[] Summaries(LogState state, LogSettings settings, long nowMs)
     {
-        long limitMs = state.Settings.IsDelete ? state.Settings.RetentionMs : -1;
+        long limitMs = settings.IsDelete ? settings.RetentionMs : -1;
         var summaries = new SegmentSummary[state.Segments.Count];
         for (int i = 0; i < summaries.Length; i++)
         {

@@ -36,6 +36,21 @@ public sealed record LogSettings
     /// <summary>retention.ms; −1 for no limit.</summary>
     public long RetentionMs { get; init; } = 604_800_000;
 
+    /// <summary>remote.storage.enable</summary>
+    public bool IsTiered { get; init; }
+
+    /// <summary>True if segments go to the store, which <c>remote.log.copy.disable</c> ends. Only then local retention applies.</summary>
+    public bool CopiesToRemote { get; init; }
+
+    /// <summary>True if tiering was switched off with <c>remote.log.delete.on.disable</c>.</summary>
+    public bool DeletesRemote { get; init; }
+
+    /// <summary>local.retention.bytes; negative if only <see cref="RetentionBytes"/> counts.</summary>
+    public long LocalRetentionBytes { get; init; } = -2;
+
+    /// <summary>local.retention.ms; negative if only <see cref="RetentionMs"/> counts.</summary>
+    public long LocalRetentionMs { get; init; } = -2;
+
     /// <summary>delete.retention.ms</summary>
     public long DeleteRetentionMs { get; init; } = 86_400_000;
 
@@ -98,4 +113,8 @@ public sealed record LogSettings
 
     /// <summary>transaction.partition.verification.enable, a setting of the broker (KIP-890).</summary>
     public bool VerifyTransactions { get; init; } = true;
+
+    /// <summary>Returns the settings by which segments leave the disk once they are in the store.</summary>
+    internal LogSettings ForLocalSegments() =>
+        this with { IsDelete = true, RetentionBytes = LocalRetentionBytes, RetentionMs = LocalRetentionMs };
 }

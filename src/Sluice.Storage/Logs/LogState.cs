@@ -4,6 +4,7 @@ using Sluice.Storage.Disks;
 using Sluice.Storage.Epochs;
 using Sluice.Storage.Moves;
 using Sluice.Storage.Producers;
+using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Logs;
@@ -60,6 +61,19 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     public List<long> WrongTimeIndexes { get; } = [];
 
     public long LogStartOffset { get; set; }
+
+    /// <summary>The first offset on this disk. The records from the log start up to it are only in the remote store.</summary>
+    public long LocalStartOffset =>
+        LocalStartFile is null || Segments.Count == 0 ? LogStartOffset : Math.Max(LogStartOffset, Segments[0].BaseOffset);
+
+    /// <summary>True if some records are only in the remote store.</summary>
+    public bool BeginsRemotely => LocalStartFile is not null && Segments.Count > 0 && LogStartOffset < Segments[0].BaseOffset;
+
+    /// <summary>What that file says, or null if the log has none.</summary>
+    public LocalStartFile? LocalStartFile { get; set; }
+
+    /// <summary>Null unless the node has used the remote store for this log. Any lane may set it, under the lock.</summary>
+    public RemoteLog? Remote { get; set; }
 
     public long LogEndOffset { get; set; }
 

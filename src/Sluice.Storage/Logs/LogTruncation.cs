@@ -1,4 +1,5 @@
 using Sluice.Storage.Producers;
+using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Logs;
@@ -68,6 +69,7 @@ internal static class LogTruncation
         for (int i = dropped.Length - 1; i >= 0; i--) state.DeleteFiles(dropped[i]);
         using (state.Lock.EnterScope()) state.AddSegment(first);
         state.Directory.Disk.SyncDirectory(state.Path);
+        LocalStartFile.Delete(state);
         using (state.Lock.EnterScope()) state.RemovedBelow = 0;
         state.SaveEpochs();
     }
@@ -76,7 +78,7 @@ internal static class LogTruncation
     /// Sets the end of the log, and its new version, when the segments have changed. Call it in the same scope of the lock: what others
     /// prepare before still contains what was removed.
     /// </summary>
-    private static void SetEnd(LogState state, long offset)
+    public static void SetEnd(LogState state, long offset)
     {
         state.Version++;
         state.LogEndOffset = offset;
@@ -99,10 +101,10 @@ internal static class LogTruncation
     }
 
     /// <summary>Returns the producers as they were before an offset.</summary>
-    private static ProducerStates LoadProducers(LogState state, long end)
+    public static ProducerStates LoadProducers(LogState state, long end)
     {
         var producers = new ProducerStates(state.Directory.ProducerBudget);
-        long from = ProducerSnapshots.Load(state, producers, ProducerSnapshots.List(state), Math.Min(state.LogStartOffset, end), end);
+        long from = ProducerSnapshots.Load(state, producers, ProducerSnapshots.List(state), Math.Min(state.LocalStartOffset, end), end);
         ProducerReplay.Run(state, producers, from, end);
         return producers;
     }

@@ -5,6 +5,7 @@ using Sluice.Storage.Epochs;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Moves;
 using Sluice.Storage.Producers;
+using Sluice.Storage.Remote;
 
 namespace Sluice.Storage.Logs;
 
@@ -59,6 +60,15 @@ public sealed class PartitionLog : IDisposable
     /// <summary>First offset that may be read.</summary>
     public long LogStartOffset => _state.LogStartOffset;
 
+    /// <inheritdoc cref="LogState.LocalStartOffset"/>
+    public long LocalStartOffset => _state.LocalStartOffset;
+
+    /// <inheritdoc cref="LogState.BeginsRemotely"/>
+    public bool BeginsRemotely => _state.BeginsRemotely;
+
+    /// <summary>What is known about the copies in the remote store, or null before <see cref="RemoteTier.Open"/>.</summary>
+    public RemoteLog? Remote => _state.Remote;
+
     /// <summary>Offset the next record gets.</summary>
     public long LogEndOffset => _state.LogEndOffset;
 
@@ -90,12 +100,15 @@ public sealed class PartitionLog : IDisposable
     public int SegmentCount => _state.Segments.Count;
 
     /// <summary>Returns the offset behind the segment that has <paramref name="offset"/>. A read ends there at the latest.</summary>
-    public long FindSegmentEnd(long offset) => _state.Segments.EndOffset(Math.Max(0, _state.Segments.FloorIndex(offset)), LogEndOffset);
+    public long FindSegmentEnd(long offset) => offset < LocalStartOffset
+        ? offset + 1 // a read from the remote store may end anywhere
+        : _state.Segments.EndOffset(Math.Max(0, _state.Segments.FloorIndex(offset)), LogEndOffset);
 
     /// <summary>
     /// The log start for its checkpoint, or null if the files show it. Then older segments that somebody restores are not deleted again.
     /// </summary>
-    public long? LogStartToNote => _state.Segments.Count == 0 || LogStartOffset > _state.Segments[0].BaseOffset ? LogStartOffset
+    public long? LogStartToNote =>
+        _state.LocalStartFile is not null || _state.Segments.Count == 0 || LogStartOffset > _state.Segments[0].BaseOffset ? LogStartOffset
         : _state.RemovedBelow > 0 ? Math.Min(_state.RemovedBelow, LogStartOffset) : null;
 
     /// <summary>What was found damaged or missing when the log was opened. The server writes it to its log.</summary>
@@ -110,7 +123,7 @@ public sealed class PartitionLog : IDisposable
     public int LatestEpoch => _state.Epochs.LatestEpoch;
 
     private bool CanBeCompacted =>
-        _state.Settings.IsCompact && !_state.IsClosed && !_state.Directory.IsOffline && _state.Future is null;
+        _state.Settings.IsCompact && !BeginsRemotely && !_state.IsClosed && !_state.Directory.IsOffline && _state.Future is null;
 
     /// <summary>The number of <see cref="Producers"/>.</summary>
     public int ProducerCount => _state.Producers.Entries.Count;
@@ -179,6 +192,14 @@ public sealed class PartitionLog : IDisposable
     public bool TryCollectAborted(long fromOffset, long upperOffset, List<AbortedTxn> into) =>
         _reader.TryCollectAborted(fromOffset, upperOffset, into);
 
+    /// <summary>The same for the records of a read, which may be from the remote store.</summary>
+    public bool TryCollectAborted(long fromOffset, in LogRead read, List<AbortedTxn> into)
+    {
+        if (read.Region is not { File: RemoteChunk chunk } region) return TryCollectAborted(fromOffset, read.UpperOffset, into);
+        chunk.CollectAborted(fromOffset, region.Position + region.Length, into);
+        return true;
+    }
+
     /// <summary>
     /// Reads all batches, without the lock. <paramref name="onDamage"/> is called for damaged bytes with an offset before them.
     /// </summary>
@@ -207,7 +228,8 @@ public sealed class PartitionLog : IDisposable
     /// </summary>
     public void TruncateTo(long offset, long nowMs)
     {
-        if (offset < _state.Segments[0].BaseOffset) TruncateFullyAndStartAt(offset, nowMs);
+        // The log start must not move past records in the remote store: as a leader, this replica would delete them.
+        if (offset < _state.Segments[0].BaseOffset) TruncateFullyAndStartAt(Math.Min(offset, LogStartOffset), nowMs);
         else Truncate(() => LogTruncation.TruncateTo(_state, offset));
     }
 
@@ -389,6 +411,12 @@ public sealed class PartitionLog : IDisposable
 
     /// <summary>Writer: releases everything without finishing anything.</summary>
     public void Dispose() => Close(clean: false);
+
+    internal RemoteLog OpenRemote(RemoteFolder folder)
+    {
+        using var held = Lock.EnterScope();
+        return _state.Remote ??= new RemoteLog(_state, folder);
+    }
 
     /// <summary>After a failure, the files have more than the log knows of, so nothing must be appended.</summary>
     private void Truncate(Action truncate)

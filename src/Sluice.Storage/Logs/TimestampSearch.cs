@@ -1,6 +1,7 @@
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Logs;
@@ -14,6 +15,7 @@ public sealed class TimestampSearch
     private readonly LogState _state;
     private readonly LogSegment[] _segments;
     private readonly long _logStartOffset;
+    private readonly long _localStartOffset;
     private readonly long? _timestampMs;
     private readonly int _activeSize;
     private readonly (long TimestampMs, long Offset) _activeMax;
@@ -27,7 +29,10 @@ public sealed class TimestampSearch
         _segments = new LogSegment[state.Segments.Count - first];
         for (int i = 0; i < _segments.Length; i++) _segments[i] = state.Segments[first + i];
         _logStartOffset = state.LogStartOffset;
+        _localStartOffset = state.LocalStartOffset;
         _timestampMs = timestampMs;
+        NeedsStore = state.BeginsRemotely && !(state.Remote?.Chain is { } chain && chain.ReadableEnd >= _localStartOffset
+            && chain.Between(_logStartOffset, _localStartOffset).All(piece => piece.Segment.Name.LargestTimestampMs < timestampMs));
         if (_segments.Length == 0) return;
 
         // The active segment changes as soon as the lock is released. Its indexes are in memory.
@@ -37,18 +42,22 @@ public sealed class TimestampSearch
         _activePosition = active.Offsets.PositionFor(OffsetToBeginWith(active, timestampMs ?? _activeMax.TimestampMs));
     }
 
+    /// <summary>True if the record may be in the remote store, so that the search belongs on a lane that may wait for it.</summary>
+    public bool NeedsStore { get; }
+
     /// <summary>
     /// Returns the first record, from the log start on, whose timestamp is at least the one asked for, or the one with the largest
     /// timestamp; null if there is none. Waits for the disk. Searches again if compaction has replaced a segment meanwhile.
     /// </summary>
-    public OffsetAtTimestamp? Run()
+    /// <exception cref="IOException">The remote store has failed, or is needed and was not passed.</exception>
+    public OffsetAtTimestamp? Run(RemoteLog? remote = null)
     {
         TimestampSearch search = this;
         while (true)
         {
             try
             {
-                OffsetAtTimestamp? found = search.RunOnce();
+                OffsetAtTimestamp? found = search.NeedsStore ? search.RunWithStore(remote) : search.RunOnce();
                 if (!search.IsOutdated) return found;
             }
             catch (DiskException e) when (e.Failure == DiskFailure.NotFound && search.IsOutdated)
@@ -64,6 +73,43 @@ public sealed class TimestampSearch
     private bool IsOutdated => Array.Exists(_segments, static segment => segment.IsReplaced);
 
     private OffsetAtTimestamp? RunOnce() => _timestampMs is { } timestampMs ? FindFirst(timestampMs) : FindMax();
+
+    private OffsetAtTimestamp? RunWithStore(RemoteLog? remote)
+    {
+        if (remote is null) throw new IOException($"The first records of {_state.Partition} are only in the remote store.");
+        RemotePiece[] pieces = remote.FindPieces(_logStartOffset, _localStartOffset);
+        if (_timestampMs is { } timestampMs) return FindRemote(timestampMs) ?? FindFirst(timestampMs);
+        OffsetAtTimestamp? local = FindMax();
+
+        // The record with the largest timestamp of a segment may have been deleted.
+        return pieces.Select(static piece => piece.Segment.Name.LargestTimestampMs).Where(ms => ms >= (local?.TimestampMs ?? 0))
+            .OrderDescending().Select(FindRemote).FirstOrDefault(static found => found is not null) ?? local;
+
+        OffsetAtTimestamp? FindRemote(long ms) => pieces.Where(piece => piece.Segment.Name.LargestTimestampMs >= ms)
+            .Select(piece => FindIn(remote.Folder, piece, ms)).FirstOrDefault(static found => found is not null);
+    }
+
+    private OffsetAtTimestamp? FindIn(RemoteFolder folder, RemotePiece piece, long timestampMs)
+    {
+        SegmentTrailer trailer = folder.LoadTrailer(piece.Segment);
+        long next = piece.BaseOffset;
+        for (int i = trailer.FindChunk(next); i < trailer.Chunks.Length && next < piece.EndOffset; next = trailer.Chunks[i++].EndOffset)
+        {
+            if (trailer.Chunks[i].MaxTimestampMs < timestampMs) continue;
+            using RemoteChunk chunk = folder.LoadChunk(piece.Segment, trailer, i);
+            for (; chunk.TryFind(next, out BatchEntry batch) && batch.LastOffset < piece.EndOffset; next = batch.LastOffset + 1)
+            {
+                if (batch.MaxTimestampMs < timestampMs) continue;
+                ReadOnlySpan<byte> bytes = chunk.Bytes[batch.Position..batch.End];
+                OffsetAtTimestamp? record = batch.Magic < RecordBatchHeader.CurrentMagic
+                    ? FindInLegacy(bytes, timestampMs, next)
+                    : FindInBatch(bytes, timestampMs, next, isExact: false);
+                if (record is not null) return record;
+            }
+        }
+
+        return null;
+    }
 
     private OffsetAtTimestamp? FindFirst(long timestampMs)
     {

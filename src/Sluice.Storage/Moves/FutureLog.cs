@@ -198,6 +198,7 @@ public sealed class FutureLog
         using (_state.Lock.EnterScope()) epochs = _state.Epochs.Entries.ToArray();
         using (IDiskFile topicId = Target.Disk.Open(TopicIdPath, DiskOpenMode.ReadWrite)) topicId.Flush();
         new LeaderEpochCheckpointFile(Target.Disk, $"{Path}/{LeaderEpochCheckpointFile.Name}").Write(epochs);
+        _state.LocalStartFile?.Write(Target.Disk, Path);
         Target.Disk.SyncDirectory(Path);
         FlushOldFolder();
     }

@@ -26,6 +26,13 @@ internal static class ProducerSnapshots
         state.DirectoryIsDirty = true;
     }
 
+    public static void WriteDurably(LogState state, long offset, byte[] bytes) =>
+        AtomicFile.Write(state.Directory.Disk, PathOf(state, offset), bytes);
+
+    /// <summary>Returns the bytes of a snapshot, or null if it is missing or damaged. Needs no lock.</summary>
+    public static byte[]? ReadSound(LogState state, long offset) =>
+        Read(state, offset) is { } bytes && ProducerSnapshot.TryRead(bytes, []) ? bytes : null;
+
     /// <summary>Returns the offsets of all snapshots, ascending.</summary>
     public static List<long> List(LogState state)
     {

@@ -58,7 +58,7 @@ internal sealed partial class LogSegment
 
     public long ModifiedMs { get; private set; }
 
-    /// <summary>True after compaction or a move has put another segment in the place of this one.</summary>
+    /// <summary>True after compaction, a move or tiering has put another segment in the place of this one.</summary>
     public bool IsReplaced
     {
         get => Volatile.Read(ref _isReplaced);

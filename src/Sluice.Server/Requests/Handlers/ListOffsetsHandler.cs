@@ -4,6 +4,7 @@ using Sluice.Protocol.Messages;
 using Sluice.Server.Background;
 using Sluice.Server.Network;
 using Sluice.Server.Partitions;
+using Sluice.Server.Tiering;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Requests.Handlers;
@@ -30,9 +31,14 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
     protected override void Handle(RequestContext context, BrokerView view, ListOffsetsRequest request)
     {
         if (request.IsolationLevel is not (0 or ReadCommitted)) context.Respond(Refuse(request, ErrorCode.UnknownServerError));
-        else if (!ReadsRecords(request)) context.Respond(Search(context, view, request).Last()!);
-        else if (!new PooledSteps(context, pool, Search(context, view, request)).TryBegin())
-            context.Respond(Refuse(request, TryLater(context)));
+        else if (!ReadsRecords(request)) context.Respond(Search(context, view, request, remote: null).Last()!);
+        else if (!TrySearchInPool(context, view, request)) context.Respond(Refuse(request, TryLater(context)));
+    }
+
+    private bool TrySearchInPool(RequestContext context, BrokerView view, ListOffsetsRequest request)
+    {
+        var remote = new RemoteOffsetSearches(context, request.TimeoutMs);
+        return new PooledSteps(context, pool, Search(context, view, request, remote)) { OnDone = remote.Respond }.TryBegin();
     }
 
     private static bool ReadsRecords(ListOffsetsRequest request)
@@ -60,7 +66,8 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
     /// Returns null after each partition, because it may have a large batch to decompress, and the response at the end. It names each topic
     /// and partition once. A partition that the request names twice is refused, because the client could not tell the two results apart.
     /// </summary>
-    private static IEnumerable<ListOffsetsResponse?> Search(RequestContext context, BrokerView view, ListOffsetsRequest request)
+    private static IEnumerable<ListOffsetsResponse?> Search(
+        RequestContext context, BrokerView view, ListOffsetsRequest request, RemoteOffsetSearches? remote)
     {
         var response = new ListOffsetsResponse { Topics = new List<ListOffsetsResponseTopic>(request.Topics.Count) };
         foreach (IGrouping<string, ListOffsetsRequestTopic> topic in request.Topics.GroupBy(topic => topic.Name))
@@ -71,7 +78,7 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
             {
                 found.Partitions.Add(!isAllowed ? Refuse(asked.First(), ErrorCode.TopicAuthorizationFailed)
                     : asked.Count() > 1 ? Refuse(asked.First(), ErrorCode.InvalidRequest)
-                    : Find(context, view, request, topic.Key, asked.First()));
+                    : Find(context, view, request, topic.Key, asked.First(), remote));
                 yield return null;
             }
             if (found.Partitions.Count > 0) response.Topics.Add(found);
@@ -80,7 +87,8 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
     }
 
     private static ListOffsetsResponsePartition Find(
-        RequestContext context, BrokerView view, ListOffsetsRequest request, string topic, ListOffsetsRequestPartition asked)
+        RequestContext context, BrokerView view, ListOffsetsRequest request, string topic, ListOffsetsRequestPartition asked,
+        RemoteOffsetSearches? remote)
     {
         if (!IsServed(asked.Timestamp, context.ApiVersion)) return Refuse(asked, ErrorCode.UnsupportedVersion);
         ErrorCode error = view.Topics.FindPartition(topic, asked.PartitionIndex, out Partition? partition);
@@ -92,19 +100,25 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
             : partition!.UseLogAsLeader(
                 asked.CurrentLeaderEpoch, ref question, static (log, leader, ref q) => q.LookUp(log, leader!.EpochStartOffset));
         if (error != ErrorCode.None) return Refuse(asked, error);
-        question.ReadRecords();
-        if (question.IsUncertain)
+        ListOffsetsResponsePartition result = Refuse(asked, ErrorCode.RequestTimedOut);
+        if (question.Search is { NeedsStore: true })
         {
-            return Refuse(asked, TryLater(context));
+            SearchLater(remote!, partition, question, result, TryLater(context));
+            return result;
         }
-        return new ListOffsetsResponsePartition
-        {
-            PartitionIndex = asked.PartitionIndex,
-            Offset = question.Offset,
-            Timestamp = question.TimestampMs,
-            LeaderEpoch = question.Epoch,
-        };
+
+        question.ReadRecords();
+        question.Answer(result, TryLater(context));
+        return result;
     }
+
+    private static void SearchLater(
+        RemoteOffsetSearches remote, Partition partition, Question question, ListOffsetsResponsePartition result, ErrorCode tryLater) =>
+        remote.Add(partition, question.Search!, (hasWorked, found) =>
+        {
+            question.OnSearched(hasWorked, found);
+            question.Answer(result, tryLater);
+        });
 
     /// <summary>The error after which clients ask again.</summary>
     private static ErrorCode TryLater(RequestContext context) =>
@@ -130,13 +144,15 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
         private long _bound;
         private bool _isBehind;
 
+        public readonly TimestampSearch? Search => _search;
+
         public long Offset { get; private set; } = -1;
 
         public long TimestampMs { get; private set; } = -1;
 
         public int Epoch { get; private set; } = -1;
 
-        /// <summary>The leader is so new that it doesn't know yet which records are committed (KIP-207).</summary>
+        /// <summary>The leader is so new that it doesn't know yet which records are committed (KIP-207), or a search failed.</summary>
         public bool IsUncertain { get; private set; }
 
         /// <summary>Finds the offset, or where to search for it. Under the partition's lock.</summary>
@@ -151,10 +167,14 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
                     IsUncertain = _isBehind;
                     Set(_bound, log.LatestEpoch);
                     return;
-                case Earliest or EarliestLocal:
+                case EarliestLocal:
+                    Set(log.LocalStartOffset, log.EpochAt(log.LocalStartOffset));
+                    return;
+                case Earliest:
                     Set(log.LogStartOffset, log.EpochAt(log.LogStartOffset));
                     return;
                 case LatestTiered or EarliestPendingUpload:
+                    if (FindTiered(log) is { } offset) Set(offset, log.EpochAt(offset));
                     return;
                 case MaxTimestamp:
                     _search = log.SearchMaxTimestamp();
@@ -168,7 +188,20 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
         /// <summary>Searches the records that the indexes point to. Outside of the lock.</summary>
         public void ReadRecords()
         {
-            if (_search?.Run() is not { } found) return;
+            try
+            {
+                OnSearched(hasWorked: true, _search?.Run());
+            }
+            catch (IOException)
+            {
+                OnSearched(hasWorked: false, null); // the segment has left the disk meanwhile
+            }
+        }
+
+        public void OnSearched(bool hasWorked, OffsetAtTimestamp? result)
+        {
+            IsUncertain |= !hasWorked;
+            if (result is not { } found) return;
             if (found.Offset >= _bound)
             {
                 IsUncertain = _isBehind;
@@ -176,6 +209,20 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
             }
             Set(found.Offset, found.LeaderEpoch);
             TimestampMs = found.TimestampMs;
+        }
+
+        public readonly void Answer(ListOffsetsResponsePartition result, ErrorCode tryLater)
+        {
+            result.ErrorCode = (short)(IsUncertain ? tryLater : ErrorCode.None);
+            if (!IsUncertain) (result.Offset, result.Timestamp, result.LeaderEpoch) = (Offset, TimestampMs, Epoch);
+        }
+
+        /// <summary>Returns the last offset in tiered storage, or the first that is not there yet (KIP-1005, KIP-1023).</summary>
+        private readonly long? FindTiered(PartitionLog log)
+        {
+            if (!log.Settings.IsTiered && !log.BeginsRemotely) return null;
+            long? end = log.Remote?.CopiedEnd ?? (log.BeginsRemotely ? null : log.LogStartOffset);
+            return timestamp == EarliestPendingUpload ? end : end > log.LogStartOffset ? end - 1 : null;
         }
 
         private void Set(long offset, int epoch)

@@ -1,0 +1,52 @@
+using Sluice.Base.Lanes;
+using Sluice.Server.Network;
+using Sluice.Server.Partitions;
+using Sluice.Server.Tiering;
+using Sluice.Storage.Epochs;
+using Sluice.Storage.Remote;
+
+namespace Sluice.Server.Followers;
+
+/// <summary>
+/// Follows up on OFFSET_MOVED_TO_TIERED_STORAGE: asks the leader which records are in the store, and reads from there what the follower
+/// needs to go on behind them.
+/// </summary>
+/// <param name="tiering">The store.</param>
+/// <param name="leader">The connection to the leader.</param>
+/// <param name="partition">The follower.</param>
+/// <param name="leaderEpoch">The epoch that it follows.</param>
+/// <param name="lane">The lane of the connection.</param>
+/// <param name="onDone">Gets the change for the log's writer, or null if the follower must try again later.</param>
+internal sealed class TieredRestart(
+    TieredStorage tiering, PeerConnection leader, Partition partition, int leaderEpoch, Lane lane, Action<Action<long>?> onDone)
+{
+    public void Begin() =>
+        Ask(LeaderOffsetRequest.Earliest, (start, _) =>
+            Ask(LeaderOffsetRequest.EarliestLocal, (localStart, _) =>
+                Ask(LeaderOffsetRequest.LatestTiered, (last, epoch) => Prepare(start, localStart, new EpochEnd(epoch, last + 1)))));
+
+    private void Ask(long which, Action<long, int> next) =>
+        leader.Send(LeaderOffsetRequest.Create(tiering.View.NodeId, partition.Name, leaderEpoch, which, found =>
+        {
+            if (found is var (offset, epoch)) next(offset, epoch);
+            else onDone(null);
+        }));
+
+    private void Prepare(long start, long localStart, EpochEnd copied) => tiering.Readers.Run(() =>
+    {
+        // With this setting, the follower copies nothing that is in the store (KIP-1023).
+        long first = tiering.Settings.Boolean("follower.fetch.last.tiered.offset.enable") ? copied.EndOffset : localStart;
+        RemoteRestart? restart = null;
+        tiering.Reports.Try(
+            RemoteWork.Restart, partition, () => restart = RemoteRestart.Prepare(tiering.Open(partition), start, first, copied));
+        lane.Post(_ => onDone(restart is null ? null : nowMs => Apply(restart, nowMs)));
+    });
+
+    private void Apply(RemoteRestart restart, long nowMs)
+    {
+        if (!partition.IsFollowing(leaderEpoch)) return;
+        restart.Apply(nowMs);
+        tiering.Reports.Count(RemoteWork.Restart, partition, new RemoteCounts(1, 0, 0));
+        tiering.Log.RestartedBehindRemote(partition.Name, restart.Offset);
+    }
+}

@@ -1,0 +1,93 @@
+using Sluice.Base;
+using Sluice.Metadata.Images;
+using Sluice.Server.Partitions;
+using Sluice.Storage.Remote;
+
+namespace Sluice.Server.Tiering;
+
+/// <summary>
+/// The rounds of one replica. Each lists the store. That of a leader then deletes what is too old, and uploads one segment, so that the
+/// partitions take turns. The housekeeping lane owns it between rounds, and a copier during one.
+/// </summary>
+internal sealed class TieredReplica(TieredStorage tiering, Partition partition, RemoteLog log)
+{
+    /// <summary>A replica without work still lists the store after so many intervals. A former leader may have left something.</summary>
+    private const int MaxIdleIntervals = 20;
+
+    private Instant _begunAt;
+    private Instant _dueAt;
+    private int _leaderEpoch = -1;
+    private int _idleIntervals;
+    private bool _isBusy;
+    private bool _isThrottled;
+    private bool _hasChangedStore;
+    private bool _hasFailed;
+
+    public Partition Partition => partition;
+
+    public RemoteUpkeep Upkeep { get; } = new(log);
+
+    /// <summary>When the last round with an upload began. Those that have waited longest for the quota come first.</summary>
+    public Instant CopiedAt { get; private set; }
+
+    /// <summary>Returns true if a round is due. Then <see cref="Run"/> and <see cref="End"/> must follow.</summary>
+    public bool TryBegin(Instant now, long intervalMs, bool mayLead)
+    {
+        if (_isBusy || partition.IsRetired || partition.Role == PartitionRole.Offline) return false;
+        int epoch = mayLead ? partition.LeaderEpoch : -1;
+        bool isUrgent = _hasChangedStore || (epoch >= 0 && epoch != _leaderEpoch) || (_isThrottled && tiering.CopyPace.TryTake(0));
+        if (!isUrgent && now < _dueAt) return false;
+        (_begunAt, _dueAt) = (now, now.PlusMs(intervalMs));
+        if (!isUrgent && !_hasFailed && ++_idleIntervals < MaxIdleIntervals && !Upkeep.HasWork(isLeader: epoch >= 0)) return false;
+        (_leaderEpoch, _idleIntervals, _hasChangedStore, _isThrottled, _isBusy) = (epoch, 0, false, false, true);
+        return true;
+    }
+
+    /// <summary>Waits for the store. Returns true if local segments can be deleted now.</summary>
+    public bool Run()
+    {
+        RemoteReports reports = tiering.Reports;
+        _hasFailed = !reports.Try(RemoteWork.List, partition, Upkeep.List) || !reports.Try(RemoteWork.List, partition, Upkeep.RequireAll);
+        if (_hasFailed) return false;
+        MetadataImage image = tiering.View.Image;
+        var author = new Authorship(_leaderEpoch, image.Provenance.Offset);
+        if (IsLeader() && image.Topics.Find(partition.TopicId) is not null
+            && reports.Try(RemoteWork.Copy, partition, () => Upkeep.RequireLatest(author)))
+        {
+            _hasFailed |= !reports.Try(RemoteWork.Delete, partition, () => Delete(author));
+            _hasFailed |= !reports.Try(RemoteWork.Copy, partition, () => Copy(author));
+        }
+
+        return Upkeep.CanDeleteLocal;
+    }
+
+    /// <summary>Returns true if the next round should follow at once.</summary>
+    public bool End()
+    {
+        _isBusy = false;
+        return _hasChangedStore;
+    }
+
+    private bool IsLeader() => _leaderEpoch >= 0 && partition.LeaderEpoch == _leaderEpoch;
+
+    private void Delete(Authorship author)
+    {
+        int count = Upkeep.DeleteRemote(author, IsLeader);
+        tiering.Reports.Count(RemoteWork.Delete, partition, new RemoteCounts(count, 0, 0));
+        _hasChangedStore |= count > 0;
+    }
+
+    private void Copy(Authorship author)
+    {
+        if (Upkeep.Upload(author, IsLeader, MayCopy) is not { } bytes) return;
+        tiering.Reports.Count(RemoteWork.Copy, partition, new RemoteCounts(1, 0, bytes));
+        CopiedAt = _begunAt;
+        _hasChangedStore = true;
+    }
+
+    private bool MayCopy(long bytes)
+    {
+        _isThrottled = !tiering.CopyPace.TryTake(bytes);
+        return !_isThrottled;
+    }
+}

@@ -1,0 +1,70 @@
+using Microsoft.Extensions.Logging;
+using Sluice.Base.Lanes;
+using Sluice.Metadata.Configs;
+using Sluice.Server.Hosting;
+using Sluice.Server.Partitions;
+using Sluice.Server.Requests;
+using Sluice.Storage.Remote;
+
+namespace Sluice.Server.Tiering;
+
+/// <summary>The parts of a node that use the remote store (KIP-405). A node without tiered storage has none of them.</summary>
+internal sealed class TieredStorage
+{
+    private readonly IRemoteStore _store;
+    private readonly IScheduler _scheduler;
+    private readonly PublishedView _view;
+    private readonly TieringSchedule _schedule;
+
+    private TieredStorage(IRemoteStore store, NodeSeams seams, NodeParts parts, Action<Lane, Exception> fault)
+    {
+        (_store, _scheduler, _view, Log) = (store, seams.Scheduler, parts.View, seams.Loggers.Logs);
+        Tier = new RemoteTier(store, View.ClusterId, seams.Memory.RemoteReads);
+        Reports = new RemoteReports(Log, _scheduler.Time);
+        Copiers = new RemoteLanes(_scheduler, "remote-copier", Settings.Int("remote.log.manager.copier.thread.pool.size"), fault);
+        Readers = new RemoteLanes(_scheduler, "remote-reader", Settings.Int("remote.log.reader.threads"), fault);
+        CopyPace = new BytePace(_scheduler.Time, () => Settings.Long("remote.log.manager.copy.max.bytes.per.second"));
+        Reads = new RemoteReads(this, new BytePace(_scheduler.Time, () => Settings.Long("remote.log.manager.fetch.max.bytes.per.second")));
+        _schedule = new TieringSchedule(this, parts.Housekeeping, now => parts.Lifecycle.HasSession(now));
+    }
+
+    public BrokerView View => _view.Current;
+
+    public BrokerConfigLayers Settings => View.TopicSettings.Layers;
+
+    public ILogger Log { get; }
+
+    public RemoteTier Tier { get; }
+
+    public RemoteReports Reports { get; }
+
+    /// <summary>The lanes that list, upload and delete.</summary>
+    public RemoteLanes Copiers { get; }
+
+    /// <summary>The lanes for which clients and followers wait.</summary>
+    public RemoteLanes Readers { get; }
+
+    public BytePace CopyPace { get; }
+
+    public RemoteReads Reads { get; }
+
+    /// <summary>Returns null if tiered storage is off.</summary>
+    public static TieredStorage? Create(NodeSeams seams, NodeParts parts, Action<Lane, Exception> fault) =>
+        RemoteStores.Open(parts.View.Current.Settings, seams) is { } store ? new TieredStorage(store, seams, parts, fault) : null;
+
+    /// <exception cref="IOException">The replica is not served any more.</exception>
+    public RemoteLog Open(Partition partition) =>
+        Tier.Open(partition.Log ?? throw new IOException($"{partition.Name} has left this broker."), partition.TopicId);
+
+    public void Start() => _schedule.Start();
+
+    /// <summary>Must come before the housekeeping stops. An upload that is cut off is repeated by the next leader.</summary>
+    public void Stop()
+    {
+        Reports.IsQuiet = true;
+        _schedule.Stop();
+        Copiers.Stop(_scheduler);
+        Readers.Stop(_scheduler);
+        _store.Dispose();
+    }
+}

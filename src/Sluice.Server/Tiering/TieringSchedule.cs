@@ -1,0 +1,110 @@
+using Sluice.Base;
+using Sluice.Base.Lanes;
+using Sluice.Metadata.Images;
+using Sluice.Server.Background;
+using Sluice.Server.Partitions;
+using Sluice.Server.Requests;
+using Sluice.Storage.Logs;
+
+namespace Sluice.Server.Tiering;
+
+/// <summary>
+/// Begins the rounds of the tiered replicas, deletes their local segments afterwards, and has deleted topics removed from the store. Owned
+/// by the housekeeping lane, which never waits for the store.
+/// </summary>
+/// <param name="tiering">The store and its lanes.</param>
+/// <param name="housekeeping">Has the lane.</param>
+/// <param name="hasSession">False while the controller is not heard. The leaderships and the retention known here may then be old.</param>
+internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housekeeping, Func<Instant, bool> hasSession)
+{
+    /// <summary>A new leader lists the store within this time, because new followers ask it where the copies end.</summary>
+    private const int MaxTickMs = 1_000;
+
+    private readonly Dictionary<Partition, TieredReplica> _replicas = [];
+    private readonly long _intervalMs = tiering.Settings.Long("remote.log.manager.task.interval.ms");
+    private BrokerView? _seen;
+    private Instant _sweepAt;
+    private volatile bool _isStopped;
+
+    private Lane Lane => housekeeping.Lane;
+
+    public void Start() => Lane.Post(new ActionTimer(_ => Tick(), Math.Min(_intervalMs, MaxTickMs)).Fire);
+
+    public void Stop() => _isStopped = true;
+
+    private void Tick()
+    {
+        if (_isStopped) return;
+        BrokerView view = tiering.View;
+        if (!ReferenceEquals(view, _seen)) FindReplicas(_seen = view);
+        foreach (TieredReplica replica in _replicas.Values.OrderBy(static one => one.CopiedAt)) TryBegin(replica);
+        if (Lane.Now >= _sweepAt) Sweep(view.Image);
+    }
+
+    private void FindReplicas(BrokerView view)
+    {
+        foreach (Partition gone in _replicas.Keys.Where(static one => one.IsRetired)) _replicas.Remove(gone);
+        tiering.Reports.ForgetTopics(topic => view.Image.Topics.Find(topic) is null);
+        foreach (HostedTopic topic in view.Topics.Topics)
+        {
+            foreach (Partition? partition in topic.Partitions)
+            {
+                if (partition?.Log is not { } log || _replicas.ContainsKey(partition)) continue;
+                bool isTiered;
+                using (log.Lock.EnterScope()) isTiered = log.Settings.IsTiered || log.Settings.DeletesRemote || log.BeginsRemotely;
+                if (isTiered) _replicas.Add(partition, new TieredReplica(tiering, partition, tiering.Tier.Open(log, topic.Id)));
+            }
+        }
+    }
+
+    private void TryBegin(TieredReplica replica)
+    {
+        if (_isStopped || !replica.TryBegin(Lane.Now, _intervalMs, hasSession(Lane.Now))) return;
+        tiering.Copiers.Run(() =>
+        {
+            bool canDeleteLocal = replica.Run();
+            Lane.Post(_ =>
+            {
+                if (canDeleteLocal && !_isStopped) DeleteLocal(replica);
+                else End(replica);
+            });
+        });
+    }
+
+    private void DeleteLocal(TieredReplica replica)
+    {
+        long nowMs = housekeeping.ExpiryClock.TimeMs(Lane.Now, Lane.NowMs);
+        replica.Partition.RunAsWriter(Lane, (log, _) => Delete(log), _ => End(replica), isSlow: true);
+
+        int Delete(PartitionLog log)
+        {
+            int count = replica.Partition.IsRetired ? 0 : replica.Upkeep.DeleteLocal(nowMs);
+            if (count == 0) return 0;
+            tiering.Log.LocalSegmentsDeleted(count, log.Partition, log.LocalStartOffset);
+            List<PendingDeletion> renamed = [];
+            log.TakePendingDeletions(renamed);
+            renamed.ForEach(housekeeping.Delete);
+            return count;
+        }
+    }
+
+    private void End(TieredReplica replica)
+    {
+        if (replica.End()) TryBegin(replica);
+    }
+
+    /// <summary>Every broker does this, because those that had the topic may never come back.</summary>
+    private void Sweep(MetadataImage image)
+    {
+        _sweepAt = Instant.Never;
+        tiering.Copiers.Run(() =>
+        {
+            tiering.Reports.Try(RemoteWork.Delete, partition: null, () =>
+            {
+                int count = tiering.Tier.DeleteUnknownTopics(image.Provenance.Offset, id => image.Topics.Find(id) is not null);
+                if (count > 0) tiering.Log.RemoteTopicsDeleted(count);
+            });
+            Lane.Post(lane => _sweepAt = lane.Now.PlusMs(_intervalMs));
+        });
+    }
+}

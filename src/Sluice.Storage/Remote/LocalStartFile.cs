@@ -1,0 +1,95 @@
+using System.Globalization;
+using System.Text;
+using Sluice.Base;
+using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Disks;
+using Sluice.Storage.Logs;
+using Sluice.Storage.Segments;
+
+namespace Sluice.Storage.Remote;
+
+/// <summary>
+/// The file <c>local-log-start</c>, which a replica has if its log begins before its first segment. Without it, the replica would take the
+/// records in the store for deleted. It is written before segments go, and a start deletes those that a crash has left. It has one line of
+/// numbers:
+/// <code>
+/// CRC-32C of the rest | version = 0 | log start | base offset of the first segment | epoch and start offset of the epochs before that
+/// </code>
+/// The log start may be old. The checkpoint, the leader and the store's <see cref="StartMark"/> all move it on.
+/// </summary>
+public sealed class LocalStartFile
+{
+    /// <summary>The name in the folder of the replica.</summary>
+    public const string Name = "local-log-start";
+
+    private readonly long _logStart;
+    private readonly EpochEntry[] _epochs;
+
+    internal LocalStartFile(long logStart, long localStart, ReadOnlySpan<EpochEntry> epochs) =>
+        (_logStart, LocalStart, _epochs) = (logStart, localStart, Array.FindAll(epochs.ToArray(), one => one.StartOffset < localStart));
+
+    internal long LocalStart { get; }
+
+    /// <summary>Reads the file of a log that is being opened, and deletes the segments before the local start.</summary>
+    internal static LocalStartFile Recover(LogState state, IReadOnlyList<DiskEntry> listing)
+    {
+        IDisk disk = state.Directory.Disk;
+
+        // If the file is damaged, it is still known that the log may begin earlier.
+        LocalStartFile file = Parse(AtomicFile.Read(disk, $"{state.Path}/{Name}") ?? []) ?? new LocalStartFile(0, 0, []);
+        DiskEntry[] old = [.. listing.Where(one => SegmentFiles.TryParseOffset(one.Name, out long offset) && offset < file.LocalStart)];
+        if (!Array.Exists(old, IsLog)) return file;
+        if (!listing.Except(old).Any(IsLog))
+            disk.Open(SegmentFiles.Path(state.Path, file.LocalStart, SegmentFiles.Log), DiskOpenMode.CreateNew).Dispose();
+        disk.SyncDirectory(state.Path);
+        foreach (DiskEntry entry in old.Where(static one => !one.IsDirectory)) disk.DeleteFile($"{state.Path}/{entry.Name}");
+        disk.SyncDirectory(state.Path);
+        return file;
+
+        static bool IsLog(DiskEntry entry) => SegmentFiles.TryParse(entry.Name, SegmentFiles.Log, out _);
+    }
+
+    /// <summary>Writer: deletes the file durably, if the log has one.</summary>
+    internal static void Delete(LogState state)
+    {
+        if (state.LocalStartFile is null) return;
+        state.Directory.Disk.DeleteFile($"{state.Path}/{Name}");
+        state.Directory.Disk.SyncDirectory(state.Path);
+        using (state.Lock.EnterScope()) state.LocalStartFile = null;
+    }
+
+    /// <summary>Lets a log that begins with its first segment begin earlier, but not before <paramref name="knownStart"/>.</summary>
+    internal void Extend(LogState state, long knownStart, ReadOnlySpan<EpochEntry> checkpoint)
+    {
+        state.LocalStartFile = this;
+        long start = Math.Max(_logStart, knownStart);
+        if (start >= state.LogStartOffset) return;
+        EpochEntry[] local = state.Epochs.Entries.ToArray();
+        state.Epochs.Clear();
+        foreach (EpochEntry entry in _epochs.Length > 0 ? _epochs : checkpoint) state.Epochs.Assign(entry.Epoch, entry.StartOffset);
+        state.Epochs.TruncateFromEnd(state.LogStartOffset);
+
+        // The checkpoint may be from before the log began again, and then its last epoch is older than these.
+        foreach (EpochEntry entry in local.Where(one => one.Epoch > state.Epochs.LatestEpoch))
+            state.Epochs.Assign(entry.Epoch, entry.StartOffset);
+        state.Epochs.TruncateFromStart(start);
+        state.LogStartOffset = start;
+    }
+
+    internal void Write(IDisk disk, string folder)
+    {
+        long[] numbers = [0, _logStart, LocalStart, .. _epochs.SelectMany(static one => new[] { one.Epoch, one.StartOffset })];
+        string text = string.Join(' ', numbers.Select(static number => number.ToString(CultureInfo.InvariantCulture)));
+        AtomicFile.Write(disk, $"{folder}/{Name}", Encoding.ASCII.GetBytes($"{ChecksumOf(text)} {text}\n"));
+    }
+
+    private static string ChecksumOf(string text) => Crc32C.Compute(Encoding.ASCII.GetBytes(text)).ToString(CultureInfo.InvariantCulture);
+
+    private static LocalStartFile? Parse(byte[] bytes)
+    {
+        if (Encoding.ASCII.GetString(bytes).TrimEnd().Split(' ', 2) is not [var sum, var text] || sum != ChecksumOf(text)) return null;
+        long[] numbers = [.. text.Split(' ').Select(static field => TextCheckpoint.TryNumber(field, out long number) ? number : -1)];
+        if (numbers is not [0, >= 0 and var logStart, >= 0 and <= LogState.MaxOffset and var localStart, .. var epochs]) return null;
+        return new LocalStartFile(logStart, localStart, [.. epochs.Chunk(2).Select(static pair => new EpochEntry((int)pair[0], pair[^1]))]);
+    }
+}

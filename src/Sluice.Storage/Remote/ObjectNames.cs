@@ -1,0 +1,49 @@
+using System.Globalization;
+
+namespace Sluice.Storage.Remote;
+
+/// <summary>The keys in the store. The names say so much that a replica learns all about its partition from one listing.</summary>
+/// <remarks>
+/// A partition has the folder <c>CLUSTER/TOPIC-TOPICID/PARTITION/</c>. A name consists of numbers that are joined by '_', and a suffix.
+/// <see cref="SegmentName"/> and <see cref="StartMark"/> say what the numbers mean. No object is ever changed.
+/// </remarks>
+internal static class ObjectNames
+{
+    /// <summary>Record batches, followed by a <see cref="SegmentTrailer"/>.</summary>
+    public const string Segment = ".segment";
+
+    /// <summary>Says that the store has confirmed the segment of the same name. Only its existence counts, so it can't be torn.</summary>
+    public const string Done = ".done";
+
+    /// <summary>A <see cref="StartMark"/>.</summary>
+    public const string Start = ".start";
+
+    private const int MaxTopicChars = 200; // a file system allows 255 for a name
+    private const int IdChars = 22;
+
+    public static string FolderOf(string clusterId, TopicPartition partition, Uuid topicId) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{clusterId}/{partition.Topic[..Math.Min(partition.Topic.Length, MaxTopicChars)]}-{topicId}/{partition.Partition}/");
+
+    /// <summary>Returns null if the name is not that of a topic's folder.</summary>
+    public static Uuid? ParseTopicId(string folder) =>
+        folder.Length > IdChars + 1 && folder[^1] == '/' && Uuid.TryParse(folder.AsSpan(^(IdChars + 1)..^1), out Uuid id) ? id : null;
+
+    /// <summary>Returns the numbers of a name, or none if it is foreign or has another suffix.</summary>
+    public static long[] Parse(string name, string suffix)
+    {
+        if (!name.EndsWith(suffix, StringComparison.Ordinal)) return [];
+        string[] fields = name[..^suffix.Length].Split('_');
+        long[] numbers = new long[fields.Length];
+        for (int i = 0; i < fields.Length; i++)
+        {
+            if (!long.TryParse(fields[i], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out numbers[i])) return [];
+        }
+
+        return numbers;
+    }
+
+    /// <summary>Returns null for an object that no broker has written.</summary>
+    public static Authorship? ParseAuthor(string name) =>
+        (SegmentName.Parse(name, Segment) ?? SegmentName.Parse(name, Done))?.Author ?? StartMark.Parse(name)?.Author;
+}

@@ -1,0 +1,77 @@
+namespace Sluice.Storage.Remote;
+
+/// <summary>
+/// Limits the memory for what was read from the store. It only decides what is dropped: readers find trailers and chunks through their
+/// segments, because they hold the lock of a partition and may take no other. Any lane may use it.
+/// </summary>
+internal sealed class RemoteCache(long maxBytes)
+{
+    private readonly Lock _gate = new();
+    private readonly Queue<(long Bytes, Func<bool> TryDrop)> _entries = [];
+    private long _bytes;
+
+    /// <summary>
+    /// Makes room for something that is about to be read. The last one may exceed the limit, so that a large batch can be read at all.
+    /// </summary>
+    /// <exception cref="IOException">Responses hold all the memory.</exception>
+    public void Reserve(long bytes)
+    {
+        lock (_gate)
+        {
+            for (int left = 2 * _entries.Count; _bytes + bytes > maxBytes && left > 0 && _entries.TryDequeue(out var oldest); left--)
+            {
+                if (oldest.TryDrop()) _bytes -= oldest.Bytes;
+                else _entries.Enqueue(oldest);
+            }
+
+            if (_bytes >= maxBytes)
+                throw new IOException($"All {maxBytes} bytes for remote records are in use. Look for slow consumers, or add memory.");
+            _bytes += bytes;
+        }
+    }
+
+    /// <summary>Gives back what was reserved for a read that has failed.</summary>
+    public void Release(long bytes)
+    {
+        lock (_gate) _bytes -= bytes;
+    }
+
+    /// <summary>Keeps a trailer for which room was reserved, at least as long as one of its chunks.</summary>
+    public void Keep(RemoteSegment segment, SegmentTrailer trailer)
+    {
+        segment.Trailer = trailer;
+        Add(trailer.HeldBytes, () =>
+        {
+            if (Array.Exists(trailer.Cached, static chunk => chunk is not null)) return false;
+            if (segment.Trailer == trailer) segment.Trailer = null;
+            return true;
+        });
+    }
+
+    /// <summary>Keeps a chunk for which room was reserved.</summary>
+    public void Keep(RemoteSegment segment, SegmentTrailer trailer, int index, RemoteChunk chunk, long bytes)
+    {
+        chunk.WasUsed = true;
+        Volatile.Write(ref trailer.Cached[index], chunk);
+        if (segment.Trailer is null)
+        {
+            // The trailer has made room for its own chunk, which nobody would find without it.
+            lock (_gate) _bytes += trailer.HeldBytes;
+            Keep(segment, trailer);
+        }
+
+        Add(bytes, () =>
+        {
+            bool wasUsed = chunk.WasUsed;
+            chunk.WasUsed = false;
+            if (wasUsed || !chunk.TryClose()) return false;
+            Interlocked.CompareExchange(ref trailer.Cached[index], null, chunk);
+            return true;
+        });
+    }
+
+    private void Add(long bytes, Func<bool> tryDrop)
+    {
+        lock (_gate) _entries.Enqueue((bytes, tryDrop));
+    }
+}

@@ -1,0 +1,111 @@
+using System.Buffers;
+using Sluice.Base.Buffers;
+using Sluice.Storage.Indexes;
+using Sluice.Storage.Segments;
+
+namespace Sluice.Storage.Remote;
+
+/// <summary>
+/// Batches from the store, in memory. Responses lease them like a file, and the <see cref="RemoteCache"/> drops them only while nobody
+/// does. Whoever creates a chunk has the first lease.
+/// </summary>
+internal sealed class RemoteChunk(int length, AbortedTxn[] aborted) : IFileLease
+{
+    private const int Closed = -1;
+
+    /// <summary>A search begins at a batch that is at most so far ahead of the one it wants.</summary>
+    private const int IndexIntervalBytes = 4096;
+
+    private readonly byte[] _bytes = IsPooled(length) ? ArrayPool<byte>.Shared.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
+    private readonly List<(long LastOffset, int Position)> _index = [];
+    private int _holders = 1;
+
+    public int Descriptor => -1;
+
+    public Span<byte> Bytes => _bytes.AsSpan(0, length);
+
+    /// <summary>True if it was read since the cache last looked for room.</summary>
+    public bool WasUsed { get; set; }
+
+    /// <summary>About how much memory a chunk takes.</summary>
+    public static long Measure(int length, int abortedCount) =>
+        256L + (IsPooled(length) ? ChunkEntry.UsualBytes : length) + (length / 128) + (32L * abortedCount);
+
+    /// <summary>Must be called when the bytes are there, before others get the chunk.</summary>
+    public void BuildIndex()
+    {
+        for (int position = 0; TryDecode(position, out BatchEntry batch); position = batch.End)
+        {
+            if (position == 0 || position - _index[^1].Position >= IndexIntervalBytes) _index.Add((batch.LastOffset, position));
+        }
+    }
+
+    /// <summary>Finds the first batch whose last offset is not below <paramref name="offset"/>.</summary>
+    public bool TryFind(long offset, out BatchEntry batch)
+    {
+        int at = Ascending.FirstAbove(_index, offset, static one => one.LastOffset);
+        for (int position = at == 0 ? 0 : _index[at - 1].Position; TryDecode(position, out batch); position = batch.End)
+        {
+            if (batch.LastOffset >= offset) return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Adds the aborted transactions that may have records from an offset on, and before a position.</summary>
+    public void CollectAborted(long fromOffset, long endPosition, List<AbortedTxn> into)
+    {
+        int behind = Ascending.FirstAbove(_index, endPosition - 1, static one => one.Position);
+        long upperOffset = behind < _index.Count ? _index[behind].LastOffset : long.MaxValue;
+        foreach (AbortedTxn transaction in aborted)
+        {
+            if (transaction.LastOffset >= fromOffset && transaction.FirstOffset < upperOffset) into.Add(transaction);
+        }
+    }
+
+    public int ReadAt(long position, Span<byte> into)
+    {
+        int count = (int)Math.Clamp(length - position, 0, into.Length);
+        if (count > 0) Bytes.Slice((int)position, count).CopyTo(into);
+        return count;
+    }
+
+    bool IFileSource.IsCached(long position, long length) => true;
+
+    public IFileLease Share()
+    {
+        Interlocked.Increment(ref _holders);
+        return this;
+    }
+
+    public void Dispose() => Interlocked.Decrement(ref _holders);
+
+    /// <summary>Takes a lease. Returns false if the chunk was dropped.</summary>
+    public bool TryHold()
+    {
+        WasUsed = true;
+        for (int seen; (seen = Volatile.Read(ref _holders)) != Closed;)
+        {
+            if (Interlocked.CompareExchange(ref _holders, seen + 1, seen) == seen) return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Frees the memory, unless somebody has a lease.</summary>
+    public bool TryClose()
+    {
+        if (Interlocked.CompareExchange(ref _holders, Closed, 0) != 0) return false;
+        if (IsPooled(length)) ArrayPool<byte>.Shared.Return(_bytes);
+        return true;
+    }
+
+    private static bool IsPooled(int length) => length is > ChunkEntry.UsualBytes / 2 and <= ChunkEntry.UsualBytes;
+
+    private bool TryDecode(int position, out BatchEntry batch)
+    {
+        batch = default;
+        return length - position >= BatchScan.LegacyHeaderSize && BatchScan.TryDecode(Bytes[position..], position, out batch)
+            && batch.Size <= length - position;
+    }
+}

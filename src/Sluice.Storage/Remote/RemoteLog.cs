@@ -1,0 +1,101 @@
+using Sluice.Storage.Logs;
+using Sluice.Storage.Segments;
+
+namespace Sluice.Storage.Remote;
+
+/// <summary>
+/// What a replica knows about the copies of its records in the store (KIP-405). The store is the only source of that: a replica believes
+/// what it has listed itself. Properties are read under the log's lock. Methods are called without it, wait for the store, and throw
+/// <see cref="IOException"/>.
+/// </summary>
+public sealed class RemoteLog
+{
+    private readonly LogState _state;
+    private volatile RemoteChain? _chain;
+
+    internal RemoteLog(LogState state, RemoteFolder folder) => (_state, Folder) = (state, folder);
+
+    /// <summary>The store has all records from the log start up to here. Null if it was not listed yet.</summary>
+    public long? CopiedEnd => Chain is { } chain ? Math.Max(chain.CopiedEnd, _state.LogStartOffset) : null;
+
+    /// <summary>What the last listing has shown.</summary>
+    public RemoteSizes Sizes
+    {
+        get
+        {
+            if (Chain is not { } chain) return default;
+            SegmentList segments = _state.Segments;
+            int first = _state.Settings.CopiesToRemote ? Math.Max(0, segments.FloorIndex(chain.CopiedEnd)) : segments.Count;
+            int waiting = Math.Max(0, segments.Count - 1 - first);
+            return new(chain.Count, chain.SizeBytes, waiting, Enumerable.Range(first, waiting).Sum(i => (long)segments[i].SizeBytes));
+        }
+    }
+
+    internal LogState State => _state;
+
+    internal RemoteFolder Folder { get; }
+
+    /// <summary>The result of the last listing, or null if the log was truncated since.</summary>
+    internal RemoteChain? Chain => _chain is { } chain && chain.LogVersion == _state.Version ? chain : null;
+
+    /// <summary>Local retention would delete the segments below this offset, if they were in the store.</summary>
+    internal long WantedLocalStart { get; set; }
+
+    /// <summary>The offset of a producer snapshot that an upload has found missing or damaged. The log's writer makes it again.</summary>
+    internal long? WantedSnapshot { get; set; }
+
+    /// <summary>Returns how many bytes of records were read from the store since the last call.</summary>
+    public long TakeReadBytes() => Folder.TakeReadBytes();
+
+    /// <summary>Brings the batches at <see cref="LogRead.RemoteOffset"/> into memory.</summary>
+    public void Load(long offset)
+    {
+        if ((Chain?.Find(offset) ?? Refresh().Find(offset)) is not { Segment: var segment })
+        {
+            if (offset >= _state.LogStartOffset) throw Folder.Missing(offset);
+            return;
+        }
+
+        try
+        {
+            SegmentTrailer trailer = Folder.LoadTrailer(segment);
+            int index = trailer.FindChunk(offset);
+            if (index < trailer.Chunks.Length) Folder.LoadChunk(segment, trailer, index).Dispose();
+        }
+        catch (FileNotFoundException)
+        {
+            // The leader may have deleted the records just now.
+            if (offset >= Refresh().StartOffset) throw;
+        }
+    }
+
+    /// <summary>Lists the store, and takes over the log start that leaders have left there.</summary>
+    internal RemoteChain Refresh()
+    {
+        RemoteListing listing = Folder.List(_chain?.Listing);
+        Lineage lineage;
+        long version;
+        using (_state.Lock.EnterScope())
+        {
+            if (!_state.IsClosed) listing.Starts.ForEach(Adopt);
+            (lineage, version) = (Lineage.Of(_state), _state.Version);
+        }
+
+        RemoteChain chain = Folder.FindChain(listing, lineage, version);
+        _chain = chain;
+        return chain;
+    }
+
+    /// <summary>Returns the pieces of a range of offsets. Throws if one is missing.</summary>
+    internal RemotePiece[] FindPieces(long start, long end)
+    {
+        RemoteChain chain = Chain is { } known && known.ReadableEnd >= end ? known : Refresh();
+        return chain.ReadableEnd >= end ? [.. chain.Between(start, end)] : throw Folder.Missing(chain.ReadableEnd);
+    }
+
+    private void Adopt(StartMark mark)
+    {
+        long later = _state.Epochs.EndOffsetFor(mark.Author.LeaderEpoch, _state.LogEndOffset).EndOffset;
+        _state.AdvanceStart(Math.Min(later < 0 ? mark.Offset : Math.Min(mark.Offset, later), _state.HighWatermark));
+    }
+}

@@ -1,0 +1,76 @@
+using Sluice.Storage.Epochs;
+using Sluice.Storage.Logs;
+using Sluice.Storage.Producers;
+using Sluice.Storage.Segments;
+
+namespace Sluice.Storage.Remote;
+
+/// <summary>
+/// Lets a follower go on behind a remote segment, because its leader has the next records only in the store. The follower gets the epochs
+/// and the producers of the records that it passes over from the trailer of that segment.
+/// </summary>
+public sealed class RemoteRestart
+{
+    private readonly LogState _state;
+    private readonly LocalStartFile _file;
+    private readonly byte[] _snapshot;
+    private readonly List<ProducerEntry> _producers = [];
+
+    private RemoteRestart(RemoteLog log, SegmentName behind, Lineage lineage)
+    {
+        _state = log.State;
+        _file = new LocalStartFile(lineage.StartOffset, behind.EndOffset, lineage.Epochs);
+        log.Folder.ReadTrailer(behind, out ReadOnlyMemory<byte> producers);
+        _snapshot = producers.ToArray();
+        if (!ProducerSnapshot.TryRead(_snapshot, _producers)) throw log.Folder.Damaged(behind, behind.RecordBytes);
+    }
+
+    /// <summary>The offset at which the follower goes on.</summary>
+    public long Offset => _file.LocalStart;
+
+    /// <summary>Reads what is needed from the store. Throws <see cref="IOException"/>, also if the store lacks any record.</summary>
+    /// <param name="log">The follower's log.</param>
+    /// <param name="logStart">Where the leader's log begins.</param>
+    /// <param name="localStart">The follower goes on here, or as soon behind it as possible.</param>
+    /// <param name="copied">The end of the leader's copies, and the epoch of their last record. That identifies its lineage.</param>
+    public static RemoteRestart Prepare(RemoteLog log, long logStart, long localStart, EpochEnd copied)
+    {
+        RemoteListing listing = log.Folder.List(before: null);
+        RemoteSegment last = listing.Complete.Find(one => one.Name.EndOffset == copied.EndOffset && one.Name.LastEpoch == copied.Epoch)
+            ?? throw log.Folder.Missing(copied.EndOffset - 1);
+        var lineage = new Lineage(log.Folder.ReadTrailer(last.Name, out _).Epochs, logStart, copied.EndOffset);
+        RemoteChain chain = log.Folder.FindChain(listing, lineage, logVersion: -1);
+        RemoteSegment behind = chain.Whole.Where(one => one.Name.EndOffset >= localStart).MinBy(static one => one.Name.EndOffset)
+            ?? throw log.Folder.Missing(chain.ReadableEnd);
+        return new RemoteRestart(log, behind.Name, lineage);
+    }
+
+    /// <summary>
+    /// Writer: replaces all local segments by an empty one. If the node ends after the <see cref="LocalStartFile"/> was written, its next
+    /// start does the rest. The checkpoints must be written before the log grows again.
+    /// </summary>
+    public void Apply(long nowMs)
+    {
+        if (Offset <= _state.LogEndOffset) return;
+        ProducerSnapshots.WriteDurably(_state, Offset, _snapshot);
+        _file.Write(_state.Directory.Disk, _state.Path);
+        var producers = new ProducerStates(_state.Directory.ProducerBudget);
+        producers.Load(_producers);
+        LogSegment first = LogSegment.Create(_state.Directory, _state.Path, Offset, nowMs);
+        _state.Directory.Disk.SyncDirectory(_state.Path);
+        LogSegment[] dropped;
+        using (_state.Lock.EnterScope())
+        {
+            dropped = _state.Segments.TakeFrom(0);
+            _state.AddSegment(first);
+            _state.Epochs.Clear();
+            _state.ReplaceProducers(producers);
+            _state.LogStartOffset = Offset;
+            LogTruncation.SetEnd(_state, Offset);
+            _file.Extend(_state, knownStart: 0, checkpoint: []);
+        }
+
+        foreach (LogSegment segment in dropped) _state.DeleteFiles(segment);
+        _state.SaveEpochs();
+    }
+}

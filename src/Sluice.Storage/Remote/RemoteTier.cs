@@ -1,0 +1,46 @@
+using Sluice.Storage.Logs;
+
+namespace Sluice.Storage.Remote;
+
+/// <summary>The part of a store that belongs to one cluster, as one node uses it. Any lane that may wait for the store can use it.</summary>
+public sealed class RemoteTier(IRemoteStore store, string clusterId, long cacheBytes)
+{
+    /// <summary>So many reads can be under way without taking the room from one another.</summary>
+    public int MaxReads => (int)Math.Max(1, cacheBytes / ChunkEntry.UsualBytes / 2);
+
+    internal IRemoteStore Store => store;
+
+    internal RemoteCache Cache { get; } = new(cacheBytes);
+
+    /// <summary>Connects a log with its objects. It does not use the store. Not under any lock.</summary>
+    public RemoteLog Open(PartitionLog log, Uuid topicId) =>
+        log.OpenRemote(new RemoteFolder(this, ObjectNames.FolderOf(clusterId, log.Partition, topicId)));
+
+    /// <summary>
+    /// Deletes the objects of topics that no longer exist. An object stays if its author had newer metadata, because then its topic may
+    /// only be unknown here.
+    /// </summary>
+    /// <param name="metadataOffset">The offset of the metadata by which <paramref name="exists"/> answers.</param>
+    /// <param name="exists">Tells whether a topic has this id.</param>
+    /// <returns>The number of deleted objects.</returns>
+    public int DeleteUnknownTopics(long metadataOffset, Func<Uuid, bool> exists)
+    {
+        IEnumerable<string> keys =
+            from topic in store.List($"{clusterId}/")
+            where ObjectNames.ParseTopicId(topic.Name) is { } id && !exists(id)
+            from partition in store.List($"{clusterId}/{topic.Name}")
+            where partition.Name.EndsWith('/')
+            let folder = $"{clusterId}/{topic.Name}{partition.Name}"
+            from entry in store.List(folder)
+            where ObjectNames.ParseAuthor(entry.Name)?.MetadataOffset <= metadataOffset
+            select folder + entry.Name;
+        int count = 0;
+        foreach (string key in keys)
+        {
+            store.Delete(key);
+            count++;
+        }
+
+        return count;
+    }
+}

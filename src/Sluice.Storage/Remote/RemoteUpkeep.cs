@@ -1,0 +1,126 @@
+using Sluice.Storage.Logs;
+
+namespace Sluice.Storage.Remote;
+
+/// <summary>
+/// Keeps one replica and the store in step. A round begins with <see cref="List"/>, and all its decisions rest on that listing. One lane
+/// at a time uses it, without the log's lock.
+/// <para>Leaders need not exclude each other. Each upload has a name of its own, and a complete one is deleted only when the log start
+/// has passed it. An incomplete one may be completed at any moment by its author, so it is deleted only when complete ones have its
+/// offsets.</para>
+/// </summary>
+public sealed class RemoteUpkeep(RemoteLog log)
+{
+    /// <summary>So many segments are deleted in one round, so that other partitions get their turns.</summary>
+    private const int MaxDeletions = 100;
+
+    private readonly LogState _state = log.State;
+    private RemoteChain? _listed;
+    private StartMark? _marked; // since the listing
+    private SegmentName? _interrupted; // it will never be marked as done
+    private SegmentName? _unmarked; // it is whole, and its mark may have arrived
+
+    /// <summary>True if local retention waits for segments that the last listing has shown in the store.</summary>
+    public bool CanDeleteLocal
+    {
+        get
+        {
+            using var held = _state.Lock.EnterScope();
+            return _state.Segments.Count > 1 && _state.Segments[1].BaseOffset <= Math.Min(log.WantedLocalStart, _listed!.CopiedEnd);
+        }
+    }
+
+    /// <summary>Returns false if a round would most likely do nothing. Clouds charge for each listing.</summary>
+    public bool HasWork(bool isLeader)
+    {
+        using var held = _state.Lock.EnterScope();
+        if (_listed is not { } chain || chain.LogVersion != _state.Version || chain.StartOffset != _state.LogStartOffset) return true;
+        if (log.WantedLocalStart > _state.LocalStartOffset || chain.ReadableEnd < _state.LocalStartOffset) return true;
+        return isLeader && (SegmentUpload.FindRange(_state, chain) is not null || FindNeedless(chain).Any());
+    }
+
+    /// <summary>Begins a round.</summary>
+    public void List() => (_listed, _marked) = (log.Refresh(), null);
+
+    /// <summary>Throws if the store lacks records that this replica no longer has. It may be the wrong store.</summary>
+    public void RequireAll()
+    {
+        using var held = _state.Lock.EnterScope();
+        bool isCurrent = _listed!.LogVersion == _state.Version && _listed.StartOffset == _state.LogStartOffset;
+        if (isCurrent && _listed.ReadableEnd < _state.LocalStartOffset && !_state.Settings.DeletesRemote)
+            throw log.Folder.Missing(_listed.ReadableEnd);
+    }
+
+    /// <summary>Throws if a later leader has used the store, so that the metadata of this one must be old.</summary>
+    public void RequireLatest(Authorship author)
+    {
+        if (_listed!.Listing.LatestEpoch is var latest && latest <= author.LeaderEpoch) return;
+        throw new IOException(
+            $"{log.Folder.Path} has objects of leader epoch {latest}, but this broker leads in epoch {author.LeaderEpoch}. If this lasts, "
+            + "another cluster with the same id has written them. Give each cluster a sluice.remote.storage.url of its own.");
+    }
+
+    /// <summary>Writer: deletes the local segments that are due and in the store, and returns their number.</summary>
+    public int DeleteLocal(long nowMs) =>
+        _listed!.LogVersion == _state.Version ? TieredRetention.DeleteCopied(_state, _listed.CopiedEnd, nowMs) : 0;
+
+    /// <summary>Leader: deletes some of the remote segments that nobody needs, and returns their number.</summary>
+    public int DeleteRemote(Authorship author, Func<bool> isLeader)
+    {
+        List<StartMark> marks = _listed!.Listing.Starts;
+        SegmentName[] needless;
+        bool deletesAll;
+        using (_state.Lock.EnterScope()) (needless, deletesAll) = ([.. FindNeedless(_listed).Take(MaxDeletions)], DeletesAll(_listed));
+        if (Array.Exists(needless, name => name.EndOffset <= _listed.StartOffset)) MarkStart(_listed.StartOffset, author);
+        foreach (SegmentName name in needless.TakeWhile(_ => isLeader() && (!deletesAll || _state.Settings.DeletesRemote)))
+            log.Folder.Delete(name);
+        for (int i = 0; i < marks.Count; i++)
+        {
+            StartMark mark = marks[i];
+            if ((deletesAll && needless.Length == 0) || marks.Skip(i + 1).Any(later => later.Includes(mark))) log.Folder.Delete(mark);
+        }
+
+        return needless.Length;
+    }
+
+    /// <summary>Leader: copies the next closed segment to the store. Returns its bytes, or null if nothing was copied.</summary>
+    /// <param name="author">What the leader knows.</param>
+    /// <param name="isLeader">Ends the upload when it returns false.</param>
+    /// <param name="mayCopy">Gets the size of the segment, and says whether the quota allows it now.</param>
+    public long? Upload(Authorship author, Func<bool> isLeader, Func<long, bool> mayCopy)
+    {
+        if (_interrupted is { } failed) log.Folder.Delete(failed);
+        _interrupted = null;
+        if (_unmarked?.Author.LeaderEpoch != author.LeaderEpoch)
+        {
+            if (SegmentUpload.Begin(log, _listed!) is not { } upload || !mayCopy(upload.SegmentBytes)) return null;
+
+            // The trailer has no epochs below this log start, so no later leader may begin its log before it.
+            MarkStart(upload.LogStartOffset, author);
+            if (!upload.TryWrite(author, isLeader, ref _interrupted)) return null;
+            (_unmarked, _interrupted) = (_interrupted, null);
+        }
+
+        SegmentName written = _unmarked!;
+        log.Folder.MarkDone(written);
+        _unmarked = null;
+        return written.RecordBytes;
+    }
+
+    private void MarkStart(long offset, Authorship author)
+    {
+        var start = new StartMark(offset, author);
+        if (offset > 0 && start != _marked && !_listed!.Listing.Starts.Exists(mark => mark.Includes(start))) log.Folder.Write(start);
+        _marked = start;
+    }
+
+    /// <summary>Retention first moves the log start to the local records (KIP-950).</summary>
+    private bool DeletesAll(RemoteChain chain) => _state.Settings.DeletesRemote && chain.StartOffset >= _state.LocalStartOffset;
+
+    private IEnumerable<SegmentName> FindNeedless(RemoteChain chain)
+    {
+        bool deletesAll = DeletesAll(chain);
+        return chain.Listing.Complete.Select(static one => one.Name).Where(name => deletesAll || name.EndOffset <= chain.StartOffset)
+            .Concat(chain.Listing.Incomplete.Where(name => deletesAll || name.EndOffset <= chain.CopiedEnd));
+    }
+}

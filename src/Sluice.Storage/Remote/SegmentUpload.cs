@@ -1,0 +1,156 @@
+using Sluice.Base;
+using Sluice.Storage.Disks;
+using Sluice.Storage.Indexes;
+using Sluice.Storage.Logs;
+using Sluice.Storage.Producers;
+using Sluice.Storage.Segments;
+
+namespace Sluice.Storage.Remote;
+
+/// <summary>
+/// Copies a closed segment to the store, from the offset at which the copies end. It checks all batches first, because the other replicas
+/// will delete theirs, which may be the only sound ones.
+/// </summary>
+internal sealed class SegmentUpload
+{
+    private readonly RemoteLog _log;
+    private readonly LogState _state;
+    private readonly LogSegment _segment;
+    private readonly Lineage _lineage;
+    private readonly List<AbortedTxn> _aborted = [];
+    private readonly long _version;
+    private readonly long _from;
+    private readonly long _end;
+
+    private SegmentUpload(RemoteLog log, long from, long end)
+    {
+        (_log, _state, _from, _end) = (log, log.State, from, end);
+        _segment = _state.Segments[_state.Segments.FloorIndex(from)];
+        _lineage = Lineage.Of(_state);
+        _version = _state.Version;
+        SegmentBytes = from == end ? 0 : _segment.SizeBytes;
+    }
+
+    public int SegmentBytes { get; }
+
+    public long LogStartOffset => _lineage.StartOffset;
+
+    /// <summary>True if the log was truncated, moved or closed, or has deleted the segment.</summary>
+    private bool IsOutdated
+    {
+        get
+        {
+            using var held = _state.Lock.EnterScope();
+            return _state.Version != _version || _state.IsClosed || _segment.Log.IsFinished || !_state.Settings.CopiesToRemote;
+        }
+    }
+
+    /// <summary>Returns the offsets that are to be copied next, or null if none are ready. Under the lock.</summary>
+    public static (long From, long End)? FindRange(LogState state, RemoteChain chain)
+    {
+        if (!state.Settings.CopiesToRemote || state.IsClosed || chain.LogVersion != state.Version) return null;
+        long from = Math.Max(chain.CopiedEnd, state.LogStartOffset);
+        long local = state.LocalStartOffset;
+
+        // After an unclean election, only the beginning of the last remote segment may count. A new replica needs the producers at the
+        // offset where it goes on, and gets them from a segment without records.
+        if (from < local) return chain.ReadableEnd >= local ? (local, local) : null;
+        int next = state.Segments.FloorIndex(from) + 1;
+        bool isStable = next < state.Segments.Count && state.Segments[next].BaseOffset <= state.LastStableOffset;
+        return isStable ? (from, state.Segments[next].BaseOffset) : null;
+    }
+
+    /// <summary>Returns null if there is nothing to copy.</summary>
+    public static SegmentUpload? Begin(RemoteLog log, RemoteChain chain)
+    {
+        using var held = log.State.Lock.EnterScope();
+        if (FindRange(log.State, chain) is not var (from, end)) return null;
+        var upload = new SegmentUpload(log, from, end);
+        return new LogReader(log.State).TryCollectAborted(from, end, upload._aborted) ? upload : null;
+    }
+
+    /// <summary>Returns false if the copy is not wanted any more. <paramref name="name"/> is set before the store is changed.</summary>
+    public bool TryWrite(Authorship author, Func<bool> isLeader, ref SegmentName? name)
+    {
+        try
+        {
+            if (ProducerSnapshots.ReadSound(_state, _end) is not { } producers)
+            {
+                using (_state.Lock.EnterScope()) _log.WantedSnapshot = _end;
+                return false;
+            }
+
+            using FileLease file = _segment.Log.Acquire();
+            ChunkEntry[] chunks = Scan(file);
+            byte[] trailer = new SegmentTrailer(chunks, [.. _aborted], Array.FindAll(_lineage.Epochs, one => one.StartOffset < _end))
+                .Write(producers);
+            if (trailer.Length > SegmentName.MaxTrailerBytes)
+                throw new IOException($"The segment at offset {_from} has too many producers and transactions. Lower segment.bytes.");
+            name = Name(author, chunks, trailer.Length);
+            using var content = new UploadStream(file, SegmentBytes - name.RecordBytes, name.RecordBytes, trailer, isLeader);
+            _log.Folder.Write(name, content);
+            return isLeader() && !IsOutdated;
+        }
+        catch (Exception failure) when (failure is IOException or DiskException)
+        {
+            if (IsOutdated || !isLeader()) return false;
+            throw;
+        }
+    }
+
+    private SegmentName Name(Authorship author, ChunkEntry[] chunks, int trailerBytes)
+    {
+        int recordBytes = chunks.Sum(static one => one.Bytes);
+        long largestMs = chunks.Select(static one => one.MaxTimestampMs).DefaultIfEmpty(-1).Max();
+        return new SegmentName
+        {
+            BaseOffset = _from,
+            EndOffset = _end,
+            Author = author,
+            LastEpoch = _lineage.EpochAt(_end - 1),
+            LargestTimestampMs = largestMs >= 0 ? largestMs : _segment.ModifiedMs,
+            RecordBytes = recordBytes,
+            TotalBytes = (long)recordBytes + trailerBytes,
+            Attempt = (uint)_state.Directory.Random.Next(),
+        };
+    }
+
+    /// <summary>Divides the batches into chunks. Damage before the first of them does not matter.</summary>
+    private ChunkEntry[] Scan(FileLease file)
+    {
+        List<ChunkEntry> chunks = [];
+        bool isDamaged = false;
+        using var batches = new SegmentBatches(file, _segment.BaseOffset, 0, SegmentBytes, checkSums: true)
+        {
+            OnDamage = () => isDamaged = true,
+        };
+        var chunk = new ChunkEntry(_from, 0, 0, -1, 0);
+        while (batches.MoveNext())
+        {
+            BatchEntry batch = batches.Current;
+            bool isFirst = chunk.Bytes == 0;
+            if (isFirst && batch.BaseOffset <= _from) isDamaged = false;
+            if (isFirst && batch.LastOffset < _from && batch.BaseOffset >= _segment.BaseOffset) continue;
+            isDamaged |= batch.BaseOffset < (isFirst ? _segment.BaseOffset : chunk.EndOffset) || batch.LastOffset >= _end;
+            if (isDamaged) break;
+            if (!isFirst && batch.Size > ChunkEntry.UsualBytes - chunk.Bytes)
+            {
+                chunks.Add(chunk);
+                chunk = new ChunkEntry(chunk.EndOffset, chunk.Position + chunk.Bytes, 0, -1, 0);
+            }
+
+            chunk = new ChunkEntry(
+                batch.LastOffset + 1, chunk.Position, chunk.Bytes + batch.Size, Math.Max(chunk.MaxTimestampMs, batch.MaxTimestampMs),
+                Crc32C.Append(chunk.Checksum, batches.Bytes));
+        }
+
+        if (isDamaged)
+        {
+            throw new IOException(
+                $"The records at offset {chunk.EndOffset} in {_state.Path} are damaged, so they are not copied. Let another replica lead "
+                + "the partition, or give them up with kafka-delete-records.");
+        }
+
+        return chunk.Bytes == 0 ? [] : [.. chunks, chunk];
+    }
+}

@@ -1,0 +1,92 @@
+using Sluice.Storage.Disks;
+using Sluice.Storage.Logs;
+using Sluice.Storage.Producers;
+using Sluice.Storage.Segments;
+
+namespace Sluice.Storage.Remote;
+
+/// <summary>What retention does differently for a log with remote segments. Called by the log's writer; never uses the store.</summary>
+internal static class TieredRetention
+{
+    /// <summary>
+    /// Applies <c>retention.ms</c> and <c>retention.bytes</c> to the segments that are only in the store. It moves the log start, and the
+    /// leader deletes the objects later. Local segments are younger, so they stay as long as one of these does.
+    /// </summary>
+    public static RetentionCounts ExpireRemote(LogState state, long nowMs)
+    {
+        long localStart = state.LocalStartOffset;
+        if (state.Settings.DeletesRemote) Advance(state, localStart);
+        if (state.Remote?.Chain is not { } chain || chain.ReadableEnd < localStart) return default;
+        SegmentSummary[] remote = [.. chain.Between(state.LogStartOffset, localStart).Select(static piece =>
+            new SegmentSummary(piece.BaseOffset, piece.EndOffset, piece.EstimatedBytes, piece.Segment.Name.LargestTimestampMs))];
+        long bytes = state.Settings.RetentionBytes;
+        LogSettings left = state.Settings with { RetentionBytes = bytes < 0 ? bytes : Math.Max(0, bytes - state.Segments.SizeBytes) };
+        SegmentSummary end = new(localStart, localStart, 0, nowMs); // like an empty active segment, which always stays
+        RetentionCounts counts = RetentionPolicy.CountDeletable([.. remote, end], left, state.LogStartOffset, state.HighWatermark, nowMs);
+        if (counts.Total > 0) Advance(state, remote[counts.Total - 1].EndOffset);
+        return counts;
+    }
+
+    /// <summary>Notes which segments local retention wants to delete, and ends the active one if it is among them.</summary>
+    public static void Prepare(LogState state, RemoteLog remote, long nowMs)
+    {
+        try
+        {
+            int count = CountDue(state, nowMs);
+            if (count == state.Segments.Count || HoldsUpOrphan(state, remote)) LogRoll.Roll(state, state.LogEndOffset, nowMs);
+            long? snapshot;
+            using (state.Lock.EnterScope())
+            {
+                remote.WantedLocalStart = count == 0 ? 0 : state.Segments[count].BaseOffset;
+                (snapshot, remote.WantedSnapshot) = (remote.WantedSnapshot, null);
+            }
+
+            if (snapshot is { } offset && state.Segments.HasBase(offset)) RequireSnapshot(state, offset);
+        }
+        catch (DiskException e)
+        {
+            state.OnReadFailed(e);
+        }
+    }
+
+    /// <summary>Deletes the segments that are due and end at <paramref name="copiedEnd"/> or before. Returns their number.</summary>
+    public static int DeleteCopied(LogState state, long copiedEnd, long nowMs)
+    {
+        if (state.IsClosed || state.Directory.IsOffline) return 0;
+        try
+        {
+            int count = Math.Min(CountDue(state, nowMs), state.Segments.FloorIndex(copiedEnd));
+            if (count <= 0) return 0;
+            RequireSnapshot(state, state.Segments[count].BaseOffset);
+            LogRetention.DeleteFirst(state, count, areCopied: true);
+            return count;
+        }
+        catch (DiskException e)
+        {
+            state.Directory.TakeOffline(e);
+            return 0;
+        }
+    }
+
+    /// <summary>True if what a former leader has left unfinished can only be deleted when the active segment is copied.</summary>
+    private static bool HoldsUpOrphan(LogState state, RemoteLog remote) =>
+        remote.Chain is { } chain && chain.Listing.Incomplete.Exists(name => name.Author.LeaderEpoch < state.Epochs.LatestEpoch
+            && name.EndOffset > state.Segments.Active.BaseOffset && name.EndOffset <= state.LogEndOffset);
+
+    private static int CountDue(LogState state, long nowMs) =>
+        state.Settings is { CopiesToRemote: true } settings ? LogRetention.Count(state, settings.ForLocalSegments(), nowMs).Total : 0;
+
+    private static void RequireSnapshot(LogState state, long offset)
+    {
+        if (ProducerSnapshots.ReadSound(state, offset) is not null) return;
+        ProducerStates producers = LogTruncation.LoadProducers(state, offset);
+        byte[] bytes = ProducerSnapshot.Write(producers.Entries);
+        producers.Release();
+        ProducerSnapshots.WriteDurably(state, offset, bytes);
+    }
+
+    private static void Advance(LogState state, long offset)
+    {
+        using (state.Lock.EnterScope()) state.AdvanceStart(Math.Min(offset, state.HighWatermark));
+    }
+}
