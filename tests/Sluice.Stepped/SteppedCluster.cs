@@ -64,6 +64,9 @@ internal sealed class SteppedCluster
 
     public MemoryNetwork Network { get; }
 
+    /// <summary>Only nodes with <see cref="MemoryStore.Settings"/> use it.</summary>
+    public MemoryStore Store { get; } = new();
+
     public ListLogger Log { get; } = new();
 
     public IReadOnlyList<SteppedMember> Members { get; }

@@ -24,7 +24,7 @@ internal sealed class SteppedMember : ISteppedHost
 
     private readonly SteppedCluster _cluster;
     private readonly Prng _random;
-    private readonly BrokerSettings _settings;
+    private BrokerSettings _settings;
     private INode? _node;
 
     public SteppedMember(SteppedCluster cluster, int id, IReadOnlyList<(string Name, string Value)> properties, Prng random)
@@ -87,6 +87,7 @@ internal sealed class SteppedMember : ISteppedHost
         {
             LoopLimit = 1,
             MemoryBytes = 1L << 30,
+            OpenCloudStore = _ => _cluster.Store,
         };
         int life = Life;
         _node = INode.Open(_settings, seams);
@@ -117,6 +118,9 @@ internal sealed class SteppedMember : ISteppedHost
         EndLife();
         Disk.Crash(policy);
     }
+
+    /// <summary>Replaces the settings that the cluster has given to the node, from its next start on.</summary>
+    public void Configure(params (string Name, string Value)[] properties) => _settings = ReadSettings(properties);
 
     /// <summary>Puts a new disk into the machine, which must be off.</summary>
     public void ReplaceDisk() => Disk = CreateDisk(_random.Stream($"{Host}-format-{Life}"));

@@ -17,6 +17,8 @@ public sealed class RemoteUpkeep(RemoteLog log)
     private readonly LogState _state = log.State;
     private RemoteChain? _listed;
     private StartMark? _marked; // since the listing
+    private SegmentName? _copied; // likewise
+    private SegmentName? _deleted; // likewise
     private SegmentName? _interrupted; // it will never be marked as done
     private SegmentName? _unmarked; // it is whole, and its mark may have arrived
 
@@ -40,7 +42,18 @@ public sealed class RemoteUpkeep(RemoteLog log)
     }
 
     /// <summary>Begins a round.</summary>
-    public void List() => (_listed, _marked) = (log.Refresh(), null);
+    public void List()
+    {
+        (_listed, _marked) = (log.Refresh(), null);
+        (SegmentName? copied, SegmentName? deleted, _copied, _deleted) = (_copied, _deleted, null, null);
+
+        // Otherwise the same segment would be uploaded or deleted again and again, without a pause.
+        RemoteListing listing = _listed.Listing;
+        bool isMissing = copied?.EndOffset > _listed.StartOffset && !listing.Complete.Exists(one => one.Name == copied);
+        if (!isMissing && !listing.Complete.Exists(one => one.Name == deleted) && !listing.Incomplete.Exists(one => one == deleted)) return;
+        throw new IOException(
+            $"The listing of {log.Folder.Path} does not show a change that the store has confirmed. It must do so at once.");
+    }
 
     /// <summary>Throws if the store lacks records that this replica no longer has. It may be the wrong store.</summary>
     public void RequireAll()
@@ -73,7 +86,11 @@ public sealed class RemoteUpkeep(RemoteLog log)
         using (_state.Lock.EnterScope()) (needless, deletesAll) = ([.. FindNeedless(_listed).Take(MaxDeletions)], DeletesAll(_listed));
         if (Array.Exists(needless, name => name.EndOffset <= _listed.StartOffset)) MarkStart(_listed.StartOffset, author);
         foreach (SegmentName name in needless.TakeWhile(_ => isLeader() && (!deletesAll || _state.Settings.DeletesRemote)))
+        {
             log.Folder.Delete(name);
+            _deleted = name;
+        }
+
         for (int i = 0; i < marks.Count; i++)
         {
             StartMark mark = marks[i];
@@ -103,7 +120,7 @@ public sealed class RemoteUpkeep(RemoteLog log)
 
         SegmentName written = _unmarked!;
         log.Folder.MarkDone(written);
-        _unmarked = null;
+        (_copied, _unmarked) = (written, null);
         return written.RecordBytes;
     }
 

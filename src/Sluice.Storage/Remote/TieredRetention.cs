@@ -32,6 +32,7 @@ internal static class TieredRetention
     {
         try
         {
+            if (!state.BeginsRemotely) LocalStartFile.Delete(state);
             int count = CountDue(state, nowMs);
             if (count == state.Segments.Count || HoldsUpOrphan(state, remote)) LogRoll.Roll(state, state.LogEndOffset, nowMs);
             long? snapshot;

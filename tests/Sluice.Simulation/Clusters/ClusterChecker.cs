@@ -61,7 +61,7 @@ internal sealed class ClusterChecker(ClusterWorld world, IReadOnlyList<ClusterPa
                 world.Tally.Count(Counter.CompactedLogs, compacted);
                 continue;
             }
-            long start = world.Cluster.Members.Max(member => Find(member, partition)?.Log?.LogStartOffset ?? 0);
+            long start = world.Cluster.Members.Max(member => Find(member, partition)?.Log?.LocalStartOffset ?? 0);
             string? first = null;
             foreach (SteppedMember member in world.Cluster.Members)
             {

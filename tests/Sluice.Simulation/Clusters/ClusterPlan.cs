@@ -17,7 +17,7 @@ internal sealed class ClusterPlan
     private readonly int _controllers; // 0: all nodes are brokers and controllers
     private readonly int _brokers;
 
-    public ClusterPlan(Prng random, bool hasAcls, bool hasTransactions, bool hasShares, bool isOneNode = false)
+    public ClusterPlan(Prng random, bool hasAcls, bool hasTransactions, bool hasShares, bool isOneNode = false, bool isTiered = false)
     {
         HasAcls = hasAcls;
         short replicas = (short)(isOneNode ? 1 : 3);
@@ -27,7 +27,7 @@ internal sealed class ClusterPlan
             : isFlushing ? LossRule.Unflushed
             : minInSync > 1 ? LossRule.UnflushedOnOne : LossRule.Nothing;
         ChangesRules = Losses is LossRule.Nothing or LossRule.Unflushed && random.NextInt(2) == 0;
-        IsCompact = random.NextInt(4) == 0;
+        IsCompact = random.NextInt(4) == 0 && !isTiered;
         HasRetention = random.NextInt(3) == 0;
         HasWildClocks = random.NextInt(4) == 0;
         HasLargeRecords = random.NextInt(16) == 0;
@@ -44,6 +44,7 @@ internal sealed class ClusterPlan
         if (hasTransactions) Transactions = new TransactionPlan(random, replicas, minInSync, HasWildClocks);
         if (hasShares) (Shares, Options) = (new SharePlan(random, replicas, minInSync), Options with { Release = null });
         Settings = [.. Settings, .. Transactions?.Settings ?? [], .. Shares?.Settings ?? []];
+        if (isTiered) Settings = [.. Settings, .. ClusterTiering.DrawSettings(random, HasRetention)];
         TopicSettings = [.. DrawTopicSettings(random)];
     }
 

@@ -28,16 +28,18 @@ internal sealed class ClusterSimulation : IDisposable
     private readonly ClusterChecker _checker;
     private readonly MetadataChecker _metadata;
     private readonly ClusterHistory _history;
+    private readonly ClusterTiering? _tiering;
     private ClusterClients? _clients; // once the topic exists
 
-    private ClusterSimulation(ulong seed, bool isTraced)
+    private ClusterSimulation(ulong seed, bool isTraced, bool isTiered)
     {
         var random = new Prng(seed, "turns");
         bool hasTransactions = new Prng(seed, "transactions").NextInt(3) > 0;
         bool hasShares = !hasTransactions && new Prng(seed, "shares").NextInt(2) == 0;
-        _plan = new ClusterPlan(random, hasAcls: new Prng(seed, "acls").NextInt(6) == 0, hasTransactions, hasShares);
+        _plan = new ClusterPlan(random, hasAcls: new Prng(seed, "acls").NextInt(6) == 0, hasTransactions, hasShares, isTiered: isTiered);
         var cluster = new SteppedCluster(_plan.Nodes, seed, _plan.IsDynamic, _plan.Settings, _plan.Options, _plan.RolesOf);
-        _world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running });
+        _world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running }) { IsTiered = isTiered };
+        if (isTiered) _tiering = new ClusterTiering(_world);
         _partitions = [.. Enumerable.Range(0, _plan.Partitions).Select(i => new ClusterPartition(ClusterPlan.Topic, i,
             new PartitionModel($"{ClusterPlan.Topic}-{i}", _plan.HasRetention, _world.Tally)
             {
@@ -50,9 +52,9 @@ internal sealed class ClusterSimulation : IDisposable
     }
 
     /// <summary>Runs a seed. Never throws: whatever goes wrong is part of the result.</summary>
-    public static SimulationResult Run(ulong seed, bool isTraced = false)
+    public static SimulationResult Run(ulong seed, bool isTraced = false, bool isTiered = false)
     {
-        using var simulation = new ClusterSimulation(seed, isTraced);
+        using var simulation = new ClusterSimulation(seed, isTraced, isTiered);
         ClusterWorld world = simulation._world;
         Exception? failure = null;
         try
@@ -66,6 +68,7 @@ internal sealed class ClusterSimulation : IDisposable
             failure = exception;
             world.Trace.Add($"{simulation._checker.Describe()}");
             world.Trace.Add($"{simulation._clients?.Describe()}");
+            if (simulation._tiering?.Orphan is { } orphan) world.Trace.Add($"the store has the orphan {orphan}");
         }
         return world.Finish(failure);
     }
@@ -75,14 +78,17 @@ internal sealed class ClusterSimulation : IDisposable
     private void Play()
     {
         _clients = Start();
+        _tiering?.Begin(_world.Brokers[0].Connect());
         int turns = 50 + _world.Random.NextInt(150);
         long lastFaultMs = _world.Cluster.NowMs + ClusterGroups.LongestFaultsMs;
         for (int turn = 0; (turn < turns || IsShort) && _world.Cluster.NowMs < lastFaultMs; turn++)
         {
             for (int step = 0; step < StepsPerTurn; step++) Step();
             _faults.Turn();
+            _tiering?.Turn();
         }
         _clients.EndAdministration();
+        _tiering?.Heal();
         _faults.Heal(StepUntil);
         long settledMs = _world.Cluster.NowMs + LateChangesMs;
         StepUntil(() => !IsShort); // clients can do little while the cluster has no leader
@@ -97,8 +103,9 @@ internal sealed class ClusterSimulation : IDisposable
         _checker.Check();
         StepUntil(() => _checker.AreInSync() && !_clients.HasRemains());
         _checker.CompareReplicas();
+        _tiering?.Check(_partitions);
         _clients.ReadReplicas(readable);
-        StepUntil(() => _clients.HaveReadReplicas);
+        StepUntil(() => _clients.HaveReadReplicas && _tiering?.Orphan is null);
         if (_plan.IsCompact) _clients.CheckNewest();
     }
 

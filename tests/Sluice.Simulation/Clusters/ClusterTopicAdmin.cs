@@ -67,6 +67,7 @@ internal sealed class ClusterTopicAdmin(ClusterWorld world, string name, int fir
     {
         _isUnsure = true;
         var topic = new CreateTopicsRequestTopic { Name = Topic, NumPartitions = 1, ReplicationFactor = 3 };
+        if (World.IsTiered) topic.Configs.Add(new() { Name = ClusterTiering.Enable, Value = "true" });
         var request = new CreateTopicsRequest { Topics = [topic], TimeoutMs = TimeoutMs };
         Ask<CreateTopicsResponse>(AnyBroker(), ApiKey.CreateTopics, 7, request, response =>
         {

@@ -25,6 +25,9 @@ internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace T
         return plan;
     })];
 
+    /// <summary>True if topics are to use tiered storage.</summary>
+    public bool IsTiered { get; init; }
+
     /// <summary>Reads records and checks what holds for every log.</summary>
     public RecordWalk Records { get; } = new();
 

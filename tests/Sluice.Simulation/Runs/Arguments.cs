@@ -21,6 +21,7 @@ internal sealed record Arguments
         --cluster         simulate several brokers and controllers
         --transactions    simulate only transactions, on one node or on several
         --shares          simulate only share groups, on one node or on several
+        --tiering         simulate a cluster whose topics use tiered storage
         """;
 
     public ulong? Seed { get; init; }
@@ -50,6 +51,7 @@ internal sealed record Arguments
         "--quorum" => QuorumSimulation.Run(seed, isTraced),
         "--cluster" => ClusterSimulation.Run(seed, isTraced),
         "--transactions" => TransactionSimulation.Run(seed, isTraced),
+        "--tiering" => ClusterSimulation.Run(seed, isTraced, isTiered: true),
         "--shares" => ShareSimulation.Run(seed, isTraced),
         _ => Simulation.Run(seed, HardFaults, isTraced),
     };
@@ -62,7 +64,7 @@ internal sealed record Arguments
         var arguments = new Arguments();
         while (words.Length > 0)
         {
-            if (words[0] is "--quiet" or "--quorum" or "--cluster" or "--transactions" or "--shares")
+            if (words[0] is "--quiet" or "--quorum" or "--cluster" or "--transactions" or "--shares" or "--tiering")
             {
                 arguments = words[0] == "--quiet" ? arguments with { IsQuiet = true } : arguments with { Kind = words[0] };
                 words = words[1..];

@@ -1,0 +1,77 @@
+using Sluice.Base.Lanes;
+using Sluice.Storage.Remote;
+
+namespace Sluice.Stepped;
+
+/// <summary>A remote store in memory that several nodes share. It can do all that <see cref="IRemoteStore"/> warns of.</summary>
+internal sealed class MemoryStore : IRemoteStore
+{
+    private readonly List<Action> _late = [];
+
+    /// <summary>What a node needs to use it.</summary>
+    public static (string, string)[] Settings { get; } =
+        [("remote.log.storage.system.enable", "true"), ("sluice.remote.storage.url", "s3://memory")];
+
+    public SortedDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Gets the name of a method and its key, and decides how the call ends.</summary>
+    public Func<string, string, StoreFault> Faults { get; set; } = static (_, _) => StoreFault.None;
+
+    /// <summary>Runs after a call has taken effect and before it returns.</summary>
+    public Action? Interleave { get; set; }
+
+    /// <summary>True if somebody has called while holding the lock of a partition.</summary>
+    public bool WasUsedUnderLock { get; private set; }
+
+    public void Write(string key, Stream content)
+    {
+        byte[] bytes = new byte[content.Length];
+        content.ReadExactly(bytes);
+        Call(nameof(Write), key, () => Objects[key] = bytes, () => Objects[key] = bytes[..(bytes.Length / 2)]);
+    }
+
+    public int Read(string key, long position, Span<byte> buffer)
+    {
+        byte[]? bytes = null;
+        Call(nameof(Read), key, () => bytes = Objects.GetValueOrDefault(key));
+        using var content = new MemoryStream(bytes ?? throw new FileNotFoundException($"There is no {key}.")) { Position = position };
+        return content.Read(buffer);
+    }
+
+    public IReadOnlyList<RemoteEntry> List(string folder)
+    {
+        RemoteEntry[] entries = [];
+        IEnumerable<RemoteEntry> found =
+            from one in Objects
+            where one.Key.StartsWith(folder, StringComparison.Ordinal)
+            let name = one.Key[folder.Length..]
+            select name.Contains('/') ? new RemoteEntry(name[..(name.IndexOf('/') + 1)], 0) : new RemoteEntry(name, one.Value.Length);
+        Call(nameof(List), folder, () => entries = [.. found.Distinct().Reverse()]);
+        return entries;
+    }
+
+    public void Delete(string key) => Call(nameof(Delete), key, () => Objects.Remove(key));
+
+    /// <summary>Lets the calls take effect that have failed with <see cref="StoreFault.Late"/>.</summary>
+    public void DeliverLate()
+    {
+        _late.ForEach(static effect => effect());
+        _late.Clear();
+    }
+
+    /// <summary>Does nothing, because other nodes go on.</summary>
+    public void Dispose()
+    {
+    }
+
+    private void Call(string method, string key, Action effect, Action? tear = null)
+    {
+        WasUsedUnderLock |= LeafLock.IsAnyHeldByCurrentThread;
+        StoreFault fault = Faults(method, key);
+        if (fault is StoreFault.None or StoreFault.Unconfirmed) effect();
+        if (fault == StoreFault.Torn) tear?.Invoke();
+        if (fault == StoreFault.Late) _late.Add(effect);
+        Interleave?.Invoke();
+        if (fault != StoreFault.None) throw new IOException($"{method} of {key} has failed: {fault}");
+    }
+}

@@ -1,0 +1,233 @@
+using Sluice.Base;
+using Sluice.Base.Buffers;
+using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Epochs;
+using Sluice.Storage.Remote;
+using Sluice.Storage.Segments;
+using Xunit;
+
+namespace Sluice.Tests.Storage.Remote;
+
+/// <summary>Replicas with different segments and histories share a store that fails.</summary>
+public sealed class RemoteUpkeepTests : IDisposable
+{
+    private readonly MemoryStore _store = new();
+    private readonly List<TieredLog> _logs = [];
+
+    /// <summary>The offsets of the segments in the store, complete or not.</summary>
+    private string Stored => string.Join(' ', _store.Objects.Keys
+        .Select(static key => SegmentName.Parse(Path.GetFileName(key), ObjectNames.Segment)).OfType<SegmentName>()
+        .Select(static name => $"{name.BaseOffset}-{name.EndOffset}"));
+
+    public void Dispose()
+    {
+        _logs.ForEach(static log => log.Dispose());
+        _store.Dispose();
+    }
+
+    [Fact]
+    public void A_new_leader_goes_on_in_the_middle_of_its_own_segment()
+    {
+        Replica("11|11").Lead(1);
+        TieredLog next = Replica("1|1112|2").DeleteLocal();
+        Assert.Equal(1, next.Log.LocalStartOffset);
+
+        next.Lead(2).DeleteLocal();
+
+        Assert.Equal(("0-2 2-5", 5, "111122"), (Stored, next.Log.LocalStartOffset, next.ReadAll()));
+    }
+
+    [Theory]
+    [InlineData(nameof(StoreFault.Torn), ObjectNames.Segment)]
+    [InlineData(nameof(StoreFault.Unconfirmed), ObjectNames.Segment)]
+    [InlineData(nameof(StoreFault.Late), ObjectNames.Segment)]
+    [InlineData(nameof(StoreFault.Late), ObjectNames.Done)]
+    public void A_failed_upload_frees_no_local_segment_and_leaves_no_orphan(string fault, string suffix)
+    {
+        TieredLog leader = Replica("11|1");
+        FailToLead(leader, Enum.Parse<StoreFault>(fault), suffix);
+        Assert.Equal(0, leader.DeleteLocal().Log.LocalStartOffset);
+
+        leader.Lead(1);
+        _store.DeliverLate();
+
+        Assert.Equal(("111", "0-2"), (leader.Lead(1).DeleteLocal().ReadAll(), Stored));
+    }
+
+    [Fact]
+    public void The_upload_of_a_former_leader_may_complete_while_the_next_one_tidies_up()
+    {
+        FailToLead(Replica("11|1"), StoreFault.Late, ObjectNames.Done);
+        TieredLog next = Replica("111");
+        next.Upkeep.List();
+        _store.DeliverLate();
+        TieredLog follower = Replica("11|1").DeleteLocal();
+
+        next.Upkeep.DeleteRemote(new Authorship(2, 100), static () => true);
+
+        Assert.Equal((2, "111"), (follower.Log.LocalStartOffset, follower.ReadAll()));
+    }
+
+    [Fact]
+    public void After_an_unclean_election_only_the_common_records_of_a_segment_count()
+    {
+        Replica("1111|").Lead(1);
+        TieredLog elected = Replica("11|11").DeleteLocal();
+        elected.Log.TruncateTo(2, TieredLog.NowMs);
+
+        Assert.Equal("11", Restart(Replica(""), elected.Lead(2)).ReadAll());
+        Assert.Equal(2, elected.Append("22|2").DeleteLocal().Log.LocalStartOffset);
+        Assert.Equal("11222", elected.Lead(2).DeleteLocal().ReadAll());
+        Assert.Equal("1122", Restart(Replica(""), elected).ReadAll());
+    }
+
+    [Fact]
+    public void What_a_deposed_leader_deletes_does_not_move_the_start_past_newer_records()
+    {
+        TieredLog zombie = Replica("11|11|").Lead(1);
+        zombie.Log.AdvanceLogStart(4);
+        zombie.Lead(1);
+
+        TieredLog elected = Replica("1122|").Lead(2).DeleteLocal();
+
+        Assert.Throws<IOException>(() => zombie.Lead(1));
+        Assert.Equal("22", elected.ReadAll());
+    }
+
+    [Fact]
+    public void A_truncation_into_remote_records_keeps_the_log_start()
+    {
+        TieredLog log = Replica("11|11|").Lead(1).DeleteLocal();
+
+        log.Log.TruncateTo(3, TieredLog.NowMs);
+
+        Assert.Equal((0, 0), (log.Log.LogStartOffset, log.Log.LogEndOffset));
+    }
+
+    [Fact]
+    public void Damaged_records_are_not_uploaded_and_a_damaged_snapshot_is_made_again()
+    {
+        TieredLog log = Replica("11|11|");
+        log.Disk.FlipBit(SegmentFiles.Path(log.Log.Path, 2, SegmentFiles.ProducerSnapshot), 20, 0);
+        log.Disk.FlipBit(SegmentFiles.Path(log.Log.Path, 2, SegmentFiles.Log), 70, 0);
+        log.Lead(1).Log.DeleteOldSegments(TieredLog.NowMs);
+
+        Assert.Contains("offset 2", Assert.Throws<IOException>(() => log.Lead(1)).Message, StringComparison.Ordinal);
+        Assert.Equal("0-2", Stored);
+    }
+
+    [Fact]
+    public void No_changed_byte_of_an_object_reaches_a_reader()
+    {
+        TieredLog log = Replica("1|").Lead(1).DeleteLocal();
+        byte[] bytes = _store.Objects.Values.MaxBy(static one => one.Length)!;
+        for (int i = bytes.Length - 1; i >= 0; i--)
+        {
+            bytes[i] ^= 1;
+            Assert.Throws<IOException>(log.ReadAll);
+            bytes[i] ^= 1;
+        }
+
+        Assert.Equal("1", log.ReadAll());
+    }
+
+    [Fact]
+    public void The_cache_drops_only_what_no_response_holds()
+    {
+        using var log = new TieredLog(_store, cacheBytes: 3 << 20);
+        log.Append("111111|", bytes: 900_000).Lead(1).DeleteLocal();
+        FileRegion[] held = [log.Read(0), log.Read(2)];
+
+        Assert.Throws<IOException>(() => log.Read(4));
+        Array.ForEach(held, static region => region.File.Dispose());
+        Assert.Equal("111111", log.ReadAll());
+        Assert.Equal(5, log.Log.SearchTimestamp(TieredLog.NowMs + 5).Run(log.Log.Remote)?.Offset);
+    }
+
+    [Fact]
+    public void Objects_of_an_unknown_topic_stay_until_the_metadata_is_as_new_as_they_are()
+    {
+        RemoteTier tier = Replica("1|").Lead(1).Tier;
+        _store.Objects[$"{_store.Objects.Keys.First()}.copy"] = [];
+
+        Assert.Equal(0, tier.DeleteUnknownTopics(99, static _ => false));
+        Assert.Equal(0, tier.DeleteUnknownTopics(100, static _ => true));
+        Assert.Equal(2, tier.DeleteUnknownTopics(100, static _ => false));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_power_cut_while_segments_leave_the_disk_loses_no_record_epoch_or_producer(bool isRestart)
+    {
+        TieredLog leader = Replica("1|12|3|").Lead(3).DeleteLocal();
+        TieredLog log = Replica(isRestart ? "1|1" : "1|12|3|");
+        var flush = log.Log.BeginFlush(long.MaxValue)!;
+        flush.Run();
+        log.Log.CompleteFlush(flush);
+        log.Directory.Checkpoint();
+        var cuts = new PowerCuts(log.Disk);
+        log.Disk.Faults = cuts;
+
+        Assert.Equal(4, (isRestart ? Restart(log, leader) : log.DeleteLocal()).Log.LocalStartOffset);
+
+        foreach (MemoryDisk image in cuts.Images)
+        {
+            using var recovered = new TieredLog(_store, image);
+            string expected = isRestart && recovered.Log.LogEndOffset == 2 ? "11" : "1123";
+            Assert.Equal(expected, recovered.ReadAll());
+            Assert.Equal(expected, string.Concat(expected.Select((_, offset) => recovered.Log.EpochAt(offset))));
+            Assert.Equal(expected.Length - 1, Assert.Single(recovered.Log.Producers).LastSequence);
+        }
+    }
+
+    [Theory]
+    [InlineData(LocalStartFile.Name)]
+    [InlineData("leader-epoch-checkpoint")]
+    public void One_damaged_file_does_not_hide_the_remote_records(string name)
+    {
+        using var log = new TieredLog(_store);
+        log.Append("1|2|3").Lead(3).DeleteLocal().Directory.Stop();
+        log.Disk.FlipBit($"{log.Log.Path}/{name}", 0, 0);
+
+        using var opened = new TieredLog(_store, log.Disk);
+
+        Assert.Equal("123", opened.ReadAll());
+    }
+
+    private static TieredLog Restart(TieredLog follower, TieredLog leader)
+    {
+        long end = leader.Log.Remote!.CopiedEnd!.Value;
+        var copied = new EpochEnd(leader.Log.EpochAt(end - 1), end);
+        RemoteRestart.Prepare(follower.Log.Remote!, leader.Log.LogStartOffset, leader.Log.LocalStartOffset, copied).Apply(TieredLog.NowMs);
+        return follower;
+    }
+
+    private TieredLog Replica(string epochs)
+    {
+        _logs.Add(new TieredLog(_store));
+        return _logs[^1].Append(epochs);
+    }
+
+    private void FailToLead(TieredLog leader, StoreFault fault, string suffix)
+    {
+        _store.Faults = (_, key) => key.EndsWith(suffix, StringComparison.Ordinal) ? fault : StoreFault.None;
+        Assert.Throws<IOException>(() => leader.Lead(1));
+        _store.Faults = static (_, _) => StoreFault.None;
+    }
+
+    /// <summary>Keeps what the disk could have if the power failed before each operation.</summary>
+    private sealed class PowerCuts(MemoryDisk disk) : IDiskFaults
+    {
+        private readonly ICrashPolicy[] _policies =
+            [CrashPolicies.KeepAll, CrashPolicies.LoseUnsynced, CrashPolicies.Journaled(new Prng(1))];
+
+        public List<MemoryDisk> Images { get; } = [];
+
+        public DiskFault Before(in DiskOperation operation)
+        {
+            Images.AddRange(_policies.Select(disk.CrashImage));
+            return default;
+        }
+    }
+}

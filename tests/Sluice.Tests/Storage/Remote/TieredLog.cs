@@ -1,0 +1,98 @@
+using Sluice.Base.Buffers;
+using Sluice.Protocol.Records;
+using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Logs;
+using Sluice.Storage.Remote;
+using Sluice.Tests.Storage.Crashes;
+using Xunit;
+
+namespace Sluice.Tests.Storage.Remote;
+
+/// <summary>A replica without a node, so that a test decides when it uses the store. Local retention wants all its segments gone.</summary>
+internal sealed class TieredLog : IDisposable
+{
+    public const long NowMs = CrashDirectory.NowMs;
+
+    private static readonly LogSettings Settings = new() { IsTiered = true, CopiesToRemote = true, LocalRetentionBytes = 0 };
+
+    public TieredLog(MemoryStore store, MemoryDisk? disk = null, long cacheBytes = 64 << 20)
+    {
+        Disk = disk ?? CrashDirectory.Formatted();
+        Directory = new CrashDirectory(Disk, Settings);
+        Tier = new RemoteTier(store, "c", cacheBytes);
+        Upkeep = new RemoteUpkeep(Tier.Open(Log, CrashDirectory.TopicId));
+    }
+
+    public MemoryDisk Disk { get; }
+
+    public CrashDirectory Directory { get; }
+
+    public PartitionLog Log => Directory.Log;
+
+    public RemoteTier Tier { get; }
+
+    public RemoteUpkeep Upkeep { get; }
+
+    /// <summary>Commits one record for each digit, which is its leader epoch. '|' ends the segment.</summary>
+    public TieredLog Append(string epochs, int bytes = 20)
+    {
+        foreach (char epoch in epochs)
+        {
+            int offset = (int)Log.LogEndOffset;
+            var source = new BatchSource(1, 1, 0, offset, IsTransactional: false, IsCommit: null, NowMs + offset);
+            if (epoch == '|') Log.Roll(NowMs);
+            else Log.Append([LogBytes.Batch(offset, bytes, source)], epoch - '0', AppendOrigin.Client, NowMs);
+        }
+
+        Log.UpdateHighWatermark(Log.LogEndOffset);
+        return this;
+    }
+
+    /// <summary>Does the rounds of a leader until nothing is left to do.</summary>
+    public TieredLog Lead(int epoch)
+    {
+        var author = new Authorship(epoch, MetadataOffset: 100);
+        do
+        {
+            Upkeep.List();
+            Upkeep.RequireAll();
+            Upkeep.RequireLatest(author);
+        }
+        while (Upkeep.DeleteRemote(author, static () => true) > 0 || Upkeep.Upload(author, static () => true, static _ => true) >= 0);
+        return this;
+    }
+
+    public TieredLog DeleteLocal()
+    {
+        Upkeep.List();
+        Upkeep.DeleteLocal(NowMs);
+        return this;
+    }
+
+    public FileRegion Read(long offset)
+    {
+        if (offset < Log.LocalStartOffset) Log.Remote!.Load(offset);
+        return Log.Read(offset, int.MaxValue, wholeFirstBatch: true, long.MaxValue).Region!.Value;
+    }
+
+    /// <summary>Returns the epochs of all records.</summary>
+    public string ReadAll()
+    {
+        List<int> epochs = [];
+        for (long offset = Log.LogStartOffset; offset < Log.LogEndOffset;)
+        {
+            FileRegion region = Read(offset);
+            byte[] bytes = new byte[region.Length];
+            using (region.File) region.File.ReadAt(region.Position, bytes);
+            foreach (RecordBatchHeader header in Batches.Headers(bytes))
+            {
+                Assert.Equal(offset++, header.BaseOffset);
+                epochs.Add(header.PartitionLeaderEpoch);
+            }
+        }
+
+        return string.Concat(epochs);
+    }
+
+    public void Dispose() => Directory.Dispose();
+}
