@@ -18,6 +18,7 @@ public static class RetentionRisk
             or "delete.retention.ms" or "log.cleaner.min.compaction.lag.ms" or "log.cleaner.delete.retention.ms" =>
             !long.TryParse(after, out _) || ToLimit(after) < ToLimit(before),
         "cleanup.policy" or "log.cleanup.policy" => after is null || Split(after).Except(Split(before ?? "")).Any(),
+        "remote.storage.enable" => IsTrue(before) && !IsTrue(after),
         _ => false,
     };
 
@@ -31,6 +32,8 @@ public static class RetentionRisk
             ? (name == "retention.ms" ? null : SettingCatalog.Instance.Find(SettingScope.Topic, name)?.Default)
         : next.Name == $"log.{name}" ? next.Value
         : null;
+
+    private static bool IsTrue(string? value) => bool.TryParse(value, out bool isTrue) && isTrue;
 
     private static long ToLimit(string? value) => long.TryParse(value, out long limit) && limit >= 0 ? limit : long.MaxValue;
 

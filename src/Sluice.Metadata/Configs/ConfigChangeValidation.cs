@@ -43,6 +43,18 @@ public static class ConfigChangeValidation
         return Check(scope, new TopicOrGroupConfig(scope, overrides, layers), ErrorCode.InvalidConfig);
     }
 
+    /// <summary>Checks all settings that an existing topic would have after a change.</summary>
+    internal static ApiError CheckTopic(string name, IReadOnlyDictionary<string, string> after, bool onlyRemoves, BrokerConfigLayers layers)
+    {
+        // Removing settings succeeds, so that nobody is stuck with settings that newer rules refuse. A tiered topic could lose records.
+        bool isTiered = TieringRules.IsTiered(TopicOrGroupConfig.OfTopic(name, layers));
+        if (onlyRemoves && !isTiered) return ApiError.None;
+        if (Check(SettingScope.Topic, after, layers) is { IsFailure: true } refused) return refused;
+        return isTiered && TieringRules.CheckDisabling(new TopicOrGroupConfig(SettingScope.Topic, after, layers)) is { } loss
+            ? new(ErrorCode.InvalidConfig, loss)
+            : ApiError.None;
+    }
+
     /// <summary>
     /// Checks changes of broker settings; a null value deletes. <paramref name="nodeId"/> is the broker, or null for all brokers, and
     /// <paramref name="after"/> all settings it will then have at run time.
@@ -61,9 +73,10 @@ public static class ConfigChangeValidation
         if (set.FirstOrDefault(name => changed.NeedsProvider(changes[name]!)) is { } indirect)
             return new(ErrorCode.InvalidRequest, $"{indirect} cannot use config.providers at run time. Set the value, or use the file.");
         // Only the node itself knows what its file says, and that is needed to judge settings together.
-        return nodeId is null || nodeId == layers.NodeId
-            ? Check(SettingScope.Broker, changed, ErrorCode.InvalidRequest)
-            : ApiError.None;
+        if (nodeId is not null && nodeId != layers.NodeId) return ApiError.None;
+        return TieringRules.CheckDefaults(changed, changes.Keys) is { } tooLarge
+            ? new(ErrorCode.InvalidRequest, tooLarge)
+            : Check(SettingScope.Broker, changed, ErrorCode.InvalidRequest);
     }
 
     /// <summary>True if a broker setting may be changed at run time, for one broker or for all.</summary>

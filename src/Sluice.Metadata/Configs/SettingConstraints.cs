@@ -38,7 +38,7 @@ public static class SettingConstraints
         IEnumerable<SettingConflict> others = scope switch
         {
             SettingScope.Broker => CheckBroker(settings),
-            SettingScope.Topic => CheckTopic(settings),
+            SettingScope.Topic => TieringRules.CheckTopic(settings),
             _ => [],
         };
         foreach (SettingConflict conflict in others) yield return conflict;
@@ -105,12 +105,5 @@ public static class SettingConstraints
         if (foreign.Length > 0)
             yield return new("cordoned.log.dirs",
                 $"cordoned.log.dirs names directories that are not in log.dirs: {string.Join(", ", foreign)}");
-    }
-
-    private static IEnumerable<SettingConflict> CheckTopic(TypedSettings settings)
-    {
-        if (settings.Boolean("remote.storage.enable") && !settings.Boolean("remote.log.storage.system.enable"))
-            yield return new("remote.storage.enable",
-                "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.");
     }
 }

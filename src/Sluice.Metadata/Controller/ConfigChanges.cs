@@ -227,12 +227,9 @@ internal static class ConfigChanges
 
     private static ApiError CheckOther(
         ControllerView view, ConfigResource resource, ImmutableSortedDictionary<string, string> after,
-        SortedDictionary<string, string?> changes)
-    {
-        // Removing settings of a topic always succeeds, so that nobody is stuck with settings that newer rules refuse.
-        if (resource.Type == ConfigResourceType.Topic && changes.Values.All(value => value is null)) return ApiError.None;
-        return ConfigChangeValidation.Check(Scope(resource.Type), after, view.Layers);
-    }
+        SortedDictionary<string, string?> changes) => resource.Type == ConfigResourceType.Topic
+        ? ConfigChangeValidation.CheckTopic(resource.Name, after, changes.Values.All(value => value is null), view.Layers)
+        : ConfigChangeValidation.Check(Scope(resource.Type), after, view.Layers);
 
     private static ApiError CheckBroker(
         ControllerView view, ConfigResource resource, ImmutableSortedDictionary<string, string> after,

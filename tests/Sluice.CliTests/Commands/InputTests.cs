@@ -63,6 +63,7 @@ public sealed class InputTests
     [InlineData("log.retention.ms", "1000", null, true)]
     [InlineData("cleanup.policy", "delete", "compact", true)]
     [InlineData("cleanup.policy", "compact,delete", "compact", false)]
+    [InlineData("remote.storage.enable", "true", "false", true)]
     [InlineData("segment.ms", "1000", "1", false)]
     public void Only_tighter_retention_may_delete_records(string name, string before, string? after, bool expected) =>
         Assert.Equal(expected, RetentionRisk.MayDeleteRecords(name, before, after));
