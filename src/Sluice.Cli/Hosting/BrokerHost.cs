@@ -29,6 +29,7 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
             Descriptors = Machine.Descriptors(settings),
             Heap = new ProcessHeap(),
             Java = new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable)),
+            OpenCloudStore = Machine.OpenCloudStore,
         };
         using var console = new ConsoleHost(settings, seams.Log);
         INode node = INode.Open(settings, seams);

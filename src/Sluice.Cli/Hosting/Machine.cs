@@ -4,9 +4,11 @@ using Sluice.Base.Transports;
 using Sluice.Base.Transports.Epoll;
 using Sluice.Base.Transports.Sockets;
 using Sluice.Cli.Http;
+using Sluice.CloudStores;
 using Sluice.Server.Hosting;
 using Sluice.Server.Settings;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Remote;
 
 namespace Sluice.Cli.Hosting;
 
@@ -17,6 +19,9 @@ internal static class Machine
 
     /// <summary>Creates the disk that <c>sluice.log.disk</c> names.</summary>
     public static IDisk Disk(BrokerSettings settings) => settings.Disk.Disk == OwnSettings.Linux ? new LinuxDisk() : new PortableDisk();
+
+    /// <summary>The libraries for clouds are loaded only if this is called.</summary>
+    public static IRemoteStore OpenCloudStore(StoreAddress address) => new CloudStore(address);
 
     /// <summary>
     /// Creates the transport that <c>sluice.network.transport</c> names. It uses Kafka's default size of the send buffer, because a fetch

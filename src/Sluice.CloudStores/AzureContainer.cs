@@ -1,0 +1,85 @@
+using System.Net;
+using Azure;
+using Azure.Identity;
+using Azure.Storage;
+using Azure.Storage.Blobs;
+using Azure.Storage.Blobs.Models;
+using Sluice.Storage.Remote;
+
+namespace Sluice.CloudStores;
+
+/// <summary>A container of Azure Blob Storage.</summary>
+internal sealed class AzureContainer(StoreAddress address) : IBucket
+{
+    /// <summary>The library would upload anything larger in blocks.</summary>
+    private const long OneRequestBytes = 4_000L << 20;
+
+    private readonly BlobContainerClient _client = Connect(address);
+
+    public Task PutAsync(string key, Stream content, CancellationToken cancellationToken) => _client.GetBlobClient(key).UploadAsync(
+        content, new BlobUploadOptions { TransferOptions = new() { InitialTransferSize = OneRequestBytes } }, cancellationToken);
+
+    public async Task<(Stream Body, string? Range)?> GetAsync(string key, long position, int length, CancellationToken cancellationToken)
+    {
+        var options = new BlobDownloadOptions { Range = new HttpRange(position, length) };
+        try
+        {
+            BlobDownloadStreamingResult result = await _client.GetBlobClient(key).DownloadStreamingAsync(options, cancellationToken);
+            return (result.Content, result.Details.ContentRange);
+        }
+        catch (RequestFailedException failure) when (failure.Status == (int)HttpStatusCode.RequestedRangeNotSatisfiable)
+        {
+            return null;
+        }
+        catch (RequestFailedException failure) when (failure.ErrorCode == "BlobNotFound")
+        {
+            throw new FileNotFoundException($"The container {address.Place} has no blob {key}.", key);
+        }
+    }
+
+    public async Task<string?> ListAsync(string folder, string? page, List<RemoteEntry> entries, CancellationToken cancellationToken)
+    {
+        Page<BlobHierarchyItem> found = await _client
+            .GetBlobsByHierarchyAsync(new GetBlobsByHierarchyOptions { Delimiter = "/", Prefix = folder }, cancellationToken)
+            .AsPages(page, CloudStore.PageEntries).FirstAsync(cancellationToken);
+        foreach (BlobHierarchyItem item in found.Values)
+            entries.Add(item.IsPrefix ? new(item.Prefix, 0) : new(item.Blob.Name, item.Blob.Properties.ContentLength ?? 0));
+        return found.ContinuationToken;
+    }
+
+    public async Task DeleteAsync(string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _client.DeleteBlobAsync(key, DeleteSnapshotsOption.IncludeSnapshots, cancellationToken: cancellationToken);
+        }
+        catch (RequestFailedException failure) when (failure.ErrorCode == "BlobNotFound")
+        {
+            // The library's own method for this would also accept a missing container.
+        }
+    }
+
+    /// <summary>All clients of the library share their connections.</summary>
+    public void Dispose()
+    {
+    }
+
+    private static BlobContainerClient Connect(StoreAddress address)
+    {
+        string server = address.Endpoint?.AbsoluteUri.TrimEnd('/') ?? $"https://{address.Account}.blob.core.windows.net";
+        var uri = new Uri($"{server}/{address.Place}");
+
+        // Emulators and some regions don't know the newest version of the protocol.
+        var options = new BlobClientOptions(BlobClientOptions.ServiceVersion.V2023_11_03)
+        {
+            Retry = { MaxRetries = CloudStore.Retries, Delay = TimeSpan.FromMilliseconds(200), NetworkTimeout = Timeout.InfiniteTimeSpan },
+            Diagnostics = { IsLoggingEnabled = false, IsDistributedTracingEnabled = false },
+        };
+        if (address.Secret is not { } secret) return new(uri, new DefaultAzureCredential(), options);
+
+        // A key is Base64, and a shared access signature is the query of a URL.
+        return secret.Contains('&', StringComparison.Ordinal)
+            ? new(uri, new AzureSasCredential(secret), options)
+            : new(uri, new StorageSharedKeyCredential(address.Account, secret), options);
+    }
+}

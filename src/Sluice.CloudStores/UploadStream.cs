@@ -1,0 +1,57 @@
+namespace Sluice.CloudStores;
+
+/// <summary>Lends the rest of a stream to a library for one call, and counts each read as progress.</summary>
+internal sealed class UploadStream(Stream content, CloudCall call) : Stream
+{
+    private readonly Lock _gate = new();
+    private readonly long _start = content.Position;
+    private bool _isTakenBack;
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => true;
+
+    public override bool CanWrite => false;
+
+    public override long Length { get; } = content.Length - content.Position;
+
+    public override long Position { get; set; }
+
+    /// <summary>Waits for a read that is under way, and refuses later ones. The owner may close the file then.</summary>
+    public void TakeBack()
+    {
+        lock (_gate) _isTakenBack = true;
+    }
+
+    public override int Read(Span<byte> buffer)
+    {
+        lock (_gate)
+        {
+            if (_isTakenBack) throw new OperationCanceledException(call.Token);
+            content.Position = _start + Position;
+            int read = content.Read(buffer);
+            Position += read;
+            if (Position < Length) call.OnProgress();
+            else call.OnAllSent(Length);
+            return read;
+        }
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => new(Read(buffer.Span));
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        Task.FromResult(Read(buffer, offset, count));
+
+    public override long Seek(long offset, SeekOrigin origin) =>
+        Position = offset + origin switch { SeekOrigin.Begin => 0, SeekOrigin.Current => Position, _ => Length };
+
+    public override void Flush()
+    {
+    }
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+}

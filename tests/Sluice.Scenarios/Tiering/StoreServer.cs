@@ -1,0 +1,122 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+using System.Xml.Linq;
+using Sluice.IntegrationTests;
+using Sluice.Storage.Remote;
+
+namespace Sluice.Scenarios.Tiering;
+
+/// <summary>An empty store: a folder, s3rver or Azurite. It is created and listed without Sluice's code.</summary>
+internal sealed class StoreServer(StoreKind kind, int port) : IDisposable
+{
+    private const string Account = "sluice";
+    private const string S3Ending = "._S3rver_object";
+    private const string Prefix = "some/prefix/";
+
+    private static readonly byte[] AccountKey = RandomNumberGenerator.GetBytes(64);
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly HttpClient _http = new();
+    private Process? _process;
+
+    /// <summary>The folder in which <c>./campaign tiered</c> has installed the emulators, or null.</summary>
+    public static string? Emulators => Environment.GetEnvironmentVariable("SLUICE_EMULATORS");
+
+    /// <summary>A shared access signature for all of the account in Azurite.</summary>
+    public static string Signature
+    {
+        get
+        {
+            byte[] signed = Encoding.UTF8.GetBytes($"{Account}\nrwdlc\nb\nsco\n\n2099-01-01\n\n\n2019-12-12\n");
+            string signature = Convert.ToBase64String(HMACSHA256.HashData(AccountKey, signed));
+            return $"sv=2019-12-12&ss=b&srt=sco&sp=rwdlc&se=2099-01-01&sig={Uri.EscapeDataString(signature)}";
+        }
+    }
+
+    public StoreKind Kind => kind;
+
+    public int Port => port;
+
+    public StoreAddress Address => Through($"127.0.0.1:{port}");
+
+    private string Container => $"http://127.0.0.1:{port}/{Account}/tiered?restype=container&{Signature}";
+
+    /// <summary>The address for somebody who uses a proxy.</summary>
+    public StoreAddress Through(string server) => kind switch
+    {
+        StoreKind.Folder => new(kind, _directory["tiered"]),
+        StoreKind.S3 => new(kind, "tiered", Prefix) { Endpoint = new($"http://{server}"), KeyId = "S3RVER", Secret = "S3RVER" },
+        _ => new(kind, "tiered", Prefix)
+        {
+            Account = Account,
+            Endpoint = new($"http://{server}/{Account}"),
+            Secret = Convert.ToBase64String(AccountKey),
+        },
+    };
+
+    public async Task StartAsync()
+    {
+        Directory.CreateDirectory(_directory["tiered"]);
+        if (kind == StoreKind.Folder) return;
+
+        // s3rver encrypts the tokens of pages with DES.
+        string command = kind == StoreKind.S3
+            ? $"--openssl-legacy-provider \"$0/s3rver\" -d . -a 127.0.0.1 -p {port}"
+            : $"\"$0/azurite-blob\" --disableTelemetry --blobHost 127.0.0.1 --blobPort {port}";
+        _process = SluiceProgram.Start(
+            "sh", ("AZURITE_ACCOUNTS", $"{Account}:{Address.Secret}"), "-c", $"cd \"$1\" && exec node {command} --silent >log 2>&1",
+            $"{Emulators}/node_modules/.bin", _directory.Path);
+        using var limit = new CancellationTokenSource(SluiceProgram.Patience);
+        while (!IsListening()) await Task.Delay(100, limit.Token);
+        if (kind == StoreKind.Azure) (await _http.PutAsync(Container, null)).EnsureSuccessStatusCode();
+    }
+
+    /// <summary>Lists all that takes space, also parts of uploads, and for a folder those in it that are empty.</summary>
+    public async Task<Dictionary<string, long>> ListAsync()
+    {
+        if (kind == StoreKind.Azure)
+        {
+            var page = XElement.Parse(await _http.GetStringAsync($"{Container}&comp=list&include=uncommittedblobs"));
+            if (page.Element("NextMarker") is { Value: not "" }) throw new InvalidOperationException("There are too many blobs.");
+            return page.Descendants("Blob")
+                .ToDictionary(static blob => blob.Element("Name")!.Value, static blob => (long)blob.Descendants("Content-Length").First());
+        }
+
+        // Unlike .NET, find goes on if a folder vanishes.
+        string what = kind == StoreKind.S3 ? $"-type f ! -name *{S3Ending}.md5 ! -name *._S3rver_metadata.json" : "( -type f -o -empty )";
+        ProgramResult found =
+            SluiceProgram.RunAs("find", null, [_directory["tiered"], "-mindepth", "1", .. what.Split(' '), "-printf", "%P %s\n"]);
+        return found.Out.Replace(S3Ending, "", StringComparison.Ordinal).Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(static line => line.Split(' ')).ToDictionary(static one => one[0], static one => long.Parse(one[1], null));
+    }
+
+    public void Kill()
+    {
+        _process?.Kill();
+        _process?.WaitForExit();
+    }
+
+    public void Dispose()
+    {
+        Kill();
+        _process?.Dispose();
+        _http.Dispose();
+        _directory.Dispose();
+    }
+
+    private bool IsListening()
+    {
+        if (_process!.HasExited) throw new InvalidOperationException($"The emulator has ended: {File.ReadAllText(_directory["log"])}");
+        try
+        {
+            using var client = new TcpClient("127.0.0.1", port);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+}
