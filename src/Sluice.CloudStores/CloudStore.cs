@@ -32,7 +32,7 @@ public sealed class CloudStore : IRemoteStore
     public void Write(string key, Stream content)
     {
         using var call = new CloudCall(Patience, _closing.Token);
-        using var upload = new UploadStream(content, call);
+        using var upload = new LentStream(content, call);
         try
         {
             Run("write", key, call, whole => _bucket.Value.PutAsync(whole, upload, call.Token));

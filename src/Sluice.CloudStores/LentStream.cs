@@ -1,7 +1,7 @@
 namespace Sluice.CloudStores;
 
 /// <summary>Lends the rest of a stream to a library for one call, and counts each read as progress.</summary>
-internal sealed class UploadStream(Stream content, CloudCall call) : Stream
+internal sealed class LentStream(Stream content, CloudCall call) : Stream
 {
     private readonly Lock _gate = new();
     private readonly long _start = content.Position;
