@@ -4,8 +4,9 @@ namespace Sluice.Storage.Remote;
 
 /// <summary>The keys in the store. The names say so much that a replica learns all about its partition from one listing.</summary>
 /// <remarks>
-/// A partition has the folder <c>CLUSTER/TOPIC-TOPICID/PARTITION/</c>. A name consists of numbers that are joined by '_', and a suffix.
+/// A partition has the folder <c>CLUSTER/TOPIC-TOPICID-PARTITION/</c>. A name consists of numbers that are joined by '_', and a suffix.
 /// <see cref="SegmentName"/> and <see cref="StartMark"/> say what the numbers mean. No object is ever changed.
+/// Topics have no folders of their own, because some servers don't list a folder that has only folders in it.
 /// </remarks>
 internal static class ObjectNames
 {
@@ -23,11 +24,12 @@ internal static class ObjectNames
 
     public static string FolderOf(string clusterId, TopicPartition partition, Uuid topicId) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{clusterId}/{partition.Topic[..Math.Min(partition.Topic.Length, MaxTopicChars)]}-{topicId}/{partition.Partition}/");
+        $"{clusterId}/{partition.Topic[..Math.Min(partition.Topic.Length, MaxTopicChars)]}-{topicId}-{partition.Partition}/");
 
-    /// <summary>Returns null if the name is not that of a topic's folder.</summary>
+    /// <summary>Returns null if the name is not that of a partition's folder.</summary>
     public static Uuid? ParseTopicId(string folder) =>
-        folder.Length > IdChars + 1 && folder[^1] == '/' && Uuid.TryParse(folder.AsSpan(^(IdChars + 1)..^1), out Uuid id) ? id : null;
+        folder.LastIndexOf('-') is > IdChars and int end && folder[^1] == '/'
+        && Uuid.TryParse(folder.AsSpan(end - IdChars, IdChars), out Uuid id) ? id : null;
 
     /// <summary>Returns the numbers of a name, or none if it is foreign or has another suffix.</summary>
     public static long[] Parse(string name, string suffix)

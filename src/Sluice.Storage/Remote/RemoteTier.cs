@@ -26,11 +26,9 @@ public sealed class RemoteTier(IRemoteStore store, string clusterId, long cacheB
     public int DeleteUnknownTopics(long metadataOffset, Func<Uuid, bool> exists)
     {
         IEnumerable<string> keys =
-            from topic in store.List($"{clusterId}/")
-            where ObjectNames.ParseTopicId(topic.Name) is { } id && !exists(id)
-            from partition in store.List($"{clusterId}/{topic.Name}")
-            where partition.Name.EndsWith('/')
-            let folder = $"{clusterId}/{topic.Name}{partition.Name}"
+            from partition in store.List($"{clusterId}/")
+            where ObjectNames.ParseTopicId(partition.Name) is { } id && !exists(id)
+            let folder = $"{clusterId}/{partition.Name}"
             from entry in store.List(folder)
             where ObjectNames.ParseAuthor(entry.Name)?.MetadataOffset <= metadataOffset
             select folder + entry.Name;
