@@ -9,6 +9,9 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
 {
     private const int MaxPartitionsPerFetch = 500;
 
+    /// <summary>A leader responds without records while tiered storage is slow. In a long backup, that happens often.</summary>
+    private const int MaxEmptyResponses = 10;
+
     private readonly ILookup<(string, int), SavedLog> _saved = (previous?.Logs ?? []).ToLookup(static log => (log.TopicId, log.Partition));
     private Dictionary<(Uuid, int), LogCopy> _logs = [];
     private MetadataImage _image = MetadataImage.Empty;
@@ -78,7 +81,7 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
         BrokerDescription broker = _brokers.FirstOrDefault(one => one.Id == leader)
             ?? throw new ClusterChangedException($"{logs[0].Partition} has no leader.");
         var link = new NodeLink(client, broker.Host, broker.Port);
-        while (true)
+        for (int empty = 0; empty < MaxEmptyResponses;)
         {
             logs.RemoveAll(log => log.HasReached(ends[log.Partition]));
             if (logs.Count == 0) return;
@@ -97,7 +100,9 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
                 }
             }
             if (response.ThrottleTimeMs > 0) await Task.Delay(response.ThrottleTimeMs);
-            else if (!hasMoved) throw new ClusterChangedException($"{logs[0].Partition} has no batch of format 2 at offset {logs[0].End}.");
+            empty = hasMoved || response.ThrottleTimeMs > 0 ? 0 : empty + 1;
         }
+        throw new ClusterChangedException(
+            $"{logs[0].Partition} has no batch of format 2 at offset {logs[0].End}, or its tiered storage does not respond.");
     }
 }
