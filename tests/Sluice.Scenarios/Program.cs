@@ -5,6 +5,7 @@ using Sluice.Scenarios.Clusters;
 using Sluice.Scenarios.ExactlyOnce;
 using Sluice.Scenarios.Histories;
 using Sluice.Scenarios.Queues;
+using Sluice.Scenarios.Tiering;
 
 namespace Sluice.Scenarios;
 
@@ -20,6 +21,7 @@ internal static class Program
     private static Task<int> Main(string[] words) => words switch
     {
         ["exactly-once", .. var options] => PipelineCampaign.RunAsync(options),
+        ["tiered", .. var options] => TieredCampaign.RunAsync(options),
         ["queue", .. var options] => QueueCampaign.RunAsync(options),
         ["Worker", var servers, var mode] => Worker.RunAsync(servers, Enum.Parse<ShareAcquireMode>(mode)),
         ["upgrade", var previous] => new RollingUpgrade(Path.GetFullPath(previous)).RunAsync(),

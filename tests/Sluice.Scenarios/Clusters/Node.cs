@@ -31,6 +31,11 @@ internal sealed class Node : IDisposable
     /// <summary>The program for the next start.</summary>
     public string Program { get; set; }
 
+    /// <summary>Settings that the other nodes don't get.</summary>
+    public string[] OwnSettings { get; set; } = [];
+
+    public string DataDirectory => _directory["data"];
+
     /// <summary>Where clients reach the node, whatever happens to <see cref="Proxy"/>.</summary>
     public string Address => $"127.0.0.1:{_port}";
 
@@ -61,7 +66,7 @@ internal sealed class Node : IDisposable
                 $"node.id={Id}", $"listeners=PLAINTEXT://{Address},PROXIED://127.0.0.1:{_port + 1},CONTROLLER://{Controller}",
                 $"advertised.listeners=PLAINTEXT://{Address},PROXIED://{Proxy.Address},CONTROLLER://{Controller}",
                 "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,PROXIED:PLAINTEXT,CONTROLLER:PLAINTEXT",
-                "inter.broker.listener.name=PLAINTEXT", .. settings,
+                "inter.broker.listener.name=PLAINTEXT", .. settings, .. OwnSettings,
             ]);
         ProgramResult result = SluiceProgram.RunAs(
             Program, null, "kafka-storage", "format", "-t", "4L6g3nShT-eMCtK--X86sw", "-c", SettingsFile, "--initial-controllers", voters);

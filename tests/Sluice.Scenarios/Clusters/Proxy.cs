@@ -40,6 +40,9 @@ internal sealed class Proxy : IDisposable
     /// <summary>What gets lost. A connection that has lost something is cut when the next bytes would get through.</summary>
     public Loss Loss { get => _loss; set => _loss = value; }
 
+    /// <summary>Sees what clients send, early enough to have it lost.</summary>
+    public Action<ReadOnlySpan<byte>>? BeforeRequest { get; set; }
+
     /// <summary>Cuts all connections. Clients can connect again at once.</summary>
     public void Cut() => Interlocked.Exchange(ref _connections, new CancellationTokenSource()).Cancel();
 
@@ -92,6 +95,7 @@ internal sealed class Proxy : IDisposable
         {
             while (await source.ReadAsync(buffer, cut) is > 0 and int length)
             {
+                if (!isResponse) BeforeRequest?.Invoke(buffer.AsSpan(0, length));
                 if (_delayMs > 0) await Task.Delay(_delayMs, cut);
                 if (_loss == Loss.Everything || (_loss == Loss.Responses && isResponse)) hasLost = true;
                 else if (hasLost) return;

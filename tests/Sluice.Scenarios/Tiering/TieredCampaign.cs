@@ -1,0 +1,70 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using Sluice.IntegrationTests;
+using Sluice.Scenarios.Clusters;
+using Sluice.Storage.Remote;
+
+namespace Sluice.Scenarios.Tiering;
+
+/// <summary>Starts a store and three nodes for each <see cref="TieredRun"/>: <c>./campaign tiered</c>.</summary>
+internal static class TieredCampaign
+{
+    public static async Task<int> RunAsync(string[] words)
+    {
+        string program = SluiceProgram.Path;
+        StoreKind[] kinds = Enum.GetValues<StoreKind>();
+        Dictionary<string, int> numbers = new() { ["--kills"] = 12, ["--seed"] = Random.Shared.Next(1_000_000), ["--port"] = 23_000 };
+        foreach (string[] option in words.Chunk(2))
+        {
+            if (option is ["--program", var file]) program = Path.GetFullPath(file);
+            else if (option is ["--on", var name] && Enum.TryParse(name, ignoreCase: true, out StoreKind kind)) kinds = [kind];
+            else if (numbers.ContainsKey(option[0]) && int.TryParse(option[^1], CultureInfo.InvariantCulture, out int number))
+                numbers[option[0]] = number;
+            else
+            {
+                await Console.Error.WriteLineAsync("An option is wrong. ./campaign --help lists them.");
+                return 2;
+            }
+        }
+        bool isKept = true;
+        foreach (StoreKind kind in kinds)
+        {
+            Console.WriteLine($"repeat: ./campaign tiered --on {kind} {string.Join(' ', numbers.Select(one => $"{one.Key} {one.Value}"))}");
+            using var store = new StoreServer(kind, numbers["--port"]);
+            await using var cluster = new Cluster(program, 3, numbers["--port"]);
+            isKept &= await PlayAsync(cluster, store, new Random(numbers["--seed"]), numbers["--kills"]);
+        }
+        return isKept ? 0 : 1;
+    }
+
+    private static async Task<bool> PlayAsync(Cluster cluster, StoreServer store, Random random, int kills)
+    {
+        using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
+        using var onEnd = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
+        using var faults = new StoreFaults(store, cluster.Nodes, random);
+        try
+        {
+            await store.StartAsync();
+            await cluster.StartAsync(
+                "remote.log.storage.system.enable=true", $"sluice.remote.storage.url={store.Address}",
+                $"sluice.remote.storage.access.key.id={store.Address.KeyId}", $"sluice.remote.storage.secret={store.Address.Secret}",
+                "remote.log.manager.task.interval.ms=1000", "log.retention.check.interval.ms=1000", "log.initial.task.delay.ms=0",
+                "log.segment.bytes=1048576", "log.local.retention.ms=3000", "log.segment.delete.delay.ms=100",
+                "broker.session.timeout.ms=5000", "auto.leader.rebalance.enable=false");
+            await new TieredRun(cluster, store, faults, random).RunAsync(kills);
+            Console.WriteLine("all promises kept");
+            return true;
+        }
+        catch (Exception failure)
+        {
+            Console.WriteLine($"FAILED: {failure}\nlogs: {string.Join(' ', cluster.KeepFiles())}");
+            return false;
+        }
+
+        void OnSignal(PosixSignalContext context)
+        {
+            cluster.Kill();
+            store.Kill();
+        }
+    }
+}
