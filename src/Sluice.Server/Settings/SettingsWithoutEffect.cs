@@ -14,7 +14,7 @@ internal static class SettingsWithoutEffect
         "kafka.metrics.", "metrics.",
         "remote.log.index.", "remote.log.manager.copy.quota.", "remote.log.manager.expiration.", "remote.log.manager.fetch.quota.",
         "remote.log.manager.follower.", "remote.log.manager.task.retry.", "remote.log.manager.thread.", "remote.log.metadata.",
-        "remote.log.storage.manager.", "replica.socket.receive.", "socket.connection.setup.",
+        "remote.log.storage.manager.class.path", "remote.log.storage.manager.impl.", "replica.socket.receive.", "socket.connection.setup.",
     ];
 
     private static readonly string[] Names =

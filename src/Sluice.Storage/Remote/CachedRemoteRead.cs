@@ -4,7 +4,7 @@ using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Remote;
 
-/// <summary>Finds the bytes for a fetch below the local log start, if they are in memory. Under the partition's lock; does no I/O.</summary>
+/// <summary>Finds the bytes for a fetch below the local log start, if they are in memory. Under the log's lock; does no I/O.</summary>
 internal static class CachedRemoteRead
 {
     /// <summary>

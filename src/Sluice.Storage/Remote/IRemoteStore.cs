@@ -1,6 +1,6 @@
 namespace Sluice.Storage.Remote;
 
-/// <summary>The place where tiered storage keeps its objects: a bucket, a container or a folder. All brokers of a cluster share it.</summary>
+/// <summary>Where tiered storage keeps its objects: a bucket, a container or a folder. All brokers of a cluster share it.</summary>
 /// <remarks>
 /// Keys are names that are joined by '/'. Any number of lanes may call a store at once. Each call blocks, but has a time limit, and throws
 /// only <see cref="IOException"/>. A change that has thrown may still take effect, even later. Disposing ends the calls that are under way.

@@ -2,7 +2,7 @@ using Sluice.Storage.Logs;
 
 namespace Sluice.Storage.Remote;
 
-/// <summary>The part of a store that belongs to one cluster, as one node uses it. Any lane that may wait for the store can use it.</summary>
+/// <summary>The part of a store that belongs to one cluster, as one node uses it. Any lane that may wait can use it.</summary>
 public sealed class RemoteTier(IRemoteStore store, string clusterId, long cacheBytes)
 {
     /// <summary>So many reads can be under way without taking the room from one another.</summary>

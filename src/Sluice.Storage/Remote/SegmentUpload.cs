@@ -144,11 +144,12 @@ internal sealed class SegmentUpload
                 Crc32C.Append(chunk.Checksum, batches.Bytes));
         }
 
-        if (isDamaged)
+        // Compaction leaves gaps, too. But this one is a lost file, which another replica may still have.
+        if (isDamaged || (chunk.EndOffset < _end && _state.FirstLostOffset < _end))
         {
             throw new IOException(
-                $"The records at offset {chunk.EndOffset} in {_state.Path} are damaged, so they are not copied. Let another replica lead "
-                + "the partition, or give them up with kafka-delete-records.");
+                $"The records at offset {chunk.EndOffset} in {_state.Path} are damaged or missing, so they are not copied. Let another "
+                + "replica lead the partition, or give them up with kafka-delete-records.");
         }
 
         return chunk.Bytes == 0 ? [] : [.. chunks, chunk];

@@ -128,9 +128,9 @@ internal sealed class ClusterTiering(ClusterWorld world)
     {
         string[] parts = key.Split('/');
         if (world.NewestImage!.Topics.Find(ObjectNames.ParseTopicId($"{parts[1]}/")!.Value) is not { } topic) return true;
-        if ((SegmentName.Parse(parts[3], ObjectNames.Segment) ?? SegmentName.Parse(parts[3], ObjectNames.Done)) is not { } name)
+        if ((SegmentName.Parse(parts[2], ObjectNames.Segment) ?? SegmentName.Parse(parts[2], ObjectNames.Done)) is not { } name)
             return false;
-        int index = int.Parse(parts[2], System.Globalization.CultureInfo.InvariantCulture);
+        int index = int.Parse(parts[1].Split('-')[^1], System.Globalization.CultureInfo.InvariantCulture);
         SteppedMember? leader = Array.Find(world.Brokers, one => one.Id == topic.Partitions[index].Leader);
         if (leader?.Broker?.View.Topics.Find(topic.Id)?[index]?.Log is not { } log) return true;
         string stem = key[..key.LastIndexOf('.')];

@@ -117,6 +117,18 @@ public sealed class RemoteUpkeepTests : IDisposable
     }
 
     [Fact]
+    public void The_gap_of_a_lost_file_is_not_uploaded()
+    {
+        using var log = new TieredLog(_store);
+        log.Append("1|1|1").Directory.Stop();
+        log.Disk.DeleteFile(SegmentFiles.Path(log.Log.Path, 1, SegmentFiles.Log));
+
+        using var opened = new TieredLog(_store, log.Disk);
+
+        Assert.Throws<IOException>(() => opened.Lead(1));
+    }
+
+    [Fact]
     public void No_changed_byte_of_an_object_reaches_a_reader()
     {
         TieredLog log = Replica("1|").Lead(1).DeleteLocal();
