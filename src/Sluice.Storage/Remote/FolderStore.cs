@@ -21,11 +21,15 @@ public sealed class FolderStore(IDisk disk, string path) : IRemoteStore
     public void Write(string key, Stream content)
     {
         string target = PathOf(key);
+
+        // A mark counts as soon as it is listed. So it must not stay under a name that invites people to delete it.
+        string written = content.Length <= 1 ? target : target + Unfinished;
         byte[] buffer = ArrayPool<byte>.Shared.Rent(CopyBytes);
         try
         {
-            using (IDiskFile file = Create(target + Unfinished))
+            using (IDiskFile file = Create(written))
             {
+                for (string folder = ParentOf(target); folder != _root; folder = ParentOf(folder)) disk.SyncDirectory(ParentOf(folder));
                 long length = 0;
                 for (int read; (read = content.Read(buffer, 0, CopyBytes)) > 0; length += read)
                 {
@@ -35,8 +39,7 @@ public sealed class FolderStore(IDisk disk, string path) : IRemoteStore
                 file.Truncate(length);
                 file.Flush();
             }
-            for (string folder = ParentOf(target); folder != _root; folder = ParentOf(folder)) disk.SyncDirectory(ParentOf(folder));
-            disk.Rename(target + Unfinished, target);
+            if (written != target) disk.Rename(written, target);
             disk.SyncDirectory(ParentOf(target));
         }
         catch (DiskException failure)

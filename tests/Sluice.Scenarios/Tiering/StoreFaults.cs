@@ -29,7 +29,7 @@ internal sealed class StoreFaults : IDisposable
                 change.ChangeType != WatcherChangeTypes.Deleted && change.FullPath.EndsWith(ending, StringComparison.Ordinal));
             string stem = file[..^ending.Length];
             return File.Exists($"{stem}.segment.uploading") ? "an unfinished file is left"
-                : File.Exists($"{stem}.done") || File.Exists($"{stem}.done.uploading") ? null : "a segment is left without its marker";
+                : File.Exists($"{stem}.done") ? null : "a segment is left without its marker";
         }
         int pieces = _random.Next(2, 12);
         await KillAtRequestAsync(leader, text => atMarker

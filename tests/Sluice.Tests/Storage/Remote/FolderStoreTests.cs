@@ -58,6 +58,15 @@ public sealed class FolderStoreTests : IDisposable
     }
 
     [Fact]
+    public void An_interrupted_mark_has_its_final_name()
+    {
+        _disk.Faults = new NthOperationFault(DiskOperationKind.Flush, 1, new DiskFault(DiskFailure.Io));
+        Assert.Throws<IOException>(() => _store.Write("mark", new MemoryStream([1])));
+
+        Assert.Equal("mark", Assert.Single(_disk.List("/share")).Name);
+    }
+
+    [Fact]
     public void A_write_succeeds_if_somebody_removes_its_new_folder()
     {
         _disk.Interleave = () =>
