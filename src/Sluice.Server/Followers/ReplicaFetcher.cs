@@ -31,6 +31,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private ActionTimer? _timer;
     private long _brokerEpoch; // of this process, also if another one has registered with its id since
     private bool _isFetching;
+    private bool _isRestarting; // a partition may be on its way to the records behind tiered storage
     private int _pendingWrites; // what must end before the next fetch: appends, and flushes if followers wait for them
 
     /// <summary>Connects to the leader at this address. An empty host only closes the connection.</summary>
@@ -109,6 +110,10 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         if (_isFetching || _pendingWrites > 0 || _connection is not { } connection) return;
         if (services.Throttle.GetThrottleMs() is > 0 and var pauseMs) HoldBack(Math.Min(pauseMs, _settings.BackoffMs));
         if (_session.CreateRequest(_partitions.Values, _settings, lane.Now) is not { } request) return;
+
+        // Each step of a restart waits behind a fetch. If they take too long, local retention overtakes the follower again and again.
+        _isRestarting = _isRestarting && _partitions.Values.Any(static one => one.IsBusy);
+        if (_isRestarting) request.MaxWaitMs = Math.Min(request.MaxWaitMs, MetadataRetryMs);
         int nodeId = services.Settings.NodeId;
         request.ReplicaId = nodeId;
         MetadataImage image = services.View.Current.Image;
@@ -316,6 +321,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
 
     private void RestartBehindRemote(FollowedPartition followed)
     {
+        _isRestarting = true;
         followed.IsBusy = true;
         _session.OnLeft(followed);
         new TieredRestart(services.Tiering!, _connection!, followed.Partition, followed.LeaderEpoch, lane, change =>
