@@ -67,15 +67,18 @@ public sealed class RecordBatchBuilder : IDisposable
         AppendCore(timestampMs, _lastOffsetDelta + 1, new Fields(key, false, value, valueIsNull, default, 0));
 
     /// <summary>Appends a copy of the reader's current record with the same offset, which must be higher than the last one.</summary>
-    public void Append(in RecordReader record)
-    {
-        int delta = checked((int)(record.Offset - _settings.BaseOffset));
-        Check.That(delta > _lastOffsetDelta);
-        AppendCore(
-            record.CreateTimestamp,
-            delta,
-            new Fields(record.Key, record.KeyIsNull, record.Value, record.ValueIsNull, record.HeaderBytes, record.HeaderCount));
-    }
+    public void Append(in RecordReader record) => AppendAt(record.Offset, record.CreateTimestamp, in record);
+
+    /// <summary>Appends a copy of the reader's current record with another offset and timestamp.</summary>
+    public void AppendAt(long offset, long timestampMs, in RecordReader record) => AppendCore(
+        timestampMs,
+        ToDelta(offset),
+        new Fields(record.Key, record.KeyIsNull, record.Value, record.ValueIsNull, record.HeaderBytes, record.HeaderCount));
+
+    /// <summary>Appends a record without headers at an offset, which must be higher than the last one.</summary>
+    public void AppendAt(
+        long offset, long timestampMs, ReadOnlySpan<byte> key, bool keyIsNull, ReadOnlySpan<byte> value, bool valueIsNull) =>
+        AppendCore(timestampMs, ToDelta(offset), new Fields(key, keyIsNull, value, valueIsNull, default, 0));
 
     /// <summary>Appends a control record. <see cref="ControlRecord"/> writes the value.</summary>
     public void AppendControl(long timestampMs, ControlRecordType type, ReadOnlySpan<byte> value)
@@ -113,6 +116,13 @@ public sealed class RecordBatchBuilder : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _records.Dispose();
+
+    private int ToDelta(long offset)
+    {
+        int delta = checked((int)(offset - _settings.BaseOffset));
+        Check.That(delta > _lastOffsetDelta);
+        return delta;
+    }
 
     private RecordBatchHeader CreateHeader(CompressionType codec, int size)
     {

@@ -30,6 +30,21 @@ public static class RecordBatchEdit
         SetChecksum(batch);
     }
 
+    /// <summary>Gives the batch to another producer, or to none (−1), and removes its transaction and its delete horizon.</summary>
+    public static void SetProducer(Span<byte> batch, long producerId, int baseSequence)
+    {
+        Check.That(RecordBatchHeader.TryRead(batch, out RecordBatchHeader header));
+        header = header with
+        {
+            Attributes = (short)(header.Attributes & CopiedBatches.AllowedAttributes),
+            ProducerId = producerId,
+            ProducerEpoch = (short)(producerId < 0 ? -1 : 0),
+            BaseSequence = baseSequence,
+        };
+        header.Write(batch);
+        SetChecksum(batch);
+    }
+
     /// <summary>Computes and sets the checksum.</summary>
     public static void SetChecksum(Span<byte> batch)
     {

@@ -29,7 +29,8 @@ internal static class ApiNeeds
 
     private static Need[]? OfTopics(ApiKey key) => key switch
     {
-        ApiKey.Produce => [Each(Write, Topic), Each(Write, TransactionalId)],
+        // The extra is that a mirror's batches keep their offsets.
+        ApiKey.Produce => [Each(Write, Topic), Each(Write, TransactionalId), Extra(AlterConfigs, Topic)],
         // One of them is enough: the first for a transactional producer, and the second or the third, on any topic, for others.
         ApiKey.InitProducerId => [Each(Write, TransactionalId), Each(IdempotentWrite, Cluster), Each(Write, Topic)],
         // Consumers need the first, and followers the second.

@@ -28,6 +28,19 @@ internal static class ProduceRefusals
         return true;
     }
 
+    /// <summary>The same for a <see cref="CopyAppend"/>. It passes over a topic's rules, so it needs the right to change them.</summary>
+    public static void CheckCopy(ProduceOperation operation, BrokerView view)
+    {
+        FindPartitions(operation, view);
+        foreach (ref ProducePartition slot in operation.Slots)
+        {
+            if (slot.Error != ErrorCode.None) continue;
+            if (!view.AccessOf(operation.Context).AllowsExtra(slot.Partition!.Name.Topic)) slot.Refuse(ErrorCode.TopicAuthorizationFailed);
+            else if (slot.RecordsLength <= 0) slot.Refuse(ErrorCode.InvalidRecord);
+        }
+        RefuseUnwritable(operation);
+    }
+
     /// <summary>Finds the partitions, and refuses those without a replica on this broker and those that the request has twice.</summary>
     private static void FindPartitions(ProduceOperation operation, BrokerView view)
     {

@@ -44,7 +44,7 @@ internal sealed class PartitionTraffic
         foreach (ref readonly BatchAppend batch in batches)
         {
             if (batch.Error != ErrorCode.None || batch.IsDuplicate) continue;
-            MessagesIn += batch.LastOffset - batch.BaseOffset + 1;
+            MessagesIn += batch.Header.RecordCount;
             BytesIn += batch.Bytes.Length;
         }
     }

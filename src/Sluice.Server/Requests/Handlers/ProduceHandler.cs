@@ -27,6 +27,11 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
         try
         {
             ProduceRequestParser.Parse(ref body, context.ApiVersion, operation);
+            if (operation.Acks == CopiedBatches.Acks)
+            {
+                new CopyAppend(operation, pool).Begin(view);
+                return;
+            }
             if (ProduceRefusals.Check(operation, view))
             {
                 _producerIds?.Check(operation, context.Loop.Lane.Now);

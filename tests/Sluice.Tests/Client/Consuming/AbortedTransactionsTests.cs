@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Sluice.Consuming;
 using Sluice.Protocol.Records;
 using Xunit;
 

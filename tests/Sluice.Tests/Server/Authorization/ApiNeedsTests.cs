@@ -46,6 +46,7 @@ public sealed class ApiNeedsTests
     {
         foreach (Need need in ApiNeeds.Find(row.Key.Api, row.Key.Listener)!)
         {
+            if (row.Key.Api == ApiKey.Produce && need.Scope == NeedScope.Extra) continue; // Kafka takes no copied batches.
             string[] users = need.Scope == NeedScope.Request ? [$"no-{need.Operation}-{need.Type}"] : UsersOf(need);
             Assert.True(row.Intersect(users).Any(), $"{row.Key} does not need {need}");
         }

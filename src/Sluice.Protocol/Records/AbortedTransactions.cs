@@ -1,12 +1,10 @@
-using Sluice.Protocol.Records;
-
-namespace Sluice.Consuming;
+namespace Sluice.Protocol.Records;
 
 /// <summary>
 /// Knows which batches of a response belong to aborted transactions. The broker names the producer and the first offset of each; the
 /// transaction ends at its marker.
 /// </summary>
-internal sealed class AbortedTransactions(List<(long ProducerId, long FirstOffset)> transactions)
+public sealed class AbortedTransactions(List<(long ProducerId, long FirstOffset)> transactions)
 {
     private readonly (long ProducerId, long FirstOffset)[] _transactions = [.. transactions.OrderBy(static one => one.FirstOffset)];
     private readonly HashSet<long> _open = [];
