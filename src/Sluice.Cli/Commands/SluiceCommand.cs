@@ -42,6 +42,7 @@ internal static class SluiceCommand
         ("user", static _ => UserCommands.Create()),
         ("acl", static _ => AclCommands.Create()),
         ("backup", static _ => BackupCommands.Create()),
+        ("mirror", static _ => new MirrorCommand()),
         ("bench", static _ => new BenchCommand()),
         ("capacity", static _ => new CapacityCommand()),
         ("context", static _ => ContextCommands.Create()),

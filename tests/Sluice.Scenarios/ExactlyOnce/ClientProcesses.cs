@@ -4,19 +4,19 @@ using Sluice.IntegrationTests;
 
 namespace Sluice.Scenarios.ExactlyOnce;
 
-/// <summary>Starts the programs of this folder, prints their errors, and kills them in the end.</summary>
+/// <summary>Starts the programs of a folder, prints their errors, and kills them in the end.</summary>
 internal sealed class ClientProcesses : IDisposable
 {
     private readonly TemporaryDirectory _classes = new();
     private readonly ConcurrentQueue<Process> _started = new();
     private readonly string _classPath;
 
-    public ClientProcesses()
+    public ClientProcesses(string folder = "ExactlyOnce")
     {
         string libraries = Path.Combine(Path.GetDirectoryName(ApacheKafka.Program)!, "..", "libs");
         string[] jars = [.. Directory.GetFiles(libraries, "kafka-clients-*"), .. Directory.GetFiles(libraries, "slf4j-api-*")];
         _classPath = string.Join(Path.PathSeparator, [_classes.Path, .. jars]);
-        string[] sources = Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "ExactlyOnce"), "*.java");
+        string[] sources = Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, folder), "*.java");
         ProgramResult result = SluiceProgram.RunAs("javac", null, ["-cp", _classPath, "-d", _classes.Path, .. sources]);
         if (result.ExitCode != 0) throw new InvalidOperationException($"The Java clients can't be compiled: {result}");
     }

@@ -1,0 +1,80 @@
+using System.CommandLine;
+using Sluice.Cli.Clients;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Mirroring;
+
+namespace Sluice.Cli.Commands;
+
+/// <summary><c>sluice mirror</c>.</summary>
+internal sealed class MirrorCommand : FriendlyCommand
+{
+    private readonly Option<string> _from = Define<string>("--from", "The source: HOST:PORT, or the name of a context.", "CONTEXT");
+    private readonly Option<string> _to = Define<string>("--to", "The target: HOST:PORT, or the name of a context.", "CONTEXT");
+    private readonly Option<string> _fromConfig = Define<string>("--from-config", "Client properties for the source: TLS, SASL.", "FILE");
+    private readonly Option<string> _toConfig = Define<string>("--to-config", "Client properties for the target.", "FILE");
+    private readonly Option<string> _topics = Define<string>("--topics", "Copies only the topics whose whole name matches.", "REGEX");
+    private readonly Option<string> _notTopics = Define<string>("--exclude-topics", "Leaves these topics out.", "REGEX");
+    private readonly Option<string> _groups = Define<string>("--groups", "Copies only the positions of these groups.", "REGEX");
+    private readonly Option<string> _notGroups = Define<string>("--exclude-groups", "Leaves these groups out.", "REGEX");
+    private readonly Option<bool> _noConfigs = Define<bool>("--no-configs", "Leaves the settings of the target's topics alone.");
+    private readonly Option<bool> _noAcls = Define<bool>("--no-acls", "Copies no ACLs.");
+    private readonly Option<bool> _append = Define<bool>("--append", "Also copies behind records that others wrote to the target.");
+    private readonly Option<bool> _once = Define<bool>("--until-caught-up", "Ends when all that was there at the start is copied.");
+
+    private readonly Option<string> _timeout =
+        Define<string>("--timeout", "How long --until-caught-up waits without any progress (default: 5m).", "DURATION");
+
+    private readonly Option<string> _interval =
+        Define<string>("--interval", "How often it looks for changes, and shows its progress (default: 5s).", "DURATION");
+
+    private readonly Option<short?> _replicas =
+        Define<short?>("--replicas", "Replicas of new topics (default: as on the source, but at most one for each broker).", "N");
+
+    public MirrorCommand() : base("mirror", "Copies topics, settings, ACLs and group positions to another cluster.", SharedFlags.Output)
+    {
+        _from.Required = _to.Required = true;
+        foreach (Option option in (Option[])[_from, _to, _fromConfig, _toConfig, _topics, _notTopics, _groups, _notGroups]) Add(option);
+        foreach (Option option in (Option[])[_noConfigs, _noAcls, _append, _replicas, _once, _timeout, _interval]) Add(option);
+        Examples =
+        [
+            new("Copy a cluster, and keep following it", "sluice mirror --from kafka:9092 --to sluice:9092"),
+            new("Copy the rest after its clients have stopped", "sluice mirror --from kafka:9092 --to sluice:9092 --until-caught-up"),
+            new("Copy back what was written since then", "sluice mirror --from sluice:9092 --to kafka:9092"),
+        ];
+    }
+
+    protected override async Task<int> RunAsync(CommandRun run)
+    {
+        var options = new MirrorOptions(new(run.Get(_topics), run.Get(_notTopics)), new(run.Get(_groups), run.Get(_notGroups)))
+        {
+            CopiesSettings = !run.Get(_noConfigs),
+            CopiesAcls = !run.Get(_noAcls),
+            Appends = run.Get(_append),
+            EndsWhenCaughtUp = run.Get(_once),
+            Replicas = run.Get(_replicas),
+            Interval = InputText.ParseDuration(_interval.Name, run.Get(_interval) ?? "5s"),
+            Patience = InputText.ParseDuration(_timeout.Name, run.Get(_timeout) ?? "5m"),
+        };
+        if (options.Replicas < 1 || options.Interval <= TimeSpan.Zero)
+            throw CommandFailedException.Usage("--replicas and --interval must be above 0.");
+        await using KafkaClient source = await ConnectAsync(run, _from, _fromConfig);
+        await using KafkaClient fetcher = await ConnectAsync(run, _from, _fromConfig);
+        await using KafkaClient target = await ConnectAsync(run, _to, _toConfig);
+        var context = new MirrorContext(new(source, "source") { Fetcher = fetcher }, new(target, "target"), options, new MirrorReport(run));
+        return await new Mirror(context).RunAsync(run.Terminal.ListenForStop());
+    }
+
+    private static Option<T> Define<T>(string name, string description, string? value = null) =>
+        new(name) { Description = description, HelpName = value };
+
+    private static Task<KafkaClient> ConnectAsync(CommandRun run, Option<string> cluster, Option<string> file)
+    {
+        string name = run.Get(cluster)!;
+        bool isAddress = name.Contains(':');
+        ClientProperties properties =
+            new ClientProperties().AddFile(run.Get(file)).Set(ChosenCluster.AddressSetting, isAddress ? name : null);
+        ChosenCluster chosen = ChosenCluster.Choose(properties, isAddress ? null : name, run.Terminal.GetVariable);
+        chosen.Properties.SetDefault("client.id", "sluice-mirror");
+        return chosen.ConnectAsync<ClientConfig>(run.Terminal);
+    }
+}

@@ -1,0 +1,54 @@
+namespace Sluice.Cli.Mirroring;
+
+/// <summary>Copies ACLs, and takes back those of its copies that the source has lost. The target's own ACLs stay.</summary>
+internal sealed class AclCopy(MirrorContext context)
+{
+    private const string Prefix = "acl/";
+    private const int AclsPerRequest = 1000;
+
+    public async Task RunAsync()
+    {
+        if (await ListAsync(context.Source) is not { } wanted) return;
+        if (await ListAsync(context.Target) is not { } present)
+        {
+            if (wanted.Count > 0)
+                context.Report.Fail("The source has ACLs, but the target has no authorizer.\nGive it one, or add --no-acls.");
+            return;
+        }
+
+        // Denials come first and go last, so that nobody has more rights in between.
+        foreach (Acl[] added in wanted.Except(present).OrderBy(IsGrant).Chunk(AclsPerRequest))
+        {
+            await context.Notes.WriteAsync(added.Select(static acl => (Name(acl), acl)));
+            foreach (var result in await context.Target.Admin.CreateAclsAsync(added)) result.EnsureSuccess();
+        }
+        IEnumerable<Acl> copied = context.Notes.Names.Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal))
+            .Select(context.Notes.Find<Acl>).OfType<Acl>().Where(IsChosen);
+        foreach (Acl[] revoked in copied.Except(wanted).OrderByDescending(IsGrant).Chunk(AclsPerRequest))
+        {
+            foreach (var result in await context.Target.Admin.DeleteAclsAsync(revoked.Select(AclFilter.Of))) result.EnsureSuccess();
+            await context.Notes.WriteAsync(revoked.Select(static acl => (Name(acl), (Acl?)null)));
+        }
+    }
+
+    private static bool IsGrant(Acl acl) => acl.Permission == AclPermissionType.Allow;
+
+    private static string Name(Acl acl) => $"{Prefix}{acl.Permission}/{acl.Operation}/{acl.ResourceType}/{acl.PatternType}/{acl.Host}/"
+        + $"{Uri.EscapeDataString(acl.ResourceName)}/{acl.Principal}";
+
+    /// <summary>Only a grant for one topic is left out with its topic. A denial may limit a wider grant that is copied.</summary>
+    private bool IsChosen(Acl acl) => !IsGrant(acl) || context.Options.Topics.Matches(acl.ResourceName)
+        || acl is not { ResourceType: AclResourceType.Topic, PatternType: AclPatternType.Literal, ResourceName: not "*" };
+
+    private async Task<List<Acl>?> ListAsync(MirrorSide side)
+    {
+        try
+        {
+            return [.. (await side.Admin.ListAclsAsync()).Where(IsChosen)];
+        }
+        catch (KafkaException e) when (e.Error.Code == ErrorCode.SecurityDisabled)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,25 @@
+namespace Sluice.Cli.Mirroring;
+
+/// <summary>
+/// The note about a partition. It is written after the records, and not after each, so the target may have more than it says.
+/// </summary>
+/// <param name="Map">What was copied, and where to.</param>
+/// <param name="SourceId">The id of the topic on the source, if it has one.</param>
+/// <param name="TargetId">The same for the target.</param>
+internal sealed record CopyState(OffsetMap Map, string? SourceId, string? TargetId)
+{
+    /// <summary>How often the direction has changed.</summary>
+    public int Turn { get; init; }
+
+    /// <summary>Whether the target takes batches at their offsets. Otherwise they come from a <see cref="SharedProducer"/>.</summary>
+    public bool KeepsGaps { get; init; }
+
+    /// <summary>The offset of the target that has the sequence number 0.</summary>
+    public long SequenceBase { get; init; }
+
+    /// <summary>The last batch that was read from the source.</summary>
+    public BatchMark? Mark { get; init; }
+
+    /// <summary>The log start that the target is still to get, or 0.</summary>
+    public long PendingStart { get; init; }
+}

@@ -1,0 +1,103 @@
+using System.Diagnostics;
+using Sluice.Cli.Backups;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Terminals;
+using Sluice.Cli.Terminals.Tables;
+using Sluice.Protocol.Wire;
+
+namespace Sluice.Cli.Mirroring;
+
+/// <summary>Tells the user how the mirror is doing. It meets the same problem in each round, but says it once. For any thread.</summary>
+internal sealed class MirrorReport(CommandRun run)
+{
+    private const int MaxRemembered = 100_000;
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<string> _said = [];
+    private string? _obstacle;
+    private string? _progress;
+    private long _progressAt;
+
+    /// <summary>True if something could not be copied.</summary>
+    public bool HasFailed { get; private set; }
+
+    /// <summary>Returns true for a failure that passes by itself, such as a broker that restarts.</summary>
+    public static bool IsPassing(Exception e) =>
+        e is ClusterChangedException or WireFormatException or KafkaTimeoutException or BrokerUnreachableException
+            or KafkaException { IsRetriable: true } or KafkaException { Error.Code: ErrorCode.UnknownTopicOrPartition };
+
+    public void Warn(string text) => SayOnce(text, run.Warn);
+
+    public void Fail(string text)
+    {
+        HasFailed = true;
+        SayOnce(text, one => run.Report(new CommandFailedException(one)));
+    }
+
+    /// <summary>Notes why something must be tried again, for the next line of progress.</summary>
+    public void OnObstacle(string text) => _obstacle = text;
+
+    /// <summary>Returns false if the work has met a passing failure.</summary>
+    public async Task<bool> TryAsync(Func<Task> work)
+    {
+        try
+        {
+            await work();
+            return true;
+        }
+        catch (Exception e) when (IsPassing(e))
+        {
+            OnObstacle(e.Message);
+            return false;
+        }
+    }
+
+    /// <summary>The same for work whose lasting failure must not end the mirror.</summary>
+    public async Task<bool> TryAsync(string what, Func<Task> work)
+    {
+        try
+        {
+            return await TryAsync(work);
+        }
+        catch (Exception e) when (Failures.Explain(e) is { } failure)
+        {
+            Fail($"Cannot copy {what}.\n{failure.Message}");
+            return true;
+        }
+    }
+
+    public void ShowProgress(IReadOnlyCollection<MirroredLog> logs, TimeSpan interval)
+    {
+        if (Stopwatch.GetElapsedTime(_progressAt) < interval) return;
+        int stopped = logs.Count(static log => log.IsStopped);
+        string text = $"Copied {HumanText.FormatCount(logs.Sum(static log => log.CopiedRecords), "record")} "
+            + $"of {HumanText.FormatCount(logs.Count, "partition")}. Lag: {HumanText.FormatCount(logs.Sum(static log => log.Lag))}."
+            + (stopped > 0 ? $" Stopped: {HumanText.FormatCount(stopped, "partition")}." : "")
+            + (Interlocked.Exchange(ref _obstacle, null) is { } obstacle ? $" Waiting: {obstacle}" : "");
+        if (text == _progress) return;
+        (_progress, _progressAt) = (text, Stopwatch.GetTimestamp());
+        lock (_lock) run.Say(text);
+    }
+
+    public void ShowResult(IEnumerable<MirroredLog> logs)
+    {
+        var table = new Table("topic", "partitions", "copied", "lag", "offsets");
+        foreach (var topic in logs.OrderBy(static log => log.Partition).GroupBy(static log => log.Partition.Topic))
+        {
+            string offsets = topic.Any(static log => log.IsStopped) ? "stopped"
+                : topic.All(static log => log.State?.Map.KeepsOffsets != false) ? "kept" : "translated";
+            (long copied, long lag) = (topic.Sum(static log => log.CopiedRecords), topic.Sum(static log => log.Lag));
+            table.Add(topic.Key, topic.Count(), Cell.Count(copied), Cell.Count(lag), offsets);
+        }
+        run.Print(table);
+    }
+
+    private void SayOnce(string text, Action<string> say)
+    {
+        lock (_lock)
+        {
+            if (_said.Count >= MaxRemembered) _said.Clear();
+            if (_said.Add(text)) say(text);
+        }
+    }
+}

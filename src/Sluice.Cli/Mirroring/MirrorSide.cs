@@ -1,0 +1,174 @@
+using System.Collections.Concurrent;
+using Sluice.Cli.Backups;
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Sluice.Protocol.Records;
+
+namespace Sluice.Cli.Mirroring;
+
+/// <summary>
+/// One of the two clusters. Requests have the versions of Kafka 2.1, which 4.3 still takes. None is repeated here, so that a partition
+/// without a leader holds up no other.
+/// </summary>
+internal sealed class MirrorSide(KafkaClient client, string name)
+{
+    public const int PartitionBytes = 1 << 20;
+    public const long Earliest = -2;
+    public const long Latest = -1;
+
+    private const short FetchVersion = 10;
+    private const short ProduceVersion = 7;
+    private const short ListOffsetsVersion = 4;
+    private const int ProduceTimeoutMs = 15_000;
+
+    public IAdminClient Admin => client.Admin;
+
+    /// <summary>The client for fetches that wait. They would delay all other requests on their connections.</summary>
+    public KafkaClient? Fetcher { get; init; }
+
+    public string Id { get; private set; } = "";
+
+    public IReadOnlyList<BrokerDescription> Brokers { get; private set; } = [];
+
+    public Dictionary<string, TopicDescription> Topics { get; private set; } = [];
+
+    public async Task RefreshAsync()
+    {
+        ClusterDescription cluster = await Admin.DescribeClusterAsync();
+        if (Id.Length > 0 && cluster.Id != Id) throw new CommandFailedException($"The {name} is now the cluster {cluster.Id}, not {Id}.");
+        (Id, Brokers) = (cluster.Id, cluster.Brokers);
+        Topics = (await Admin.DescribeAllTopicsAsync()).DistinctBy(static topic => topic.Name).ToDictionary(static topic => topic.Name);
+    }
+
+    public PartitionDescription? Find(TopicPartition partition) =>
+        Topics.GetValueOrDefault(partition.Topic)?.Partitions.ElementAtOrDefault(partition.Partition);
+
+    /// <summary>Topics have ids since Kafka 2.8.</summary>
+    public string? FindId(string topic) => Topics.GetValueOrDefault(topic)?.Id is { } id && id != default ? id.ToString() : null;
+
+    /// <summary>Returns <see cref="Earliest"/> or <see cref="Latest"/> of the partitions whose leaders respond.</summary>
+    public async Task<IReadOnlyDictionary<TopicPartition, long>> ListOffsetsAsync(IEnumerable<TopicPartition> partitions, long which)
+    {
+        ConcurrentDictionary<TopicPartition, long> found = [];
+        await Task.WhenAll(partitions.GroupBy(one => Find(one)?.Leader).Select(async some =>
+        {
+            var topics = some.GroupBy(
+                static one => one.Topic,
+                one => new ListOffsetsRequestPartition { PartitionIndex = one.Partition, Timestamp = which },
+                static (topic, all) => new ListOffsetsRequestTopic { Name = topic, Partitions = [.. all] });
+            try
+            {
+                var response = await LinkToLeader(some.First()).SendAsync<ListOffsetsResponse>(
+                    ApiKey.ListOffsets, ListOffsetsVersion, new ListOffsetsRequest { ReplicaId = -1, Topics = [.. topics] });
+                foreach (ListOffsetsResponseTopic topic in response.Topics)
+                {
+                    foreach (var one in topic.Partitions.Where(static one => one is { ErrorCode: 0, Offset: >= 0 }))
+                        found[new(topic.Name, one.PartitionIndex)] = one.Offset;
+                }
+            }
+            catch (Exception e) when (MirrorReport.IsPassing(e))
+            {
+                // The caller sees which partitions are missing.
+            }
+        }));
+        return found;
+    }
+
+    public async Task<long> FindOffsetAsync(TopicPartition partition, long which) =>
+        (await ListOffsetsAsync([partition], which)).TryGetValue(partition, out long offset) ? offset : throw Unavailable(partition);
+
+    /// <summary>Fetches partitions of one leader, up to their first open transactions.</summary>
+    public async Task<Dictionary<TopicPartition, FetchResponsePartition>> FetchAsync(
+        IReadOnlyList<TopicPartitionOffset> positions, int waitMs, int bytes = PartitionBytes)
+    {
+        var request = new FetchRequest { MaxWaitMs = waitMs, MinBytes = 1, MaxBytes = NodeLink.FetchBytes, IsolationLevel = 1 };
+        foreach (TopicPartitionOffset one in positions)
+        {
+            // The order says who is served first, so a topic may come several times.
+            if (request.Topics.Count == 0 || request.Topics[^1].Topic != one.Topic) request.Topics.Add(new() { Topic = one.Topic });
+            request.Topics[^1].Partitions.Add(new()
+            {
+                Partition = one.Partition,
+                FetchOffset = one.Offset,
+                CurrentLeaderEpoch = one.LeaderEpoch,
+                PartitionMaxBytes = bytes,
+            });
+        }
+        NodeLink link = LinkToLeader(positions[0].TopicPartition) with { Client = waitMs > 0 ? Fetcher ?? client : client };
+        var response = await link.SendAsync<FetchResponse>(ApiKey.Fetch, FetchVersion, request);
+        Dictionary<TopicPartition, FetchResponsePartition> found = [];
+        foreach (FetchResponseTopic topic in response.Responses)
+        {
+            foreach (FetchResponsePartition one in topic.Partitions) found[new(topic.Topic, one.PartitionIndex)] = one;
+        }
+        return positions.All(one => found.ContainsKey(one.TopicPartition)) ? found : throw Unavailable(positions[0].TopicPartition);
+    }
+
+    /// <summary>Reads from an offset. Returns null if that is outside of the log.</summary>
+    public async Task<Stretch?> ReadAsync(TopicPartition partition, long offset, int bytes = PartitionBytes)
+    {
+        FetchResponsePartition fetched = (await FetchAsync([new(partition.Topic, partition.Partition, offset)], 0, bytes))[partition];
+        if (fetched.ErrorCode == (short)ErrorCode.OffsetOutOfRange) return null;
+        ThrowIfFailed(fetched.ErrorCode, partition);
+        var stretch = new Stretch(fetched, offset);
+        return stretch.End > offset || offset >= fetched.LastStableOffset ? stretch : throw Unavailable(partition);
+    }
+
+    /// <summary>Writes to partitions of one leader.</summary>
+    public async Task<Dictionary<TopicPartition, ProduceResponsePartitionResponse>> ProduceAsync(
+        IReadOnlyList<(TopicPartition Partition, byte[] Records)> writes, short acks, NodeLink? link = null)
+    {
+        var topics = writes.GroupBy(
+            static one => one.Partition.Topic,
+            static one => new ProduceRequestPartitionData { Index = one.Partition.Partition, Records = one.Records },
+            static (topic, all) => new ProduceRequestTopicData { Name = topic, PartitionData = [.. all] });
+        var response = await (link ?? LinkToLeader(writes[0].Partition)).SendAsync<ProduceResponse>(
+            ApiKey.Produce, ProduceVersion, new ProduceRequest { Acks = acks, TimeoutMs = ProduceTimeoutMs, TopicData = [.. topics] });
+        Dictionary<TopicPartition, ProduceResponsePartitionResponse> found = [];
+        foreach (ProduceResponseTopic topic in response.Responses)
+        {
+            foreach (ProduceResponsePartitionResponse one in topic.PartitionResponses) found[new(topic.Name, one.Index)] = one;
+        }
+        return writes.All(one => found.ContainsKey(one.Partition)) ? found : throw Unavailable(writes[0].Partition);
+    }
+
+    /// <summary>Finds out whether all brokers take <see cref="CopiedBatches"/>, with one at an offset that no log has reached.</summary>
+    public async Task<bool> TakesCopiesAsync(TopicPartition partition)
+    {
+        bool hasLeaderAgreed = false;
+        foreach (BrokerDescription broker in Brokers)
+        {
+            var results = await ProduceAsync([(partition, CopiedBatches.CreateGap(1L << 60, 1))], CopiedBatches.Acks, Link(broker));
+            var error = (ErrorCode)results[partition].ErrorCode;
+            if (error == ErrorCode.InvalidRequiredAcks) return false;
+            if (error == ErrorCode.OffsetOutOfRange) hasLeaderAgreed = true;
+            else if (error != ErrorCode.NotLeaderOrFollower) ThrowIfFailed((short)error, partition);
+        }
+        return hasLeaderAgreed ? true : throw Unavailable(partition);
+    }
+
+    public void ThrowIfFailed(short code, TopicPartition partition)
+    {
+        var error = (ErrorCode)code;
+        if (error == ErrorCode.None) return;
+        string? advice = error switch
+        {
+            ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed =>
+                "The mirror needs Read on both sides, and Write and AlterConfigs on the target; before Kafka 2.8 also IdempotentWrite.",
+            ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge => "Raise the topic's max.message.bytes and segment.bytes.",
+            ErrorCode.InvalidRequiredAcks => "The copy began on Sluice, but the leader is now another kind of broker. Move it back.",
+            ErrorCode.InvalidRecord or ErrorCode.InvalidTimestamp or ErrorCode.CorruptMessage or ErrorCode.UnsupportedForMessageFormat =>
+                "Compare the topic's cleanup.policy, message.timestamp.* and message.format.version with its records.",
+            _ => null,
+        };
+        string text = $"{partition} on the {name}: {error.Message()}";
+        throw advice is null ? new ClusterChangedException(text) : new CommandFailedException($"{text}\n{advice}");
+    }
+
+    public ClusterChangedException Unavailable(TopicPartition partition) => new($"{partition} is not available on the {name}.");
+
+    public NodeLink LinkToLeader(TopicPartition partition) =>
+        Link(Brokers.FirstOrDefault(broker => broker.Id == Find(partition)?.Leader) ?? throw Unavailable(partition));
+
+    private NodeLink Link(BrokerDescription broker) => new(client, broker.Host, broker.Port);
+}

@@ -1,0 +1,60 @@
+namespace Sluice.Cli.Mirroring;
+
+/// <summary>Says where the positions of a partition are on the target. It is immutable, and has at least one anchor.</summary>
+/// <param name="Anchors">In the order of their offsets.</param>
+/// <param name="TurnedAt">The source up to here was copied the other way. It may have records that the target has never had.</param>
+internal sealed record OffsetMap(Anchor[] Anchors, long TurnedAt = 0)
+{
+    public const int MaxAnchors = 64;
+
+    /// <summary>How far the copy has come.</summary>
+    public Anchor Last => Anchors[^1];
+
+    public bool KeepsOffsets => Anchors is [{ Shift: 0 }] or [{ Shift: 0 }, { IsParallel: true }];
+
+    /// <summary>Adds a later anchor. It counts as parallel only if it has the shift of the last one.</summary>
+    public OffsetMap Add(Anchor next)
+    {
+        if (next.Source == Last.Source && next.Target == Last.Target) return this;
+        next = next with { IsParallel = next.IsParallel && next.Shift == Last.Shift };
+        List<Anchor> all = [.. Anchors.AsSpan(..^(next.IsParallel && Last.IsParallel ? 1 : 0)), next];
+        if (all.Count > MaxAnchors)
+        {
+            int dropped = Enumerable.Range(1, all.Count - 2).MinBy(i => MeasureWorth(all[i - 1], all[i], all[i + 1]));
+            all.RemoveAt(dropped);
+            all[dropped] = all[dropped] with { IsParallel = false };
+        }
+        return new([.. all], TurnedAt);
+    }
+
+    /// <summary>
+    /// Returns the position on the target as an anchor, as far as it is copied. If the anchor's source is lower than
+    /// <paramref name="position"/>, the records between them must be counted to find the exact place.
+    /// </summary>
+    public Anchor Find(long position)
+    {
+        int next = Array.FindIndex(Anchors, one => one.Source >= position);
+        if (next < 0) return new(position, Last.Target);
+        if (next == 0 || Anchors[next].Source == position) return new(position, Anchors[next].Target);
+        if (Anchors[next].IsParallel) return new(position, position + Anchors[next].Shift);
+        return Anchors[next - 1].Source < TurnedAt ? new(position, Anchors[next - 1].Target) : Anchors[next - 1];
+    }
+
+    public OffsetMap Reverse() =>
+        new([.. Anchors.Select(static one => one with { Source = one.Target, Target = one.Source })], Last.Target);
+
+    /// <summary>Forgets what is behind an offset of the target, except the first anchor.</summary>
+    public OffsetMap CutAt(long target)
+    {
+        int next = Array.FindIndex(Anchors, one => one.Target > target);
+        if (next < 0) return this;
+        var kept = new OffsetMap(Anchors[..Math.Max(1, next)], TurnedAt);
+        return Anchors[next].IsParallel ? kept.Add(new(target - Anchors[next].Shift, target, IsParallel: true)) : kept;
+    }
+
+    /// <summary>
+    /// Without an anchor, more records must be counted. But counting can't find gaps in the target, so the anchors around them stay.
+    /// </summary>
+    private (bool, long) MeasureWorth(Anchor before, Anchor one, Anchor after) =>
+        (one.Source == TurnedAt || one.Shift > before.Shift || after.Shift > one.Shift, after.Source - before.Source);
+}

@@ -1,0 +1,132 @@
+namespace Sluice.Cli.Mirroring;
+
+/// <summary>
+/// Copies the positions of groups, and the start offsets of share groups. A group that has members on the target, or has moved there by
+/// itself, is left alone. If members join at the last moment, the coordinator refuses the commit.
+/// </summary>
+internal sealed class PositionCopy(MirrorContext context)
+{
+    /// <summary>The positions that had to be counted, so that the next count begins there. Each lives for two rounds.</summary>
+    private Dictionary<(string Note, Anchor From), Anchor> _counted = [];
+
+    private Dictionary<(string Note, Anchor From), Anchor> _countedBefore = [];
+
+    /// <summary>Returns false if some group must be tried again.</summary>
+    public async Task<bool> RunAsync(Dictionary<TopicPartition, CopyState> states)
+    {
+        (_countedBefore, _counted) = (_counted, []);
+        var there = (await context.Target.Admin.ListGroupsAsync()).ToLookup(static group => group.Id, static group => group.State);
+        bool isDone = true;
+        foreach (GroupListing group in await context.Source.Admin.ListGroupsAsync())
+        {
+            if (!context.Options.Groups.Matches(group.Id)) continue;
+            if (there[group.Id].Any(static state => state is not (GroupState.Empty or GroupState.Dead or GroupState.Unknown)))
+                OnActive(group);
+            else isDone &= await context.Report.TryAsync($"the positions of the group \"{group.Id}\"", () => CopyAsync(group, states));
+        }
+        return isDone;
+    }
+
+    private static string Name(GroupListing group, TopicPartitionOffset one) => $"position/{one.Topic}/{one.Partition}/{group.Id}";
+
+    private static async Task<TopicPartitionOffset[]> ListAsync(MirrorSide side, GroupListing group)
+    {
+        try
+        {
+            IEnumerable<TopicPartitionOffset> all = group.Kind != GroupKind.Share
+                ? await side.Admin.ListGroupOffsetsAsync(group.Id)
+                : (await side.Admin.ListShareGroupOffsetsAsync(group.Id)).Select(static one => one.Error is null
+                    ? new TopicPartitionOffset(one.Partition.Topic, one.Partition.Partition, one.Start)
+                    : throw new KafkaException(one.Error));
+            return [.. all.Where(static one => !one.Offset.IsSpecial).DistinctBy(static one => one.TopicPartition)];
+        }
+        catch (KafkaException e) when (e.Error.Code == ErrorCode.GroupIdNotFound)
+        {
+            return [];
+        }
+    }
+
+    private async Task CopyAsync(GroupListing group, Dictionary<TopicPartition, CopyState> states)
+    {
+        TopicPartitionOffset[] originals = [.. (await ListAsync(context.Source, group)).Where(x => states.ContainsKey(x.TopicPartition))];
+        if (originals.Length == 0) return;
+
+        // Counting can take long, so the target is read after it. The leader epochs of the source mean nothing there.
+        List<TopicPartitionOffset> translated = [];
+        foreach (TopicPartitionOffset one in originals)
+        {
+            long offset = await TranslateAsync(Name(group, one), one, states[one.TopicPartition].Map);
+            translated.Add(one with { Offset = offset, LeaderEpoch = -1 });
+        }
+        var present = (await ListAsync(context.Target, group)).ToDictionary(static one => one.TopicPartition);
+        await context.Notes.RefreshAsync();
+        List<(TopicPartitionOffset Position, PositionNote Note)> moves = [];
+        foreach ((TopicPartitionOffset original, TopicPartitionOffset wanted) in originals.Zip(translated))
+        {
+            long before = present.TryGetValue(wanted.TopicPartition, out TopicPartitionOffset found) ? found.Offset.Value : -1;
+            var note = new PositionNote(states[wanted.TopicPartition].Turn, original.Offset, before, wanted.Offset);
+            if (before == wanted.Offset.Value && (found.Metadata ?? "") == (wanted.Metadata ?? "")) continue;
+            if (before < 0 || MayReplace(group, original, note)) moves.Add((wanted, note));
+        }
+        if (moves.Count == 0) return;
+        await context.Notes.WriteAsync(moves.Select(move => (Name(group, move.Position), move.Note)));
+        await CommitAsync(group, moves.Select(static move => move.Position));
+    }
+
+    private bool MayReplace(GroupListing group, TopicPartitionOffset original, PositionNote move)
+    {
+        string name = Name(group, original);
+        if (context.Notes.Find<PositionNote>(name) is { } note && note.Turn == move.Turn)
+        {
+            if (move.Before == note.Written || move.Before == note.Before) return true;
+        }
+        else if (move.Turn > 0)
+        {
+            // On the way back, the target has the position from before the move. That stays if the group has never worked on the source.
+            PositionNote? opposite = context.OppositeNotes.Find<PositionNote>(name);
+            if (opposite?.Written == move.Original) return false;
+            if (opposite?.Original == move.Before || move.Written >= move.Before) return true;
+        }
+        context.Report.Warn($"The group \"{group.Id}\" has positions of its own in {original.Topic} on the target, so they stay.\n"
+            + "To have those of the source, remove them with 'sluice group delete-offsets'.");
+        return false;
+    }
+
+    private async Task CommitAsync(GroupListing group, IEnumerable<TopicPartitionOffset> positions)
+    {
+        try
+        {
+            var results = group.Kind == GroupKind.Share
+                ? await context.Target.Admin.AlterShareGroupOffsetsAsync(group.Id, positions)
+                : await context.Target.Admin.AlterGroupOffsetsAsync(group.Id, positions);
+            foreach (var result in results) result.EnsureSuccess();
+        }
+        catch (KafkaException e)
+            when (e.Error.Code is ErrorCode.UnknownMemberId or ErrorCode.RebalanceInProgress or ErrorCode.NonEmptyGroup)
+        {
+            OnActive(group);
+        }
+    }
+
+    private void OnActive(GroupListing group) =>
+        context.Report.Warn($"The group \"{group.Id}\" has members on the target, so its positions are not copied.");
+
+    /// <summary>Records that the source has removed since their copy are not counted, which can only make the result earlier.</summary>
+    private async Task<long> TranslateAsync(string name, TopicPartitionOffset original, OffsetMap map)
+    {
+        long position = original.Offset;
+        Anchor anchor = map.Find(position);
+        if (anchor.Source == position) return anchor.Target;
+        Anchor from = _countedBefore.TryGetValue((name, anchor), out Anchor known) && known.Source <= position ? known : anchor;
+        long target = from.Target;
+        if (from.Source < position)
+        {
+            long start = await context.Source.FindOffsetAsync(original.TopicPartition, MirrorSide.Earliest);
+            var records = new RecordCursor(context.Source, original.TopicPartition, Math.Max(start, from.Source), position);
+            while (await records.NextAsync() is not null) target++;
+            if (records.Reached < position) throw context.Source.Unavailable(original.TopicPartition);
+        }
+        _counted[(name, anchor)] = new Anchor(position, target);
+        return target;
+    }
+}

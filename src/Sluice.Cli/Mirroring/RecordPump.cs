@@ -1,0 +1,136 @@
+using System.Diagnostics;
+using Sluice.Protocol.Messages;
+using Sluice.Protocol.Records;
+
+namespace Sluice.Cli.Mirroring;
+
+/// <summary>
+/// Copies the partitions of one broker of the source. It holds one fetch at a time, which bounds its memory. It repeats nothing: a
+/// partition whose request fails is left to the next <see cref="LogComparison"/>.
+/// </summary>
+internal sealed class RecordPump(MirrorContext context, List<MirroredLog> logs)
+{
+    private const int MaxWaitMs = 250;
+
+    private readonly SharedProducer _producer = new(context.Source.Id);
+
+    /// <summary>Copies for one interval.</summary>
+    public async Task RunAsync(TimeSpan interval, CancellationToken stop)
+    {
+        long start = Stopwatch.GetTimestamp();
+        do
+        {
+            logs.RemoveAll(log => !log.IsInStep || (context.Options.EndsWhenCaughtUp && log.HasReachedGoal));
+            if (logs.Count == 0) return;
+            if (!await context.Report.TryAsync(CopyAsync)) logs.ForEach(static log => log.Doubt());
+        }
+        while (!stop.IsCancellationRequested && Stopwatch.GetElapsedTime(start) < interval);
+    }
+
+    /// <summary>Brokers with ZooKeeper that have no topic ids yet may tell leader epochs that their own leaders refuse.</summary>
+    private static TopicPartitionOffset Locate(MirroredLog log) =>
+        new(log.Partition.Topic, log.Partition.Partition, log.FetchOffset, log.State!.SourceId is null ? -1 : log.LeaderEpoch);
+
+    private async Task CopyAsync()
+    {
+        // Only the first partition with records is sure to get a large batch, so those that were served go to the back.
+        int waitMs = (int)Math.Clamp(context.Options.Interval.TotalMilliseconds, 1, MaxWaitMs);
+        var fetched = await context.Source.FetchAsync([.. logs.OrderBy(static log => log.ServedAt).Select(Locate)], waitMs);
+        List<Load> loads = [];
+        foreach (MirroredLog log in logs)
+        {
+            try
+            {
+                if (Pack(log, fetched[log.Partition]) is { } parcels) loads.Add(new Load(log, new(parcels)));
+            }
+            catch (Exception e) when (log.TryHandle(e))
+            {
+                // The other partitions go on.
+            }
+        }
+        await Task.WhenAll(loads.GroupBy(load => (context.Target.Find(load.Log.Partition)?.Leader, load.Log.State!.KeepsGaps))
+            .Select(async some =>
+            {
+                if (await context.Report.TryAsync(() => WriteAsync([.. some], some.Key.KeepsGaps))) return;
+                foreach (Load load in some) load.Log.Doubt();
+            }));
+    }
+
+    private List<Parcel>? Pack(MirroredLog log, FetchResponsePartition fetched)
+    {
+        context.Source.ThrowIfFailed(fetched.ErrorCode, log.Partition);
+        log.Trust();
+        log.SourceEnd = fetched.HighWatermark;
+        CopyState state = log.State!;
+        if (fetched.Records is not { Length: > 0 } && log.FetchOffset == state.Map.Last.Source)
+        {
+            if (fetched.LastStableOffset == log.FetchOffset && log.FetchOffset < log.Goal)
+                context.Report.OnObstacle($"{log.Partition} has an open transaction at offset {log.FetchOffset}.");
+            return null;
+        }
+        var stretch = new Stretch(fetched, log.FetchOffset);
+        if (stretch.End == state.Map.Last.Source) return null;
+        (log.State, log.ServedAt) = (state with { Mark = stretch.Last ?? state.Mark }, Stopwatch.GetTimestamp());
+        return state.KeepsGaps ? [Parcels.PackWithGaps(stretch, state.Map.Last)] : Parcels.PackDensely(stretch, log.Topic.MaxBatchBytes);
+    }
+
+    private async Task WriteAsync(List<Load> loads, bool keepsGaps)
+    {
+        if (!keepsGaps) await CheckEndsAsync(loads);
+        while (true)
+        {
+            loads.RemoveAll(static load => !load.Log.IsInStep);
+            foreach ((MirroredLog log, Queue<Parcel> parcels) in loads)
+            {
+                if (parcels.TryPeek(out Parcel? next) && next.Bytes.Length == 0) log.OnWritten(parcels.Dequeue());
+            }
+            loads.RemoveAll(static load => load.Parcels.Count == 0);
+            if (loads.Count == 0) return;
+            var results = await context.Target.ProduceAsync([.. loads.Select(Address)], keepsGaps ? CopiedBatches.Acks : (short)-1);
+            foreach ((MirroredLog log, Queue<Parcel> parcels) in loads) OnResult(log, parcels.Dequeue(), results[log.Partition]);
+        }
+    }
+
+    /// <summary>Sequence numbers say nothing about other producers, and a broker forgets those of a producer that was idle.</summary>
+    private async Task CheckEndsAsync(List<Load> loads)
+    {
+        var ends = await context.Target.ListOffsetsAsync(loads.Select(static load => load.Log.Partition), MirrorSide.Latest);
+        foreach ((MirroredLog log, _) in loads)
+        {
+            if (ends.GetValueOrDefault(log.Partition, -1) != log.State!.Map.Last.Target) log.Doubt();
+        }
+    }
+
+    private (TopicPartition, byte[]) Address(Load load)
+    {
+        (CopyState state, byte[] bytes) = (load.Log.State!, load.Parcels.Peek().Bytes);
+        if (state.KeepsGaps) return (load.Log.Partition, bytes);
+        (long id, int sequence) = _producer.Identify(state.Map.Last.Target, state.SequenceBase);
+        RecordBatchEdit.SetOffsetAndEpoch(bytes, 0, -1);
+        RecordBatchEdit.SetProducer(bytes, id, sequence);
+        return (load.Log.Partition, bytes);
+    }
+
+    private void OnResult(MirroredLog log, Parcel parcel, ProduceResponsePartitionResponse result)
+    {
+        long end = log.State!.Map.Last.Target;
+
+        // Before Kafka 2.5, a producer that the broker has forgotten must begin with the sequence number 0.
+        if (result.ErrorCode == (short)ErrorCode.UnknownProducerId) log.State = log.State with { SequenceBase = end };
+        try
+        {
+            context.Target.ThrowIfFailed(result.ErrorCode, log.Partition);
+
+            // The response to a duplicate has a time. The original has as many records, but others if the source was compacted since.
+            bool isDuplicate = result.LogAppendTimeMs >= 0 && !log.Topic.HasAppendTime;
+            if (result.BaseOffset != end || isDuplicate) log.Doubt();
+            else log.OnWritten(parcel);
+        }
+        catch (Exception e) when (log.TryHandle(e))
+        {
+            // The other partitions go on.
+        }
+    }
+
+    private sealed record Load(MirroredLog Log, Queue<Parcel> Parcels);
+}

@@ -1,0 +1,99 @@
+using Sluice.Cli.Backups;
+
+namespace Sluice.Cli.Mirroring;
+
+/// <summary>
+/// Compares what the target has behind the last note with the source, record by record. Each is either a copy whose note is missing, or
+/// was written by somebody else.
+/// </summary>
+internal sealed class TailMatch(MirrorContext context, MirroredLog log, long targetStart, long targetEnd)
+{
+    private readonly TopicPartition _partition = log.Partition;
+
+    /// <summary>Returns the state at the end of the target.</summary>
+    public async Task<CopyState> RunAsync(CopyState state, bool isTurning)
+    {
+        Anchor from = state.Map.Last;
+        if (state.KeepsGaps && !isTurning && await MatchesByOffsetAsync(from))
+            return state with { Map = state.Map.Add(new Anchor(targetEnd - from.Shift, targetEnd, IsParallel: true)) };
+        return await MatchInOrderAsync(state);
+    }
+
+    private async Task<bool> MatchesByOffsetAsync(Anchor from)
+    {
+        long end = targetEnd - from.Shift;
+        long start = Math.Max(from.Source, Math.Max(log.SourceStart, targetStart - from.Shift));
+        var originals = new RecordCursor(context.Source, _partition, start, end);
+        var copies = new RecordCursor(context.Target, _partition, start + from.Shift, targetEnd);
+        (RecordPrint? original, RecordPrint? copy) = (await originals.NextAsync(), await copies.NextAsync());
+        while (original is not null || copy is not null)
+        {
+            int order = (original?.Offset + from.Shift ?? long.MaxValue).CompareTo(copy?.Offset ?? long.MaxValue);
+            if (order == 0 ? !original!.Value.IsLike(copy!.Value) : !log.Topic.IsCompacted) return false;
+            if (order <= 0) original = await originals.NextAsync();
+            if (order >= 0) copy = await copies.NextAsync();
+        }
+        ThrowIfUnfinished(copies);
+        if (originals.Reached < end) await ThrowIfSourceHidesMoreAsync(originals);
+        return originals.Reached >= end && !copies.HasSeenProducers;
+    }
+
+    /// <summary>The source moves on only for a record that the target has, so no doubt can lead to a loss.</summary>
+    private async Task<CopyState> MatchInOrderAsync(CopyState state)
+    {
+        var producer = new SharedProducer(context.Source.Id);
+        (OffsetMap map, Anchor at, long sequenceBase) = (state.Map, state.Map.Last, targetEnd);
+        var originals = new RecordCursor(context.Source, _partition, Math.Max(at.Source, log.SourceStart));
+        var copies = new RecordCursor(context.Target, _partition, Math.Max(at.Target, targetStart), targetEnd);
+        RecordPrint? original = await originals.NextAsync();
+        bool hasSeenEnd = false;
+        while (await copies.NextAsync() is { } copy)
+        {
+            sequenceBase = producer.FindBase(copy, targetEnd);
+            if (original is { } same && same.IsLike(copy))
+            {
+                if (copy.Offset - same.Offset != at.Shift) map = map.Add(at).Add(new Anchor(same.Offset, copy.Offset));
+                at = new Anchor(same.Offset + 1, copy.Offset + 1, IsParallel: true);
+                original = await originals.NextAsync();
+                continue;
+            }
+            if (original is null && !hasSeenEnd) await ThrowIfSourceHidesMoreAsync(originals);
+            hasSeenEnd = original is null;
+            OnUnmatched(copy, producer.HasWritten(copy), state.Map.Last);
+        }
+        ThrowIfUnfinished(copies);
+
+        // Both logs may end with the same markers, which must not shift the offsets.
+        if (original is null && originals.Reached < targetEnd - at.Shift) await ThrowIfSourceHidesMoreAsync(originals);
+        long sourceEnd = Math.Min(targetEnd - at.Shift, original?.Offset ?? originals.Reached);
+        if (at.Source < log.SourceStart) sourceEnd = at.Source;
+        return state with { Map = map.Add(at).Add(new Anchor(sourceEnd, targetEnd, IsParallel: true)), SequenceBase = sequenceBase };
+    }
+
+    private void OnUnmatched(RecordPrint copy, bool isOwn, Anchor from)
+    {
+        if (isOwn && (log.Topic.IsCompacted || from.Source < log.SourceStart || from.Target < targetStart))
+        {
+            context.Report.Warn($"Records of {_partition} were removed while it was not mirrored. Some behind them may be copied twice.");
+            return;
+        }
+        if (!context.Options.Appends)
+        {
+            throw new CommandFailedException($"The target has a record at offset {copy.Offset} that the source lacks: "
+                + "somebody else has written to the target, or the source was truncated.\n"
+                + "Stop the producers there. Then delete the topic on the target, or copy behind such records with --append.");
+        }
+        context.Report.Warn($"Others have written to {_partition} on the target. The copy goes on behind their records.");
+    }
+
+    private void ThrowIfUnfinished(RecordCursor copies)
+    {
+        if (copies.Reached < targetEnd) throw new ClusterChangedException($"{_partition} has an open transaction on the target.");
+    }
+
+    /// <summary>A new leader has records that were copied already, but shows them only when it has heard from its followers.</summary>
+    private async Task ThrowIfSourceHidesMoreAsync(RecordCursor originals)
+    {
+        if (await context.Source.ReadAsync(_partition, originals.Reached + 1, 1) is not null) throw context.Source.Unavailable(_partition);
+    }
+}

@@ -1,0 +1,83 @@
+using Sluice.Cli.Mirroring;
+using Sluice.Protocol.Records;
+using Sluice.Testing;
+using Xunit;
+
+namespace Sluice.CliTests.Mirroring;
+
+public sealed class SecureMirrorTests : MirrorPair
+{
+    private static readonly Acl Write = new("User:app", AclOperation.Write, AclResourceType.Topic, Topic);
+
+    [Fact]
+    public async Task Each_side_has_its_own_login_and_the_target_gets_the_ACLs_and_the_default_retention()
+    {
+        using var files = new TemporaryDirectory();
+        string logins = $"--from-config {WriteLogin(files, "old", Old)} --to-config {WriteLogin(files, "new", New)}";
+        Acl own = Write with { Principal = "User:other" };
+        await Admin(Old).CreateAclAsync(Write, Token);
+        await Admin(New).CreateAclAsync(own, Token);
+        WaitForAcls(Old, Write);
+
+        Mirror(Old, New, logins);
+        WaitForAcls(New, Write, own);
+        await Admin(Old).DeleteAclsAsync([AclFilter.Of(Write)], Token);
+        WaitForAcls(Old);
+        Mirror(Old, New, logins);
+
+        WaitForAcls(New, own);
+        Assert.Equal("-1", (await Admin(New).DescribeConfigAsync(ConfigTarget.Topic(Topic), Token))["retention.ms"].Value);
+    }
+
+    [Fact]
+    public async Task A_broker_takes_only_sound_copies_at_the_end_of_the_log_from_those_who_may_configure_the_topic()
+    {
+        await Admin(Old).CreateAclAsync(Write, Token);
+        WaitForAcls(Old, Write);
+
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, await CopyAsync(Batch(new()), "app"));
+        Assert.Equal(ErrorCode.OffsetOutOfRange, await CopyAsync(Batch(new() { BaseOffset = 1 })));
+        Assert.Equal(ErrorCode.CorruptMessage, await CopyAsync([.. Batch(new())[..^1], 9]));
+        byte[][] invalid =
+        [
+            [], [.. Batch(new()), 0], [.. Batch(new()), .. Batch(new() { BaseOffset = 3 })], Batch(new() { ProducerId = 1 }),
+            Batch(new() { IsControl = true }), Batch(new() { IsTransactional = true }), Batch(new() { LastOffsetDelta = 0 }),
+            [.. Enumerable.Range(0, 3).SelectMany(static i => CopiedBatches.CreateGap((long)i * int.MaxValue, int.MaxValue))],
+        ];
+        foreach (byte[] bytes in invalid) Assert.Equal(ErrorCode.InvalidRecord, await CopyAsync(bytes));
+        Assert.Equal(ErrorCode.None, await CopyAsync([.. CopiedBatches.CreateGap(0, 5), .. Batch(new() { BaseOffset = 5 })]));
+        Assert.Equal("a5 b6", await ReadAsync(Old));
+    }
+
+    protected override void Configure(TestClusterOptions options, bool isOld)
+    {
+        (options.UseTcp, options.UseAuthorizer, options.UseTls) = (true, true, !isOld);
+        if (isOld) options.User("app", "secret").BrokerConfig["log.retention.hours"] = "-1";
+    }
+
+    private static void WaitForAcls(TestCluster cluster, params Acl[] acls)
+    {
+        IAdminClient admin = Admin(cluster);
+        WaitFor(async () => (await admin.ListAclsAsync(null, Token)).ToHashSet().SetEquals(acls));
+    }
+
+    private static string WriteLogin(TemporaryDirectory files, string name, TestCluster cluster)
+    {
+        File.WriteAllLines(files[name], cluster.CreateClientConfig().Select(static x => $"{x.Key}={x.Value.ReplaceLineEndings(@"\n")}"));
+        return files[name];
+    }
+
+    private static byte[] Batch(RecordBatchSettings settings)
+    {
+        using var builder = new RecordBatchBuilder(settings);
+        foreach (byte letter in "ab"u8) builder.Append(-1, null, [letter]);
+        return builder.Build();
+    }
+
+    private async Task<ErrorCode> CopyAsync(byte[] batches, string user = "admin")
+    {
+        var side = new MirrorSide(Old.CreateClientFor(user), "target");
+        await side.RefreshAsync();
+        return (ErrorCode)Assert.Single(await side.ProduceAsync([(new(Topic, 0), batches)], CopiedBatches.Acks)).Value.ErrorCode;
+    }
+}

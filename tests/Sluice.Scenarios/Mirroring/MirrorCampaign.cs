@@ -1,0 +1,56 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using Sluice.IntegrationTests;
+using Sluice.Scenarios.Clusters;
+
+namespace Sluice.Scenarios.Mirroring;
+
+/// <summary>Starts the two clusters for a <see cref="MirrorRun"/>: <c>./campaign mirror</c>.</summary>
+internal static class MirrorCampaign
+{
+    public static async Task<int> RunAsync(string[] words)
+    {
+        string program = ApacheKafka.Program;
+        Dictionary<string, int> numbers =
+            new() { ["--records"] = 1_000_000, ["--seed"] = Random.Shared.Next(1_000_000), ["--nodes"] = 3, ["--port"] = Node.FirstPort };
+        foreach (string[] option in words.Chunk(2))
+        {
+            if (option is ["--kafka", var file]) program = Path.GetFullPath(file);
+            else if (numbers.ContainsKey(option[0]) && int.TryParse(option[^1], CultureInfo.InvariantCulture, out int number))
+                numbers[option[0]] = number;
+            else
+            {
+                await Console.Error.WriteLineAsync("An option is wrong. ./campaign --help lists them.");
+                return 2;
+            }
+        }
+        string options = string.Join(' ', numbers.Select(static one => $"{one.Key} {one.Value}"));
+        Console.WriteLine($"repeat: ./campaign mirror {options} --kafka {program}");
+        await using var kafka = new Cluster(program, numbers["--nodes"], numbers["--port"]);
+        await using var sluice = new Cluster(SluiceProgram.Path, 3, numbers["--port"] + 20);
+        using var run = new MirrorRun(kafka, sluice, new Random(numbers["--seed"]));
+        using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
+        using var onEnd = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
+        try
+        {
+            string[] settings = ["log.cleaner.backoff.ms=2000", "broker.session.timeout.ms=9000", "replica.lag.time.max.ms=15000"];
+            await kafka.StartAsync(settings);
+            await sluice.StartAsync(settings);
+            await run.RunAsync(numbers["--records"]);
+            Console.WriteLine("all promises kept");
+            return 0;
+        }
+        catch (Exception failure)
+        {
+            Console.WriteLine($"FAILED: {failure}\nlogs: {string.Join(' ', kafka.KeepFiles().Concat(sluice.KeepFiles()))}");
+            return 1;
+        }
+
+        void OnSignal(PosixSignalContext context)
+        {
+            run.Dispose();
+            kafka.Kill();
+            sluice.Kill();
+        }
+    }
+}

@@ -1,0 +1,116 @@
+using System.Diagnostics;
+using Sluice.IntegrationTests;
+using Sluice.Scenarios.Clusters;
+using Sluice.Scenarios.ExactlyOnce;
+
+namespace Sluice.Scenarios.Mirroring;
+
+/// <summary>
+/// Two mirrors race each other while Java's producers write, and everything is killed in turn. Then Java's consumer compares the clusters.
+/// The way back is the same with a fifth of the records.
+/// </summary>
+internal sealed class MirrorRun(Cluster kafka, Cluster sluice, Random random) : IDisposable
+{
+    private readonly ClientProcesses _clients = new("Mirroring");
+    private readonly List<Process> _mirrors = [];
+    private int _written;
+    private volatile bool _hasError;
+
+    public async Task RunAsync(int records)
+    {
+        var compacted = new Dictionary<string, string>
+        {
+            ["cleanup.policy"] = "compact",
+            ["segment.ms"] = "3000",
+            ["min.cleanable.dirty.ratio"] = "0.1",
+        };
+        foreach (string topic in (string[])["plain", "trimmed", "transactional", "compacted"])
+            await kafka.Admin.EnsureTopicAsync(topic, 3, (short)kafka.Nodes.Count, topic == "compacted" ? compacted : null);
+        await WriteAsync(kafka, records * 2 / 5, static () => { });
+        (await kafka.Admin.DeleteRecordsAsync([new("trimmed", 0, 77)]))[0].EnsureSuccess();
+
+        await MoveAsync(kafka, sluice, records / 10, rounds: 6);
+        await MoveAsync(sluice, kafka, records / 20, rounds: 4);
+    }
+
+    public void Dispose()
+    {
+        while (_mirrors.Count > 0) KillMirror();
+        _clients.Dispose();
+    }
+
+    private static string Address(Cluster cluster) => string.Join(',', cluster.Nodes.Select(static node => node.Address));
+
+    private static async Task FinishAsync(Process process, string what)
+    {
+        await process.WaitForExitAsync().WaitAsync(SluiceProgram.Patience);
+        if (process.ExitCode != 0) throw new InvalidOperationException($"{what} has ended with {process.ExitCode}.");
+    }
+
+    private async Task MoveAsync(Cluster from, Cluster to, int recordsPerRound, int rounds)
+    {
+        for (int round = 0; round < rounds; round++)
+        {
+            while (_mirrors.Count < 2) StartMirror(from, to, "--interval", "3s");
+            Cluster hit = round % 2 == 0 ? to : from;
+            await WriteAsync(from, recordsPerRound, () =>
+            {
+                Node node = hit.Nodes[random.Next(hit.Nodes.Count)];
+                Console.WriteLine($"killing a mirror, and node {node.Id} of {(hit == kafka ? "Kafka" : "Sluice")}");
+                ThrowIfMirrorHasEnded();
+                KillMirror();
+                node.Kill();
+                node.Start();
+            });
+            await hit.HealAsync();
+        }
+        ThrowIfMirrorHasEnded();
+        while (_mirrors.Count > 0) KillMirror();
+        await FinishAsync(StartMirror(from, to, "--until-caught-up"), "The last mirror");
+        KillMirror();
+        string[] words = ["Comparison", Address(from), Address(to), to == sluice ? "kept" : "translated"];
+        await FinishAsync(_clients.Start("comparison", isJava: true, words, Console.WriteLine), "The comparison");
+    }
+
+    private async Task WriteAsync(Cluster cluster, int records, Action inTheMiddle)
+    {
+        var middle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        string[] words = ["Load", Address(cluster), $"{_written}", $"{_written += records}"];
+        Task load = FinishAsync(_clients.Start("load", isJava: true, words, _ => middle.TrySetResult()), "The load");
+        await Task.WhenAny(middle.Task, load);
+        inTheMiddle();
+        await load;
+    }
+
+    private Process StartMirror(Cluster from, Cluster to, params string[] flags)
+    {
+        Process mirror = SluiceProgram.Start(SluiceProgram.Path, null, ["mirror", "--from", Address(from), "--to", Address(to), .. flags]);
+        int id = mirror.Id;
+        mirror.OutputDataReceived += Print;
+        mirror.ErrorDataReceived += Print;
+        mirror.BeginOutputReadLine();
+        mirror.BeginErrorReadLine();
+        _mirrors.Add(mirror);
+        return mirror;
+
+        void Print(object sender, DataReceivedEventArgs line)
+        {
+            if (line.Data is null) return;
+            Console.WriteLine($"    mirror {id}: {line.Data}");
+            if (line.Data.StartsWith("error:", StringComparison.Ordinal)) _hasError = true;
+        }
+    }
+
+    private void ThrowIfMirrorHasEnded()
+    {
+        if (_hasError || _mirrors.Any(static mirror => mirror.HasExited)) throw new InvalidOperationException("A mirror has given up.");
+    }
+
+    private void KillMirror()
+    {
+        using Process mirror = _mirrors[0];
+        _mirrors.RemoveAt(0);
+        mirror.Kill();
+        mirror.WaitForExit();
+    }
+}
