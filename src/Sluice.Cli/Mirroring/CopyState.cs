@@ -20,6 +20,6 @@ internal sealed record CopyState(OffsetMap Map, string? SourceId, string? Target
     /// <summary>The last batch that was read from the source.</summary>
     public BatchMark? Mark { get; init; }
 
-    /// <summary>The log start that the target is still to get, or 0.</summary>
-    public long PendingStart { get; init; }
+    /// <summary>The log start that the target gets, or 0. It stays here, because brokers that are killed can forget theirs.</summary>
+    public long Start { get; init; }
 }

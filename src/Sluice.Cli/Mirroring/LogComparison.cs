@@ -31,7 +31,7 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
             state = await new TailMatch(context, log, targetStart, targetEnd).RunAsync(state, isTurning);
 
         long position = state.Map.Last.Source;
-        if (log.SourceStart > Math.Max(position, state.PendingStart))
+        if (log.SourceStart > Math.Max(position, state.Start))
             context.Report.Fail(
                 $"The source has deleted the offsets {position} to {log.SourceStart - 1} of {_partition} before their copy.");
         if (position > log.SourceStart && !(state.Mark?.LastOffset >= position - 1))
@@ -66,7 +66,7 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
             Turn = context.OppositeNotes.Find<CopyState>(log.NoteName)?.Turn + 1 ?? 0,
             KeepsGaps = takesCopies,
             SequenceBase = targetEnd,
-            PendingStart = keepsOffsets ? log.SourceStart : 0,
+            Start = keepsOffsets ? log.SourceStart : 0,
         };
     }
 

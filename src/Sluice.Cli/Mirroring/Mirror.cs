@@ -20,7 +20,7 @@ internal sealed class Mirror(MirrorContext context)
     private long _besidesAt;
 
     private bool IsCaughtUp => _survey.Logs.All(
-        static log => log.IsStopped || log is { HasReachedGoal: true, Topic.IsConfigured: true, State.PendingStart: 0 });
+        static log => log.IsStopped || log is { HasReachedGoal: true, Topic.IsConfigured: true, NeedsStart: false });
 
     /// <summary>Returns the exit code.</summary>
     public async Task<int> RunAsync(CancellationToken stop)
@@ -74,15 +74,15 @@ internal sealed class Mirror(MirrorContext context)
     /// <summary>A log that starts above 0 begins with empty batches on the target, which are deleted here.</summary>
     private async Task SetStartsAsync()
     {
-        var logs = _survey.Logs.Where(static log => log is { IsInStep: true, State: { PendingStart: > 0 } state }
-            && state.Map.Last.Target >= state.PendingStart).ToDictionary(static log => log.Partition);
+        var logs = _survey.Logs.Where(static log => log.IsInStep && log.NeedsStart && log.State!.Map.Last.Target >= log.State.Start)
+            .ToDictionary(static log => log.Partition);
         if (logs.Count == 0) return;
-        var starts = logs.Select(static one => new TopicPartitionOffset(one.Key.Topic, one.Key.Partition, one.Value.State!.PendingStart));
+        var starts = logs.Select(static one => new TopicPartitionOffset(one.Key.Topic, one.Key.Partition, one.Value.State!.Start));
         foreach (var result in await context.Target.Admin.DeleteRecordsAsync(starts))
         {
-            if (result.Error is { IsRetriable: true }) continue;
-            if (result.Error is { } error) _report.Warn($"{result.Item} starts with unused offsets on the target.\n{error.Reason}");
-            logs[result.Item].State = logs[result.Item].State! with { PendingStart = 0 };
+            if (result.Error is not { IsRetriable: false } error) continue;
+            _report.Warn($"{result.Item} starts with unused offsets on the target.\n{error.Reason}");
+            logs[result.Item].IsStartRefused = true;
         }
     }
 

@@ -29,11 +29,15 @@ internal sealed class MirrorNotes(MirrorSide target, MirrorSide source)
     /// <summary>Reads what was written since the last call, also by other mirrors.</summary>
     public async Task RefreshAsync()
     {
-        while (target.Topics.ContainsKey(Topic))
+        if (!target.Topics.ContainsKey(Topic)) return;
+
+        // A new leader may hide the last notes from a fetch, but it doesn't tell the end until it knows it.
+        long end = await target.FindOffsetAsync(Partition, MirrorSide.Latest);
+        while (_next != end)
         {
             long from = _next;
             Stretch? stretch = await target.ReadAsync(Partition, from);
-            if (stretch?.End == from) return;
+            if (stretch is not null && from >= end) return;
             long next = stretch?.End ?? await target.FindOffsetAsync(Partition, MirrorSide.Earliest);
             if (next == from) throw target.Unavailable(Partition);
             lock (_lock)

@@ -157,8 +157,9 @@ internal sealed class MirrorSide(KafkaClient client, string name)
                 "The mirror needs Read on both sides, and Write and AlterConfigs on the target; before Kafka 2.8 also IdempotentWrite.",
             ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge => "Raise the topic's max.message.bytes and segment.bytes.",
             ErrorCode.InvalidRequiredAcks => "The copy began on Sluice, but the leader is now another kind of broker. Move it back.",
-            ErrorCode.InvalidRecord or ErrorCode.InvalidTimestamp or ErrorCode.CorruptMessage or ErrorCode.UnsupportedForMessageFormat =>
-                "Compare the topic's cleanup.policy, message.timestamp.* and message.format.version with its records.",
+            ErrorCode.UnsupportedForMessageFormat => "Set the topic's message.format.version there to 0.11.0 or later.",
+            ErrorCode.InvalidRecord or ErrorCode.InvalidTimestamp or ErrorCode.CorruptMessage =>
+                "Compare the topic's cleanup.policy and message.timestamp.* with its records.",
             _ => null,
         };
         string text = $"{partition} on the {name}: {error.Message()}";

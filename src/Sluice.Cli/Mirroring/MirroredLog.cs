@@ -33,6 +33,12 @@ internal sealed class MirroredLog(TopicPartition partition, MirroredTopic topic,
 
     public long SourceEnd { get; set; }
 
+    public long TargetStart { get; set; }
+
+    public bool IsStartRefused { get; set; }
+
+    public bool NeedsStart => !IsStartRefused && TargetStart < State?.Start;
+
     /// <summary>The end of the source when this run first saw it.</summary>
     public long? Goal { get; set; }
 

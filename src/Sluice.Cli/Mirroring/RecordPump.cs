@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Sluice.Cli.Backups;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
 
@@ -119,6 +120,8 @@ internal sealed class RecordPump(MirrorContext context, List<MirroredLog> logs)
         if (result.ErrorCode == (short)ErrorCode.UnknownProducerId) log.State = log.State with { SequenceBase = end };
         try
         {
+            if ((ErrorCode)result.ErrorCode is ErrorCode.OffsetOutOfRange or ErrorCode.OutOfOrderSequenceNumber)
+                throw new ClusterChangedException($"{log.Partition} has changed on the target. Does another mirror or a producer run?");
             context.Target.ThrowIfFailed(result.ErrorCode, log.Partition);
 
             // The response to a duplicate has a time. The original has as many records, but others if the source was compacted since.

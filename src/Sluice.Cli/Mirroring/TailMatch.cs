@@ -81,7 +81,7 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
         {
             throw new CommandFailedException($"The target has a record at offset {copy.Offset} that the source lacks: "
                 + "somebody else has written to the target, or the source was truncated.\n"
-                + "Stop the producers there. Then delete the topic on the target, or copy behind such records with --append.");
+                + "Stop the producers there. Then add --append to copy behind such records, or delete the topic there to lose them.");
         }
         context.Report.Warn($"Others have written to {_partition} on the target. The copy goes on behind their records.");
     }

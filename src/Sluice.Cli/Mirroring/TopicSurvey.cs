@@ -112,9 +112,10 @@ internal sealed class TopicSurvey(MirrorContext context)
             {
                 (long start, log.SourceEnd) = (Take(0, source), Take(1, source));
                 log.Goal ??= log.SourceEnd;
+                log.TargetStart = Take(2, target);
                 if (IsUnchanged(log, Take(3, target))) return;
                 log.SourceStart = start;
-                await new LogComparison(context, log, _takesCopies == true).RunAsync(Take(2, target), Take(3, target));
+                await new LogComparison(context, log, _takesCopies == true).RunAsync(log.TargetStart, Take(3, target));
             }
             catch (Exception e) when (log.TryHandle(e))
             {

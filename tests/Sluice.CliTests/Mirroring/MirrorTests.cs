@@ -19,11 +19,12 @@ public sealed class MirrorTests : MirrorPair
 
         Mirror(Old, New);
 
-        Assert.Equal((1, 7), (await FindAsync(New, OffsetSpec.Earliest), await FindAsync(New, OffsetSpec.Latest)));
         await New.Brokers[0].KillAsync();
         await New.Brokers[0].StartAsync(Token);
         Assert.Equal("b1 c2 d5", await ReadAsync(New));
         Assert.Equal(5, await FindPositionAsync(New, "billing"));
+        Mirror(Old, New);
+        Assert.Equal((1, 7), (await FindAsync(New, OffsetSpec.Earliest), await FindAsync(New, OffsetSpec.Latest)));
     }
 
     [Fact]

@@ -33,7 +33,11 @@ internal static class MirrorCampaign
         using var onEnd = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         try
         {
-            string[] settings = ["log.cleaner.backoff.ms=2000", "broker.session.timeout.ms=9000", "replica.lag.time.max.ms=15000"];
+            string[] settings =
+            [
+                "log.cleaner.backoff.ms=2000", "broker.session.timeout.ms=9000", "replica.lag.time.max.ms=15000",
+                "log.flush.start.offset.checkpoint.interval.ms=1000", "log.initial.task.delay.ms=1000",
+            ];
             await kafka.StartAsync(settings);
             await sluice.StartAsync(settings);
             await run.RunAsync(numbers["--records"]);
