@@ -10,20 +10,20 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public class Load {
     static final List<String> TOPICS = List.of("plain", "trimmed", "transactional", "compacted");
     static final int GROUPS = 6;
-    static final int STEP = 500;
 
     public static void main(String[] words) throws Exception {
         int from = Integer.parseInt(words[1]), to = Integer.parseInt(words[2]);
+        int size = Math.max(1, (to - from) / 16);
         Random random = new Random(from);
         Map<String, Object> settings = new HashMap<>(Map.of(
             "bootstrap.servers", words[0], "max.block.ms", 300_000, "delivery.timeout.ms", 300_000, "transaction.timeout.ms", 300_000,
-            "compression.type", List.of("none", "gzip").get(random.nextInt(1000) % 2), "max.in.flight.requests.per.connection", 1));
+            "compression.type", random.nextInt(1000) % 2 == 0 ? "none" : "gzip", "linger.ms", 50, "batch.size", 100_000));
         var plain = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
         settings.put("transactional.id", "load");
         var transactional = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
         transactional.initTransactions();
-        for (int step = from; step < to; step += STEP) {
-            if ((step - from) / STEP == (to - from) * 3 / 4 / STEP) System.out.println("middle");
+        for (int step = from; step < to; step += size) {
+            if ((step - from) / size == (to - from) * 3 / 4 / size) System.out.println("middle");
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             if (random.nextInt(4) == 0) {
                 transactional.beginTransaction();
@@ -31,7 +31,7 @@ public class Load {
                 transactional.abortTransaction();
             }
             transactional.beginTransaction();
-            for (int i = step; i < Math.min(to, step + STEP); i++) {
+            for (int i = step; i < Math.min(to, step + size); i++) {
                 String topic = TOPICS.get(i % 10 == 0 ? 3 : i % 3);
                 sent.add((topic.equals("transactional") ? transactional : plain).send(create(topic, i, random)));
             }
