@@ -47,7 +47,7 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
         var copies = new RecordCursor(context.Target, _partition, Math.Max(at.Target, targetStart), targetEnd);
         RecordPrint? original = await originals.NextAsync();
         bool hasSeenEnd = false;
-        while (await copies.NextAsync() is { } copy)
+        for (long expected = at.Target; await copies.NextAsync() is { } copy; expected++)
         {
             sequenceBase = producer.FindBase(copy, targetEnd);
             if (original is { } same && same.IsLike(copy))
@@ -59,7 +59,7 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
             }
             if (original is null && !hasSeenEnd) await ThrowIfSourceHidesMoreAsync(originals);
             hasSeenEnd = original is null;
-            OnUnmatched(copy, producer.HasWritten(copy), state.Map.Last);
+            OnUnmatched(copy, producer.HasWritten(copy), state.Map.Last, targetHasGaps: copy.Offset > expected);
         }
         ThrowIfUnfinished(copies);
 
@@ -70,11 +70,12 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
         return state with { Map = map.Add(at).Add(new Anchor(sourceEnd, targetEnd, IsParallel: true)), SequenceBase = sequenceBase };
     }
 
-    private void OnUnmatched(RecordPrint copy, bool isOwn, Anchor from)
+    private void OnUnmatched(RecordPrint copy, bool isOwn, Anchor from, bool targetHasGaps)
     {
         if (isOwn && (log.Topic.IsCompacted || from.Source < log.SourceStart || from.Target < targetStart))
         {
-            context.Report.Warn($"Records of {_partition} were removed while it was not mirrored. Some behind them may be copied twice.");
+            // If only the source has removed records, the comparison finds its place again behind them.
+            if (targetHasGaps) context.Report.Warn($"The target has removed recent copies in {_partition}, so some may come twice.");
             return;
         }
         if (!context.Options.Appends)
