@@ -34,10 +34,15 @@ internal sealed class MirrorSide(KafkaClient client, string name)
 
     public async Task RefreshAsync()
     {
+        IReadOnlyList<TopicDescription> topics = await Admin.DescribeAllTopicsAsync();
         ClusterDescription cluster = await Admin.DescribeClusterAsync();
+
+        // A broker with ZooKeeper responds before it has heard from the controller. That must not look like an empty cluster.
+        if (cluster.Brokers.Count == 0) throw new ClusterChangedException($"A broker of the {name} is still starting.");
+        if (topics.Count == 0) topics = await Admin.DescribeAllTopicsAsync();
         if (Id.Length > 0 && cluster.Id != Id) throw new CommandFailedException($"The {name} is now the cluster {cluster.Id}, not {Id}.");
         (Id, Brokers) = (cluster.Id, cluster.Brokers);
-        Topics = (await Admin.DescribeAllTopicsAsync()).DistinctBy(static topic => topic.Name).ToDictionary(static topic => topic.Name);
+        Topics = topics.DistinctBy(static topic => topic.Name).ToDictionary(static topic => topic.Name);
     }
 
     public PartitionDescription? Find(TopicPartition partition) =>
