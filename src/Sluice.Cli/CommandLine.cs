@@ -50,7 +50,7 @@ internal static class CommandLine
         string[] words = args switch { ["--version"] => ["version"], ["help", .. var topic] => [.. topic, "--help"], _ => args };
         ParseResult parsed = SluiceCommand.Parse(words, terminal);
         Command command = parsed.CommandResult.Command;
-        if (parsed.Action is HelpAction || (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0))
+        if (parsed.Action is HelpAction || (command is { Subcommands.Count: > 0, Action: null } && parsed.UnmatchedTokens.Count == 0))
         {
             terminal.Out.Write(HelpText.Format(command, Math.Min(terminal.GetSize().Columns - 1, MaxHelpWidth)));
             return ExitCode.Ok;

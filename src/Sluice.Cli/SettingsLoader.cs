@@ -17,11 +17,18 @@ internal static class SettingsLoader
     public static BrokerSettings LoadFile(string path, IEnumerable<string> overrides, Output output) =>
         Load(ReadFile(path), ParseOverrides(overrides), output);
 
+    /// <summary>Returns the texts that <see cref="LoadFile"/> would check.</summary>
+    public static ServerProperties ReadUnchecked(string path)
+    {
+        ServerProperties file = ReadFile(path);
+        Complete(file, []);
+        return file;
+    }
+
     /// <summary>Loads settings that start from <paramref name="file"/>, which is changed. Throws if they cannot be used.</summary>
     public static BrokerSettings Load(ServerProperties file, IEnumerable<RawSetting> flags, Output output)
     {
-        Merge(file, ImageSecrets.Resolve(Variables(), InputFile.ReadAllBytes), flags);
-        ReplacePlaceholders(file);
+        Complete(file, flags);
         try
         {
             BrokerSettings settings = BrokerSettings.Read(file, Environment.MachineName);
@@ -52,6 +59,12 @@ internal static class SettingsLoader
             if (equals <= 0) throw CommandFailedException.Usage($"--override needs key=value, but got \"{SecretText.Shorten(text)}\".");
             yield return new RawSetting(text[..equals].Trim(), text[(equals + 1)..], "--override");
         }
+    }
+
+    private static void Complete(ServerProperties file, IEnumerable<RawSetting> flags)
+    {
+        Merge(file, ImageSecrets.Resolve(Variables(), InputFile.ReadAllBytes), flags);
+        ReplacePlaceholders(file);
     }
 
     private static void ReplacePlaceholders(ServerProperties properties)

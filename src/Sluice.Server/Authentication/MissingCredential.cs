@@ -10,6 +10,8 @@ internal sealed class MissingCredential(string mechanism, string reason) : ISasl
 {
     public string Mechanism => mechanism;
 
+    public string Reason => reason;
+
     public ISaslClient BeginLogin(string host) => this;
 
     public byte[]? Respond(ReadOnlySpan<byte> challenge) => throw new SaslException(reason);

@@ -6,7 +6,7 @@ namespace Sluice.Server.Settings;
 /// Kafka's settings that this version of Sluice accepts but does not use. A node names those that somebody changed, so that nobody relies
 /// on them. A test compares this list with the code.
 /// </summary>
-internal static class SettingsWithoutEffect
+public static class SettingsWithoutEffect
 {
     private static readonly string[] Prefixes =
     [

@@ -62,6 +62,7 @@ public sealed partial class HelpTests
     [InlineData("group describe --group a", "'--group' is unknown here. Write the group without a flag.")]
     [InlineData("topics list", "'topics' is unknown here. Did you mean topic?")]
     [InlineData("-b x:1 topic list", "'-b' is unknown here. Options stand behind the command.")]
+    [InlineData("doctor -b x:1 migrate", "'-b' is unknown here. Options stand behind the command.")]
     [InlineData("group reset g --to yesterday", "--to yesterday: this is not a position.")]
     [InlineData("group reset g --to end --shift 1", "Say where the group goes on")]
     [InlineData("config get", "Say whose settings are meant.")]

@@ -53,8 +53,11 @@ internal static class CommandsPage
         }
     }
 
-    private static IEnumerable<Command> ListRunnable(Command command) =>
-        command.Subcommands.Where(static one => !one.Hidden).SelectMany(ListRunnable).DefaultIfEmpty(command);
+    private static IEnumerable<Command> ListRunnable(Command command)
+    {
+        IEnumerable<Command> inner = command.Subcommands.Where(static one => !one.Hidden).SelectMany(ListRunnable);
+        return command.Action is null ? inner.DefaultIfEmpty(command) : inner.Prepend(command);
+    }
 
     private static string?[] Link(string heading, string? description) => [$"[{heading}](#{heading.Replace(' ', '-')})", description];
 }

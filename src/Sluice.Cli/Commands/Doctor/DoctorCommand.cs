@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Sluice.Base.Linux;
 using Sluice.Cli.Clients;
+using Sluice.Cli.Commands.Doctor.Migration;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Terminals;
 using Sluice.Cli.Terminals.Tables;
@@ -28,6 +29,8 @@ internal sealed class DoctorCommand : FriendlyCommand
         : base("doctor", "Finds out why a cluster can't be reached or doesn't work.", SharedFlags.Cluster | SharedFlags.Output)
     {
         Add(_timeout);
+        Add(new MigrateCommand());
+        SetAction(static _ => { }); // Without an action, the parser would demand a subcommand.
         Remarks = "It changes nothing. The exit code is 0 if there are at most warnings (!), 2 for wrong settings,\n"
             + "4 if a login or certificate fails, 5 if no broker can be reached, and 1 for other problems (✘).";
         Examples =
@@ -51,7 +54,7 @@ internal sealed class DoctorCommand : FriendlyCommand
         int problems = findings.Count(static one => one.Verdict == Verdict.Problem);
         int warnings = findings.Count(static one => one.Verdict == Verdict.Warning);
         if (isForPeople) run.Say($"{HumanText.FormatCount(problems, "problem")}, {HumanText.FormatCount(warnings, "warning")}.");
-        else run.Print(ToTable(findings));
+        else run.Print(Finding.ToTable(findings));
         return problems == 0 ? ExitCode.Ok
             : findings.Exists(static one => one is { Check: SettingsCheck, Verdict: Verdict.Problem }) ? ExitCode.Usage
             : findings.Exists(static one => one is { Check: ClusterExamination.IdentityCheck, Verdict: Verdict.Ok }) ? ExitCode.Failed
@@ -107,12 +110,5 @@ internal sealed class DoctorCommand : FriendlyCommand
         return limit >= EnoughOpenFiles
             ? Finding.Ok("open-files", message)
             : Finding.Warning("open-files", message, "If a broker runs here, raise 'ulimit -Hn', or its LimitNOFILE, to 100000.");
-    }
-
-    private static Table ToTable(List<Finding> findings)
-    {
-        var table = new Table("check", "status", "message", "remedy");
-        foreach (Finding one in findings) table.Add(one.Check, one.Verdict.ToString().ToLowerInvariant(), one.Message, one.Remedy);
-        return table;
     }
 }

@@ -1,4 +1,5 @@
 using Sluice.Cli.Terminals;
+using Sluice.Cli.Terminals.Tables;
 
 namespace Sluice.Cli.Commands.Doctor;
 
@@ -16,6 +17,13 @@ internal sealed record Finding(string Check, Verdict Verdict, string Message, st
     public static Finding Warning(string check, string message, string remedy) => new(check, Verdict.Warning, message, remedy);
 
     public static Finding Problem(string check, string message, string remedy) => new(check, Verdict.Problem, message, remedy);
+
+    public static Table ToTable(IEnumerable<Finding> findings)
+    {
+        var table = new Table("check", "status", "message", "remedy");
+        foreach (Finding one in findings) table.Add(one.Check, one.Verdict.ToString().ToLowerInvariant(), one.Message, one.Remedy);
+        return table;
+    }
 
     /// <summary>Returns one line for people, and a second one for the remedy.</summary>
     public string Format(Colors colors)

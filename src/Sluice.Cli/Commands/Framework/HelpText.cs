@@ -58,7 +58,9 @@ internal static class HelpText
     /// <summary>Returns a line such as "sluice topic create TOPIC... [options]".</summary>
     public static string FormatUsage(Command command)
     {
-        IEnumerable<string> words = command.Subcommands.Count > 0 ? ["COMMAND"] : command.Arguments.Select(FormatArgument);
+        IEnumerable<string> words = command.Subcommands.Count > 0
+            ? [command.Action is null ? "COMMAND" : "[COMMAND]"]
+            : command.Arguments.Select(FormatArgument);
         return string.Join(' ', [FormatPath(command), .. words, "[options]"]);
     }
 

@@ -11,7 +11,7 @@ internal static class UsageErrors
     public static string? Find(ParseResult parsed, string[] words)
     {
         Command command = parsed.CommandResult.Command;
-        string? mistake = FindMissingValue(command, words);
+        string? mistake = FindMissingValue(command, words) ?? FindOptionOfParent(parsed);
         mistake ??= (FindUnknownFlag(parsed) ?? (parsed.UnmatchedTokens is [string first, ..] ? first : null)) is { } word
             ? $"'{word}' is unknown here.{Suggest(word, command)}"
             : parsed.Errors is [ParseError error, ..] ? Explain(error) : null;
@@ -30,6 +30,11 @@ internal static class UsageErrors
         }
         return null;
     }
+
+    /// <summary>In <c>doctor -b HOST migrate</c>, the parser gives the address to the command that does not run.</summary>
+    private static string? FindOptionOfParent(ParseResult parsed) =>
+        (parsed.CommandResult.Parent as CommandResult)?.Children.OfType<OptionResult>().Where(static one => !one.Implicit)
+            .Select(static one => $"'{one.IdentifierToken}' is unknown here. Options stand behind the command.").FirstOrDefault();
 
     private static Option? FindOption(Command command, string word) =>
         command.Options.FirstOrDefault(one => one.Name == word || one.Aliases.Contains(word));

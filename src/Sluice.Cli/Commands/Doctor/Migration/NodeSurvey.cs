@@ -1,0 +1,65 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Sluice.Base;
+using Sluice.Base.Lanes;
+using Sluice.Cli.Hosting;
+using Sluice.Security;
+using Sluice.Server.Authentication;
+using Sluice.Server.Hosting;
+using Sluice.Server.Settings;
+
+namespace Sluice.Cli.Commands.Doctor.Migration;
+
+/// <summary>Looks at a node's <c>server.properties</c>, and at all files that it names.</summary>
+internal sealed class NodeSurvey(MigrationReport report)
+{
+    public void Examine(string file)
+    {
+        if (Read(file) is not { } settings)
+        {
+            report.Add(Finding.Warning(
+                MigrationReport.Logs, "Key stores, metadata and logs were not checked.", "Remove the blockers, and run this again."));
+            return;
+        }
+        CheckSecurity(settings);
+        new DirectorySurvey(settings, report).Examine();
+    }
+
+    private BrokerSettings? Read(string file)
+    {
+        try
+        {
+            return FileFindings.Judge(SettingsLoader.ReadUnchecked(file), report);
+        }
+        catch (SettingsException e)
+        {
+            Add(MigrationReport.Settings, e);
+            return null;
+        }
+    }
+
+    private void CheckSecurity(BrokerSettings settings)
+    {
+        using var scheduler = new ThreadScheduler(TimeProvider.System);
+        var loggers = new NodeLoggers(NullLogger.Instance, LogLevel.None);
+        var seams = new NodeSeams(Machine.Disk(settings), Machine.Transport(settings), scheduler, new SystemRandom(), loggers)
+        {
+            Java = new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable)),
+        };
+        try
+        {
+            foreach (string reason in SecurityTrial.FindMissingLogins(settings, seams))
+                report.Add(Finding.Problem(MigrationReport.Security, reason, "Sluice could not log in at other nodes. Change it first."));
+            report.Pass(MigrationReport.Security, "Sluice can load what the listeners need for TLS and SASL.");
+        }
+        catch (SettingsException e)
+        {
+            Add(MigrationReport.Security, e);
+        }
+    }
+
+    private void Add(string check, SettingsException refusal)
+    {
+        foreach (SettingProblem one in refusal.Problems) report.Add(Finding.Problem(check, one.ToString(), FileFindings.Correct));
+    }
+}
