@@ -1,5 +1,6 @@
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Controller;
+using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
@@ -38,6 +39,9 @@ internal sealed class DirectoryReports
     /// <summary>Reports the directory of a replica. Can be called from any lane.</summary>
     public void Add(Uuid topicId, int partition, Uuid directory) => _metadata.Lane.Post(lane =>
     {
+        // The controller would refuse the report, and one of Apache Kafka would log an error each time.
+        if (!MetadataVersions.HasDirectories(_metadata.Image.Features.MetadataVersion)) return;
+
         // A loss is reported in any case. The replica reports its directory again when the metadata shows the loss.
         if (_toReport.GetValueOrDefault((topicId, partition)) == ReplicaDirectories.Lost) return;
         _toReport[(topicId, partition)] = directory;
