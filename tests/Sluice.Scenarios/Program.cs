@@ -4,6 +4,7 @@ using Sluice.IntegrationTests;
 using Sluice.Scenarios.Clusters;
 using Sluice.Scenarios.ExactlyOnce;
 using Sluice.Scenarios.Histories;
+using Sluice.Scenarios.Migration;
 using Sluice.Scenarios.Queues;
 
 namespace Sluice.Scenarios;
@@ -21,6 +22,7 @@ internal static class Program
     {
         ["exactly-once", .. var options] => PipelineCampaign.RunAsync(options),
         ["queue", .. var options] => QueueCampaign.RunAsync(options),
+        ["migrate", .. var options] => MigrationCampaign.RunAsync(options),
         ["Worker", var servers, var mode] => Worker.RunAsync(servers, Enum.Parse<ShareAcquireMode>(mode)),
         ["upgrade", var previous] => new RollingUpgrade(Path.GetFullPath(previous)).RunAsync(),
         ["Copier", var servers, var stage, var id] => SluiceCopier.RunAsync(servers, int.Parse(stage, CultureInfo.InvariantCulture), id),

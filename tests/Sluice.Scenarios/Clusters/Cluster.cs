@@ -49,7 +49,7 @@ internal sealed class Cluster : IAsyncDisposable
             "transaction.state.log.num.partitions=4", "transaction.abort.timed.out.transaction.cleanup.interval.ms=500",
         ];
         string voters = string.Join(',', Nodes.Select(static node => node.Voter));
-        foreach (Node node in Nodes) node.Format(voters, [.. settings, .. moreSettings]);
+        foreach (Node node in Nodes) node.Format([.. settings, .. moreSettings], "--initial-controllers", voters);
         await HealAsync();
     }
 

@@ -5,7 +5,7 @@ using Sluice.IntegrationTests;
 
 namespace Sluice.Scenarios.Clusters;
 
-/// <summary>A combined node of Sluice or Apache Kafka, as a process of its own on 127.0.0.1.</summary>
+/// <summary>A node of Sluice or Apache Kafka, as a process of its own on 127.0.0.1.</summary>
 internal sealed class Node : IDisposable
 {
     /// <summary>The system doesn't give such low ports to clients, so that nobody takes the port of a node that was killed.</summary>
@@ -35,7 +35,9 @@ internal sealed class Node : IDisposable
     public string Address => $"127.0.0.1:{_port}";
 
     /// <summary>Where other nodes reach the controller.</summary>
-    public string Controller => $"127.0.0.1:{_port + 2}";
+    public string Controller => $"127.0.0.1:{ControllerPort}";
+
+    public int ControllerPort => _port + 2;
 
     /// <summary>The node as a voter of the first quorum.</summary>
     public string Voter => $"{Id}@{Controller}:{Convert.ToBase64String([.. Enumerable.Repeat((byte)Id, 16)])[..22]}";
@@ -50,10 +52,14 @@ internal sealed class Node : IDisposable
 
     public string LogFile => _directory["node.log"];
 
-    private string SettingsFile => _directory["server.properties"];
+    public string DataDirectory => _directory["data"];
 
-    /// <summary>Writes the settings, and formats the data directory.</summary>
-    public void Format(string voters, string[] settings)
+    public bool IsApache => ApacheKafka.IsHere && Program == ApacheKafka.Program;
+
+    public string SettingsFile => _directory["server.properties"];
+
+    /// <summary>Writes the settings, which by default are those of a combined node, and formats the data directory.</summary>
+    public void Format(string[] settings, params string[] options)
     {
         ServerProperties.Write(
             _directory,
@@ -64,7 +70,7 @@ internal sealed class Node : IDisposable
                 "inter.broker.listener.name=PLAINTEXT", .. settings,
             ]);
         ProgramResult result = SluiceProgram.RunAs(
-            Program, null, "kafka-storage", "format", "-t", "4L6g3nShT-eMCtK--X86sw", "-c", SettingsFile, "--initial-controllers", voters);
+            Program, null, ["kafka-storage", "format", "-t", "4L6g3nShT-eMCtK--X86sw", "-c", SettingsFile, .. options]);
         if (result.ExitCode != 0) throw new InvalidOperationException($"node {Id} can't be formatted: {result}");
     }
 

@@ -13,7 +13,7 @@ internal static class PipelineCampaign
         if (!ApacheKafka.IsHere) return Refuse("This campaign needs Apache Kafka (../shared/peers) and a JDK.");
         Console.WriteLine($"repeat: ./campaign exactly-once {options}");
         await using var cluster = new Cluster(options.Program, 3, options.Port);
-        using var clients = new ClientProcesses();
+        using var clients = new ClientProcesses("ExactlyOnce");
         using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var onEnd = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         try

@@ -2,21 +2,22 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Sluice.IntegrationTests;
 
-namespace Sluice.Scenarios.ExactlyOnce;
+namespace Sluice.Scenarios;
 
-/// <summary>Starts the programs of this folder, prints their errors, and kills them in the end.</summary>
+/// <summary>Starts the programs of a campaign, prints their errors, and kills them in the end.</summary>
 internal sealed class ClientProcesses : IDisposable
 {
     private readonly TemporaryDirectory _classes = new();
     private readonly ConcurrentQueue<Process> _started = new();
     private readonly string _classPath;
 
-    public ClientProcesses()
+    /// <param name="folder">The folder whose Java programs are compiled.</param>
+    public ClientProcesses(string folder)
     {
         string libraries = Path.Combine(Path.GetDirectoryName(ApacheKafka.Program)!, "..", "libs");
         string[] jars = [.. Directory.GetFiles(libraries, "kafka-clients-*"), .. Directory.GetFiles(libraries, "slf4j-api-*")];
         _classPath = string.Join(Path.PathSeparator, [_classes.Path, .. jars]);
-        string[] sources = Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "ExactlyOnce"), "*.java");
+        string[] sources = Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, folder), "*.java");
         ProgramResult result = SluiceProgram.RunAs("javac", null, ["-cp", _classPath, "-d", _classes.Path, .. sources]);
         if (result.ExitCode != 0) throw new InvalidOperationException($"The Java clients can't be compiled: {result}");
     }
@@ -33,7 +34,7 @@ internal sealed class ClientProcesses : IDisposable
         };
         process.ErrorDataReceived += (_, line) =>
         {
-            if (line.Data is [not '\t', ..] text && !text.StartsWith("SLF4J", StringComparison.Ordinal))
+            if (line.Data is [not '\t', ..] text && text.Split(':')[0] is not ("SLF4J" or "NOTE"))
                 Console.WriteLine($"    {name}: {text}");
         };
         process.BeginOutputReadLine();

@@ -1,0 +1,151 @@
+using Sluice.IntegrationTests;
+using Sluice.Scenarios.Clusters;
+
+namespace Sluice.Scenarios.Migration;
+
+/// <summary>
+/// Restarts all nodes three times, as docs/how-to/migrate-from-apache-kafka.md says: with Apache Kafka for comparison, with Sluice, and
+/// with Apache Kafka again. In both directions, the first node comes back with an empty disk.
+/// </summary>
+internal sealed class MigrationRun(MigrationOptions options, SecuredCluster cluster, Load load)
+{
+    /// <summary>Clients and followers wait up to this long before they try again, so equal restarts differ by as much.</summary>
+    private const int BackoffMs = 1_000;
+
+    private const int MaxLineLength = 400;
+
+    private readonly MetadataChanges _changes = new(cluster);
+    private readonly NodeLogs _logs = new(cluster.Nodes);
+    private readonly SortedSet<string> _mixes = [];
+    private readonly List<string> _problems = [];
+    private bool _isMoving;
+
+    /// <summary>Returns what is wrong.</summary>
+    public async Task<IReadOnlyList<string>> PlayAsync()
+    {
+        await cluster.StartAsync();
+        await load.StartAsync();
+        Console.Write(RunWithCluster("doctor", "migrate", cluster.Brokers[0].SettingsFile));
+        await load.MeasureAsync();
+        Dictionary<string, long> plain = options.Compares ? await RollAsync(ApacheKafka.Program) : [];
+        ReadLogs();
+        _isMoving = true;
+        Dictionary<string, long> there = await RollAsync(options.Program);
+        Dictionary<string, long> back = await RollAsync(ApacheKafka.Program);
+        await load.FinishAsync();
+        CompareReplicas();
+        Console.WriteLine($"Passed through: {string.Join("; ", _mixes)}.");
+        _problems.AddRange(ListWantedMixes().Except(_mixes).Select(static mix => $"The cluster never had {mix}."));
+        if (!options.Compares) return _problems;
+        Console.WriteLine($"{"longest pause in ms",-20}{"restart",10}{"to Sluice",10}{"back",10}");
+        foreach (string name in plain.Keys) Console.WriteLine($"{name,-20}{plain[name],10}{there[name],10}{back[name],10}");
+        if (Math.Max(there.Values.Max(), back.Values.Max()) > plain.Values.Max() + BackoffMs)
+            _problems.Add("The move had a longer pause than the rolling restart. Was the machine busy with something else?");
+        return _problems;
+    }
+
+    private static string KindOf(Node node) => node.IsApache ? "Kafka" : "Sluice";
+
+    /// <summary>Takes brokers first and the active controller last. Returns the longest pause of each application.</summary>
+    private async Task<Dictionary<string, long>> RollAsync(string program)
+    {
+        Dictionary<string, long> longest = [];
+        for (List<Node> left = [.. cluster.Nodes]; left.Count > 0;)
+        {
+            Node leader = await cluster.FindLeaderAsync();
+            Node node = left.MinBy(one => (one == leader, -one.Id))!;
+            string before = KindOf(node);
+            await ReplaceAsync(node, program, emptiesDisk: _isMoving && left.Count == cluster.Nodes.Length);
+            left.Remove(node);
+            await cluster.Admin.ElectLeadersAsync();
+            await _changes.MakeAsync();
+            NoteMixes(leader = await cluster.FindLeaderAsync());
+            Dictionary<string, long> pauses = await load.MeasureAsync();
+            foreach ((string name, long ms) in pauses) longest[name] = Math.Max(ms, longest.GetValueOrDefault(name));
+            ReadLogs();
+            Console.WriteLine($"{DateTime.Now:HH:mm:ss} node {node.Id}: {before} → {KindOf(node)}; {KindOf(leader)} {leader.Id} leads; "
+                + $"pauses in ms: {string.Join(", ", pauses.Select(static one => $"{one.Key} {one.Value}"))}");
+        }
+        return longest;
+    }
+
+    private async Task ReplaceAsync(Node node, string program, bool emptiesDisk)
+    {
+        if (emptiesDisk) await cluster.WaitUntilAsync("the metadata log has lost its beginning", NeedsSnapshotAsync);
+        using var limit = new CancellationTokenSource(SluiceProgram.Patience);
+        if (options.Kills) node.Kill();
+        else await node.StopAsync(limit.Token);
+        ReadLogs();
+        node.Program = program;
+        if (emptiesDisk)
+        {
+            Directory.Delete(node.DataDirectory, recursive: true);
+            cluster.Format(node);
+        }
+        node.Start();
+        await cluster.WaitUntilHealthyAsync();
+        if (!emptiesDisk) return;
+        _mixes.Add($"an empty {KindOf(node)} node with {KindOf(await cluster.FindLeaderAsync())}'s snapshot");
+        if (options.HasDynamicQuorum && cluster.Controllers.Contains(node)) await ReplaceVoterAsync(node);
+    }
+
+    private async Task<bool> NeedsSnapshotAsync() =>
+        !File.Exists(Path.Combine((await cluster.FindLeaderAsync()).DataDirectory, "__cluster_metadata-0", $"{0:D20}.log"));
+
+    /// <summary>A dynamic quorum knows its voters by their directories.</summary>
+    private async Task ReplaceVoterAsync(Node node)
+    {
+        MetadataQuorum quorum = await cluster.Admin.DescribeMetadataQuorumAsync();
+        QuorumNode fresh = quorum.Observers.Where(one => one.Id == node.Id).MaxBy(static one => one.LogEndOffset)!;
+        await cluster.Admin.RemoveVoterAsync(node.Id, quorum.Voters.Single(one => one.Id == node.Id).DirectoryId);
+        await cluster.Admin.AddVoterAsync(node.Id, fresh.DirectoryId, [new("CONTROLLER", "127.0.0.1", node.ControllerPort)]);
+    }
+
+    private void NoteMixes(Node leader)
+    {
+        if (cluster.Controllers.Any(one => one.IsApache != leader.IsApache)) _mixes.Add($"mixed voters led by {KindOf(leader)}");
+        else if (Array.Find(cluster.Brokers, one => one.IsApache != leader.IsApache) is { } broker)
+            _mixes.Add($"{KindOf(broker)} brokers under a {KindOf(leader)} quorum");
+    }
+
+    private IEnumerable<string> ListWantedMixes()
+    {
+        foreach ((string one, string other) in new[] { ("Kafka", "Sluice"), ("Sluice", "Kafka") })
+        {
+            yield return $"mixed voters led by {one}";
+            yield return $"an empty {one} node with {other}'s snapshot";
+            if (options.HasSeparateRoles) yield return $"{one} brokers under a {other} quorum";
+        }
+    }
+
+    private void ReadLogs()
+    {
+        foreach (string line in _logs.ReadNews().Where(_ => _isMoving))
+        {
+            Console.WriteLine($"    {line[..Math.Min(line.Length, MaxLineLength)]}");
+            if (options.Compares && NodeLogs.IsError(line)) _problems.Add(line);
+        }
+    }
+
+    /// <summary>The applications have read only from leaders.</summary>
+    private void CompareReplicas()
+    {
+        foreach (IGrouping<string?, string> log in cluster.Brokers
+            .SelectMany(static node => Directory.GetDirectories(node.DataDirectory, "load-records-?", SearchOption.AllDirectories))
+            .GroupBy(Path.GetFileName))
+        {
+            byte[] first = Read(log.First());
+            if (log.Count(folder => Read(folder).SequenceEqual(first)) != 3) _problems.Add($"The replicas of {log.Key} differ.");
+        }
+
+        static byte[] Read(string folder) => [.. Directory.GetFiles(folder, "*.log").Order().SelectMany(File.ReadAllBytes)];
+    }
+
+    private string RunWithCluster(params string[] command)
+    {
+        string[] words = [.. command, "--command-config", cluster.WriteClientSettings("admin"), "-X", "default.api.timeout.ms=60000"];
+        ProgramResult result = SluiceProgram.RunAs(options.Program, null, words);
+        if (result.ExitCode != 0) _problems.Add($"sluice {string.Join(' ', command)} has failed: {result}");
+        return result.Out;
+    }
+}

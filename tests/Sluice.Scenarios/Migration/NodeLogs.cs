@@ -1,0 +1,56 @@
+using System.Text.RegularExpressions;
+using Sluice.Scenarios.Clusters;
+
+namespace Sluice.Scenarios.Migration;
+
+/// <summary>Finds the kinds of warnings and errors that nodes log during a move, but not during a rolling restart of Kafka.</summary>
+internal sealed partial class NodeLogs(Node[] nodes)
+{
+    /// <summary>What Kafka logs as an error although nothing is wrong. One rolling restart is too short to show all of it.</summary>
+    private static readonly string[] Harmless =
+    [
+        // Requests were under way while a leader or a coordinator changed.
+        "OutOfOrderSequenceException", "leader epoch is smaller", "The leader epoch in the request is older", "Share session error",
+        "Failed to write the share group state", "deleted topics [",
+
+        // A controller is starting, or the machine is busy.
+        "AuthorizerNotReadyException", "NotControllerException", "Exceptionally slow controller event",
+
+        // A reassignment has brought a replica.
+        "to exist, but it was missing",
+
+        // Sluice writes no indexes for a log that is about to be deleted.
+        "-delete/00000000000000000000.log, recovering segment",
+    ];
+
+    private readonly Dictionary<Node, int> _linesRead = [];
+    private readonly HashSet<string> _kinds = [];
+
+    /// <summary>Returns the first line of each new kind. Must be called before a node changes its program.</summary>
+    public List<string> ReadNews()
+    {
+        List<string> news = [];
+        foreach (Node node in nodes)
+        {
+            string[] lines = File.ReadAllLines(node.LogFile);
+            for (int i = _linesRead.GetValueOrDefault(node); i < lines.Length; i++)
+            {
+                if (Complaint().Match(lines[i]) is not { Success: true, Value: var text }) continue;
+                if (i + 1 < lines.Length && !lines[i + 1].StartsWith('[')) text += $" {lines[i + 1]}"; // its exception
+                if (_kinds.Add(IsError(text) + Details().Replace(text, "")))
+                    news.Add($"{(node.IsApache ? "Kafka" : "Sluice")} {node.Id}: {text}");
+            }
+            _linesRead[node] = lines.Length;
+        }
+        return news;
+    }
+
+    public static bool IsError(string line) => !Harmless.Append("WARN ").Any(text => line.Contains(text, StringComparison.Ordinal));
+
+    [GeneratedRegex(@"(?<=^\[[^\]]+\] )(WARN|ERROR|FATAL) .*")]
+    private static partial Regex Complaint();
+
+    /// <summary>Whatever stands in brackets or has a digit.</summary>
+    [GeneratedRegex(@"\(.*\)|\[.*?\]|\S*\d\S*|\s")]
+    private static partial Regex Details();
+}

@@ -1,0 +1,169 @@
+using System.Diagnostics;
+using Sluice.IntegrationTests;
+using Sluice.Scenarios.Clusters;
+
+namespace Sluice.Scenarios.Migration;
+
+/// <summary>
+/// Three brokers and three controllers, with TLS and SASL on all listeners, and with ACLs. They begin as Apache Kafka. Unlike a
+/// <see cref="Cluster"/>, they have Kafka's default timeouts, because pauses are measured. Separate brokers have several disks.
+/// </summary>
+internal sealed class SecuredCluster : IAsyncDisposable
+{
+    public const string Password = "secret";
+
+    private const string Modules = "org.apache.kafka.common.security";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+
+    private readonly TemporaryDirectory _files = new();
+    private readonly MigrationOptions _options;
+    private readonly KafkaClient _kafka;
+
+    public SecuredCluster(MigrationOptions options)
+    {
+        _options = options;
+        Nodes = [.. Enumerable.Range(1, options.HasSeparateRoles ? 6 : 3).Select(id => new Node(id, ApacheKafka.Program, options.Port))];
+        SluiceProgram.Run("tls", "dev-certs", _files["certs"]);
+        _kafka = Connect("admin");
+    }
+
+    public Node[] Nodes { get; }
+
+    public Node[] Controllers => Nodes[..3];
+
+    public Node[] Brokers => Nodes[^3..];
+
+    public IAdminClient Admin => _kafka.Admin;
+
+    private string[] Trust => ["ssl.truststore.type=PEM", $"ssl.truststore.location={_files["certs/ca.pem"]}"];
+
+    public KafkaClient Connect(string user) => new(Config.FromFile<ClientConfig>(WriteClientSettings(user)));
+
+    /// <summary>Returns the path of a file for Java's and Sluice's clients.</summary>
+    public string WriteClientSettings(string user)
+    {
+        File.WriteAllLines(_files[user],
+        [
+            $"bootstrap.servers={string.Join(',', Brokers.Select(static node => node.Address))}", "security.protocol=SASL_SSL",
+            "sasl.mechanism=SCRAM-SHA-256", $"sasl.jaas.config={ScramLogin(user)}", .. Trust,
+        ]);
+        return _files[user];
+    }
+
+    public async Task StartAsync()
+    {
+        string voters = string.Join(',', Controllers.Select(static node => node.Voter));
+        Parallel.ForEach(Nodes, node => Format(node, Controllers.Contains(node) ? voters : null));
+        foreach (Node node in Nodes) node.Start();
+        await WaitUntilHealthyAsync();
+    }
+
+    /// <summary>Formats a node for the first quorum, or without voters for a cluster that exists.</summary>
+    public void Format(Node node, string? voters = null)
+    {
+        string[] quorum = !_options.HasDynamicQuorum ? []
+            : voters is null ? ["--no-initial-controllers"] : ["--initial-controllers", voters];
+        string admin = $"SCRAM-SHA-256=[name=admin,password={Password}]";
+        node.Format(
+            ListSettings(node), ["--release-version", _options.Release, "--feature", "group.version=1", "--add-scram", admin, .. quorum]);
+    }
+
+    public async Task<Node> FindLeaderAsync()
+    {
+        int id = 0;
+        await WaitUntilAsync("the quorum has a leader", async () => (id = (await Admin.DescribeMetadataQuorumAsync()).LeaderId) > 0);
+        return Nodes[id - 1];
+    }
+
+    /// <summary>Waits until each node has fetched more metadata than is committed now, so that it knows of this commit.</summary>
+    public Task WaitForMetadataAsync()
+    {
+        long? committed = null;
+        return WaitUntilAsync("all nodes have the metadata", async () =>
+        {
+            MetadataQuorum quorum = await Admin.DescribeMetadataQuorumAsync();
+            committed ??= quorum.Voters.Max(static one => one.LogEndOffset);
+            return Nodes.All(node => quorum.Voters.Concat(quorum.Observers).Any(one => one.Id == node.Id && one.LogEndOffset > committed));
+        });
+    }
+
+    public async Task WaitUntilHealthyAsync()
+    {
+        await WaitForMetadataAsync();
+        await WaitUntilAsync("all replicas are in sync", async () =>
+            (await Admin.DescribeClusterAsync()).Brokers.Count(static one => !one.IsFenced) == Brokers.Length
+            && (await Admin.DescribeAllTopicsAsync()).SelectMany(static topic => topic.Partitions)
+                .All(static one => one.InSync.Count == one.Replicas.Count));
+    }
+
+    /// <summary>All nodes must be running meanwhile.</summary>
+    public async Task WaitUntilAsync(string what, Func<Task<bool>> condition)
+    {
+        KafkaException? last = null;
+        for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < Patience; await Task.Delay(250))
+        {
+            if (Array.Find(Nodes, static node => !node.IsRunning) is { } ended)
+                throw new InvalidOperationException($"Node {ended.Id} has ended by itself.");
+            try
+            {
+                if (await condition()) return;
+            }
+            catch (KafkaException failure)
+            {
+                last = failure;
+            }
+        }
+        throw new TimeoutException($"After {Patience}, it is still not true that {what}.", last);
+    }
+
+    /// <summary>Lets the files of the nodes stay, and returns where the nodes log.</summary>
+    public IEnumerable<string> KeepFiles()
+    {
+        foreach (Node node in Nodes) node.KeepsFiles = true;
+        return Nodes.Select(static node => node.LogFile);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _kafka.DisposeAsync();
+        foreach (Node node in Nodes) node.Dispose();
+        _files.Dispose();
+    }
+
+    private static string ScramLogin(string user) =>
+        $"{Modules}.scram.ScramLoginModule required username=\"{user}\" password=\"{Password}\";";
+
+    private string[] ListSettings(Node node)
+    {
+        (string roles, string listeners) =
+            !_options.HasSeparateRoles ? ("broker,controller", $"BROKER://{node.Address},CONTROLLER://{node.Controller}")
+            : Brokers.Contains(node) ? ("broker", $"BROKER://{node.Address}") : ("controller", $"CONTROLLER://{node.Controller}");
+        string addresses = string.Join(',', Controllers.Select(static one => one.Controller));
+        string voters = string.Join(',', Controllers.Select(static one => $"{one.Id}@{one.Controller}"));
+        string data = node.DataDirectory;
+        string[] disks = roles == "broker" && _options.Release.StartsWith('4')
+            ? [$"log.dirs={data}/a,{data}/b", $"metadata.log.dir={data}/metadata"]
+            : [];
+        return
+        [
+            $"process.roles={roles}", $"listeners={listeners}", $"advertised.listeners={listeners}", "inter.broker.listener.name=BROKER",
+            $"controller.quorum.bootstrap.servers={(_options.HasDynamicQuorum ? addresses : "")}",
+            $"controller.quorum.voters={(_options.HasDynamicQuorum ? "" : voters)}",
+            "listener.security.protocol.map=BROKER:SASL_SSL,CONTROLLER:SASL_SSL", "listener.name.controller.ssl.client.auth=required",
+            "ssl.keystore.type=PEM", $"ssl.keystore.location={_files["certs/server.pem"]}", .. Trust,
+            "sasl.enabled.mechanisms=SCRAM-SHA-256", "sasl.mechanism.inter.broker.protocol=SCRAM-SHA-256",
+            $"listener.name.broker.scram-sha-256.sasl.jaas.config={ScramLogin("admin")}",
+            "listener.name.controller.sasl.enabled.mechanisms=PLAIN", "sasl.mechanism.controller.protocol=PLAIN",
+            $"listener.name.controller.plain.sasl.jaas.config={Modules}.plain.PlainLoginModule required username=\"admin\" "
+                + $"password=\"{Password}\" user_admin=\"{Password}\";",
+            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:admin",
+            $"delegation.token.secret.key={Password}", "auto.create.topics.enable=false", "default.replication.factor=3",
+            "min.insync.replicas=2", "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3",
+            "share.coordinator.state.topic.num.partitions=3", "log.cleaner.dedupe.buffer.size=4194304", .. disks,
+
+            // The beginning of the metadata log is soon deleted, so that a new node needs a snapshot.
+            "metadata.log.max.record.bytes.between.snapshots=4096", "metadata.log.segment.ms=5000", "metadata.max.retention.bytes=1",
+        ];
+    }
+}
