@@ -12,6 +12,7 @@ namespace Sluice.Cli.Commands.Doctor.Migration;
 /// <summary>Reads a node's copy of the metadata, and its logs. It takes no lock and writes nothing, because Kafka is using them.</summary>
 internal sealed class DirectorySurvey(BrokerSettings settings, MigrationReport report)
 {
+    private const int MaxAttempts = 3;
     private const string AsKafka = "Run this on a node that has been started, with Kafka's user and working directory.";
 
     private static readonly Finding OldMessages = Finding.Warning(
@@ -35,17 +36,33 @@ internal sealed class DirectorySurvey(BrokerSettings settings, MigrationReport r
 
     private void CheckMetadata()
     {
-        var replay = new MetadataReplay();
-        replay.ReadFiles(settings.Disk.MetadataLogDir, committed: long.MaxValue);
-        FeaturesImage features = replay.Image.Features;
+        MetadataImage image = ReadMetadata();
+        FeaturesImage features = image.Features;
         if (features.MetadataVersion < 0) throw new CommandFailedException($"{settings.Disk.MetadataLogDir} has no metadata.");
 
         // The states 1 and 2 are those before and during a migration to KRaft.
         if (features.ZkMigrationState is 1 or 2) report.Add(MetadataFindings.ZooKeeper);
         MetadataFindings.JudgeFeatures(features.All, report);
-        _configs = replay.Image.Configs;
+        _configs = image.Configs;
         MetadataFindings.JudgeSettings(
             from owner in _configs.Resources from one in owner.Value select (owner.Key, one.Key, (string?)one.Value), report);
+    }
+
+    private MetadataImage ReadMetadata()
+    {
+        var replay = new MetadataReplay();
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                replay.ReadFiles(settings.Disk.MetadataLogDir, committed: long.MaxValue);
+                return replay.Image;
+            }
+            catch (Exception e) when (e is FileNotFoundException or CommandFailedException && attempt < MaxAttempts)
+            {
+                // Kafka may just have deleted a file that a newer snapshot replaces.
+            }
+        }
     }
 
     private void CheckLogs(string directory)
