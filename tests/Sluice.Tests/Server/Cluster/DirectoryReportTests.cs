@@ -15,11 +15,11 @@ public sealed class DirectoryReportTests
     {
         var cluster = new SteppedCluster(
             size: 2, seed: 1, properties: [("log.dirs", directories)], options: new() { Release = release },
-            rolesOf: static id => id == 1 ? ProcessRoles.Broker | ProcessRoles.Controller : ProcessRoles.Broker);
+            rolesOf: static id => id == 1 ? ProcessRoles.Controller : ProcessRoles.Broker);
         foreach (SteppedMember member in cluster.Members) member.Start();
         ClusterFixture.WaitForBrokers(cluster);
 
-        cluster.Members[1].Connect().CreateTopic("t", partitions: 1, replicas: 2);
+        cluster.Members[1].Connect().CreateTopic("t", partitions: 1, replicas: 1);
         cluster.RunUntil(static () => false, maxMs: 1_000);
 
         Assert.Equal(reports, cluster.Members[0].Metrics().GetValueOrDefault(Reports) > 0);
