@@ -89,8 +89,12 @@ internal sealed class MigrationRun(MigrationOptions options, SecuredCluster clus
         if (options.HasDynamicQuorum && cluster.Controllers.Contains(node)) await ReplaceVoterAsync(node);
     }
 
-    private async Task<bool> NeedsSnapshotAsync() =>
-        !File.Exists(Path.Combine((await cluster.FindLeaderAsync()).DataDirectory, "__cluster_metadata-0", $"{0:D20}.log"));
+    private async Task<bool> NeedsSnapshotAsync()
+    {
+        string data = (await cluster.FindLeaderAsync()).DataDirectory;
+        string log = Directory.GetDirectories(data, "__cluster_metadata-0", SearchOption.AllDirectories).Single();
+        return !File.Exists(Path.Combine(log, $"{0:D20}.log"));
+    }
 
     /// <summary>A dynamic quorum knows its voters by their directories.</summary>
     private async Task ReplaceVoterAsync(Node node)

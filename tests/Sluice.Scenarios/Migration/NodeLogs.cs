@@ -13,8 +13,8 @@ internal sealed partial class NodeLogs(Node[] nodes)
         "OutOfOrderSequenceException", "leader epoch is smaller", "The leader epoch in the request is older", "Share session error",
         "Failed to write the share group state", "deleted topics [",
 
-        // A controller is starting, or the machine is busy.
-        "AuthorizerNotReadyException", "NotControllerException", "Exceptionally slow controller event",
+        // A node is starting, or the machine is busy.
+        "AuthorizerNotReadyException", "NotControllerException", "Exceptionally slow controller event", "STALE_BROKER_EPOCH. Retrying",
 
         // A reassignment has brought a replica.
         "to exist, but it was missing",

@@ -6,7 +6,7 @@ namespace Sluice.Scenarios.Migration;
 
 /// <summary>
 /// Three brokers and three controllers, with TLS and SASL on all listeners, and with ACLs. They begin as Apache Kafka. Unlike a
-/// <see cref="Cluster"/>, they have Kafka's default timeouts, because pauses are measured. Separate brokers have several disks.
+/// <see cref="Cluster"/>, they have Kafka's default timeouts, because pauses are measured. Two brokers have several disks.
 /// </summary>
 internal sealed class SecuredCluster : IAsyncDisposable
 {
@@ -90,6 +90,10 @@ internal sealed class SecuredCluster : IAsyncDisposable
 
     public async Task WaitUntilHealthyAsync()
     {
+        // A broker that was killed counts as in sync until its session ends.
+        await WaitUntilAsync("all brokers respond", async () =>
+            (await Admin.DescribeConfigsAsync(Brokers.Select(static node => ConfigTarget.Broker(node.Id))))
+                .All(static one => one.IsSuccess));
         await WaitForMetadataAsync();
         await WaitUntilAsync("all replicas are in sync", async () =>
             (await Admin.DescribeClusterAsync()).Brokers.Count(static one => !one.IsFenced) == Brokers.Length
@@ -142,7 +146,7 @@ internal sealed class SecuredCluster : IAsyncDisposable
         string addresses = string.Join(',', Controllers.Select(static one => one.Controller));
         string voters = string.Join(',', Controllers.Select(static one => $"{one.Id}@{one.Controller}"));
         string data = node.DataDirectory;
-        string[] disks = roles == "broker" && _options.Release.StartsWith('4')
+        string[] disks = Brokers.Take(2).Contains(node) && _options.Release.StartsWith('4')
             ? [$"log.dirs={data}/a,{data}/b", $"metadata.log.dir={data}/metadata"]
             : [];
         return
