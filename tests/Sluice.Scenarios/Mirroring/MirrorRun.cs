@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Sluice.IntegrationTests;
 using Sluice.Scenarios.Clusters;
-using Sluice.Scenarios.ExactlyOnce;
 
 namespace Sluice.Scenarios.Mirroring;
 
