@@ -57,8 +57,6 @@ internal sealed class Node : IDisposable
 
     public string LogFile => _directory["node.log"];
 
-    public string DataDirectory => _directory["data"];
-
     public bool IsApache => ApacheKafka.IsHere && Program == ApacheKafka.Program;
 
     public string SettingsFile => _directory["server.properties"];
