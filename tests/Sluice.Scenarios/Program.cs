@@ -23,7 +23,7 @@ internal static class Program
     private static Task<int> Main(string[] words) => words switch
     {
         ["exactly-once", .. var options] => PipelineCampaign.RunAsync(options),
-        ["tiered", .. var options] => TieredCampaign.RunAsync(options),
+        ["uploads", .. var options] => UploadCampaign.RunAsync(options),
         ["queue", .. var options] => QueueCampaign.RunAsync(options),
         ["mirror", .. var options] => MirrorCampaign.RunAsync(options),
         ["migrate", .. var options] => MigrationCampaign.RunAsync(options),

@@ -324,7 +324,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         _isRestarting = true;
         followed.IsBusy = true;
         _session.OnLeft(followed);
-        new TieredRestart(services.Tiering!, _connection!, followed.Partition, followed.LeaderEpoch, lane, change =>
+        new RemoteRestartDriver(services.Tiering!, _connection!, followed.Partition, followed.LeaderEpoch, lane, change =>
         {
             followed.IsBusy = false;
             if (change is not null) TruncateAndCheckpoint(followed, change);

@@ -62,7 +62,7 @@ internal readonly record struct MemoryShares(long MachineBytes)
     public long ShareStates => MachineBytes / 64;
 
     /// <summary>Records that were read from tiered storage. It comes on top, and only a node with tiered storage uses it.</summary>
-    public long RemoteReads => Math.Min(512 << 20, MachineBytes / 32);
+    public long RemoteCache => Math.Min(512 << 20, MachineBytes / 32);
 
     /// <summary>What all connections together may hold beyond the budget of the network. It comes on top, like that budget.</summary>
     public long Overdraft => MachineBytes / 8;

@@ -19,7 +19,7 @@ internal sealed class TieredStorage
     private TieredStorage(IRemoteStore store, NodeSeams seams, NodeParts parts, Action<Lane, Exception> fault)
     {
         (_store, _scheduler, _view, Log) = (store, seams.Scheduler, parts.View, seams.Loggers.Logs);
-        Tier = new RemoteTier(store, View.ClusterId, seams.Memory.RemoteReads);
+        Tier = new RemoteTier(store, View.ClusterId, seams.Memory.RemoteCache);
         Reports = new RemoteReports(Log, _scheduler.Time);
         Copiers = new RemoteLanes(_scheduler, "remote-copier", Settings.Int("remote.log.manager.copier.thread.pool.size"), fault);
         Readers = new RemoteLanes(_scheduler, "remote-reader", Settings.Int("remote.log.reader.threads"), fault);

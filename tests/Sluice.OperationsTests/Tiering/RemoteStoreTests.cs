@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Sluice.OperationsTests.Tiering;
 
-/// <summary>The contract of all stores. Those of clouds need emulators, which only <c>./campaign tiered</c> installs.</summary>
+/// <summary>The contract of all stores. Those of clouds need emulators, which only <c>./campaign uploads</c> installs.</summary>
 public sealed class RemoteStoreTests : IDisposable
 {
     private StoreServer _server = null!;

@@ -55,7 +55,7 @@ internal sealed class NumberedRecords(KafkaClient kafka, string servers)
     public void Expect(string topic, int partition, IReadOnlyList<int> offsets)
     {
         ProgramResult read = SluiceProgram.RunAs(
-            "timeout", null, $"{TieredRun.Patience.TotalSeconds}", "kcat", "-Ceq", "-b", servers, "-t", topic, "-p", $"{partition}",
+            "timeout", null, $"{UploadRun.Patience.TotalSeconds}", "kcat", "-Ceq", "-b", servers, "-t", topic, "-p", $"{partition}",
             "-o", "beginning", "-c", $"{offsets.Count}", "-X", "check.crcs=true", "-X", "auto.offset.reset=error", "-f", "%o %s\n");
         Assert.True(read.ExitCode == 0, $"kcat has ended with {read.ExitCode} for {topic}-{partition}: {read.Error}");
         Assert.Equal(

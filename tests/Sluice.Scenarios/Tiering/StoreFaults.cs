@@ -76,7 +76,7 @@ internal sealed class StoreFaults : IDisposable
             proxy.Loss = Loss.Everything;
             held.TrySetResult();
         };
-        await held.Task.WaitAsync(TieredRun.Patience);
+        await held.Task.WaitAsync(UploadRun.Patience);
         node.Kill();
         proxy.BeforeRequest = null;
         proxy.Cut();
@@ -91,11 +91,11 @@ internal sealed class StoreFaults : IDisposable
         watcher.Renamed += OnChange;
         watcher.Deleted += OnChange;
         watcher.EnableRaisingEvents = true;
-        return await killed.Task.WaitAsync(TieredRun.Patience);
+        return await killed.Task.WaitAsync(UploadRun.Patience);
 
         void OnChange(object sender, FileSystemEventArgs change)
         {
-            if (killed.Task.IsCompleted || !StoreListing.IsOf(change.FullPath, TieredRun.Topic, partition) || !isMoment(change)) return;
+            if (killed.Task.IsCompleted || !StoreListing.IsOf(change.FullPath, UploadRun.Topic, partition) || !isMoment(change)) return;
             node.Kill();
             killed.SetResult(change.FullPath);
         }

@@ -21,7 +21,7 @@ internal sealed class StoreServer(StoreKind kind, int port) : IDisposable
     private readonly HttpClient _http = new();
     private Process? _process;
 
-    /// <summary>The folder in which <c>./campaign tiered</c> has installed the emulators, or null.</summary>
+    /// <summary>The folder in which <c>./campaign uploads</c> has installed the emulators, or null.</summary>
     public static string? Emulators => Environment.GetEnvironmentVariable("SLUICE_EMULATORS");
 
     /// <summary>A shared access signature for all of the account in Azurite.</summary>

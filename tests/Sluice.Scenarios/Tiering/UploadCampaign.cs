@@ -6,8 +6,8 @@ using Sluice.Storage.Remote;
 
 namespace Sluice.Scenarios.Tiering;
 
-/// <summary>Starts a store and three nodes for each <see cref="TieredRun"/>: <c>./campaign tiered</c>.</summary>
-internal static class TieredCampaign
+/// <summary>Starts a store and three nodes for each <see cref="UploadRun"/>: <c>./campaign uploads</c>.</summary>
+internal static class UploadCampaign
 {
     public static async Task<int> RunAsync(string[] words)
     {
@@ -29,7 +29,7 @@ internal static class TieredCampaign
         bool isKept = true;
         foreach (StoreKind kind in kinds)
         {
-            Console.WriteLine($"repeat: ./campaign tiered --on {kind} {string.Join(' ', numbers.Select(one => $"{one.Key} {one.Value}"))}");
+            Console.WriteLine($"repeat: ./campaign uploads --on {kind} {string.Join(' ', numbers.Select(one => $"{one.Key} {one.Value}"))}");
             using var store = new StoreServer(kind, numbers["--port"]);
             await using var cluster = new Cluster(program, 3, numbers["--port"]);
             isKept &= await PlayAsync(cluster, store, new Random(numbers["--seed"]), numbers["--kills"]);
@@ -51,7 +51,7 @@ internal static class TieredCampaign
                 "remote.log.manager.task.interval.ms=1000", "log.retention.check.interval.ms=1000", "log.initial.task.delay.ms=0",
                 "log.segment.bytes=1048576", "log.local.retention.ms=3000", "log.segment.delete.delay.ms=100",
                 "broker.session.timeout.ms=5000", "auto.leader.rebalance.enable=false");
-            await new TieredRun(cluster, store, faults, random).RunAsync(kills);
+            await new UploadRun(cluster, store, faults, random).RunAsync(kills);
             Console.WriteLine("all promises kept");
             return true;
         }

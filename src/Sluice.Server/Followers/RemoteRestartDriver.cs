@@ -17,7 +17,7 @@ namespace Sluice.Server.Followers;
 /// <param name="leaderEpoch">The epoch that it follows.</param>
 /// <param name="lane">The lane of the connection.</param>
 /// <param name="onDone">Gets the change for the log's writer, or null if the follower must try again later.</param>
-internal sealed class TieredRestart(
+internal sealed class RemoteRestartDriver(
     TieredStorage tiering, PeerConnection leader, Partition partition, int leaderEpoch, Lane lane, Action<Action<long>?> onDone)
 {
     public void Begin() =>

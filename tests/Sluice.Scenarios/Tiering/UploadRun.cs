@@ -5,7 +5,7 @@ using Xunit;
 namespace Sluice.Scenarios.Tiering;
 
 /// <summary>The life of two tiered topics under faults, from their creation to an empty store. Node N leads partition N − 1.</summary>
-internal sealed class TieredRun(Cluster cluster, StoreServer store, StoreFaults faults, Random random)
+internal sealed class UploadRun(Cluster cluster, StoreServer store, StoreFaults faults, Random random)
 {
     public const string Topic = "events";
 
