@@ -9,8 +9,8 @@ internal static class PipelineCampaign
 {
     public static async Task<int> RunAsync(string[] words)
     {
-        if (PipelineOptions.Parse(words) is not { } options) return Refuse("An option is wrong. ./campaign --help lists them.");
-        if (!ApacheKafka.IsHere) return Refuse("This campaign needs Apache Kafka (../shared/peers) and a JDK.");
+        if (PipelineOptions.Parse(words) is not { } options) return CampaignOptions.Refuse();
+        if (!ApacheKafka.IsHere) return CampaignOptions.Refuse("This campaign needs Apache Kafka (../shared/peers) and a JDK.");
         Console.WriteLine($"repeat: ./campaign exactly-once {options}");
         await using var cluster = new Cluster(options.Program, 3, options.Port);
         using var clients = new ClientProcesses("ExactlyOnce");
@@ -38,11 +38,5 @@ internal static class PipelineCampaign
             clients.Kill();
             cluster.Kill();
         }
-    }
-
-    private static int Refuse(string reason)
-    {
-        Console.Error.WriteLine(reason);
-        return 2;
     }
 }

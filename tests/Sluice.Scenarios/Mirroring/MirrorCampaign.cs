@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.InteropServices;
 using Sluice.IntegrationTests;
 using Sluice.Scenarios.Clusters;
@@ -16,16 +15,9 @@ internal static class MirrorCampaign
         foreach (string[] option in words.Chunk(2))
         {
             if (option is ["--kafka", var file]) program = Path.GetFullPath(file);
-            else if (numbers.ContainsKey(option[0]) && int.TryParse(option[^1], CultureInfo.InvariantCulture, out int number))
-                numbers[option[0]] = number;
-            else
-            {
-                await Console.Error.WriteLineAsync("An option is wrong. ./campaign --help lists them.");
-                return 2;
-            }
+            else if (!CampaignOptions.TrySetNumber(numbers, option)) return CampaignOptions.Refuse();
         }
-        string options = string.Join(' ', numbers.Select(static one => $"{one.Key} {one.Value}"));
-        Console.WriteLine($"repeat: ./campaign mirror {options} --kafka {program}");
+        Console.WriteLine($"repeat: ./campaign mirror {CampaignOptions.Format(numbers)} --kafka {program}");
         await using var kafka = new Cluster(program, numbers["--nodes"], numbers["--port"]);
         await using var sluice = new Cluster(SluiceProgram.Path, 3, numbers["--port"] + 20);
         using var run = new MirrorRun(kafka, sluice, new Random(numbers["--seed"]));

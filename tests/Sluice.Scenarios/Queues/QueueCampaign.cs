@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.InteropServices;
 using Sluice.IntegrationTests;
 using Sluice.Scenarios.Clusters;
@@ -16,16 +15,9 @@ internal static class QueueCampaign
         foreach (string[] option in words.Chunk(2))
         {
             if (option is ["--program", var file]) program = file == "kafka" ? ApacheKafka.Program : Path.GetFullPath(file);
-            else if (numbers.ContainsKey(option[0]) && int.TryParse(option[^1], CultureInfo.InvariantCulture, out int number))
-                numbers[option[0]] = number;
-            else
-            {
-                await Console.Error.WriteLineAsync("An option is wrong. ./campaign --help lists them.");
-                return 2;
-            }
+            else if (!CampaignOptions.TrySetNumber(numbers, option)) return CampaignOptions.Refuse();
         }
-        string options = string.Join(' ', numbers.Select(static one => $"{one.Key} {one.Value}"));
-        Console.WriteLine($"repeat: ./campaign queue {options} --program {program}");
+        Console.WriteLine($"repeat: ./campaign queue {CampaignOptions.Format(numbers)} --program {program}");
         await using var cluster = new Cluster(program, numbers["--nodes"], numbers["--port"]);
         string[] problems = await PlayAsync(cluster, numbers["--seed"], numbers["--faults"]);
         foreach (string problem in problems.Take(Program.MostProblems)) Console.WriteLine($"    {problem}");

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.InteropServices;
 using Sluice.IntegrationTests;
 using Sluice.Scenarios.Clusters;
@@ -18,18 +17,12 @@ internal static class UploadCampaign
         {
             if (option is ["--program", var file]) program = Path.GetFullPath(file);
             else if (option is ["--on", var name] && Enum.TryParse(name, ignoreCase: true, out StoreKind kind)) kinds = [kind];
-            else if (numbers.ContainsKey(option[0]) && int.TryParse(option[^1], CultureInfo.InvariantCulture, out int number))
-                numbers[option[0]] = number;
-            else
-            {
-                await Console.Error.WriteLineAsync("An option is wrong. ./campaign --help lists them.");
-                return 2;
-            }
+            else if (!CampaignOptions.TrySetNumber(numbers, option)) return CampaignOptions.Refuse();
         }
         bool isKept = true;
         foreach (StoreKind kind in kinds)
         {
-            Console.WriteLine($"repeat: ./campaign uploads --on {kind} {string.Join(' ', numbers.Select(one => $"{one.Key} {one.Value}"))}");
+            Console.WriteLine($"repeat: ./campaign uploads --on {kind} {CampaignOptions.Format(numbers)}");
             using var store = new StoreServer(kind, numbers["--port"]);
             await using var cluster = new Cluster(program, 3, numbers["--port"]);
             isKept &= await PlayAsync(cluster, store, new Random(numbers["--seed"]), numbers["--kills"]);
