@@ -18,6 +18,7 @@ internal sealed class MirroredLog(TopicPartition partition, MirroredTopic topic,
 
     public CopyState? State { get; set; }
 
+    /// <summary>The state that this run has last written to the notes.</summary>
     public CopyState? SavedState { get; set; }
 
     /// <summary>True while <see cref="State"/> is known to fit both logs. After any surprise, they must be compared again.</summary>
@@ -37,6 +38,7 @@ internal sealed class MirroredLog(TopicPartition partition, MirroredTopic topic,
 
     public bool IsStartRefused { get; set; }
 
+    /// <summary>True while the log start of the target must still be moved to <see cref="CopyState.Start"/>.</summary>
     public bool NeedsStart => !IsStartRefused && TargetStart < State?.Start;
 
     /// <summary>The end of the source when this run first saw it.</summary>

@@ -29,7 +29,7 @@ internal static class ApiNeeds
 
     private static Need[]? OfTopics(ApiKey key) => key switch
     {
-        // The extra is that a mirror's batches keep their offsets.
+        // AlterConfigs is needed only for a mirror's batches, which keep their offsets.
         ApiKey.Produce => [Each(Write, Topic), Each(Write, TransactionalId), Extra(AlterConfigs, Topic)],
         // One of them is enough: the first for a transactional producer, and the second or the third, on any topic, for others.
         ApiKey.InitProducerId => [Each(Write, TransactionalId), Each(IdempotentWrite, Cluster), Each(Write, Topic)],

@@ -31,7 +31,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private ActionTimer? _timer;
     private long _brokerEpoch; // of this process, also if another one has registered with its id since
     private bool _isFetching;
-    private bool _isRestarting; // a partition may be on its way to the records behind tiered storage
+    private bool _isRestarting; // a RemoteRestartDriver may be asking the leader, on the same connection
     private int _pendingWrites; // what must end before the next fetch: appends, and flushes if followers wait for them
 
     /// <summary>Connects to the leader at this address. An empty host only closes the connection.</summary>

@@ -73,7 +73,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     /// <summary>Reads from disks in place of the loop, which must not wait for them.</summary>
     public required IColdReader ColdReader { get; init; }
 
-    /// <summary>Does the same for tiered storage. It is null if that is off.</summary>
+    /// <summary>Loads records from tiered storage for the requests of this loop. It is null if that is off.</summary>
     public RemoteReads? RemoteReads { get; init; }
 
     /// <summary>What the loop counts for the metrics.</summary>

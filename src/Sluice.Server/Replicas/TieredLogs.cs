@@ -9,14 +9,14 @@ using Sluice.Storage.Segments;
 namespace Sluice.Server.Replicas;
 
 /// <summary>
-/// Finds logs whose older records Apache Kafka has moved to tiered storage. Sluice would take such a log to begin with its first local
-/// segment, and after the way back Kafka would delete everything before it.
+/// Keeps a node from starting with logs whose older records it can't reach. If Apache Kafka has moved them to tiered storage, Sluice would
+/// take the log to begin with its first local segment, and after the way back Kafka would delete everything before it.
 /// </summary>
 internal static class TieredLogs
 {
     private const string DefaultManager = ".TopicBasedRemoteLogMetadataManager";
 
-    /// <summary>Throws if a directory has such a log. Must run before any log is opened.</summary>
+    /// <summary>Throws if a directory has a log that Kafka has tiered. Must run before any log is opened.</summary>
     public static void RequireNone(IEnumerable<LogDirectory> directories, MetadataImage image, BrokerConfigLayers settings)
     {
         // Sluice's own checkpoint can be behind after a crash. So it is only looked at if Kafka may have kept track of tiered segments.

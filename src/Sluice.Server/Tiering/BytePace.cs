@@ -12,7 +12,7 @@ internal sealed class BytePace(TimeProvider time, Func<long> bytesPerSecond)
     private double _owedBytes;
     private Instant _paidAt = Clock.Now(time);
 
-    /// <summary>Counts a transfer if it may begin now.</summary>
+    /// <summary>Counts a transfer if it may begin now. With 0 bytes, it only asks.</summary>
     public bool TryTake(long bytes)
     {
         long rate = bytesPerSecond();

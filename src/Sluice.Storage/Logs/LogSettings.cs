@@ -36,7 +36,7 @@ public sealed record LogSettings
     /// <summary>retention.ms; −1 for no limit.</summary>
     public long RetentionMs { get; init; } = 604_800_000;
 
-    /// <summary>remote.storage.enable</summary>
+    /// <summary>remote.storage.enable, but false for compacted and internal topics.</summary>
     public bool IsTiered { get; init; }
 
     /// <summary>True if segments go to the store, which <c>remote.log.copy.disable</c> ends. Only then local retention applies.</summary>

@@ -69,7 +69,7 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
     /// <summary>True if some records are only in the remote store.</summary>
     public bool BeginsRemotely => LocalStartFile is not null && Segments.Count > 0 && LogStartOffset < Segments[0].BaseOffset;
 
-    /// <summary>What that file says, or null if the log has none.</summary>
+    /// <summary>What the file <c>local-log-start</c> says, or null if the log has none.</summary>
     public LocalStartFile? LocalStartFile { get; set; }
 
     /// <summary>Null unless the node has used the remote store for this log. Any lane may set it, under the lock.</summary>

@@ -2,8 +2,9 @@ namespace Sluice.Storage.Remote;
 
 /// <summary>Where tiered storage keeps its objects: a bucket, a container or a folder. All brokers of a cluster share it.</summary>
 /// <remarks>
-/// Keys are names that are joined by '/'. Any number of lanes may call a store at once. Each call blocks, but has a time limit, and throws
-/// only <see cref="IOException"/>. A change that has thrown may still take effect, even later. Disposing ends the calls that are under way.
+/// Keys are names that are joined by '/'. Any number of lanes may call a store at once. Each call blocks, and throws only
+/// <see cref="IOException"/>. A change that has thrown may still take effect, even later. In a cloud, calls have time limits, and disposing
+/// ends them. In a folder, they wait as long as its file system does.
 /// </remarks>
 public interface IRemoteStore : IDisposable
 {
@@ -17,7 +18,7 @@ public interface IRemoteStore : IDisposable
     /// <exception cref="FileNotFoundException">There is no such object.</exception>
     int Read(string key, long position, Span<byte> buffer);
 
-    /// <summary>Lists what is directly in a folder, in any order. The folder is empty or ends with '/'.</summary>
+    /// <summary>Lists what is directly in a folder, in any order. Its key ends with '/', or is empty for the top.</summary>
     IReadOnlyList<RemoteEntry> List(string folder);
 
     /// <summary>Deletes an object, if it exists.</summary>

@@ -13,7 +13,7 @@ internal sealed class RemoteChunk(int length, AbortedTxn[] aborted) : IFileLease
 {
     private const int Closed = -1;
 
-    /// <summary>A search begins at a batch that is at most so far ahead of the one it wants.</summary>
+    /// <summary>A search begins at a batch that is at most so many bytes before the one it wants.</summary>
     private const int IndexIntervalBytes = 4096;
 
     private readonly byte[] _bytes = IsPooled(length) ? ArrayPool<byte>.Shared.Rent(length) : GC.AllocateUninitializedArray<byte>(length);

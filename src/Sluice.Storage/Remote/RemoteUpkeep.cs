@@ -16,9 +16,9 @@ public sealed class RemoteUpkeep(RemoteLog log)
 
     private readonly LogState _state = log.State;
     private RemoteChain? _listed;
-    private StartMark? _marked; // since the listing
-    private SegmentName? _copied; // likewise
-    private SegmentName? _deleted; // likewise
+    private StartMark? _marked; // known to be in the store, although the listing may lack it
+    private SegmentName? _copied; // the next listing must have it
+    private SegmentName? _deleted; // the next listing must lack it
     private SegmentName? _interrupted; // it will never be marked as done
     private SegmentName? _unmarked; // it is whole, and its mark may have arrived
 

@@ -27,7 +27,10 @@ internal static class TieredRetention
         return counts;
     }
 
-    /// <summary>Notes which segments local retention wants to delete, and ends the active one if it is among them.</summary>
+    /// <summary>
+    /// Does for the next <see cref="RemoteUpkeep"/> what only the writer may do: it notes which segments local retention wants to delete,
+    /// rolls the active one if that must be uploaded, and writes a producer snapshot that an upload has missed.
+    /// </summary>
     public static void Prepare(LogState state, RemoteLog remote, long nowMs)
     {
         try

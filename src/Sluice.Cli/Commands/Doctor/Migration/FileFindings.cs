@@ -5,7 +5,7 @@ namespace Sluice.Cli.Commands.Doctor.Migration;
 /// <summary>Judges the settings with which a node starts, by letting the server's own code read them.</summary>
 internal static class FileFindings
 {
-    public const string Correct = "Sluice would not start. Change the setting first.";
+    public const string MustChange = "Sluice would not start. Change the setting first.";
     public const string Harmless = "Nothing needs to be done, unless you rely on it.";
 
     /// <summary>Returns the settings without those that Sluice refuses, for further checks. Returns null if that is not enough.</summary>
@@ -27,7 +27,7 @@ internal static class FileFindings
             plugins.Add(one.Name);
             report.Add(plugin, one.Origin);
         }
-        Add(refusal?.Problems, Verdict.Problem, Correct);
+        Add(refusal?.Problems, Verdict.Problem, MustChange);
         Add(refusal?.Warnings ?? settings?.Warnings, Verdict.Warning, Harmless);
         settings ??= Read(accepted, out _);
         foreach (string name in settings?.WithoutEffect.Except(plugins) ?? [])

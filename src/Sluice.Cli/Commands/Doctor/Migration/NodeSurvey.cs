@@ -60,6 +60,6 @@ internal sealed class NodeSurvey(MigrationReport report)
 
     private void Add(string check, SettingsException refusal)
     {
-        foreach (SettingProblem one in refusal.Problems) report.Add(Finding.Problem(check, one.ToString(), FileFindings.Correct));
+        foreach (SettingProblem one in refusal.Problems) report.Add(Finding.Problem(check, one.ToString(), FileFindings.MustChange));
     }
 }
