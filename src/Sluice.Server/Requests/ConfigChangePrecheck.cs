@@ -19,7 +19,8 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
     private static readonly string[] ThreadCounts =
     [
         "num.io.threads", "num.network.threads", "num.replica.fetchers", "num.recovery.threads.per.data.dir", "background.threads",
-        "log.cleaner.threads",
+        "log.cleaner.threads", "remote.log.reader.threads", "remote.log.manager.copier.thread.pool.size",
+        "remote.log.manager.expiration.thread.pool.size", "remote.log.manager.follower.thread.pool.size",
     ];
 
     /// <summary>

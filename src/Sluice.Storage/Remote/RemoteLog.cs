@@ -18,16 +18,16 @@ public sealed class RemoteLog
     /// <summary>The store has all records from the log start up to here. Null if it was not listed yet.</summary>
     public long? CopiedEnd => Chain is { } chain ? Math.Max(chain.CopiedEnd, _state.LogStartOffset) : null;
 
-    /// <summary>What the last listing has shown.</summary>
+    /// <summary>What the last listing has shown. Without one, all closed segments wait, because none of them can leave the disk.</summary>
     public RemoteSizes Sizes
     {
         get
         {
-            if (Chain is not { } chain) return default;
+            (int count, long bytes, long copiedEnd) = Chain is { } chain ? (chain.Count, chain.SizeBytes, chain.CopiedEnd) : default;
             SegmentList segments = _state.Segments;
-            int first = _state.Settings.CopiesToRemote ? Math.Max(0, segments.FloorIndex(chain.CopiedEnd)) : segments.Count;
+            int first = _state.Settings.CopiesToRemote ? Math.Max(0, segments.FloorIndex(copiedEnd)) : segments.Count;
             int waiting = Math.Max(0, segments.Count - 1 - first);
-            return new(chain.Count, chain.SizeBytes, waiting, Enumerable.Range(first, waiting).Sum(i => (long)segments[i].SizeBytes));
+            return new(count, bytes, waiting, Enumerable.Range(first, waiting).Sum(i => (long)segments[i].SizeBytes));
         }
     }
 

@@ -44,6 +44,37 @@ public sealed class TieredStorageTests : TieredCluster
     }
 
     [Fact]
+    public void The_lag_grows_also_if_the_store_has_failed_since_the_start()
+    {
+        Start(1, "a");
+        Stop(Leader!);
+        Store.Faults = static (_, _) => StoreFault.Unconfirmed;
+        StartAgain(Nodes.Members[0]);
+        Client.Produce("t", 0, Batches.Of("b"));
+        RunFor(1_000);
+
+        Assert.Equal(Batches.Of("b").Length, Leader!.Metrics()[Metric + "remotecopylagbytes"]);
+    }
+
+    [Fact]
+    public void Numbers_of_threads_can_at_most_be_doubled()
+    {
+        Start(1);
+
+        Assert.Equal(ErrorCode.InvalidRequest, Client.AlterBrokers(("remote.log.reader.threads", "21")));
+        Assert.Equal(ErrorCode.None, Client.AlterBrokers(("remote.log.reader.threads", "20")));
+    }
+
+    [Fact]
+    public void The_log_says_that_the_store_cannot_be_used()
+    {
+        Start(1);
+        Store.Faults = static (_, _) => StoreFault.Refused;
+
+        RunUntil(() => Nodes.Log.Lines.Any(static line => line.Contains("could not use its store", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void Retention_and_deletions_reach_the_store()
     {
         Start(1, "a", "b", "c", "d");
