@@ -18,10 +18,10 @@ internal static class SettingsLoader
         Load(ReadFile(path), ParseOverrides(overrides), output);
 
     /// <summary>Returns the texts that <see cref="LoadFile"/> would check.</summary>
-    public static ServerProperties ReadUnchecked(string path)
+    public static ServerProperties ReadUnchecked(string path, IEnumerable<string> overrides)
     {
         ServerProperties file = ReadFile(path);
-        Complete(file, []);
+        Complete(file, ParseOverrides(overrides));
         return file;
     }
 

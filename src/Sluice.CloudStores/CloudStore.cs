@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Security.Authentication;
 using Sluice.Storage.Remote;
 
 namespace Sluice.CloudStores;
@@ -99,10 +100,12 @@ public sealed class CloudStore : IRemoteStore
     private async Task<List<RemoteEntry>> ListAsync(string folder, CloudCall call)
     {
         List<RemoteEntry> entries = [];
+        HashSet<string> pages = [];
         string? page = null;
-        for (int pages = 1; (page = await _bucket.Value.ListAsync(folder, page, entries, call.Token)) is { Length: > 0 }; pages++)
+        while ((page = await _bucket.Value.ListAsync(folder, page, entries, call.Token)) is { Length: > 0 })
         {
-            if (pages == MaxPages) throw new IOException($"The listing has not ended after {MaxPages} pages.");
+            if (!pages.Add(page)) throw new IOException("The server has sent the same page of the listing again.");
+            if (pages.Count == MaxPages) throw new IOException($"The listing has not ended after {MaxPages} pages.");
             call.OnProgress();
         }
         if (!entries.TrueForAll(entry => entry.Name.StartsWith(folder, StringComparison.Ordinal)))
@@ -133,7 +136,14 @@ public sealed class CloudStore : IRemoteStore
     /// <summary>Azure's messages go on with the whole response, and repeat the reason for each attempt.</summary>
     private static string Summarize(Exception failure)
     {
+        for (Exception? cause = failure; cause is not null; cause = cause.InnerException)
+        {
+            if (cause is AuthenticationException)
+                return $"TLS failed. Check that the endpoint uses https, and that this machine trusts its certificate: {cause.Message}";
+        }
         string line = ((failure as AggregateException)?.InnerException ?? failure).Message.Split('\n')[0].Trim();
+        if (line.Contains("resolve AWS credentials", StringComparison.Ordinal))
+            return "The machine has no login for AWS. Set sluice.remote.storage.access.key.id and sluice.remote.storage.secret.";
         return line[..Math.Min(line.Length, MaxReasonLength)];
     }
 }

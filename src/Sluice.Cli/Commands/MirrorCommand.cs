@@ -57,12 +57,17 @@ internal sealed class MirrorCommand : FriendlyCommand
         };
         if (options.Replicas < 1 || options.Interval <= TimeSpan.Zero)
             throw CommandFailedException.Usage("--replicas and --interval must be above 0.");
+        if (IsList(run.Get(_topics)) || IsList(run.Get(_notTopics)))
+            throw CommandFailedException.Usage($"No topic has a comma in its name.\n{NameFilter.Example}");
         await using KafkaClient source = await ConnectAsync(run, _from, _fromConfig);
         await using KafkaClient fetcher = await ConnectAsync(run, _from, _fromConfig);
         await using KafkaClient target = await ConnectAsync(run, _to, _toConfig);
         var context = new MirrorContext(new(source, "source") { Fetcher = fetcher }, new(target, "target"), options, new MirrorReport(run));
         return await new Mirror(context).RunAsync(run.Terminal.ListenForStop());
     }
+
+    /// <summary>MirrorMaker takes lists with commas. In a pattern for topics, a comma has a use only in a count such as {1,3}.</summary>
+    private static bool IsList(string? pattern) => pattern is not null && pattern.Contains(',') && !pattern.Contains('{');
 
     private static Option<T> Define<T>(string name, string description, string? value = null) =>
         new(name) { Description = description, HelpName = value };
@@ -71,8 +76,10 @@ internal sealed class MirrorCommand : FriendlyCommand
     {
         string name = run.Get(cluster)!;
         bool isAddress = name.Contains(':');
-        ClientProperties properties =
-            new ClientProperties().AddFile(run.Get(file)).Set(ChosenCluster.AddressSetting, isAddress ? name : null);
+
+        // An address in the file must not win over that of a context.
+        ClientProperties properties = new ClientProperties().AddFile(run.Get(file))
+            .Remove(ChosenCluster.AddressSetting).Set(ChosenCluster.AddressSetting, isAddress ? name : null);
         ChosenCluster chosen = ChosenCluster.Choose(properties, isAddress ? null : name, run.Terminal.GetVariable);
         chosen.Properties.SetDefault("client.id", "sluice-mirror");
         return chosen.ConnectAsync<ClientConfig>(run.Terminal);

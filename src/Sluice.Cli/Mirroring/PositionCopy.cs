@@ -17,7 +17,9 @@ internal sealed class PositionCopy(MirrorContext context)
         (_countedBefore, _counted) = (_counted, []);
         var there = (await context.Target.Admin.ListGroupsAsync()).ToLookup(static group => group.Id, static group => group.State);
         bool isDone = true;
-        foreach (GroupListing group in await context.Source.Admin.ListGroupsAsync())
+        var groups = await context.Source.Admin.ListGroupsAsync();
+        context.Options.Groups.ReportUnmatched("group", groups.Select(static group => group.Id), context);
+        foreach (GroupListing group in groups)
         {
             if (!context.Options.Groups.Matches(group.Id)) continue;
             if (there[group.Id].Any(static state => state is not (GroupState.Empty or GroupState.Dead or GroupState.Unknown)))
@@ -85,7 +87,8 @@ internal sealed class PositionCopy(MirrorContext context)
             // On the way back, the target has the position from before the move. That stays if the group has never worked on the source.
             PositionNote? opposite = context.OppositeNotes.Find<PositionNote>(name);
             if (opposite?.Written == move.Original) return false;
-            if (opposite?.Original == move.Before || move.Written >= move.Before) return true;
+            bool hasRewound = opposite?.Original == move.Before && move.Original < opposite.Written;
+            if (hasRewound || move.Written >= move.Before) return true;
         }
         context.Report.Warn($"The group \"{group.Id}\" has positions of its own in {original.Topic} on the target, so they stay.\n"
             + "To have those of the source, remove them with 'sluice group delete-offsets'.");
@@ -119,7 +122,11 @@ internal sealed class PositionCopy(MirrorContext context)
         if (anchor.Source == position) return anchor.Target;
         Anchor from = _countedBefore.TryGetValue((name, anchor), out Anchor known) && known.Source <= position ? known : anchor;
         long target = from.Target;
-        if (from.Source < position)
+        if (from.Source < position && anchor.Source < map.TurnedAt)
+        {
+            target = await PassOriginalsAsync(original.TopicPartition, from, position, map.Last.Target);
+        }
+        else if (from.Source < position)
         {
             long start = await context.Source.FindOffsetAsync(original.TopicPartition, MirrorSide.Earliest);
             var records = new RecordCursor(context.Source, original.TopicPartition, Math.Max(start, from.Source), position);
@@ -127,6 +134,24 @@ internal sealed class PositionCopy(MirrorContext context)
             if (records.Reached < position) throw context.Source.Unavailable(original.TopicPartition);
         }
         _counted[(name, anchor)] = new Anchor(position, target);
+        return target;
+    }
+
+    /// <summary>
+    /// On the way back, the gaps are in the target, where counting can't find them. So this passes over the target's records as long as
+    /// the source has the same ones before the position.
+    /// </summary>
+    private async Task<long> PassOriginalsAsync(TopicPartition partition, Anchor from, long position, long targetEnd)
+    {
+        long sourceStart = Math.Max(from.Source, await context.Source.FindOffsetAsync(partition, MirrorSide.Earliest));
+        long target = Math.Max(from.Target, await context.Target.FindOffsetAsync(partition, MirrorSide.Earliest));
+        var copies = new RecordCursor(context.Source, partition, sourceStart, position);
+        var originals = new RecordCursor(context.Target, partition, target, targetEnd);
+
+        // Without its first records, the target could have a later record that only looks the same.
+        if (target > from.Target) return target;
+        while (await copies.NextAsync() is { } copy && await originals.NextAsync() is { } original && original.IsLike(copy))
+            target = original.Offset + 1;
         return target;
     }
 }

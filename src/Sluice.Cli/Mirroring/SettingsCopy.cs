@@ -39,7 +39,8 @@ internal sealed class SettingsCopy(MirrorContext context)
                 }
                 catch (KafkaException e)
                 {
-                    topic.Stop(e.Error.Reason);
+                    const string needs = "\nThe mirror needs DescribeConfigs on the source, and AlterConfigs on the target.";
+                    topic.Stop(e.Error.Reason + (e.Error.Code == ErrorCode.TopicAuthorizationFailed ? needs : ""));
                 }
             }
         }
@@ -60,12 +61,16 @@ internal sealed class SettingsCopy(MirrorContext context)
         if (!changes) return;
         var own = target.Where(static one => one.Value.Origin == ConfigOrigin.Topic)
             .ToDictionary(static x => x.Key, static x => x.Value.Value);
-        foreach (ConfigChange change in context.Options.CopiesSettings ? Compare(topic.Name, source, target) : [])
+        IEnumerable<ConfigChange> all = context.Options.CopiesSettings ? Compare(topic.Name, source, target) : [];
+
+        // The vital ones change together: a new policy with the old retention could delete what the source keeps.
+        foreach (var together in all.GroupBy(static one => Vital.Contains(one.Name) ? "" : one.Name))
         {
+            ConfigChange change = together.First();
             try
             {
-                await AlterAsync(topic.Name, change, own);
-                own[change.Name] = change.Value;
+                await AlterAsync(topic.Name, [.. together], own);
+                foreach (ConfigChange one in together) own[one.Name] = one.Value;
             }
             catch (KafkaException e) when (!Vital.Contains(change.Name)
                 && e.Error.Code is ErrorCode.InvalidConfig or ErrorCode.InvalidRequest or ErrorCode.PolicyViolation)
@@ -78,7 +83,6 @@ internal sealed class SettingsCopy(MirrorContext context)
 
     private IEnumerable<ConfigChange> Compare(string topic, Settings source, Settings target)
     {
-        int replicas = context.Target.Find(new(topic, 0))?.Replicas.Count ?? int.MaxValue;
         foreach ((string name, ConfigValue setting) in source)
         {
             if (setting.Value is not { } value || Local.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))) continue;
@@ -88,7 +92,7 @@ internal sealed class SettingsCopy(MirrorContext context)
                 if (isSet) context.Report.Warn($"The target doesn't know the setting {name}, so it is left out.");
                 continue;
             }
-            if (name == MinInSync) value = Math.Min(replicas, ReadNumber(source, name)).ToString(CultureInfo.InvariantCulture);
+            if (name == MinInSync) value = ChooseMinInSync(topic, source, target).ToString(CultureInfo.InvariantCulture);
             bool isSetThere = there.Origin == ConfigOrigin.Topic;
             if (value == there.Value && (isSetThere || !isSet)) continue;
             bool isNeeded = Vital.Contains(name) || (name == MaxBytes && ReadNumber(source, name) > ReadNumber(target, name));
@@ -97,16 +101,25 @@ internal sealed class SettingsCopy(MirrorContext context)
         }
     }
 
-    private async Task AlterAsync(string topic, ConfigChange change, Dictionary<string, string?> own)
+    /// <summary>A source that asks for all its replicas may just have too few, so it doesn't lower what the target asks for.</summary>
+    private int ChooseMinInSync(string topic, Settings source, Settings target)
+    {
+        int wanted = ReadNumber(source, MinInSync);
+        if (wanted >= context.Source.Find(new(topic, 0))?.Replicas.Count) wanted = Math.Max(wanted, ReadNumber(target, MinInSync));
+        return Math.Min(wanted, context.Target.Find(new(topic, 0))?.Replicas.Count ?? int.MaxValue);
+    }
+
+    private async Task AlterAsync(string topic, ConfigChange[] changes, Dictionary<string, string?> own)
     {
         try
         {
-            await context.Target.Admin.AlterConfigAsync(ConfigTarget.Topic(topic), [change]);
+            await context.Target.Admin.AlterConfigAsync(ConfigTarget.Topic(topic), changes);
         }
         catch (KafkaException e) when (e.Error.Code == ErrorCode.UnsupportedVersion)
         {
             // Before Kafka 2.3, all settings of a topic are replaced at once.
-            var all = new Dictionary<string, string?>(own) { [change.Name] = change.Value }.Where(static one => one.Value is not null)
+            var all = changes.Select(static one => new KeyValuePair<string, string?>(one.Name, one.Value))
+                .UnionBy(own, static one => one.Key).Where(static one => one.Value is not null)
                 .Select(static one => new AlterConfigsRequestConfig { Name = one.Key, Value = one.Value });
             var request = new AlterConfigsRequest
             {

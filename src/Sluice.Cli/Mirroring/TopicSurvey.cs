@@ -40,6 +40,8 @@ internal sealed class TopicSurvey(MirrorContext context)
 
     private void FindTopics()
     {
+        context.Options.Topics.ReportUnmatched("topic", context.Source.Topics.Keys, context);
+        if (context.Source.Topics.Count == 0) context.Report.Warn("The source has no topics, or the mirror may not describe them.");
         foreach (MirroredTopic topic in _topics.Values) topic.Misses++;
         foreach ((string name, TopicDescription found) in context.Source.Topics)
         {

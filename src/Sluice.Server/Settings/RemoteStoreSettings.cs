@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using Sluice.Storage.Remote;
 
 namespace Sluice.Server.Settings;
@@ -32,6 +33,8 @@ internal static class RemoteStoreSettings
         };
         if (address.Kind == StoreKind.S3 && (address.KeyId is null) != (address.Secret is null))
             settings.Report(Secret, $"Set both {KeyId} and {Secret}, or neither to use the machine's credentials.");
+        if (address is { Kind: StoreKind.Azure, Secret: { } secret } && !IsKeyOrSignature(secret))
+            settings.Report(Secret, $"{Secret} must be an account key or a shared access signature, and not a connection string or a URL.");
         return address;
     }
 
@@ -58,6 +61,9 @@ internal static class RemoteStoreSettings
         settings.Report(Endpoint, $"{Endpoint} must have the form https://HOST[:PORT][/PATH], or the same with http.");
         return null;
     }
+
+    private static bool IsKeyOrSignature(string secret) =>
+        Base64.IsValid(secret) || (secret.Contains('&', StringComparison.Ordinal) && !secret.Contains("://", StringComparison.Ordinal));
 
     private static string? Text(SettingReader settings, string name) => settings.String(name) is { Length: > 0 } text ? text : null;
 }

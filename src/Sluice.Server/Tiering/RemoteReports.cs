@@ -35,8 +35,10 @@ internal sealed class RemoteReports(ILogger log, TimeProvider time)
             // Kafka has no metric for listings. Without one nothing is copied, so alarms for that must see it.
             Count(work == RemoteWork.List ? RemoteWork.Copy : work, partition, new RemoteCounts(1, 1, 0));
             if (!_warnings[(int)work].TryTake(Clock.Now(time), out _)) return false;
-            string subject = partition?.Name.ToString() ?? "deleted topics";
-            log.RemoteWorkFailed(Describe(work), subject, failure.Message, failure is IOException or DiskException ? null : failure);
+
+            // The search for deleted topics is the first use of a new store, so its failure must not sound like a harmless one.
+            (string verb, string subject) = partition is null ? ("use", "its store") : (Describe(work), partition.Name.ToString());
+            log.RemoteWorkFailed(verb, subject, failure.Message, failure is IOException or DiskException ? null : failure);
             return false;
         }
     }

@@ -33,6 +33,7 @@ public sealed class DoctorMigrateTests : IDisposable
     [InlineData("problem plug-ins: authorizer.class.name names a.Ranger", "authorizer.class.name=a.Ranger")]
     [InlineData("problem plug-ins: principal.builder.class names a.Names", "principal.builder.class=a.Names")]
     [InlineData($"problem plug-ins: {PlainLogin} names a.Ldap, but", $"{PlainLogin}=a.Ldap required password=\"secret\";")]
+    [InlineData("problem plug-ins: remote.log.storage.system.enable turns on", "remote.log.storage.system.enable=true")]
     [InlineData("warning plug-ins: metric.reporters names a.Reporter", "metric.reporters=a.Reporter")]
     [InlineData("warning settings: queued.max.requests has no effect", "queued.max.requests=7")]
     [InlineData("problem settings: Invalid value 0x10", "num.partitions=0x10")]
@@ -72,6 +73,10 @@ public sealed class DoctorMigrateTests : IDisposable
         WriteSegment(magic: 1);
         Assert.Matches($"^{status} logs.*orders-0", Examine($"log.cleanup.policy={policy}", "authorizer.class.name=a.Ranger")[^1]);
     }
+
+    [Fact]
+    public void Settings_of_the_command_line_are_checked_too() => Assert.Matches(
+        "^problem plug-ins.*--override", Assert.Single(Run($"{ServerProperties.Write(_node)} --override authorizer.class.name=a.Ranger")));
 
     [Fact]
     public void What_cannot_be_read_is_a_blocker() =>

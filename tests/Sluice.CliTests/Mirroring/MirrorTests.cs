@@ -27,6 +27,29 @@ public sealed class MirrorTests : MirrorPair
         Assert.Equal((1, 7), (await FindAsync(New, OffsetSpec.Earliest), await FindAsync(New, OffsetSpec.Latest)));
     }
 
+    [Theory]
+    [InlineData("--topics ord*", 6), InlineData("--groups a,b", 6)]
+    [InlineData("--exclude-topics orders,b", 2), InlineData("--exclude-topics x{1,2}", 0)]
+    public void A_pattern_that_matches_nothing_is_reported(string flags, int exitCode) =>
+        Assert.Contains(NameFilter.Example, Mirror(Old, New, flags, exitCode).Error, StringComparison.Ordinal);
+
+    [Fact]
+    public void A_source_that_shows_no_topics_is_reported() =>
+        Assert.Contains("The source has no topics", Mirror(New, Old).Error, StringComparison.Ordinal);
+
+    [Fact]
+    public void The_address_of_a_context_wins_over_that_of_a_file()
+    {
+        using var home = new TemporaryDirectory();
+        File.WriteAllText(home["login"], $"bootstrap.servers={New.BootstrapServers}");
+
+        Assert.Equal(0, Run($"context create old -b {Old.BootstrapServers}"));
+        Assert.Equal(0, Run($"mirror --from old --from-config {home["login"]} --to {New.BootstrapServers} --until-caught-up"));
+
+        int Run(string line) =>
+            new RunningCommand(line.Split(' '), null, new Dictionary<string, string> { ["XDG_CONFIG_HOME"] = home.Path }).Wait().ExitCode;
+    }
+
     [Fact]
     public async Task A_log_may_start_behind_more_offsets_than_a_segment_has()
     {

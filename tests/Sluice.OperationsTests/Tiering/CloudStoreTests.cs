@@ -48,9 +48,52 @@ public sealed class CloudStoreTests : IDisposable
         Assert.Throws<IOException>(() => store.Read("a/b", 5, new byte[3]));
     }
 
-    private async Task RespondAsync(int status)
+    [Theory, InlineData(StoreKind.S3, 200), InlineData(StoreKind.S3, 404), InlineData(StoreKind.Azure, 404)]
+    public void A_library_gets_only_whole_listings_and_errors_and_none_that_is_too_large(StoreKind kind, int status)
     {
-        byte[] response = Encoding.ASCII.GetBytes($"HTTP/1.1 {status} X\r\nConnection: close\r\nContent-Length: 13\r\n\r\n<html></html>");
+        using CloudStore store = Open(kind, SluiceProgram.Patience);
+        _ = Task.Run(() => RespondAsync(status, missingBytes: WholeResponses.MaxBytes), CancellationToken.None);
+
+        var failure = Assert.Throws<IOException>(() => status == 200 ? store.List("a/").Count : store.Read("a/b", 5, new byte[3]));
+
+        Assert.Contains($"{WholeResponses.MaxBytes}", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("buffer", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_listing_ends_when_a_page_comes_again()
+    {
+        const string page =
+            "<ListBucketResult><IsTruncated>true</IsTruncated><NextContinuationToken>a</NextContinuationToken></ListBucketResult>";
+        using CloudStore store = Open(StoreKind.S3, SluiceProgram.Patience);
+        _ = Task.Run(() => RespondAsync(200, page), CancellationToken.None);
+
+        Assert.Contains("the same page", Assert.Throws<IOException>(() => store.List("a/")).Message, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(StoreKind.S3), InlineData(StoreKind.Azure)]
+    public void A_server_without_TLS_is_explained(StoreKind kind)
+    {
+        using CloudStore store = Open(kind, SluiceProgram.Patience, "https");
+        _ = Task.Run(RefuseAsync, CancellationToken.None);
+
+        Assert.Contains("uses https", Assert.Throws<IOException>(() => store.List("a/")).Message, StringComparison.Ordinal);
+    }
+
+    private async Task RefuseAsync()
+    {
+        while (true)
+        {
+            using Socket connection = await _server.AcceptSocketAsync();
+            await connection.ReceiveAsync(new byte[16 << 10]);
+            await connection.SendAsync("HTTP/1.1 400 X\r\n\r\n"u8.ToArray());
+        }
+    }
+
+    private async Task RespondAsync(int status, string body = "<html></html>", int missingBytes = 0)
+    {
+        int length = body.Length + missingBytes;
+        byte[] response = Encoding.ASCII.GetBytes($"HTTP/1.1 {status} X\r\nConnection: close\r\nContent-Length: {length}\r\n\r\n{body}");
         while (true)
         {
             using TcpClient connection = await _server.AcceptTcpClientAsync();
@@ -60,9 +103,9 @@ public sealed class CloudStoreTests : IDisposable
         }
     }
 
-    private CloudStore Open(StoreKind kind, TimeSpan patience)
+    private CloudStore Open(StoreKind kind, TimeSpan patience, string scheme = "http")
     {
-        var endpoint = new Uri($"http://{_server.LocalEndpoint}/account");
+        var endpoint = new Uri($"{scheme}://{_server.LocalEndpoint}/account");
         var address = new StoreAddress(kind, "bucket") { Account = "account", Endpoint = endpoint, KeyId = "id", Secret = "c2VjcmV0" };
         return new CloudStore(address) { Patience = patience };
     }

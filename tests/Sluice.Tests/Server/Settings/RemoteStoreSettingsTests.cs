@@ -26,6 +26,8 @@ public sealed class RemoteStoreSettingsTests
     [InlineData($"{Own}url=s3://id:hidden@bucket", "must have the form")]
     [InlineData($"{Own}url=s3://bucket {Own}endpoint=https://host/?hidden", "must have the form")]
     [InlineData($"{Own}url=s3://bucket {Own}secret=hidden", "Set both")]
+    [InlineData($"{Own}url=azure://a/b {Own}secret=AccountName=a;AccountKey=hidden", "not a connection string")]
+    [InlineData($"{Own}url=azure://a/b {Own}secret=https://a/b?sp=r&sig=hidden", "or a URL")]
     public void A_broker_does_not_start_without_a_usable_store(string settings, string advice)
     {
         string message = Assert.Single(Assert.Throws<SettingsException>(() => Read(settings)).Problems).Message;

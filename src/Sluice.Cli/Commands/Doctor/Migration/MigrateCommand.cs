@@ -13,10 +13,16 @@ internal sealed class MigrateCommand : FriendlyCommand
         Arity = ArgumentArity.ZeroOrOne, Description = "The server.properties of a node on this machine. Without it, the cluster is asked.",
     };
 
+    private readonly Option<string[]> _overrides = new("--override")
+    {
+        HelpName = "NAME=VALUE", Description = "A setting that Kafka gets on its command line, besides FILE. May be repeated.",
+    };
+
     public MigrateCommand()
         : base("migrate", "Lists what would not work if Sluice took Apache Kafka's place.", SharedFlags.Cluster | SharedFlags.Output)
     {
         Add(_file);
+        Add(_overrides);
         Remarks = "It changes nothing, and Kafka can go on running. It needs FILE to see key stores, logs and controllers, so run it\n"
             + "on each node, with Kafka's user, working directory and KAFKA_… variables. With -b or --context, it asks the cluster too.\n"
             + "The exit code is 1 if there is a blocker (✘), and 0 if there are only notes (!).";
@@ -31,7 +37,9 @@ internal sealed class MigrateCommand : FriendlyCommand
     {
         var report = new MigrationReport();
         string? file = run.Get(_file);
-        if (file is not null) new NodeSurvey(report).Examine(file);
+        string[] overrides = run.Get(_overrides) ?? [];
+        if (file is not null) new NodeSurvey(report).Examine(file, overrides);
+        else if (overrides.Length > 0) throw CommandFailedException.Usage("--override needs the node's server.properties.");
         if (file is null || run.ReadClientFlags().Values.Count > 0 || run.Get(Shared.Context) is not null)
         {
             await using KafkaClient client = await run.ConnectAsync();

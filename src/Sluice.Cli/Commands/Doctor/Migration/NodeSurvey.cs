@@ -13,9 +13,9 @@ namespace Sluice.Cli.Commands.Doctor.Migration;
 /// <summary>Looks at a node's <c>server.properties</c>, and at all files that it names.</summary>
 internal sealed class NodeSurvey(MigrationReport report)
 {
-    public void Examine(string file)
+    public void Examine(string file, string[] overrides)
     {
-        if (Read(file) is not { } settings)
+        if (Read(file, overrides) is not { } settings)
         {
             report.Add(Finding.Warning(
                 MigrationReport.Logs, "Key stores, metadata and logs were not checked.", "Remove the blockers, and run this again."));
@@ -25,11 +25,11 @@ internal sealed class NodeSurvey(MigrationReport report)
         new DirectorySurvey(settings, report).Examine();
     }
 
-    private BrokerSettings? Read(string file)
+    private BrokerSettings? Read(string file, string[] overrides)
     {
         try
         {
-            return FileFindings.Judge(SettingsLoader.ReadUnchecked(file), report);
+            return FileFindings.Judge(SettingsLoader.ReadUnchecked(file, overrides), report);
         }
         catch (SettingsException e)
         {

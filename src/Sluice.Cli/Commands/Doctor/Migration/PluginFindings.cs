@@ -8,6 +8,7 @@ namespace Sluice.Cli.Commands.Doctor.Migration;
 internal static class PluginFindings
 {
     private const string OrStay = "If you can't do without it, stay with Apache Kafka.";
+    private const string NoTiering = "Remove it once no topic uses tiered storage. Set up Sluice's own when all nodes have moved.";
     private const string OwnLogins = "Move the clients to Kafka's own PLAIN, SCRAM, OAUTHBEARER or GSSAPI first.";
 
     /// <summary>Returns null unless the broker setting names a plug-in whose work Sluice doesn't do.</summary>
@@ -19,6 +20,10 @@ internal static class PluginFindings
         if (value.Length == 0 || SettingCatalog.Instance.FindBroker(name) is not { } definition || value == definition.Default) return null;
         if (definition.Name == JaasEntry.Setting) return JudgeLoginModule(name, value);
         if (definition.IsSensitive) return null;
+
+        // The server would ask for a store of Sluice's own, which must wait until no node runs Kafka.
+        if (isRefused && name == "remote.log.storage.system.enable")
+            return Finding.Problem(MigrationReport.Plugins, $"{name} turns on a Java plug-in, which Sluice can't run.", NoTiering);
         string message = $"{name} names {value}, but Sluice runs no Java code.";
         if (isRefused && AdviseOnRefused(definition) is { } remedy) return Finding.Problem(MigrationReport.Plugins, message, remedy);
         return AdviseOnIgnored(definition.Name) is { } note
@@ -42,8 +47,7 @@ internal static class PluginFindings
         "metric.reporters" or "kafka.metrics.reporters" => "Set sluice.http.listeners, and let your monitoring read /metrics there.",
         "security.providers" => "Sluice uses the system's cryptography. Check that this meets your rules.",
         "group.share.persister.class.name" => "Sluice knows only the states of share groups that are in __share_group_state.",
-        "remote.log.storage.manager.class.name" or "remote.log.metadata.manager.class.name" =>
-            "Remove the settings for tiered storage. Set up Sluice's own when all nodes have moved.",
+        "remote.log.storage.manager.class.name" or "remote.log.metadata.manager.class.name" => NoTiering,
         _ => null,
     };
 
