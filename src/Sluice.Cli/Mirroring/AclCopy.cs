@@ -16,15 +16,21 @@ internal sealed class AclCopy(MirrorContext context)
             return;
         }
 
+        // What the target has revoked must not come back from its own copy.
+        Acl[] fromTarget = [.. ListCopies(context.OppositeNotes)];
+        foreach (Acl acl in fromTarget.Where(one => wanted.Contains(one) != present.Contains(one)))
+        {
+            context.Report.Warn($"The ACL {Name(acl)[Prefix.Length..]} came from the target, and only the "
+                + $"{(wanted.Contains(acl) ? "source" : "target")} still has it. Create or delete it by hand.");
+        }
+
         // Denials come first and go last, so that nobody has more rights in between.
-        foreach (Acl[] added in wanted.Except(present).OrderBy(IsGrant).Chunk(AclsPerRequest))
+        foreach (Acl[] added in wanted.Except(present).Except(fromTarget).OrderBy(IsGrant).Chunk(AclsPerRequest))
         {
             await context.Notes.WriteAsync(added.Select(static acl => (Name(acl), acl)));
             foreach (var result in await context.Target.Admin.CreateAclsAsync(added)) result.EnsureSuccess();
         }
-        IEnumerable<Acl> copied = context.Notes.Names.Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal))
-            .Select(context.Notes.Find<Acl>).OfType<Acl>().Where(IsChosen);
-        foreach (Acl[] revoked in copied.Except(wanted).OrderByDescending(IsGrant).Chunk(AclsPerRequest))
+        foreach (Acl[] revoked in ListCopies(context.Notes).Except(wanted).OrderByDescending(IsGrant).Chunk(AclsPerRequest))
         {
             foreach (var result in await context.Target.Admin.DeleteAclsAsync(revoked.Select(AclFilter.Of))) result.EnsureSuccess();
             await context.Notes.WriteAsync(revoked.Select(static acl => (Name(acl), (Acl?)null)));
@@ -40,7 +46,10 @@ internal sealed class AclCopy(MirrorContext context)
     private bool IsChosen(Acl acl) => !IsGrant(acl) || context.Options.Topics.Matches(acl.ResourceName)
         || acl is not { ResourceType: AclResourceType.Topic, PatternType: AclPatternType.Literal, ResourceName: not "*" };
 
-    private async Task<List<Acl>?> ListAsync(MirrorSide side)
+    private IEnumerable<Acl> ListCopies(MirrorNotes notes) => notes.Names
+        .Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal)).Select(notes.Find<Acl>).OfType<Acl>().Where(IsChosen);
+
+    private async Task<HashSet<Acl>?> ListAsync(MirrorSide side)
     {
         try
         {

@@ -8,7 +8,7 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
 {
     private const string StartAgain = "To copy it anew, delete the topic on the target, and start the mirror again.";
 
-    /// <summary>So much of a target that has become shorter is compared, because it could also be another log.</summary>
+    /// <summary>So much is compared at a turn, and of a target that has become shorter, because it could also be another log.</summary>
     private const int ComparedOffsets = 1000;
 
     private readonly TopicPartition _partition = log.Partition;
@@ -27,6 +27,7 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
         await CheckSourceAsync(state);
         if (state.Map.Last.Target > targetEnd)
             state = state with { Map = state.Map.CutAt(targetEnd - ComparedOffsets), SequenceBase = targetEnd };
+        if (isTurning) state = state with { Map = await CutAtForkAsync(state.Map, targetStart) };
         if (state.Map.Last.Target < targetEnd)
             state = await new TailMatch(context, log, targetStart, targetEnd).RunAsync(state, isTurning);
 
@@ -75,6 +76,31 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
     {
         if (await context.Target.ReadAsync(_partition, targetEnd + 1, 1) is not null) throw context.Target.Unavailable(_partition);
         context.Report.Warn($"The target has lost {_partition} from offset {targetEnd} on, so that is copied again.");
+    }
+
+    /// <summary>The former target may have lost its last copies in a power cut, and given their offsets to new records.</summary>
+    private async Task<OffsetMap> CutAtForkAsync(OffsetMap map, long targetStart)
+    {
+        if (map.Anchors is not [.., var before, { IsParallel: true } last]) return map;
+        long start = Math.Max(before.Target, Math.Max(targetStart, log.SourceStart + last.Shift));
+        if (await FindForkAsync(Math.Max(start, last.Target - ComparedOffsets), last) is null) return map;
+        return await FindForkAsync(start, last) is { } fork ? map.CutAt(fork) with { TurnedAt = fork - last.Shift } : map;
+    }
+
+    /// <summary>If the logs have different records in the same place, returns the target's offset up to which they agree.</summary>
+    private async Task<long?> FindForkAsync(long agreed, Anchor end)
+    {
+        var sources = new RecordCursor(context.Source, _partition, agreed - end.Shift, end.Source);
+        var targets = new RecordCursor(context.Target, _partition, agreed, end.Target);
+        RecordPrint? source = await sources.NextAsync();
+        while (await targets.NextAsync() is { } target)
+        {
+            while (source?.Offset + end.Shift < target.Offset) source = await sources.NextAsync();
+            if (source is not { } same || same.Offset + end.Shift != target.Offset) continue;
+            if (!same.IsLike(target)) return agreed;
+            agreed = target.Offset + 1;
+        }
+        return null;
     }
 
     private async Task CheckSourceAsync(CopyState state)

@@ -29,7 +29,7 @@ internal sealed record OffsetMap(Anchor[] Anchors, long TurnedAt = 0)
 
     /// <summary>
     /// Returns the position on the target as an anchor, as far as it is copied. If the anchor's source is lower than
-    /// <paramref name="position"/>, the records between them must be counted to find the exact place.
+    /// <paramref name="position"/>, the records between them must be counted, or compared if they are before <see cref="TurnedAt"/>.
     /// </summary>
     public Anchor Find(long position)
     {
@@ -37,7 +37,7 @@ internal sealed record OffsetMap(Anchor[] Anchors, long TurnedAt = 0)
         if (next < 0) return new(position, Last.Target);
         if (next == 0 || Anchors[next].Source == position) return new(position, Anchors[next].Target);
         if (Anchors[next].IsParallel) return new(position, position + Anchors[next].Shift);
-        return Anchors[next - 1].Source < TurnedAt ? new(position, Anchors[next - 1].Target) : Anchors[next - 1];
+        return Anchors[next - 1];
     }
 
     public OffsetMap Reverse() =>

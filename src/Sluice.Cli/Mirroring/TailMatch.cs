@@ -26,16 +26,26 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
         var originals = new RecordCursor(context.Source, _partition, start, end);
         var copies = new RecordCursor(context.Target, _partition, start + from.Shift, targetEnd);
         (RecordPrint? original, RecordPrint? copy) = (await originals.NextAsync(), await copies.NextAsync());
+        bool hasMatched = false;
         while (original is not null || copy is not null)
         {
             int order = (original?.Offset + from.Shift ?? long.MaxValue).CompareTo(copy?.Offset ?? long.MaxValue);
             if (order == 0 ? !original!.Value.IsLike(copy!.Value) : !log.Topic.IsCompacted) return false;
+            hasMatched |= order == 0;
             if (order <= 0) original = await originals.NextAsync();
             if (order >= 0) copy = await copies.NextAsync();
         }
         ThrowIfUnfinished(copies);
         if (originals.Reached < end) await ThrowIfSourceHidesMoreAsync(originals);
-        return originals.Reached >= end && !copies.HasSeenProducers;
+        return originals.Reached >= end && !copies.HasSeenProducers && (hasMatched || !await WouldSkipAsync(from.Source, end));
+    }
+
+    /// <summary>If no copy is left, nothing shows that it was a mirror which used up these offsets on the target.</summary>
+    private async Task<bool> WouldSkipAsync(long start, long end)
+    {
+        if (await new RecordCursor(context.Source, _partition, Math.Max(start, log.SourceStart), end).NextAsync() is null) return false;
+        context.Report.Warn($"The target has removed records of {_partition} that no mirror has noted. The copy goes on behind them.");
+        return true;
     }
 
     /// <summary>The source moves on only for a record that the target has, so no doubt can lead to a loss.</summary>
@@ -84,7 +94,8 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
                 + "somebody else has written to the target, or the source was truncated.\n"
                 + "Stop the producers there. Then add --append to copy behind such records, or delete the topic there to lose them.");
         }
-        context.Report.Warn($"Others have written to {_partition} on the target. The copy goes on behind their records.");
+        context.Report.Warn($"Others have written to {_partition} on the target. The copy goes on behind their records.\n"
+            + "A group whose copied position is behind those will not read them.");
     }
 
     private void ThrowIfUnfinished(RecordCursor copies)

@@ -30,6 +30,27 @@ public sealed class SecureMirrorTests : MirrorPair
     }
 
     [Fact]
+    public async Task The_way_back_does_not_bring_back_a_revoked_ACL()
+    {
+        using var files = new TemporaryDirectory();
+        (string oldLogin, string newLogin) = (WriteLogin(files, "old", Old), WriteLogin(files, "new", New));
+        Acl added = Write with { Principal = "User:other" };
+        await Admin(Old).CreateAclAsync(Write, Token);
+        WaitForAcls(Old, Write);
+        Mirror(Old, New, $"--from-config {oldLogin} --to-config {newLogin}");
+        await Admin(Old).DeleteAclsAsync([AclFilter.Of(Write)], Token);
+        await Admin(New).CreateAclAsync(added, Token);
+        WaitForAcls(Old);
+        WaitForAcls(New, Write, added);
+
+        Mirror(New, Old, $"--from-config {newLogin} --to-config {oldLogin}");
+
+        IAdminClient admin = Admin(Old);
+        WaitFor(async () => (await admin.ListAclsAsync(null, Token)).Contains(added));
+        Assert.Equal(added, Assert.Single(await admin.ListAclsAsync(null, Token)));
+    }
+
+    [Fact]
     public async Task A_broker_takes_only_sound_copies_at_the_end_of_the_log_from_those_who_may_configure_the_topic()
     {
         await Admin(Old).CreateAclAsync(Write, Token);
