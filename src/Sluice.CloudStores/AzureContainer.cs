@@ -1,5 +1,6 @@
 using System.Net;
 using Azure;
+using Azure.Core.Pipeline;
 using Azure.Identity;
 using Azure.Storage;
 using Azure.Storage.Blobs;
@@ -13,6 +14,8 @@ internal sealed class AzureContainer(StoreAddress address) : IBucket
 {
     /// <summary>The library would upload anything larger in blocks.</summary>
     private const long OneRequestBytes = 4_000L << 20;
+
+    private static readonly HttpClientTransport Transport = new(WholeResponses.CreateClient());
 
     private readonly BlobContainerClient _client = Connect(address);
 
@@ -59,7 +62,7 @@ internal sealed class AzureContainer(StoreAddress address) : IBucket
         }
     }
 
-    /// <summary>All clients of the library share their connections.</summary>
+    /// <summary>All containers share their connections.</summary>
     public void Dispose()
     {
     }
@@ -72,6 +75,7 @@ internal sealed class AzureContainer(StoreAddress address) : IBucket
         // Emulators and some regions don't know the newest version of the protocol.
         var options = new BlobClientOptions(BlobClientOptions.ServiceVersion.V2023_11_03)
         {
+            Transport = Transport,
             Retry = { MaxRetries = CloudStore.Retries, Delay = TimeSpan.FromMilliseconds(200), NetworkTimeout = Timeout.InfiniteTimeSpan },
             Diagnostics = { IsLoggingEnabled = false, IsDistributedTracingEnabled = false },
         };

@@ -78,6 +78,7 @@ internal sealed class S3Bucket(StoreAddress address) : IBucket
             MaxErrorRetry = CloudStore.Retries,
             Timeout = ClientConfig.MaxTimeout,
             BufferSize = 64 << 10,
+            HttpClientFactory = new Clients(),
 
             // Many servers don't know these checksums, and each batch has its own.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
@@ -90,5 +91,10 @@ internal sealed class S3Bucket(StoreAddress address) : IBucket
         else if (config.RegionEndpoint is null)
             throw new IOException("The machine has no region of AWS. Set sluice.remote.storage.region.");
         return config;
+    }
+
+    private sealed class Clients : HttpClientFactory
+    {
+        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => WholeResponses.CreateClient();
     }
 }
