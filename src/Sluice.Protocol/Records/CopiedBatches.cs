@@ -13,7 +13,7 @@ public static class CopiedBatches
     /// <summary>It is acknowledged like −1. Apache Kafka refuses it with INVALID_REQUIRED_ACKS, and writes nothing.</summary>
     public const short Acks = -0x534C;
 
-    /// <summary>The most offsets for a partition in one request. A segment has 2³¹, so a small request can't make many files.</summary>
+    /// <summary>The most offsets for a partition in one request. A segment has 2³¹, so its gaps can't make many files.</summary>
     public const long MaxOffsets = 1L << 32;
 
     internal const int AllowedAttributes = RecordBatchHeader.CodecMask | RecordBatchHeader.LogAppendTimeFlag;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Protocol.Records;
 using Sluice.Server.Background;
@@ -14,8 +15,12 @@ namespace Sluice.Server.Producing;
 /// </summary>
 internal sealed class CopyAppend(ProduceOperation operation, BlockingPool pool) : IPoolWork, ILaneWork
 {
-    private readonly List<BatchAppend>?[] _batches = new List<BatchAppend>?[operation.Slots.Length];
-    private int _checkedBytes;
+    /// <summary>A request may have a million batches, and a log keeps room for as many as it once got together.</summary>
+    private const int BatchesPerAppend = 256;
+
+    private int _checkedBytes; // of the partition that is being checked, like the offsets
+    private long _firstOffset;
+    private long _nextOffset;
 
     public void Begin(BrokerView view)
     {
@@ -55,17 +60,25 @@ internal sealed class CopyAppend(ProduceOperation operation, BlockingPool pool) 
 
     /// <summary>Returns the last batch with its result. If one fails, so do all behind it.</summary>
     private static (BatchAppend Last, AppendOutcome Outcome) Append(
-        Partition partition, PartitionLog log, Span<BatchAppend> batches, Lane lane, WakeList wake)
+        Partition partition, PartitionLog log, NativeSlice records, Lane lane, WakeList wake)
     {
         if (partition.Leader is not { } leader) return Refuse(ErrorCode.NotLeaderOrFollower);
-        if (batches[0].Header.BaseOffset != log.LogEndOffset) return Refuse(ErrorCode.OffsetOutOfRange);
-        foreach (ref BatchAppend batch in batches)
+        (long start, int segments) = (log.LogEndOffset, log.SegmentCount);
+        List<BatchAppend> batches = [];
+        for (int at = 0; ; batches.Clear())
         {
-            batch.Header = batch.Header with { PartitionLeaderEpoch = leader.LeaderEpoch };
-            RecordBatchEdit.SetOffsetAndEpoch(batch.Bytes.Span, batch.Header.BaseOffset, leader.LeaderEpoch);
+            while (batches.Count < BatchesPerAppend && RecordBatchHeader.TryRead(records.Span[at..], out RecordBatchHeader header))
+            {
+                if (at == 0 && header.BaseOffset != start) return Refuse(ErrorCode.OffsetOutOfRange);
+                NativeSlice bytes = records.Slice(at, header.TotalSize);
+                RecordBatchEdit.SetOffsetAndEpoch(bytes.Span, header.BaseOffset, leader.LeaderEpoch);
+                batches.Add(new BatchAppend { Bytes = bytes, Header = header with { PartitionLeaderEpoch = leader.LeaderEpoch } });
+                at += bytes.Length;
+            }
+            var outcome = partition.Append(CollectionsMarshal.AsSpan(batches), AppendOrigin.Replica, leader, lane, lane.Now, wake);
+            if (at == records.Length || batches[^1].Error != ErrorCode.None)
+                return (batches[^1] with { BaseOffset = start }, outcome with { HasRolled = log.SegmentCount != segments });
         }
-        AppendOutcome outcome = partition.Append(batches, AppendOrigin.Replica, leader, lane, lane.Now, wake);
-        return (batches[^1] with { BaseOffset = batches[0].BaseOffset }, outcome);
     }
 
     private static (BatchAppend Last, AppendOutcome Outcome) Refuse(ErrorCode error) => (new() { Error = error }, AppendOutcome.Refused);
@@ -78,24 +91,25 @@ internal sealed class CopyAppend(ProduceOperation operation, BlockingPool pool) 
             while (slot.Error == ErrorCode.None && _checkedBytes < slot.RecordsLength)
             {
                 if (work > BatchPreparer.QuickWorkLimit) return false;
-                List<BatchAppend> batches = _batches[operation.CheckedSlots] ??= [];
-                ErrorCode error = CheckNext(in slot, batches, scratch);
+                int before = _checkedBytes;
+                ErrorCode error = CheckNext(in slot, scratch);
                 if (error != ErrorCode.None) slot.Refuse(error);
-                work += error == ErrorCode.None ? batches[^1].Bytes.Length + scratch.Plain.Length : BatchPreparer.QuickWorkLimit;
+                work += error == ErrorCode.None ? _checkedBytes - before + scratch.Plain.Length : BatchPreparer.QuickWorkLimit;
             }
         }
         return true;
     }
 
-    private ErrorCode CheckNext(in ProducePartition slot, List<BatchAppend> batches, BatchScratch scratch)
+    private ErrorCode CheckNext(in ProducePartition slot, BatchScratch scratch)
     {
         int start = slot.RecordsStart + _checkedBytes;
         if (!RecordBatchView.TryRead(operation.Context.Frame.Span.Slice(start, slot.RecordsLength - _checkedBytes), out var batch))
             return ErrorCode.InvalidRecord;
-        if (batches.Count > 0 && batch.Header.BaseOffset != batches[^1].Header.NextOffset) return ErrorCode.InvalidRecord;
-        batches.Add(new BatchAppend { Bytes = operation.Context.Frame.Slice(start, batch.Bytes.Length), Header = batch.Header });
+        if (_checkedBytes == 0) _firstOffset = batch.Header.BaseOffset;
+        else if (batch.Header.BaseOffset != _nextOffset) return ErrorCode.InvalidRecord;
+        _nextOffset = batch.Header.NextOffset;
         _checkedBytes += batch.Bytes.Length;
-        if (batch.Header.NextOffset - batches[0].Header.BaseOffset > CopiedBatches.MaxOffsets) return ErrorCode.InvalidRecord;
+        if (_nextOffset - _firstOffset > CopiedBatches.MaxOffsets) return ErrorCode.InvalidRecord;
 
         // Old batches were accepted under the max.message.bytes of their time.
         int maxBytes = (int)Math.Min(slot.Partition!.Rules.Log.SegmentBytes, slot.Partition.Directory?.MaxBatchBytes ?? int.MaxValue);
@@ -107,7 +121,7 @@ internal sealed class CopyAppend(ProduceOperation operation, BlockingPool pool) 
     {
         Partition partition = operation.Slots[slot].Partition!;
         (BatchAppend Last, AppendOutcome Outcome) result = Refuse(partition.OfflineError);
-        operation.Stage(operation.Slots[slot]);
+        NativeSlice records = operation.Stage(operation.Slots[slot]);
         if (partition.Submit(new LogTask(Write, isSlow: true), loop) == SubmitResult.NoLog) Finish(loop);
 
         void Write(PartitionLog log, Lane lane)
@@ -115,7 +129,7 @@ internal sealed class CopyAppend(ProduceOperation operation, BlockingPool pool) 
             var wake = new WakeList();
             try
             {
-                result = Append(partition, log, CollectionsMarshal.AsSpan(_batches[slot]), lane, wake);
+                result = Append(partition, log, records, lane, wake);
             }
             finally
             {

@@ -105,7 +105,10 @@ internal sealed class ShareLogReader(Partition partition, ProcessorLoop loop, Sh
             long first = batch.Magic < RecordBatchHeader.CurrentMagic ? offset : Math.Max(offset, batch.BaseOffset);
             int before = fetch.Count;
             if (first > offset) state.Skip(offset, first - 1);
-            if (IsAborted(batch, ref aborted)) state.Skip(first, batch.LastOffset);
+
+            // A batch without records, such as a gap of a mirror, may have a billion offsets.
+            bool isEmpty = batch is { Magic: RecordBatchHeader.CurrentMagic, Size: RecordBatchHeader.Size };
+            if (isEmpty || IsAborted(batch, ref aborted)) state.Skip(first, batch.LastOffset);
             else wantsMore = state.Acquire(fetch, first, batch.LastOffset);
             next = state.FindAvailable(offset);
             if (fetch.Count == before) continue;
