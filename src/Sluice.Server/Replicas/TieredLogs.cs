@@ -58,7 +58,7 @@ internal static class TieredLogs
         {
             string folder = $"{directory.Path}/{partition}";
             if (!tiered.Contains(partition.Topic) || !directory.Disk.DirectoryExists(folder)) continue;
-            if (directory.Disk.FileExists($"{folder}/{LocalStartFile.Name}")) continue; // Sluice has tiered it
+            if (LocalStartFile.BelongsTo(directory.Disk.List(folder))) continue; // Sluice has tiered it
             long? local = directory.Disk.List(folder)
                 .Min(static file => SegmentFiles.TryParse(file.Name, SegmentFiles.Log, out long offset) ? offset : (long?)null);
             if (local is null || local <= start) continue;

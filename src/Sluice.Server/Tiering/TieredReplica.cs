@@ -58,6 +58,7 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
             _hasFailed |= !reports.Try(RemoteWork.Copy, partition, () => Copy(author));
         }
 
+        _hasFailed |= !reports.Try(RemoteWork.List, partition, Upkeep.CompareCopies);
         return Upkeep.CanDeleteLocal;
     }
 

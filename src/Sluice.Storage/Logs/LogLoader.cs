@@ -46,7 +46,7 @@ internal sealed class LogLoader
         if (!isNew)
         {
             IReadOnlyList<DiskEntry> listing = LogLeftovers.Tidy(_state);
-            if (listing.Any(static entry => entry.Name == LocalStartFile.Name)) tiered = BeginAtLocalStart(ref listing);
+            if (LocalStartFile.BelongsTo(listing)) tiered = BeginAtLocalStart(ref listing);
             FindSegments(listing);
             LoadEpochs();
             _recovery.Run();

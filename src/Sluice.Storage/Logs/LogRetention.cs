@@ -15,7 +15,7 @@ internal static class LogRetention
         if (state.Directory.IsOffline) return default;
         RetentionCounts remote = state.BeginsRemotely ? TieredRetention.ExpireRemote(state, nowMs) : default;
         RetentionCounts local = state.BeginsRemotely ? default : DeleteLocal(state, nowMs);
-        if (state.Remote is { } tiered && !state.Directory.IsOffline) TieredRetention.Prepare(state, tiered, nowMs);
+        if (!state.Directory.IsOffline) TieredRetention.Prepare(state, nowMs);
         return new RetentionCounts(local.BelowLogStart, remote.Oversized + local.Oversized, remote.Expired + local.Expired);
     }
 

@@ -22,6 +22,12 @@ public sealed class LocalStartFile
     /// <summary>The name in the folder of the replica.</summary>
     public const string Name = "local-log-start";
 
+    /// <summary>
+    /// An empty file beside it. Apache Kafka would let the log begin with its first segment, and the other replicas would then empty the
+    /// store. But it does not start if the name of a snapshot is not a number. This file also shows when the other one was lost.
+    /// </summary>
+    internal const string GuardName = "tiered-by-sluice-and-not-for-apache-kafka.snapshot";
+
     private readonly long _logStart;
     private readonly EpochEntry[] _epochs;
 
@@ -30,12 +36,16 @@ public sealed class LocalStartFile
 
     internal long LocalStart { get; }
 
+    /// <summary>Returns true if the folder of a replica has the file, or has lost it.</summary>
+    public static bool BelongsTo(IReadOnlyList<DiskEntry> folder) => folder.Any(static entry => entry.Name is Name or GuardName);
+
     /// <summary>Reads the file of a log that is being opened, and deletes the segments before the local start.</summary>
     internal static LocalStartFile Recover(LogState state, IReadOnlyList<DiskEntry> listing)
     {
         IDisk disk = state.Directory.Disk;
+        WriteGuard(disk, state.Path);
 
-        // If the file is damaged, it is still known that the log may begin earlier.
+        // If the file is damaged or lost, it is still known that the log may begin earlier.
         LocalStartFile file = Parse(AtomicFile.Read(disk, $"{state.Path}/{Name}") ?? []) ?? new LocalStartFile(0, 0, []);
         DiskEntry[] old = [.. listing.Where(one => SegmentFiles.TryParseOffset(one.Name, out long offset) && offset < file.LocalStart)];
         if (!Array.Exists(old, IsLog)) return file;
@@ -53,8 +63,12 @@ public sealed class LocalStartFile
     internal static void Delete(LogState state)
     {
         if (state.LocalStartFile is null) return;
-        state.Directory.Disk.DeleteFile($"{state.Path}/{Name}");
-        state.Directory.Disk.SyncDirectory(state.Path);
+        foreach (string name in (ReadOnlySpan<string>)[GuardName, Name])
+        {
+            state.Directory.Disk.DeleteFile($"{state.Path}/{name}");
+            state.Directory.Disk.SyncDirectory(state.Path);
+        }
+
         using (state.Lock.EnterScope()) state.LocalStartFile = null;
     }
 
@@ -81,6 +95,14 @@ public sealed class LocalStartFile
         long[] numbers = [0, _logStart, LocalStart, .. _epochs.SelectMany(static one => new[] { one.Epoch, one.StartOffset })];
         string text = string.Join(' ', numbers.Select(static number => number.ToString(CultureInfo.InvariantCulture)));
         AtomicFile.Write(disk, $"{folder}/{Name}", Encoding.ASCII.GetBytes($"{ChecksumOf(text)} {text}\n"));
+        WriteGuard(disk, folder);
+    }
+
+    private static void WriteGuard(IDisk disk, string folder)
+    {
+        if (disk.FileExists($"{folder}/{GuardName}")) return;
+        disk.Open($"{folder}/{GuardName}", DiskOpenMode.CreateNew).Dispose();
+        disk.SyncDirectory(folder);
     }
 
     private static string ChecksumOf(string text) => Crc32C.Compute(Encoding.ASCII.GetBytes(text)).ToString(CultureInfo.InvariantCulture);

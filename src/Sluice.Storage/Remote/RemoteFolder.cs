@@ -63,18 +63,14 @@ internal sealed class RemoteFolder(RemoteTier tier, string path)
     {
         if (Volatile.Read(ref trailer.Cached[index]) is { } known && known.TryHold()) return known;
         ChunkEntry entry = trailer.Chunks[index];
-        if (entry.Bytes > segment.Name.RecordBytes - entry.Position) throw Damaged(segment.Name, entry.Position);
         long first = index == 0 ? 0 : trailer.Chunks[index - 1].EndOffset;
         AbortedTxn[] aborted = Array.FindAll(trailer.Aborted, one => one.LastOffset >= first && one.FirstOffset < entry.EndOffset);
         long bytes = RemoteChunk.Measure(entry.Bytes, aborted.Length);
         tier.Cache.Reserve(bytes);
         try
         {
-            var chunk = new RemoteChunk(entry.Bytes, aborted);
-            Read(segment.Name, entry.Position, chunk.Bytes);
+            RemoteChunk chunk = ReadChunk(segment.Name, entry, aborted);
             Interlocked.Add(ref _readBytes, entry.Bytes);
-            if (Crc32C.Compute(chunk.Bytes) != entry.Checksum) throw Damaged(segment.Name, entry.Position);
-            chunk.BuildIndex();
             tier.Cache.Keep(segment, trailer, index, chunk, bytes);
             return chunk;
         }
@@ -83,6 +79,17 @@ internal sealed class RemoteFolder(RemoteTier tier, string path)
             tier.Cache.Release(bytes);
             throw;
         }
+    }
+
+    /// <summary>Reads a chunk without the cache.</summary>
+    public RemoteChunk ReadChunk(SegmentName name, ChunkEntry entry, AbortedTxn[] aborted)
+    {
+        if (entry.Bytes > name.RecordBytes - entry.Position) throw Damaged(name, entry.Position);
+        var chunk = new RemoteChunk(entry.Bytes, aborted);
+        Read(name, entry.Position, chunk.Bytes);
+        if (Crc32C.Compute(chunk.Bytes) != entry.Checksum) throw Damaged(name, entry.Position);
+        chunk.BuildIndex();
+        return chunk;
     }
 
     public IOException Missing(long offset) => new(

@@ -19,18 +19,12 @@ public sealed class RemoteUpkeep(RemoteLog log)
     private StartMark? _marked; // known to be in the store, although the listing may lack it
     private SegmentName? _copied; // the next listing must have it
     private SegmentName? _deleted; // the next listing must lack it
+    private long _comparedEnd; // likewise
     private SegmentName? _interrupted; // it will never be marked as done
     private SegmentName? _unmarked; // it is whole, and its mark may have arrived
 
-    /// <summary>True if local retention waits for segments that the last listing has shown in the store.</summary>
-    public bool CanDeleteLocal
-    {
-        get
-        {
-            using var held = _state.Lock.EnterScope();
-            return _state.Segments.Count > 1 && _state.Segments[1].BaseOffset <= Math.Min(log.WantedLocalStart, _listed!.CopiedEnd);
-        }
-    }
+    /// <summary>True if <see cref="CompareCopies"/> has found records in the store for which local retention waits.</summary>
+    public bool CanDeleteLocal => _comparedEnd > 0;
 
     /// <summary>Returns false if a round would most likely do nothing. Clouds charge for each listing.</summary>
     public bool HasWork(bool isLeader)
@@ -44,7 +38,7 @@ public sealed class RemoteUpkeep(RemoteLog log)
     /// <summary>Begins a round.</summary>
     public void List()
     {
-        (_listed, _marked) = (log.Refresh(), null);
+        (_listed, _marked, _comparedEnd) = (log.Refresh(), null, 0);
         (SegmentName? copied, SegmentName? deleted, _copied, _deleted) = (_copied, _deleted, null, null);
 
         // Otherwise the same segment would be uploaded or deleted again and again, without a pause.
@@ -73,9 +67,28 @@ public sealed class RemoteUpkeep(RemoteLog log)
             + "another cluster with the same id has written them. Give each cluster a sluice.remote.storage.url of its own.");
     }
 
-    /// <summary>Writer: deletes the local segments that are due and in the store, and returns their number.</summary>
+    /// <summary>Checks the copies of the segments that local retention wants to delete. Throws at the first that is not right.</summary>
+    public void CompareCopies()
+    {
+        RemoteChain chain = _listed!;
+        long start, end;
+        using (_state.Lock.EnterScope())
+        {
+            int count = _state.Segments.FloorIndex(Math.Min(log.WantedLocalStart, chain.CopiedEnd));
+            if (count <= 0) return;
+            (start, end) = (_state.LocalStartOffset, _state.Segments[count].BaseOffset);
+        }
+
+        foreach (RemotePiece piece in chain.Between(start, chain.CopiedEnd).TakeWhile(one => one.BaseOffset < end))
+        {
+            CopyComparison.RequireSame(log, piece, chain.LogVersion);
+            _comparedEnd = piece.EndOffset;
+        }
+    }
+
+    /// <summary>Writer: deletes the local segments that are due and were compared, and returns their number.</summary>
     public int DeleteLocal(long nowMs) =>
-        _listed!.LogVersion == _state.Version ? TieredRetention.DeleteCopied(_state, _listed.CopiedEnd, nowMs) : 0;
+        _listed!.LogVersion == _state.Version ? TieredRetention.DeleteCopied(_state, _comparedEnd, nowMs) : 0;
 
     /// <summary>Leader: deletes some of the remote segments that nobody needs, and returns their number.</summary>
     public int DeleteRemote(Authorship author, Func<bool> isLeader)

@@ -31,11 +31,12 @@ internal static class TieredRetention
     /// Does for the next <see cref="RemoteUpkeep"/> what only the writer may do: it notes which segments local retention wants to delete,
     /// rolls the active one if that must be uploaded, and writes a producer snapshot that an upload has missed.
     /// </summary>
-    public static void Prepare(LogState state, RemoteLog remote, long nowMs)
+    public static void Prepare(LogState state, long nowMs)
     {
         try
         {
             if (!state.BeginsRemotely) LocalStartFile.Delete(state);
+            if (state.Remote is not { } remote) return;
             int count = CountDue(state, nowMs);
             if (count == state.Segments.Count || HoldsUpOrphan(state, remote)) LogRoll.Roll(state, state.LogEndOffset, nowMs);
             long? snapshot;

@@ -87,6 +87,20 @@ public sealed class BackupFolderTests : IDisposable
     }
 
     [Fact]
+    public void A_restore_refuses_the_tiered_storage_of_an_earlier_one()
+    {
+        Chunk metadata = Save([.. SnapshotFormat.Write(new SnapshotContent(0, null, []), 0, 0).SelectMany(static batch => batch)]);
+        Directory.CreateDirectory(_directory[$"store/{new RestorePlan(_folder, Write("a", metadata), [1]).ClusterId}/t-0"]);
+        using var cluster = new DrillCluster(nodes: 0);
+        string file = cluster.Configure(id: 1, nodes: 1);
+        File.AppendAllText(file, $"\nremote.log.storage.system.enable=true\nsluice.remote.storage.url={new Uri(_directory["store"])}");
+        string[] restore = ["backup", "restore", _directory.Path, file, "--brokers", "1"];
+
+        Assert.Contains("has already used", DrillCluster.Run(1, restore), StringComparison.Ordinal);
+        DrillCluster.Run(0, [.. restore, "--late"]);
+    }
+
+    [Fact]
     public void Only_the_owner_may_read_a_backup()
     {
         string file = _directory[Write("a", Save(1)).Name + ".backup"];

@@ -6,6 +6,7 @@ using Sluice.Cli.Hosting;
 using Sluice.Cli.Terminals;
 using Sluice.Server.Formatting;
 using Sluice.Server.Settings;
+using Sluice.Storage.Remote;
 
 namespace Sluice.Cli.Commands.Backups;
 
@@ -22,12 +23,14 @@ internal sealed class BackupRestore : FriendlyCommand
     private readonly Option<bool> _standalone = new("--standalone") { Description = "This controller begins a dynamic quorum alone." };
     private readonly Option<bool> _joins = new("--no-initial-controllers") { Description = "This controller joins a dynamic quorum." };
     private readonly Option<bool> _keepsRecords = new("--keep-old-records") { Description = "Sets retention.ms=-1 for all topics." };
+    private readonly Option<bool> _isLate = new("--late") { Description = "Other restored nodes already use the tiered storage." };
 
     public BackupRestore() : base("restore", "Fills the empty directories of a node, in place of kafka-storage format.", SharedFlags.None)
     {
         Add(_folder);
         Add(_file);
         foreach (Option one in (Option[])[_backup, _time, _brokers, _clusterId, _keepsRecords, _standalone, _controllers, _joins]) Add(one);
+        Add(_isLate);
         Examples =
         [
             new("Restore all on one node", "sluice backup restore /mnt/backups server.properties --standalone --brokers 1"),
@@ -58,6 +61,7 @@ internal sealed class BackupRestore : FriendlyCommand
             RestoredMetadata = plan.CreateMetadata(run.Get(_keepsRecords)),
             RestoreLogs = () => replicas = IsBroker(settings) ? logs.Run(settings.NodeId, settings.Disk.LogDirs) : 0,
         };
+        if (!run.Get(_isLate)) RequireUnusedStore(run, settings, request.ClusterId);
         DevelopmentStorage.CreateFormatter(settings).Format(request, TextWriter.Null);
 
         run.Say($"Restored node {settings.NodeId} from the backup {manifest.Name}, with {HumanText.FormatCount(replicas, "replica")}.");
@@ -88,6 +92,25 @@ internal sealed class BackupRestore : FriendlyCommand
             if (Directory.EnumerateFileSystemEntries(directory).Any(static entry => Path.GetFileName(entry) != "lost+found"))
                 throw new CommandFailedException($"{directory} is not empty, so nothing was restored.\nMove away what is in it.");
         }
+    }
+
+    /// <summary>Each restore of a backup gets the same ids, so it would take over what an earlier one has uploaded and deleted.</summary>
+    private static void RequireUnusedStore(CommandRun run, BrokerSettings settings, string clusterId)
+    {
+        if (settings.RemoteStore is not { } address) return;
+        try
+        {
+            using IRemoteStore store =
+                address.Kind == StoreKind.Folder ? new FolderStore(Machine.Disk(settings), address.Place) : Machine.OpenCloudStore(address);
+            if (store.List($"{clusterId}/").Count == 0) return;
+        }
+        catch (IOException failure)
+        {
+            run.Warn($"{failure.Message}\nBefore you start the nodes, make sure that the tiered storage has no folder {clusterId}.");
+            return;
+        }
+        throw new CommandFailedException($"A cluster with the id {clusterId} has already used {address}, so nothing was restored."
+            + "\nChoose another sluice.remote.storage.url. If that cluster is running and waits for this node, add --late.");
     }
 
     private Manifest ChooseBackup(CommandRun run, BackupFolder folder)

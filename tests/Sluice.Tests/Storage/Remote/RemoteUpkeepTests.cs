@@ -207,6 +207,38 @@ public sealed class RemoteUpkeepTests : IDisposable
         Assert.Equal("123", opened.ReadAll());
     }
 
+    [Theory]
+    [InlineData(LocalStartFile.Name)]
+    [InlineData(LocalStartFile.GuardName)]
+    public void One_lost_file_does_not_empty_the_store_and_Kafka_is_kept_out_while_records_are_remote(string name)
+    {
+        using var log = new TieredLog(_store);
+        log.Append("1|2|3").Lead(3).DeleteLocal().Directory.Stop();
+        log.Disk.DeleteFile($"{log.Log.Path}/{name}");
+
+        using var opened = new TieredLog(_store, log.Disk);
+
+        Assert.Equal("123", opened.Lead(4).ReadAll());
+        Assert.True(log.Disk.FileExists($"{log.Log.Path}/{LocalStartFile.GuardName}"));
+        opened.Log.AdvanceLogStart(2);
+        opened.Log.DeleteOldSegments(TieredLog.NowMs);
+        Assert.False(LocalStartFile.BelongsTo(log.Disk.List(log.Log.Path)));
+    }
+
+    [Fact]
+    public void Records_stay_on_the_disk_while_the_store_has_others_with_their_offsets_and_epochs()
+    {
+        Replica("1|12|").Lead(2);
+        TieredLog setBack = Replica("1|1|").Append("2|", bytes: 30).Lead(2);
+
+        string message = Assert.Throws<IOException>(setBack.DeleteLocal).Message;
+        setBack.Upkeep.DeleteLocal(TieredLog.NowMs);
+
+        Assert.Equal(1, setBack.Log.LocalStartOffset);
+        _store.Delete(_store.Objects.Keys.Single(key => message.Contains(key, StringComparison.Ordinal)));
+        Assert.Equal((3, "0-1 1-2 2-3"), (setBack.Lead(2).DeleteLocal().Log.LocalStartOffset, Stored));
+    }
+
     private static TieredLog Restart(TieredLog follower, TieredLog leader)
     {
         long end = leader.Log.Remote!.CopiedEnd!.Value;

@@ -65,6 +65,8 @@ internal sealed class TieredLog : IDisposable
     public TieredLog DeleteLocal()
     {
         Upkeep.List();
+        Log.Remote!.WantedLocalStart = Log.LogEndOffset;
+        Upkeep.CompareCopies();
         Upkeep.DeleteLocal(NowMs);
         return this;
     }
