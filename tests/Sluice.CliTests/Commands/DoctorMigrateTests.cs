@@ -78,6 +78,15 @@ public sealed class DoctorMigrateTests : IDisposable
     public void Settings_of_the_command_line_are_checked_too() => Assert.Matches(
         "^problem plug-ins.*--override", Assert.Single(Run($"{ServerProperties.Write(_node)} --override authorizer.class.name=a.Ranger")));
 
+    [Theory]
+    [InlineData("7", "belongs to node 7")]
+    [InlineData("seven", "could not be checked")]
+    public void The_directory_of_another_node_is_a_blocker(string id, string reason)
+    {
+        File.WriteAllLines(_node["data/meta.properties"], ["version=1", "cluster.id=c", $"node.id={id}"]);
+        Assert.Matches($"^problem settings.*{reason}", Assert.Single(Examine()));
+    }
+
     [Fact]
     public void What_cannot_be_read_is_a_blocker() =>
         Assert.StartsWith("problem logs: This could not be checked", Examine($"log.dirs={_node["other"]}")[^1], StringComparison.Ordinal);

@@ -4,6 +4,7 @@ using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Server.Settings;
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Directories;
 using Sluice.Storage.Segments;
 
@@ -28,10 +29,20 @@ internal sealed class DirectorySurvey(BrokerSettings settings, MigrationReport r
 
     public void Examine()
     {
+        foreach (string directory in settings.Disk.AllDirs) Try(MigrationReport.Settings, () => CheckOwner(directory));
         Try(MigrationReport.Version, CheckMetadata);
         foreach (string directory in settings.Roles == ProcessRoles.Controller ? [] : settings.Disk.LogDirs)
             Try(MigrationReport.Logs, () => CheckLogs(directory));
         report.Pass(MigrationReport.Logs, $"No old message format was found in {HumanText.FormatCount(_segments, "segment")}.");
+    }
+
+    private void CheckOwner(string directory)
+    {
+        string path = Path.Combine(directory, MetaProperties.FileName);
+        if (!File.Exists(path) || MetaProperties.Parse(path, File.ReadAllBytes(path)).NodeId is not { } id || id == settings.NodeId) return;
+        report.Add(Finding.Problem(
+            MigrationReport.Settings, $"{directory} belongs to node {id}, but node.id is {settings.NodeId}.",
+            "Use the file, the variables and the --override flags with which Kafka runs."));
     }
 
     private void CheckMetadata()
@@ -120,7 +131,7 @@ internal sealed class DirectorySurvey(BrokerSettings settings, MigrationReport r
             report.Add(Finding.Problem(
                 check, $"Sluice cannot read the metadata: {e.Message}", $"Move to Kafka 4.3 first. {MigrationReport.OrMirror}"));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CommandFailedException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CommandFailedException or CheckpointFormatException)
         {
             report.Miss(check, e.Message, AsKafka);
         }
