@@ -23,6 +23,9 @@ internal sealed class MetadataChanges(SecuredCluster cluster)
             await Admin.UpdateFeaturesAsync(new Dictionary<string, short> { [Version] = (short)(level.Current + 1) });
         await cluster.WaitForMetadataAsync();
 
+        // A broker that has fetched the new user refuses its login until it has applied the record too.
+        await cluster.WaitUntilAsync("all brokers have applied the changes", HaveBrokersLastSettingAsync);
+
         // The controller must learn from the broker who asks. One of Kafka that is still loading its ACLs responds with another error.
         await using KafkaClient user = cluster.Connect(name);
         await cluster.WaitUntilAsync("a forbidden topic is refused", async () =>
@@ -59,7 +62,10 @@ internal sealed class MetadataChanges(SecuredCluster cluster)
         Expect((await Admin.ListAclsAsync()).Count(static one => IsOfStep(one.ResourceName)) == _steps, "ACLs were lost");
         Expect((await Admin.DescribeClientQuotasAsync()).Count == _steps, "quotas were lost");
         Expect((await Admin.ListDelegationTokensAsync()).Count == _steps, "tokens were lost");
-        foreach (var broker in await Admin.DescribeConfigsAsync(cluster.Brokers.Select(static node => ConfigTarget.Broker(node.Id))))
-            Expect(broker.EnsureSuccess()["log.retention.ms"].Value == $"{_steps}000000000", $"{broker.Item} lacks a setting");
+        Expect(await HaveBrokersLastSettingAsync(), "a broker lacks a setting");
     }
+
+    private async Task<bool> HaveBrokersLastSettingAsync() =>
+        (await Admin.DescribeConfigsAsync(cluster.Brokers.Select(static node => ConfigTarget.Broker(node.Id))))
+        .All(broker => broker.EnsureSuccess()["log.retention.ms"].Value == $"{_steps}000000000");
 }
