@@ -53,6 +53,7 @@ internal sealed class BatchTarget(string name) : FuzzTarget(name)
         meter.Note((int)header.Codec);
         meter.NoteSize(header.RecordCount);
         meter.NoteSize(records.Length);
+        CheckAsCopy(records, in rules);
         ErrorCode wanted = _reference.Check(records, in rules);
         if (_reference.IsTooLarge) return;
         if (wanted != check.Error) throw new FuzzFinding($"the validator says {check.Error}, the reference {wanted}");
@@ -78,6 +79,18 @@ internal sealed class BatchTarget(string name) : FuzzTarget(name)
         MaxMessageBytes = (first & 128) != 0 ? 300 : 1_048_588,
         ProduceVersion = (second & 1) != 0 ? (short)6 : (short)13,
     };
+
+    /// <summary>A mirror's batches have other rules, but consumers must be able to read all that these accept.</summary>
+    private void CheckAsCopy(ReadOnlySpan<byte> bytes, in BatchRules rules)
+    {
+        if (!RecordBatchView.TryRead(bytes, out RecordBatchView view)) return;
+        if (CopiedBatches.Validate(in view, in rules, _again) != ErrorCode.None) return;
+        _again.Clear(rules.DecompressionLimit);
+        bool isOpen = view.OpenRecords(_again, out RecordReader reader) == CodecStatus.Ok;
+        int count = 0;
+        while (isOpen && reader.Read()) count++;
+        if (!isOpen || count != view.Header.RecordCount) throw new FuzzFinding("an accepted copy cannot be read");
+    }
 
     /// <summary>Reads the batch without checking it first, as readers of a log and of a fetch do.</summary>
     private void Walk(ReadOnlySpan<byte> bytes, CaseMeter meter)
