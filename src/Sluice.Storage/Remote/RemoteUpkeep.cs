@@ -19,7 +19,7 @@ public sealed class RemoteUpkeep(RemoteLog log)
     private StartMark? _marked; // known to be in the store, although the listing may lack it
     private SegmentName? _copied; // the next listing must have it
     private SegmentName? _deleted; // the next listing must lack it
-    private long _comparedEnd; // likewise
+    private long _comparedEnd; // in this round, the copies before it have matched the local records
     private SegmentName? _interrupted; // it will never be marked as done
     private SegmentName? _unmarked; // it is whole, and its mark may have arrived
 
