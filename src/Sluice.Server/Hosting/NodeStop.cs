@@ -75,7 +75,7 @@ internal sealed class NodeStop(
             if (deadline is null) return; // the stop went on before
             metadata.Disarm(deadline);
             deadline = null;
-            parts.Lifecycle.RequestShutdown(CloseConnections);
+            parts.Lifecycle.RequestShutdown(DisconnectClients, CloseConnections);
         }
     }
 
@@ -84,6 +84,15 @@ internal sealed class NodeStop(
     /// <summary>Runs <paramref name="action"/> on the lane of each loop, and then <paramref name="onDone"/> on one of them.</summary>
     private void OnLoops(Action<ProcessorLoop> action, Action onDone) =>
         parts.Network.Loops.RunOnLanes(static loop => loop.Lane, action, onDone);
+
+    /// <summary>
+    /// The controller chooses other leaders at once, but agrees only after the next heartbeat of each broker. Clients would wait that long
+    /// for requests that this node no longer reads.
+    /// </summary>
+    private void DisconnectClients()
+    {
+        foreach (ProcessorLoop loop in parts.Network.Loops) loop.Lane.Post(_ => loop.CloseAll(CloseReason.Stopping));
+    }
 
     private void CloseConnections()
     {

@@ -44,6 +44,7 @@ internal sealed class BrokerLifecycle
     private readonly long _previousEpoch;
     private readonly ActionTimer _timer;
     private NodeRegistration? _registration;
+    private Action? _onMustWait;
     private Action? _onMayStop;
     private Instant _stopBy;
     private Instant _heardAt; // when the controller responded last, or the stop began
@@ -108,10 +109,11 @@ internal sealed class BrokerLifecycle
     /// <summary>
     /// Asks the controller for permission to stop, so that it can first give this broker's partitions other leaders. Calls
     /// <paramref name="onMayStop"/> when the controller agrees or does not respond in time. Can be called from any lane.
+    /// <paramref name="onMustWait"/> is called before that, at most once, if the controller responds without agreeing yet.
     /// </summary>
-    public void RequestShutdown(Action onMayStop) => _metadata.Lane.Post(lane =>
+    public void RequestShutdown(Action onMustWait, Action onMayStop) => _metadata.Lane.Post(lane =>
     {
-        _onMayStop = onMayStop;
+        (_onMustWait, _onMayStop) = (onMustWait, onMayStop);
         _heardAt = lane.Now;
         _stopBy = lane.Now.PlusMs(_settings.Cluster.StopTimeoutMs / 2); // the rest is for closing the logs
         if (BrokerEpoch < 0 || !_settings.Cluster.ControlledShutdown) AllowStop(lane);
@@ -216,7 +218,7 @@ internal sealed class BrokerLifecycle
         _mayStop = true;
         lane.Disarm(_timer);
         Action? onMayStop = _onMayStop;
-        _onMayStop = null;
+        _onMustWait = _onMayStop = null;
         onMayStop?.Invoke();
     }
 
@@ -297,6 +299,8 @@ internal sealed class BrokerLifecycle
             owner._isRequestPending = false;
             if (owner._onMayStop is not null && (response.ShouldShutDown || owner.BrokerEpoch < 0)) owner.AllowStop(lane);
             else owner.SendLater(lane);
+            owner._onMustWait?.Invoke();
+            owner._onMustWait = null;
         }
 
         public override void OnRefused(ErrorCode error, Lane lane) => owner.SendLater(lane);
