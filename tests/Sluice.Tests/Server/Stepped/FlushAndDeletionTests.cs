@@ -84,7 +84,9 @@ public sealed class FlushAndDeletionTests : IDiskFaults
             Assert.Null(partition.Log);
             _failure = DiskFailure.Io;
         };
-        _node.Connect().Produce(Topic, 0, Batches.Of("a"));
+        SteppedClient client = _node.Connect();
+        Assert.Throws<InvalidOperationException>(() => client.Produce(Topic, 0, Batches.Of("a")));
+        Assert.True(client.IsClosed);
         _node.RunUntil(() => _node.IsStopped);
 
         Assert.Null(_node.Disk.Find($"{partition.Directory!.Path}/{CleanShutdownFile.Name}"));
