@@ -37,8 +37,8 @@ internal sealed partial class FetchOperation
             FetchProgress read = FetchReader.Read(this);
             if (read.IsCold && TryReadCold()) return;
             if (!Parameters.IsConsumer && !_isReported) ReportFollower();
-            if (read.IsRemote && AwaitsRemote(read)) return;
-            if (!mayWait || read.IsRemote || read.MustRespond || read.Bytes >= Parameters.MinBytes || !pool.MayWait(Count)) break;
+            if (read.NeedsStore && TryWaitForStore(read)) return;
+            if (!mayWait || read.NeedsStore || read.MustRespond || read.Bytes >= Parameters.MinBytes || !pool.MayWait(Count)) break;
             foreach (ref FetchPartition target in Targets) target.ReleaseRecords();
             if (!TryWait(Parameters.MinBytes - read.Bytes)) continue;
             Context.ReleaseFrame(); // a large request would hold memory for minutes; its content is in Targets
@@ -55,7 +55,7 @@ internal sealed partial class FetchOperation
     /// Has records loaded from tiered storage. Returns true if the fetch waits for them, which it does only while it has nothing else to
     /// tell, and for <c>remote.fetch.max.wait.ms</c> instead of its own time.
     /// </summary>
-    private bool AwaitsRemote(FetchProgress read)
+    private bool TryWaitForStore(FetchProgress read)
     {
         Lane lane = Context.Loop.Lane;
         var reads = Context.Loop.RemoteReads;

@@ -4,5 +4,5 @@ namespace Sluice.Server.Fetching;
 /// <param name="Bytes">The size of the records.</param>
 /// <param name="MustRespond">True if there is something to report at once, such as an error.</param>
 /// <param name="IsCold">True if a partition can't be read without waiting for the disk.</param>
-/// <param name="IsRemote">True if a partition can't be read without waiting for tiered storage.</param>
-internal readonly record struct FetchProgress(long Bytes, bool MustRespond, bool IsCold, bool IsRemote);
+/// <param name="NeedsStore">True if a partition can't be read without waiting for tiered storage.</param>
+internal readonly record struct FetchProgress(long Bytes, bool MustRespond, bool IsCold, bool NeedsStore);

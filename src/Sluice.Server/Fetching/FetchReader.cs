@@ -19,7 +19,7 @@ internal static class FetchReader
     {
         long bytes = 0;
         bool isCold = false;
-        bool isRemote = false;
+        bool needsStore = false;
         bool mustRespond = false;
         bool canWait = false;
         long nowMs = fetch.Context.Loop.Lane.NowMs;
@@ -46,10 +46,10 @@ internal static class FetchReader
             mustRespond |= !parameters.IsConsumer && target.Entry is { } entry && entry.SentLogStartOffset != target.LogStartOffset;
             mustRespond |= read.HasMoreSegments;
             isCold |= target.Cold is not null;
-            isRemote |= target.RemoteOffset is not null;
+            needsStore |= target.RemoteOffset is not null;
             bytes += target.Records?.Length ?? target.Cold?.Length ?? 0;
         }
-        return new FetchProgress(bytes, mustRespond || !canWait, isCold, isRemote);
+        return new FetchProgress(bytes, mustRespond || !canWait, isCold, needsStore);
     }
 
     /// <summary>

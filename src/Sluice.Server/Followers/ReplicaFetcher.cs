@@ -31,7 +31,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private ActionTimer? _timer;
     private long _brokerEpoch; // of this process, also if another one has registered with its id since
     private bool _isFetching;
-    private bool _isRestarting; // a RemoteRestartDriver may be asking the leader, on the same connection
+    private bool _isBuildingAuxState; // an AuxStateBuilder may be asking the leader, on the same connection
     private int _pendingWrites; // what must end before the next fetch: appends, and flushes if followers wait for them
 
     /// <summary>Connects to the leader at this address. An empty host only closes the connection.</summary>
@@ -111,9 +111,10 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         if (services.Throttle.GetThrottleMs() is > 0 and var pauseMs) HoldBack(Math.Min(pauseMs, _settings.BackoffMs));
         if (_session.CreateRequest(_partitions.Values, _settings, lane.Now) is not { } request) return;
 
-        // Each step of a restart waits behind a fetch. If they take too long, local retention overtakes the follower again and again.
-        _isRestarting = _isRestarting && _partitions.Values.Any(static one => one.IsBusy);
-        if (_isRestarting) request.MaxWaitMs = Math.Min(request.MaxWaitMs, MetadataRetryMs);
+        // Each request of an AuxStateBuilder waits behind a fetch. If that takes too long, the leader deletes its next local segment
+        // meanwhile, and the follower has to begin again.
+        _isBuildingAuxState = _isBuildingAuxState && _partitions.Values.Any(static one => one.IsBusy);
+        if (_isBuildingAuxState) request.MaxWaitMs = Math.Min(request.MaxWaitMs, MetadataRetryMs);
         int nodeId = services.Settings.NodeId;
         request.ReplicaId = nodeId;
         MetadataImage image = services.View.Current.Image;
@@ -204,7 +205,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
                     IncludeInNextFetch(followed);
                 break;
             case ErrorCode.OffsetMovedToTieredStorage when services.Tiering is not null:
-                RestartBehindRemote(followed);
+                BuildAuxState(followed);
                 break;
             case ErrorCode.OffsetOutOfRange:
                 RestartAtLeaderStart(followed);
@@ -319,12 +320,12 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         }));
     }
 
-    private void RestartBehindRemote(FollowedPartition followed)
+    private void BuildAuxState(FollowedPartition followed)
     {
-        _isRestarting = true;
+        _isBuildingAuxState = true;
         followed.IsBusy = true;
         _session.OnLeft(followed);
-        new RemoteRestartDriver(services.Tiering!, _connection!, followed.Partition, followed.LeaderEpoch, lane, change =>
+        new AuxStateBuilder(services.Tiering!, _connection!, followed.Partition, followed.LeaderEpoch, lane, change =>
         {
             followed.IsBusy = false;
             if (change is not null) TruncateAndCheckpoint(followed, change);

@@ -94,7 +94,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
     {
         RequireOneDirectoryIfVersionIsOld();
         SharedFolders.RequireNone(_services.Directories);
-        TieredLogs.RequireNone(_services.Directories, _image, _settings.Layers);
+        TieredLogChecks.RequireNone(_services.Directories, _image, _settings.Layers);
         _loader = new ReplicaLoader(_services, _image, _settings, Lane, OnLoaded);
         _services.Events.OnOpeningLogs();
         _loader.Start();
@@ -122,7 +122,7 @@ internal sealed class ReplicaDriver : IMetadataPublisher
             TryFinishStop();
             return;
         }
-        TieredLogs.RequireStore(found.Logs.Values, _settings.Layers);
+        TieredLogChecks.RequireStore(found.Logs.Values, _settings.Layers);
         _isLoaded = true;
         _host.OnLoaded(found, _image, _settings, Lane);
         CheckLag(Lane);

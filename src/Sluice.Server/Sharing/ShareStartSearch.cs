@@ -20,8 +20,8 @@ internal sealed class ShareStartSearch(TimestampSearch search, long end, Lane la
         if (found.Search is null) onFound(found.Offset);
         else if (found.Search.NeedsStore && loop.Processor.RemoteReads is { } remote)
         {
-            remote.Search(partition, found.Search, loop.Lane, (hasWorked, first) =>
-                onFound(hasWorked ? Math.Min(first?.Offset ?? found.Offset, found.Offset) : -1));
+            remote.Search(partition, found.Search, loop.Lane, (succeeded, first) =>
+                onFound(succeeded ? Math.Min(first?.Offset ?? found.Offset, found.Offset) : -1));
         }
         else if (!loop.Pool.TryRunPatiently(new ShareStartSearch(found.Search, found.Offset, loop.Lane, onFound))) onFound(-1);
     }

@@ -39,7 +39,7 @@ internal sealed record NodeReading
     public (long Count, long[] Recent) Verifications { get; init; } = (0, []);
 
     /// <summary>Null if tiered storage is off.</summary>
-    public RemoteReports? Tiering { get; init; }
+    public RemoteAttempts? Tiering { get; init; }
 
     public CleanerReading Cleaner { get; init; } = new(null, 0, []);
 

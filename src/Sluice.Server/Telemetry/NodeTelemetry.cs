@@ -138,7 +138,7 @@ public sealed class NodeTelemetry
             Disk = new DiskReading(directories, flushes.Sum(), _flushes.Increase(flushes, now)),
             Verifications = (verifications.Sum(), _verifications.Increase(verifications, now)),
             Cleaner = parts.Cleaner.Read(now),
-            Tiering = parts.Tiering?.Reports,
+            Tiering = parts.Tiering?.Attempts,
             FetchSessions = parts.Network.FetchSessions.Count(),
             Sharing = (parts.Sharing.SessionCount, parts.Sharing.Counters),
             Clients = parts.Network.ClientTelemetry?.Read() ?? [],

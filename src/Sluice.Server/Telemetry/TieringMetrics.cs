@@ -16,9 +16,9 @@ internal static class TieringMetrics
         .. Attempts("RemoteCopy", "to copy a segment to", RemoteWork.Copy),
         .. Attempts("RemoteFetch", "to read from", RemoteWork.Fetch),
         .. Attempts("RemoteDelete", "to delete a segment in", RemoteWork.Delete),
-        .. Attempts("BuildRemoteLogAuxState", "of followers to go on behind the records in", RemoteWork.Restart),
-        OfLeaders("RemoteCopyLagBytes", "Bytes of closed segments that are not in tiered storage yet.", static sizes => sizes.WaitingBytes),
-        OfLeaders("RemoteCopyLagSegments", "Closed segments that are not in tiered storage yet.", static sizes => sizes.WaitingSegments),
+        .. Attempts("BuildRemoteLogAuxState", "of followers to go on behind the records in", RemoteWork.BuildAuxState),
+        OfLeaders("RemoteCopyLagBytes", "Bytes of closed segments that are not in tiered storage yet.", static sizes => sizes.LagBytes),
+        OfLeaders("RemoteCopyLagSegments", "Closed segments that are not in tiered storage yet.", static sizes => sizes.LagSegments),
         OfLeaders("RemoteLogSizeBytes", "Bytes in tiered storage, of the partitions that this node leads.", static sizes => sizes.Bytes),
         OfLeaders("RemoteLogMetadataCount", "Segments in tiered storage, of these partitions.", static sizes => sizes.Segments),
     ];
@@ -31,7 +31,7 @@ internal static class TieringMetrics
 
     private static MetricDefinition Counter(string name, string help, RemoteWork work, Func<RemoteCounts, long> read) =>
         MetricDefinition.Counter(Type + name, help, ["topic"], reading => (reading.Node.Tiering?.Read(work) ?? []).Select(
-            one => one.Topic == RemoteReports.AllTopics ? new Sample(read(one.Counts)) : new Sample(read(one.Counts), one.Topic)));
+            one => one.Topic == RemoteAttempts.AllTopics ? new Sample(read(one.Counts)) : new Sample(read(one.Counts), one.Topic)));
 
     private static MetricDefinition OfLeaders(string name, string help, Func<RemoteSizes, long> read) =>
         MetricDefinition.Gauge(Type + name, help, ["topic"], reading => reading.Node.Tiering is null ? [] : Sum(reading.Node, read));

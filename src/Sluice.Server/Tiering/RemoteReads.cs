@@ -11,7 +11,7 @@ namespace Sluice.Server.Tiering;
 /// time is over. So a store that stalls delays no other partition, and what comes too late is in memory for the next fetch. Any loop may
 /// use this.
 /// </summary>
-internal sealed class RemoteReads(TieredStorage tiering, BytePace pace)
+internal sealed class RemoteReads(TieredStorage tiering, RemoteQuota quota)
 {
     /// <summary>The pause before an offset is loaded again, after the store has failed or the quota was used up.</summary>
     private const int PauseMs = 250;
@@ -41,7 +41,7 @@ internal sealed class RemoteReads(TieredStorage tiering, BytePace pace)
 
         tiering.Readers.Run(() =>
         {
-            bool isLoaded = pace.TryTake(0) && Try(partition, log => log.Load(offset));
+            bool isLoaded = quota.TryTake(0) && Try(partition, log => log.Load(offset));
             Interlocked.Decrement(ref _running);
             if (isLoaded) End();
             else lane.Post(_ => lane.Arm(new ActionTimer(_ => End()), lane.Now.PlusMs(PauseMs)));
@@ -62,17 +62,17 @@ internal sealed class RemoteReads(TieredStorage tiering, BytePace pace)
         void Run()
         {
             OffsetAtTimestamp? found = null;
-            bool hasWorked = Try(partition, log => found = search.Run(log));
-            lane.Post(_ => onDone(hasWorked, found));
+            bool succeeded = Try(partition, log => found = search.Run(log));
+            lane.Post(_ => onDone(succeeded, found));
         }
     }
 
-    private bool Try(Partition partition, Action<RemoteLog> read) => tiering.Reports.Try(RemoteWork.Fetch, partition, () =>
+    private bool Try(Partition partition, Action<RemoteLog> read) => tiering.Attempts.Try(RemoteWork.Fetch, partition, () =>
     {
         RemoteLog log = tiering.Open(partition);
         read(log);
         long bytes = log.TakeReadBytes();
-        pace.Add(bytes);
-        tiering.Reports.Count(RemoteWork.Fetch, partition, new RemoteCounts(1, 0, bytes));
+        quota.Add(bytes);
+        tiering.Attempts.Count(RemoteWork.Fetch, partition, new RemoteCounts(1, 0, bytes));
     });
 }

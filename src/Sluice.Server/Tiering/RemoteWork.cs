@@ -7,5 +7,5 @@ internal enum RemoteWork
     Copy,
     Fetch,
     Delete,
-    Restart,
+    BuildAuxState,
 }

@@ -25,7 +25,7 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
 
     public Partition Partition => partition;
 
-    public RemoteUpkeep Upkeep { get; } = new(log);
+    public TieringSteps Steps { get; } = new(log);
 
     /// <summary>When the last round with an upload began. Those that have waited longest for the quota come first.</summary>
     public Instant CopiedAt { get; private set; }
@@ -35,10 +35,10 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
     {
         if (_isBusy || partition.IsRetired || partition.Role == PartitionRole.Offline) return false;
         int epoch = mayLead ? partition.LeaderEpoch : -1;
-        bool isUrgent = _hasChangedStore || (epoch >= 0 && epoch != _leaderEpoch) || (_isThrottled && tiering.CopyPace.TryTake(0));
+        bool isUrgent = _hasChangedStore || (epoch >= 0 && epoch != _leaderEpoch) || (_isThrottled && tiering.CopyQuota.TryTake(0));
         if (!isUrgent && now < _dueAt) return false;
         (_begunAt, _dueAt) = (now, now.PlusMs(intervalMs));
-        if (!isUrgent && !_hasFailed && ++_idleIntervals < MaxIdleIntervals && !Upkeep.HasWork(isLeader: epoch >= 0)) return false;
+        if (!isUrgent && !_hasFailed && ++_idleIntervals < MaxIdleIntervals && !Steps.HasWork(isLeader: epoch >= 0)) return false;
         (_leaderEpoch, _idleIntervals, _hasChangedStore, _isThrottled, _isBusy) = (epoch, 0, false, false, true);
         return true;
     }
@@ -46,20 +46,20 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
     /// <summary>Waits for the store. Returns true if local segments can be deleted now.</summary>
     public bool Run()
     {
-        RemoteReports reports = tiering.Reports;
-        _hasFailed = !reports.Try(RemoteWork.List, partition, Upkeep.List) || !reports.Try(RemoteWork.List, partition, Upkeep.RequireAll);
+        RemoteAttempts attempts = tiering.Attempts;
+        _hasFailed = !attempts.Try(RemoteWork.List, partition, Steps.List) || !attempts.Try(RemoteWork.List, partition, Steps.RequireNoGap);
         if (_hasFailed) return false;
         MetadataImage image = tiering.View.Image;
-        var author = new Authorship(_leaderEpoch, image.Provenance.Offset);
+        var author = new ObjectAuthor(_leaderEpoch, image.Provenance.Offset);
         if (IsLeader() && image.Topics.Find(partition.TopicId) is not null
-            && reports.Try(RemoteWork.Copy, partition, () => Upkeep.RequireLatest(author)))
+            && attempts.Try(RemoteWork.Copy, partition, () => Steps.RequireNoLaterLeader(author)))
         {
-            _hasFailed |= !reports.Try(RemoteWork.Delete, partition, () => Delete(author));
-            _hasFailed |= !reports.Try(RemoteWork.Copy, partition, () => Copy(author));
+            _hasFailed |= !attempts.Try(RemoteWork.Delete, partition, () => Delete(author));
+            _hasFailed |= !attempts.Try(RemoteWork.Copy, partition, () => Copy(author));
         }
 
-        _hasFailed |= !reports.Try(RemoteWork.List, partition, Upkeep.CompareCopies);
-        return Upkeep.CanDeleteLocal;
+        _hasFailed |= !attempts.Try(RemoteWork.List, partition, Steps.CompareCopies);
+        return Steps.CanDeleteLocal;
     }
 
     /// <summary>Returns true if the next round should follow at once.</summary>
@@ -71,24 +71,24 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
 
     private bool IsLeader() => _leaderEpoch >= 0 && partition.LeaderEpoch == _leaderEpoch;
 
-    private void Delete(Authorship author)
+    private void Delete(ObjectAuthor author)
     {
-        int count = Upkeep.DeleteRemote(author, IsLeader);
-        tiering.Reports.Count(RemoteWork.Delete, partition, new RemoteCounts(count, 0, 0));
+        int count = Steps.DeleteRemote(author, IsLeader);
+        tiering.Attempts.Count(RemoteWork.Delete, partition, new RemoteCounts(count, 0, 0));
         _hasChangedStore |= count > 0;
     }
 
-    private void Copy(Authorship author)
+    private void Copy(ObjectAuthor author)
     {
-        if (Upkeep.Upload(author, IsLeader, MayCopy) is not { } bytes) return;
-        tiering.Reports.Count(RemoteWork.Copy, partition, new RemoteCounts(1, 0, bytes));
+        if (Steps.Upload(author, IsLeader, MayCopy) is not { } bytes) return;
+        tiering.Attempts.Count(RemoteWork.Copy, partition, new RemoteCounts(1, 0, bytes));
         CopiedAt = _begunAt;
         _hasChangedStore = true;
     }
 
     private bool MayCopy(long bytes)
     {
-        _isThrottled = !tiering.CopyPace.TryTake(bytes);
+        _isThrottled = !tiering.CopyQuota.TryTake(bytes);
         return !_isThrottled;
     }
 }

@@ -20,11 +20,12 @@ internal sealed class TieredStorage
     {
         (_store, _scheduler, _view, Log) = (store, seams.Scheduler, parts.View, seams.Loggers.Logs);
         Tier = new RemoteTier(store, View.ClusterId, seams.Memory.RemoteCache);
-        Reports = new RemoteReports(Log, _scheduler.Time);
+        Attempts = new RemoteAttempts(Log, _scheduler.Time);
         Copiers = new RemoteLanes(_scheduler, "remote-copier", Settings.Int("remote.log.manager.copier.thread.pool.size"), fault);
         Readers = new RemoteLanes(_scheduler, "remote-reader", Settings.Int("remote.log.reader.threads"), fault);
-        CopyPace = new BytePace(_scheduler.Time, () => Settings.Long("remote.log.manager.copy.max.bytes.per.second"));
-        Reads = new RemoteReads(this, new BytePace(_scheduler.Time, () => Settings.Long("remote.log.manager.fetch.max.bytes.per.second")));
+        CopyQuota = new RemoteQuota(_scheduler.Time, () => Settings.Long("remote.log.manager.copy.max.bytes.per.second"));
+        var fetchQuota = new RemoteQuota(_scheduler.Time, () => Settings.Long("remote.log.manager.fetch.max.bytes.per.second"));
+        Reads = new RemoteReads(this, fetchQuota);
         _schedule = new TieringSchedule(this, parts.Housekeeping, now => parts.Lifecycle.HasSession(now));
     }
 
@@ -36,7 +37,7 @@ internal sealed class TieredStorage
 
     public RemoteTier Tier { get; }
 
-    public RemoteReports Reports { get; }
+    public RemoteAttempts Attempts { get; }
 
     /// <summary>The lanes that list, upload and delete.</summary>
     public RemoteLanes Copiers { get; }
@@ -44,7 +45,7 @@ internal sealed class TieredStorage
     /// <summary>The lanes for which clients and followers wait.</summary>
     public RemoteLanes Readers { get; }
 
-    public BytePace CopyPace { get; }
+    public RemoteQuota CopyQuota { get; }
 
     public RemoteReads Reads { get; }
 
@@ -61,7 +62,7 @@ internal sealed class TieredStorage
     /// <summary>Must come before the housekeeping stops. An upload that is cut off is repeated by the next leader.</summary>
     public void Stop()
     {
-        Reports.IsQuiet = true;
+        Attempts.IsStopping = true;
         _schedule.Stop();
         Copiers.Stop(_scheduler);
         Readers.Stop(_scheduler);

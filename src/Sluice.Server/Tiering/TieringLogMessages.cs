@@ -14,7 +14,7 @@ internal static partial class TieringLogMessages
 
     [LoggerMessage(262, LogLevel.Information,
         "{Partition} copies its leader from offset {Offset} on, because the records before are in tiered storage.")]
-    public static partial void RestartedBehindRemote(this ILogger log, TopicPartition partition, long offset);
+    public static partial void FollowerSkippedRemote(this ILogger log, TopicPartition partition, long offset);
 
     [LoggerMessage(263, LogLevel.Information, "{Count} objects of deleted topics were removed from tiered storage.")]
     public static partial void RemoteTopicsDeleted(this ILogger log, int count);

@@ -23,7 +23,7 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
     private readonly Dictionary<Partition, TieredReplica> _replicas = [];
     private readonly long _intervalMs = tiering.Settings.Long("remote.log.manager.task.interval.ms");
     private BrokerView? _seen;
-    private Instant _sweepAt;
+    private Instant _topicDeletionAt;
     private volatile bool _isStopped;
 
     private Lane Lane => housekeeping.Lane;
@@ -38,13 +38,13 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
         BrokerView view = tiering.View;
         if (!ReferenceEquals(view, _seen)) FindReplicas(_seen = view);
         foreach (TieredReplica replica in _replicas.Values.OrderBy(static one => one.CopiedAt)) TryBegin(replica);
-        if (Lane.Now >= _sweepAt) Sweep(view.Image);
+        if (Lane.Now >= _topicDeletionAt) DeleteUnknownTopics(view.Image);
     }
 
     private void FindReplicas(BrokerView view)
     {
         foreach (Partition gone in _replicas.Keys.Where(static one => one.IsRetired)) _replicas.Remove(gone);
-        tiering.Reports.ForgetTopics(topic => view.Image.Topics.Find(topic) is null);
+        tiering.Attempts.ForgetTopics(topic => view.Image.Topics.Find(topic) is null);
         foreach (HostedTopic topic in view.Topics.Topics)
         {
             foreach (Partition? partition in topic.Partitions)
@@ -78,7 +78,7 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
 
         int Delete(PartitionLog log)
         {
-            int count = replica.Partition.IsRetired ? 0 : replica.Upkeep.DeleteLocal(nowMs);
+            int count = replica.Partition.IsRetired ? 0 : replica.Steps.DeleteLocal(nowMs);
             if (count == 0) return 0;
             tiering.Log.LocalSegmentsDeleted(count, log.Partition, log.LocalStartOffset);
             List<PendingDeletion> renamed = [];
@@ -94,17 +94,17 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
     }
 
     /// <summary>Every broker does this, because those that had the topic may never come back.</summary>
-    private void Sweep(MetadataImage image)
+    private void DeleteUnknownTopics(MetadataImage image)
     {
-        _sweepAt = Instant.Never;
+        _topicDeletionAt = Instant.Never;
         tiering.Copiers.Run(() =>
         {
-            tiering.Reports.Try(RemoteWork.Delete, partition: null, () =>
+            tiering.Attempts.Try(RemoteWork.Delete, partition: null, () =>
             {
                 int count = tiering.Tier.DeleteUnknownTopics(image.Provenance.Offset, id => image.Topics.Find(id) is not null);
                 if (count > 0) tiering.Log.RemoteTopicsDeleted(count);
             });
-            Lane.Post(lane => _sweepAt = lane.Now.PlusMs(_intervalMs));
+            Lane.Post(lane => _topicDeletionAt = lane.Now.PlusMs(_intervalMs));
         });
     }
 }

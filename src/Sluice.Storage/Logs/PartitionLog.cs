@@ -412,10 +412,10 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Writer: releases everything without finishing anything.</summary>
     public void Dispose() => Close(clean: false);
 
-    internal RemoteLog OpenRemote(RemoteFolder folder)
+    internal RemoteLog OpenRemote(PartitionObjects objects)
     {
         using var held = Lock.EnterScope();
-        return _state.Remote ??= new RemoteLog(_state, folder);
+        return _state.Remote ??= new RemoteLog(_state, objects);
     }
 
     /// <summary>After a failure, the files have more than the log knows of, so nothing must be appended.</summary>

@@ -86,17 +86,17 @@ public sealed class TimestampSearch
             .OrderDescending().Select(FindRemote).FirstOrDefault(static found => found is not null) ?? local;
 
         OffsetAtTimestamp? FindRemote(long ms) => pieces.Where(piece => piece.Segment.Name.LargestTimestampMs >= ms)
-            .Select(piece => FindIn(remote.Folder, piece, ms)).FirstOrDefault(static found => found is not null);
+            .Select(piece => FindIn(remote.Objects, piece, ms)).FirstOrDefault(static found => found is not null);
     }
 
-    private OffsetAtTimestamp? FindIn(RemoteFolder folder, RemotePiece piece, long timestampMs)
+    private OffsetAtTimestamp? FindIn(PartitionObjects objects, RemotePiece piece, long timestampMs)
     {
-        SegmentTrailer trailer = folder.LoadTrailer(piece.Segment);
+        SegmentTrailer trailer = objects.LoadTrailer(piece.Segment);
         long next = piece.BaseOffset;
         for (int i = trailer.FindChunk(next); i < trailer.Chunks.Length && next < piece.EndOffset; next = trailer.Chunks[i++].EndOffset)
         {
             if (trailer.Chunks[i].MaxTimestampMs < timestampMs) continue;
-            using RemoteChunk chunk = folder.LoadChunk(piece.Segment, trailer, i);
+            using RemoteChunk chunk = objects.LoadChunk(piece.Segment, trailer, i);
             for (; chunk.TryFind(next, out BatchEntry batch) && batch.LastOffset < piece.EndOffset; next = batch.LastOffset + 1)
             {
                 if (batch.MaxTimestampMs < timestampMs) continue;

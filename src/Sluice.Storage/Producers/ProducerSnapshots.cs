@@ -30,7 +30,7 @@ internal static class ProducerSnapshots
         AtomicFile.Write(state.Directory.Disk, PathOf(state, offset), bytes);
 
     /// <summary>Returns the bytes of a snapshot, or null if it is missing or damaged. Needs no lock.</summary>
-    public static byte[]? ReadSound(LogState state, long offset) =>
+    public static byte[]? ReadIfValid(LogState state, long offset) =>
         Read(state, offset) is { } bytes && ProducerSnapshot.TryRead(bytes, []) ? bytes : null;
 
     /// <summary>Returns the offsets of all snapshots, ascending.</summary>

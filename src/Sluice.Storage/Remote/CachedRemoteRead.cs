@@ -24,7 +24,7 @@ internal static class CachedRemoteRead
                 continue;
             }
 
-            if (Volatile.Read(ref trailer.Cached[index]) is not { } chunk || !chunk.TryHold()) return true;
+            if (Volatile.Read(ref trailer.Cached[index]) is not { } chunk || !chunk.TryLease()) return true;
             read = Cut(chunk, offset, Math.Min(upperOffset, piece.EndOffset), maxBytes, wholeFirstBatch);
             if (read.Region is null) chunk.Dispose();
             return true;

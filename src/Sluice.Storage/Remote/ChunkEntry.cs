@@ -9,5 +9,5 @@ namespace Sluice.Storage.Remote;
 internal readonly record struct ChunkEntry(long EndOffset, int Position, int Bytes, long MaxTimestampMs, uint Checksum)
 {
     /// <summary>Only a chunk with a single batch is larger.</summary>
-    public const int UsualBytes = 2 << 20;
+    public const int TargetBytes = 2 << 20;
 }

@@ -46,6 +46,6 @@ internal static class ObjectNames
     }
 
     /// <summary>Returns null for an object that no broker has written.</summary>
-    public static Authorship? ParseAuthor(string name) =>
+    public static ObjectAuthor? ParseAuthor(string name) =>
         (SegmentName.Parse(name, Segment) ?? SegmentName.Parse(name, Done))?.Author ?? StartMark.Parse(name)?.Author;
 }

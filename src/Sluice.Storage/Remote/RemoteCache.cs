@@ -64,7 +64,7 @@ internal sealed class RemoteCache(long maxBytes)
         {
             bool wasUsed = chunk.WasUsed;
             chunk.WasUsed = false;
-            if (wasUsed || !chunk.TryClose()) return false;
+            if (wasUsed || !chunk.TryFree()) return false;
             Interlocked.CompareExchange(ref trailer.Cached[index], null, chunk);
             return true;
         });

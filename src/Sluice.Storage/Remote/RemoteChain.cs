@@ -21,8 +21,8 @@ internal sealed class RemoteChain
             if (piece.BaseOffset == ReadableEnd) ReadableEnd = next;
         }
 
-        Whole = [.. listing.Complete.Where(one => lineage.Has(one.Name) && one.Name.EndOffset <= ReadableEnd)];
-        CopiedEnd = Whole.Length == 0 ? StartOffset : Whole.Max(static one => one.Name.EndOffset);
+        WholeSegments = [.. listing.Complete.Where(one => lineage.Has(one.Name) && one.Name.EndOffset <= ReadableEnd)];
+        CopiedEnd = WholeSegments.Length == 0 ? StartOffset : WholeSegments.Max(static one => one.Name.EndOffset);
         SizeBytes = _pieces.Sum(static one => (long)one.Segment.Name.RecordBytes);
     }
 
@@ -38,7 +38,7 @@ internal sealed class RemoteChain
     public long ReadableEnd { get; }
 
     /// <summary>The segments that end within these records. A new replica can go on behind each of them.</summary>
-    public RemoteSegment[] Whole { get; }
+    public RemoteSegment[] WholeSegments { get; }
 
     /// <summary>The end of the last of them. Local segments up to here may be deleted, and the next upload begins here.</summary>
     public long CopiedEnd { get; }
@@ -49,7 +49,7 @@ internal sealed class RemoteChain
 
     /// <summary>Returns null if the store does not have the offset.</summary>
     public RemotePiece? Find(long offset) =>
-        Ascending.FirstAbove(_pieces, offset, static one => one.EndOffset) is var at && at < Count && _pieces[at].BaseOffset <= offset
+        SortedSearch.FirstAbove(_pieces, offset, static one => one.EndOffset) is var at && at < Count && _pieces[at].BaseOffset <= offset
             ? _pieces[at]
             : null;
 

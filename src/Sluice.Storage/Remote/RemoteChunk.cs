@@ -11,14 +11,14 @@ namespace Sluice.Storage.Remote;
 /// </summary>
 internal sealed class RemoteChunk(int length, AbortedTxn[] aborted) : IFileLease
 {
-    private const int Closed = -1;
+    private const int Freed = -1;
 
     /// <summary>A search begins at a batch that is at most so many bytes before the one it wants.</summary>
     private const int IndexIntervalBytes = 4096;
 
     private readonly byte[] _bytes = IsPooled(length) ? ArrayPool<byte>.Shared.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
     private readonly List<(long LastOffset, int Position)> _index = [];
-    private int _holders = 1;
+    private int _leases = 1;
 
     public int Descriptor => -1;
 
@@ -28,8 +28,8 @@ internal sealed class RemoteChunk(int length, AbortedTxn[] aborted) : IFileLease
     public bool WasUsed { get; set; }
 
     /// <summary>About how much memory a chunk takes.</summary>
-    public static long Measure(int length, int abortedCount) =>
-        256L + (IsPooled(length) ? ChunkEntry.UsualBytes : length) + (length / 128) + (32L * abortedCount);
+    public static long EstimateMemory(int length, int abortedCount) =>
+        256L + (IsPooled(length) ? ChunkEntry.TargetBytes : length) + (length / 128) + (32L * abortedCount);
 
     /// <summary>Must be called when the bytes are there, before others get the chunk.</summary>
     public void BuildIndex()
@@ -43,7 +43,7 @@ internal sealed class RemoteChunk(int length, AbortedTxn[] aborted) : IFileLease
     /// <summary>Finds the first batch whose last offset is not below <paramref name="offset"/>.</summary>
     public bool TryFind(long offset, out BatchEntry batch)
     {
-        int at = Ascending.FirstAbove(_index, offset, static one => one.LastOffset);
+        int at = SortedSearch.FirstAbove(_index, offset, static one => one.LastOffset);
         for (int position = at == 0 ? 0 : _index[at - 1].Position; TryDecode(position, out batch); position = batch.End)
         {
             if (batch.LastOffset >= offset) return true;
@@ -55,7 +55,7 @@ internal sealed class RemoteChunk(int length, AbortedTxn[] aborted) : IFileLease
     /// <summary>Adds the aborted transactions that may have records from an offset on, and before a position.</summary>
     public void CollectAborted(long fromOffset, long endPosition, List<AbortedTxn> into)
     {
-        int behind = Ascending.FirstAbove(_index, endPosition - 1, static one => one.Position);
+        int behind = SortedSearch.FirstAbove(_index, endPosition - 1, static one => one.Position);
         long upperOffset = behind < _index.Count ? _index[behind].LastOffset : long.MaxValue;
         foreach (AbortedTxn transaction in aborted)
         {
@@ -74,33 +74,33 @@ internal sealed class RemoteChunk(int length, AbortedTxn[] aborted) : IFileLease
 
     public IFileLease Share()
     {
-        Interlocked.Increment(ref _holders);
+        Interlocked.Increment(ref _leases);
         return this;
     }
 
-    public void Dispose() => Interlocked.Decrement(ref _holders);
+    public void Dispose() => Interlocked.Decrement(ref _leases);
 
     /// <summary>Takes a lease. Returns false if the chunk was dropped.</summary>
-    public bool TryHold()
+    public bool TryLease()
     {
         WasUsed = true;
-        for (int seen; (seen = Volatile.Read(ref _holders)) != Closed;)
+        for (int seen; (seen = Volatile.Read(ref _leases)) != Freed;)
         {
-            if (Interlocked.CompareExchange(ref _holders, seen + 1, seen) == seen) return true;
+            if (Interlocked.CompareExchange(ref _leases, seen + 1, seen) == seen) return true;
         }
 
         return false;
     }
 
     /// <summary>Frees the memory, unless somebody has a lease.</summary>
-    public bool TryClose()
+    public bool TryFree()
     {
-        if (Interlocked.CompareExchange(ref _holders, Closed, 0) != 0) return false;
+        if (Interlocked.CompareExchange(ref _leases, Freed, 0) != 0) return false;
         if (IsPooled(length)) ArrayPool<byte>.Shared.Return(_bytes);
         return true;
     }
 
-    private static bool IsPooled(int length) => length is > ChunkEntry.UsualBytes / 2 and <= ChunkEntry.UsualBytes;
+    private static bool IsPooled(int length) => length is > ChunkEntry.TargetBytes / 2 and <= ChunkEntry.TargetBytes;
 
     private bool TryDecode(int position, out BatchEntry batch)
     {

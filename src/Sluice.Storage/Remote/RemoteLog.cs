@@ -13,7 +13,7 @@ public sealed class RemoteLog
     private readonly LogState _state;
     private volatile RemoteChain? _chain;
 
-    internal RemoteLog(LogState state, RemoteFolder folder) => (_state, Folder) = (state, folder);
+    internal RemoteLog(LogState state, PartitionObjects objects) => (_state, Objects) = (state, objects);
 
     /// <summary>The store has all records from the log start up to here. Null if it was not listed yet.</summary>
     public long? CopiedEnd => Chain is { } chain ? Math.Max(chain.CopiedEnd, _state.LogStartOffset) : null;
@@ -33,7 +33,7 @@ public sealed class RemoteLog
 
     internal LogState State => _state;
 
-    internal RemoteFolder Folder { get; }
+    internal PartitionObjects Objects { get; }
 
     /// <summary>The result of the last listing, or null if the log was truncated since.</summary>
     internal RemoteChain? Chain => _chain is { } chain && chain.LogVersion == _state.Version ? chain : null;
@@ -45,22 +45,22 @@ public sealed class RemoteLog
     internal long? WantedSnapshot { get; set; }
 
     /// <summary>Returns how many bytes of records were read from the store since the last call.</summary>
-    public long TakeReadBytes() => Folder.TakeReadBytes();
+    public long TakeReadBytes() => Objects.TakeReadBytes();
 
     /// <summary>Brings the batches at <see cref="LogRead.RemoteOffset"/> into memory.</summary>
     public void Load(long offset)
     {
         if ((Chain?.Find(offset) ?? Refresh().Find(offset)) is not { Segment: var segment })
         {
-            if (offset >= _state.LogStartOffset) throw Folder.Missing(offset);
+            if (offset >= _state.LogStartOffset) throw Objects.Missing(offset);
             return;
         }
 
         try
         {
-            SegmentTrailer trailer = Folder.LoadTrailer(segment);
+            SegmentTrailer trailer = Objects.LoadTrailer(segment);
             int index = trailer.FindChunk(offset);
-            if (index < trailer.Chunks.Length) Folder.LoadChunk(segment, trailer, index).Dispose();
+            if (index < trailer.Chunks.Length) Objects.LoadChunk(segment, trailer, index).Dispose();
         }
         catch (FileNotFoundException)
         {
@@ -72,16 +72,16 @@ public sealed class RemoteLog
     /// <summary>Lists the store, and takes over the log start that leaders have left there.</summary>
     internal RemoteChain Refresh()
     {
-        RemoteListing listing = Folder.List(_chain?.Listing);
+        RemoteListing listing = Objects.List(_chain?.Listing);
         Lineage lineage;
         long version;
         using (_state.Lock.EnterScope())
         {
-            if (!_state.IsClosed) listing.Starts.ForEach(Adopt);
+            if (!_state.IsClosed) listing.Starts.ForEach(AdvanceLogStart);
             (lineage, version) = (Lineage.Of(_state), _state.Version);
         }
 
-        RemoteChain chain = Folder.FindChain(listing, lineage, version);
+        RemoteChain chain = Objects.FindChain(listing, lineage, version);
         _chain = chain;
         return chain;
     }
@@ -90,10 +90,10 @@ public sealed class RemoteLog
     internal RemotePiece[] FindPieces(long start, long end)
     {
         RemoteChain chain = Chain is { } known && known.ReadableEnd >= end ? known : Refresh();
-        return chain.ReadableEnd >= end ? [.. chain.Between(start, end)] : throw Folder.Missing(chain.ReadableEnd);
+        return chain.ReadableEnd >= end ? [.. chain.Between(start, end)] : throw Objects.Missing(chain.ReadableEnd);
     }
 
-    private void Adopt(StartMark mark)
+    private void AdvanceLogStart(StartMark mark)
     {
         long later = _state.Epochs.EndOffsetFor(mark.Author.LeaderEpoch, _state.LogEndOffset).EndOffset;
         _state.AdvanceStart(Math.Min(later < 0 ? mark.Offset : Math.Min(mark.Offset, later), _state.HighWatermark));

@@ -6,7 +6,7 @@ namespace Sluice.Storage.Remote;
 public sealed class RemoteTier(IRemoteStore store, string clusterId, long cacheBytes)
 {
     /// <summary>So many reads can be under way without taking the room from one another.</summary>
-    public int MaxReads => (int)Math.Max(1, cacheBytes / ChunkEntry.UsualBytes / 2);
+    public int MaxReads => (int)Math.Max(1, cacheBytes / ChunkEntry.TargetBytes / 2);
 
     internal IRemoteStore Store => store;
 
@@ -14,7 +14,7 @@ public sealed class RemoteTier(IRemoteStore store, string clusterId, long cacheB
 
     /// <summary>Connects a log with its objects. It does not use the store. Not under any lock.</summary>
     public RemoteLog Open(PartitionLog log, Uuid topicId) =>
-        log.OpenRemote(new RemoteFolder(this, ObjectNames.FolderOf(clusterId, log.Partition, topicId)));
+        log.OpenRemote(new PartitionObjects(this, ObjectNames.FolderOf(clusterId, log.Partition, topicId)));
 
     /// <summary>
     /// Deletes the objects of topics that no longer exist. An object stays if its author had newer metadata, because then its topic may

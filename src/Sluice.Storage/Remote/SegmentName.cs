@@ -13,7 +13,7 @@ internal sealed record SegmentName
     /// <summary>The offset behind the last record.</summary>
     public required long EndOffset { get; init; }
 
-    public required Authorship Author { get; init; }
+    public required ObjectAuthor Author { get; init; }
 
     /// <summary>The leader epoch of the last record. Two logs that agree on it also agree on all records before.</summary>
     public required int LastEpoch { get; init; }
@@ -38,7 +38,7 @@ internal sealed record SegmentName
         {
             BaseOffset = first,
             EndOffset = end,
-            Author = new Authorship((int)leader, metadata),
+            Author = new ObjectAuthor((int)leader, metadata),
             LastEpoch = (int)epoch,
             LargestTimestampMs = ms,
             RecordBytes = (int)records,

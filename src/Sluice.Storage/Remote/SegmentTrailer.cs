@@ -50,7 +50,7 @@ internal sealed class SegmentTrailer(ChunkEntry[] chunks, AbortedTxn[] aborted, 
     }
 
     /// <summary>Returns the index of the first chunk that ends behind an offset, or their count.</summary>
-    public int FindChunk(long offset) => Ascending.FirstAbove(chunks, offset, static one => one.EndOffset);
+    public int FindChunk(long offset) => SortedSearch.FirstAbove(chunks, offset, static one => one.EndOffset);
 
     public byte[] Write(ReadOnlySpan<byte> producers)
     {

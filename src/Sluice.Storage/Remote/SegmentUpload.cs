@@ -70,11 +70,11 @@ internal sealed class SegmentUpload
     }
 
     /// <summary>Returns false if the copy is not wanted any more. <paramref name="name"/> is set before the store is changed.</summary>
-    public bool TryWrite(Authorship author, Func<bool> isLeader, ref SegmentName? name)
+    public bool TryWrite(ObjectAuthor author, Func<bool> isLeader, ref SegmentName? name)
     {
         try
         {
-            if (ProducerSnapshots.ReadSound(_state, _end) is not { } producers)
+            if (ProducerSnapshots.ReadIfValid(_state, _end) is not { } producers)
             {
                 using (_state.Lock.EnterScope()) _log.WantedSnapshot = _end;
                 return false;
@@ -88,7 +88,7 @@ internal sealed class SegmentUpload
                 throw new IOException($"The segment at offset {_from} has too many producers and transactions. Lower segment.bytes.");
             name = Name(author, chunks, trailer.Length);
             using var content = new UploadStream(file, SegmentBytes - name.RecordBytes, name.RecordBytes, trailer, isLeader);
-            _log.Folder.Write(name, content);
+            _log.Objects.Write(name, content);
             return isLeader() && !IsOutdated;
         }
         catch (Exception failure) when (failure is IOException or DiskException)
@@ -98,7 +98,7 @@ internal sealed class SegmentUpload
         }
     }
 
-    private SegmentName Name(Authorship author, ChunkEntry[] chunks, int trailerBytes)
+    private SegmentName Name(ObjectAuthor author, ChunkEntry[] chunks, int trailerBytes)
     {
         int recordBytes = chunks.Sum(static one => one.Bytes);
         long largestMs = chunks.Select(static one => one.MaxTimestampMs).DefaultIfEmpty(-1).Max();
@@ -133,7 +133,7 @@ internal sealed class SegmentUpload
             if (isFirst && batch.LastOffset < _from && batch.BaseOffset >= _segment.BaseOffset) continue;
             isDamaged |= batch.BaseOffset < (isFirst ? _segment.BaseOffset : chunk.EndOffset) || batch.LastOffset >= _end;
             if (isDamaged) break;
-            if (!isFirst && batch.Size > ChunkEntry.UsualBytes - chunk.Bytes)
+            if (!isFirst && batch.Size > ChunkEntry.TargetBytes - chunk.Bytes)
             {
                 chunks.Add(chunk);
                 chunk = new ChunkEntry(chunk.EndOffset, chunk.Position + chunk.Bytes, 0, -1, 0);

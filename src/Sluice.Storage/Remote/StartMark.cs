@@ -7,11 +7,11 @@ namespace Sluice.Storage.Remote;
 /// tell retention from a store that has lost objects. It does not hold for records of later leader epochs, which may get the same offsets
 /// after an unclean election.
 /// </summary>
-internal readonly record struct StartMark(long Offset, Authorship Author)
+internal readonly record struct StartMark(long Offset, ObjectAuthor Author)
 {
     public static StartMark? Parse(string name) =>
         ObjectNames.Parse(name, ObjectNames.Start) is [>= 0 and var offset, >= 0 and <= int.MaxValue and var epoch, var metadata]
-            ? new StartMark(offset, new Authorship((int)epoch, metadata))
+            ? new StartMark(offset, new ObjectAuthor((int)epoch, metadata))
             : null;
 
     /// <summary>True if this mark says all that the other one does.</summary>

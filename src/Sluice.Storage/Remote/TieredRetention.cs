@@ -28,7 +28,7 @@ internal static class TieredRetention
     }
 
     /// <summary>
-    /// Does for the next <see cref="RemoteUpkeep"/> what only the writer may do: it notes which segments local retention wants to delete,
+    /// Does for the next <see cref="TieringSteps"/> what only the writer may do: it notes which segments local retention wants to delete,
     /// rolls the active one if that must be uploaded, and writes a producer snapshot that an upload has missed.
     /// </summary>
     public static void Prepare(LogState state, long nowMs)
@@ -83,7 +83,7 @@ internal static class TieredRetention
 
     private static void RequireSnapshot(LogState state, long offset)
     {
-        if (ProducerSnapshots.ReadSound(state, offset) is not null) return;
+        if (ProducerSnapshots.ReadIfValid(state, offset) is not null) return;
         ProducerStates producers = LogTruncation.LoadProducers(state, offset);
         byte[] bytes = ProducerSnapshot.Write(producers.Entries);
         producers.Release();

@@ -37,7 +37,7 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
 
     private bool TrySearchInPool(RequestContext context, BrokerView view, ListOffsetsRequest request)
     {
-        var remote = new RemoteOffsetSearches(context, request.TimeoutMs);
+        var remote = new RemoteListOffsets(context, request.TimeoutMs);
         return new PooledSteps(context, pool, Search(context, view, request, remote)) { OnDone = remote.Respond }.TryBegin();
     }
 
@@ -67,7 +67,7 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
     /// and partition once. A partition that the request names twice is refused, because the client could not tell the two results apart.
     /// </summary>
     private static IEnumerable<ListOffsetsResponse?> Search(
-        RequestContext context, BrokerView view, ListOffsetsRequest request, RemoteOffsetSearches? remote)
+        RequestContext context, BrokerView view, ListOffsetsRequest request, RemoteListOffsets? remote)
     {
         var response = new ListOffsetsResponse { Topics = new List<ListOffsetsResponseTopic>(request.Topics.Count) };
         foreach (IGrouping<string, ListOffsetsRequestTopic> topic in request.Topics.GroupBy(topic => topic.Name))
@@ -88,7 +88,7 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
 
     private static ListOffsetsResponsePartition Find(
         RequestContext context, BrokerView view, ListOffsetsRequest request, string topic, ListOffsetsRequestPartition asked,
-        RemoteOffsetSearches? remote)
+        RemoteListOffsets? remote)
     {
         if (!IsServed(asked.Timestamp, context.ApiVersion)) return Refuse(asked, ErrorCode.UnsupportedVersion);
         ErrorCode error = view.Topics.FindPartition(topic, asked.PartitionIndex, out Partition? partition);
@@ -113,10 +113,10 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
     }
 
     private static void SearchLater(
-        RemoteOffsetSearches remote, Partition partition, Question question, ListOffsetsResponsePartition result, ErrorCode tryLater) =>
-        remote.Add(partition, question.Search!, (hasWorked, found) =>
+        RemoteListOffsets remote, Partition partition, Question question, ListOffsetsResponsePartition result, ErrorCode tryLater) =>
+        remote.Add(partition, question.Search!, (succeeded, found) =>
         {
-            question.OnSearched(hasWorked, found);
+            question.OnSearched(succeeded, found);
             question.Answer(result, tryLater);
         });
 
@@ -190,17 +190,17 @@ internal sealed class ListOffsetsHandler(BlockingPool pool) : RequestHandler<Lis
         {
             try
             {
-                OnSearched(hasWorked: true, _search?.Run());
+                OnSearched(succeeded: true, _search?.Run());
             }
             catch (IOException)
             {
-                OnSearched(hasWorked: false, null); // the segment has left the disk meanwhile
+                OnSearched(succeeded: false, null); // the segment has left the disk meanwhile
             }
         }
 
-        public void OnSearched(bool hasWorked, OffsetAtTimestamp? result)
+        public void OnSearched(bool succeeded, OffsetAtTimestamp? result)
         {
-            IsUncertain |= !hasWorked;
+            IsUncertain |= !succeeded;
             if (result is not { } found) return;
             if (found.Offset >= _bound)
             {

@@ -12,7 +12,7 @@ public sealed partial class SettingsWithoutEffectTests
     private static readonly string[] NotReaders =
     [
         "SettingsWithoutEffect.cs", "SettingConstraints.cs", "ConfigChangePrecheck.cs", "RemovedSettings.cs", "ErrorCodeTable.cs",
-        "UpSettings.cs", "SettingsReadAtStart.cs", "TieredLogs.cs",
+        "UpSettings.cs", "SettingsReadAtStart.cs", "TieredLogChecks.cs",
     ];
 
     /// <summary>Folders whose code runs in clients. Some of their settings have the names of a broker's.</summary>

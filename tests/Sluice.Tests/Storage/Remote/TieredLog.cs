@@ -20,7 +20,7 @@ internal sealed class TieredLog : IDisposable
         Disk = disk ?? CrashDirectory.Formatted();
         Directory = new CrashDirectory(Disk, Settings);
         Tier = new RemoteTier(store, "c", cacheBytes);
-        Upkeep = new RemoteUpkeep(Tier.Open(Log, CrashDirectory.TopicId));
+        Steps = new TieringSteps(Tier.Open(Log, CrashDirectory.TopicId));
     }
 
     public MemoryDisk Disk { get; }
@@ -31,7 +31,7 @@ internal sealed class TieredLog : IDisposable
 
     public RemoteTier Tier { get; }
 
-    public RemoteUpkeep Upkeep { get; }
+    public TieringSteps Steps { get; }
 
     /// <summary>Commits one record for each digit, which is its leader epoch. '|' ends the segment.</summary>
     public TieredLog Append(string epochs, int bytes = 20)
@@ -51,23 +51,23 @@ internal sealed class TieredLog : IDisposable
     /// <summary>Does the rounds of a leader until nothing is left to do.</summary>
     public TieredLog Lead(int epoch)
     {
-        var author = new Authorship(epoch, MetadataOffset: 100);
+        var author = new ObjectAuthor(epoch, MetadataOffset: 100);
         do
         {
-            Upkeep.List();
-            Upkeep.RequireAll();
-            Upkeep.RequireLatest(author);
+            Steps.List();
+            Steps.RequireNoGap();
+            Steps.RequireNoLaterLeader(author);
         }
-        while (Upkeep.DeleteRemote(author, static () => true) > 0 || Upkeep.Upload(author, static () => true, static _ => true) >= 0);
+        while (Steps.DeleteRemote(author, static () => true) > 0 || Steps.Upload(author, static () => true, static _ => true) >= 0);
         return this;
     }
 
     public TieredLog DeleteLocal()
     {
-        Upkeep.List();
+        Steps.List();
         Log.Remote!.WantedLocalStart = Log.LogEndOffset;
-        Upkeep.CompareCopies();
-        Upkeep.DeleteLocal(NowMs);
+        Steps.CompareCopies();
+        Steps.DeleteLocal(NowMs);
         return this;
     }
 

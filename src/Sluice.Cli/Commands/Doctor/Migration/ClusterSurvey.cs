@@ -22,7 +22,7 @@ internal sealed class ClusterSurvey(IAdminClient admin, MigrationReport report)
             foreach (var result in await admin.DescribeConfigsAsync(targets))
             {
                 if (result.IsSuccess) Judge(result.Item, result.EnsureSuccess());
-                else if (result.Error is { Code: not ErrorCode.UnknownTopicOrPartition } error) Miss($"{error.Code}.", result.Item);
+                else if (result.Error is { Code: not ErrorCode.UnknownTopicOrPartition } error) AddUnchecked($"{error.Code}.", result.Item);
             }
         }
     }
@@ -45,7 +45,7 @@ internal sealed class ClusterSurvey(IAdminClient admin, MigrationReport report)
         List<ConfigTarget> targets = [.. (await admin.ListTopicsAsync(includeInternal: true)).Select(ConfigTarget.Topic)];
         foreach (BrokerDescription broker in (await admin.DescribeClusterAsync()).Brokers)
         {
-            if (broker.IsFenced) Miss("The broker is down.", ConfigTarget.Broker(broker.Id));
+            if (broker.IsFenced) AddUnchecked("The broker is down.", ConfigTarget.Broker(broker.Id));
             else targets.Add(ConfigTarget.Broker(broker.Id));
         }
         try
@@ -79,6 +79,6 @@ internal sealed class ClusterSurvey(IAdminClient admin, MigrationReport report)
         MetadataFindings.JudgeSettings(changed, report);
     }
 
-    private void Miss(string reason, ConfigTarget target) => report.Miss(
+    private void AddUnchecked(string reason, ConfigTarget target) => report.AddUnchecked(
         MigrationReport.DynamicSettings, reason, "Try again when all brokers run, as a user who may describe all settings.", $"{target}");
 }

@@ -14,7 +14,7 @@ namespace Sluice.Cli.Commands.Doctor.Migration;
 internal sealed class DirectorySurvey(BrokerSettings settings, MigrationReport report)
 {
     private const int MaxAttempts = 3;
-    private const string AsKafka = "Run this on a node that has been started, with Kafka's user and working directory.";
+    private const string RunAsKafka = "Run this on a node that has been started, with Kafka's user and working directory.";
 
     private static readonly Finding OldMessages = Finding.Warning(
         MigrationReport.Logs, "Logs have messages in a format from before Kafka 0.11.",
@@ -29,14 +29,14 @@ internal sealed class DirectorySurvey(BrokerSettings settings, MigrationReport r
 
     public void Examine()
     {
-        foreach (string directory in settings.Disk.AllDirs) Try(MigrationReport.Settings, () => CheckOwner(directory));
+        foreach (string directory in settings.Disk.AllDirs) Try(MigrationReport.Settings, () => CheckNodeId(directory));
         Try(MigrationReport.Version, CheckMetadata);
         foreach (string directory in settings.Roles == ProcessRoles.Controller ? [] : settings.Disk.LogDirs)
             Try(MigrationReport.Logs, () => CheckLogs(directory));
         report.Pass(MigrationReport.Logs, $"No old message format was found in {HumanText.FormatCount(_segments, "segment")}.");
     }
 
-    private void CheckOwner(string directory)
+    private void CheckNodeId(string directory)
     {
         string path = Path.Combine(directory, MetaProperties.FileName);
         if (!File.Exists(path) || MetaProperties.Parse(path, File.ReadAllBytes(path)).NodeId is not { } id || id == settings.NodeId) return;
@@ -78,13 +78,13 @@ internal sealed class DirectorySurvey(BrokerSettings settings, MigrationReport r
 
     private void CheckLogs(string directory)
     {
-        string usualPolicy = new BrokerConfigLayers(_configs, settings.NodeId, settings.Properties.ToDictionary())
+        string defaultPolicy = new BrokerConfigLayers(_configs, settings.NodeId, settings.Properties.ToDictionary())
             .String("log.cleanup.policy") ?? "";
         foreach (string folder in Directory.GetDirectories(directory))
         {
             if (!PartitionDirectoryName.TryParse(Path.GetFileName(folder), out var name)) continue;
             if (name.Kind != PartitionDirectoryKind.Current || !HasOldMessages(folder)) continue;
-            string policy = _configs.Value(ConfigResource.Topic(name.Partition.Topic), "cleanup.policy") ?? usualPolicy;
+            string policy = _configs.Value(ConfigResource.Topic(name.Partition.Topic), "cleanup.policy") ?? defaultPolicy;
             report.Add(SettingText.Items(policy).Contains("compact") ? OldCompactedMessages : OldMessages, name.Partition.ToString());
         }
     }
@@ -133,7 +133,7 @@ internal sealed class DirectorySurvey(BrokerSettings settings, MigrationReport r
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CommandFailedException or CheckpointFormatException)
         {
-            report.Miss(check, e.Message, AsKafka);
+            report.AddUnchecked(check, e.Message, RunAsKafka);
         }
     }
 }

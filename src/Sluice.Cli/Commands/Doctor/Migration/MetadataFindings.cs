@@ -48,7 +48,7 @@ internal static class MetadataFindings
         {
             (Finding? finding, string kind) = owner.Type switch
             {
-                ConfigResourceType.Broker => (JudgeOfBroker(name, value), "broker"),
+                ConfigResourceType.Broker => (JudgeBrokerSetting(name, value), "broker"),
                 ConfigResourceType.Topic => (IsTiered(name, value) ? Tiered : Judge(SettingScope.Topic, name, value), "topic"),
                 ConfigResourceType.Group => (Judge(SettingScope.Group, name, value), "group"),
                 _ => (Judge(SettingScope.ClientMetrics, name, value), "subscription"),
@@ -61,7 +61,7 @@ internal static class MetadataFindings
 
     private static bool IsTiered(string name, string? value) => name == "remote.storage.enable" && bool.TryParse(value, out bool on) && on;
 
-    private static Finding? JudgeOfBroker(string name, string? value)
+    private static Finding? JudgeBrokerSetting(string name, string? value)
     {
         const string check = MigrationReport.DynamicSettings;
         if (SettingCatalog.Instance.FindBroker(name) is not { } definition) return FileFindings.WithoutEffect(check, name);

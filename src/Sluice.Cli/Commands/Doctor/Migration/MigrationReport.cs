@@ -14,7 +14,7 @@ internal sealed class MigrationReport
     /// <summary>The end of the remedy for all that a new cluster would not inherit.</summary>
     public const string OrMirror = "Or copy the cluster to a new one with 'sluice mirror'.";
 
-    private const int MostPlaces = 10;
+    private const int MaxPlaces = 10;
 
     private static readonly string[] Checks = [Version, Settings, Plugins, Security, DynamicSettings, Tiering, Logs];
 
@@ -30,7 +30,7 @@ internal sealed class MigrationReport
     public void Pass(string check, string message) => Add(Finding.Ok(check, message));
 
     /// <summary>What could not be checked is a blocker, so that no script takes it for a success.</summary>
-    public void Miss(string check, string reason, string remedy, string? place = null) =>
+    public void AddUnchecked(string check, string reason, string remedy, string? place = null) =>
         Add(Finding.Problem(check, $"This could not be checked: {reason}", remedy), place);
 
     public IEnumerable<Finding> List() =>
@@ -42,7 +42,7 @@ internal sealed class MigrationReport
     private static string Format(SortedSet<string> places) => places.Count switch
     {
         0 => "",
-        <= MostPlaces => $" ({string.Join(", ", places)})",
-        _ => $" ({string.Join(", ", places.Take(MostPlaces))} and {places.Count - MostPlaces} more)",
+        <= MaxPlaces => $" ({string.Join(", ", places)})",
+        _ => $" ({string.Join(", ", places.Take(MaxPlaces))} and {places.Count - MaxPlaces} more)",
     };
 }

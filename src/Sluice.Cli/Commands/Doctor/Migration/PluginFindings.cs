@@ -9,7 +9,7 @@ internal static class PluginFindings
 {
     private const string OrStay = "If you can't do without it, stay with Apache Kafka.";
     private const string NoTiering = "Remove it once no topic uses tiered storage. Set up Sluice's own when all nodes have moved.";
-    private const string OwnLogins = "Move the clients to Kafka's own PLAIN, SCRAM, OAUTHBEARER or GSSAPI first.";
+    private const string UseBuiltInLogins = "Move the clients to Kafka's own PLAIN, SCRAM, OAUTHBEARER or GSSAPI first.";
 
     /// <summary>Returns null unless the broker setting names a plug-in whose work Sluice doesn't do.</summary>
     /// <param name="name">The setting, which may have the prefix of a listener.</param>
@@ -39,7 +39,7 @@ internal static class PluginFindings
         "client.quota.callback.class" => $"Remove it, and set quotas with kafka-configs. {OrStay}",
         "group.consumer.assignors" or "group.share.assignors" => $"Use Kafka's own assignors. {OrStay}",
         _ when setting.Type != SettingType.Class => null,
-        _ => $"{(setting.Name.StartsWith("sasl.", StringComparison.Ordinal) ? OwnLogins : "Remove it.")} {OrStay}",
+        _ => $"{(setting.Name.StartsWith("sasl.", StringComparison.Ordinal) ? UseBuiltInLogins : "Remove it.")} {OrStay}",
     };
 
     private static string? AdviseOnIgnored(string setting) => setting switch
@@ -57,11 +57,11 @@ internal static class PluginFindings
         try
         {
             string module = JaasEntry.Parse(value).LoginModule;
-            bool isUsual = module.StartsWith("org.apache.kafka.common.security.", StringComparison.Ordinal)
+            bool isBuiltIn = module.StartsWith("org.apache.kafka.common.security.", StringComparison.Ordinal)
                 || module.EndsWith(".Krb5LoginModule", StringComparison.Ordinal);
-            return isUsual
+            return isBuiltIn
                 ? null
-                : Finding.Problem(MigrationReport.Plugins, $"{name} names {module}, but Sluice runs no Java code.", OwnLogins);
+                : Finding.Problem(MigrationReport.Plugins, $"{name} names {module}, but Sluice runs no Java code.", UseBuiltInLogins);
         }
         catch (SecurityConfigException)
         {

@@ -17,13 +17,13 @@ namespace Sluice.Server.Followers;
 /// <param name="leaderEpoch">The epoch that it follows.</param>
 /// <param name="lane">The lane of the connection.</param>
 /// <param name="onDone">Gets the change for the log's writer, or null if the follower must try again later.</param>
-internal sealed class RemoteRestartDriver(
+internal sealed class AuxStateBuilder(
     TieredStorage tiering, PeerConnection leader, Partition partition, int leaderEpoch, Lane lane, Action<Action<long>?> onDone)
 {
     public void Begin() =>
         Ask(LeaderOffsetRequest.Earliest, (start, _) =>
             Ask(LeaderOffsetRequest.EarliestLocal, (localStart, _) =>
-                Ask(LeaderOffsetRequest.LatestTiered, (last, epoch) => Prepare(start, localStart, new EpochEnd(epoch, last + 1)))));
+                Ask(LeaderOffsetRequest.LatestTiered, (last, epoch) => Build(start, localStart, new EpochEnd(epoch, last + 1)))));
 
     private void Ask(long which, Action<long, int> next) =>
         leader.Send(LeaderOffsetRequest.Create(tiering.View.NodeId, partition.Name, leaderEpoch, which, found =>
@@ -32,21 +32,21 @@ internal sealed class RemoteRestartDriver(
             else onDone(null);
         }));
 
-    private void Prepare(long start, long localStart, EpochEnd copied) => tiering.Readers.Run(() =>
+    private void Build(long start, long localStart, EpochEnd copied) => tiering.Readers.Run(() =>
     {
         // With this setting, the follower copies nothing that is in the store (KIP-1023).
         long first = tiering.Settings.Boolean("follower.fetch.last.tiered.offset.enable") ? copied.EndOffset : localStart;
-        RemoteRestart? restart = null;
-        tiering.Reports.Try(
-            RemoteWork.Restart, partition, () => restart = RemoteRestart.Prepare(tiering.Open(partition), start, first, copied));
-        lane.Post(_ => onDone(restart is null ? null : nowMs => Apply(restart, nowMs)));
+        RemoteLogAuxState? auxState = null;
+        tiering.Attempts.Try(
+            RemoteWork.BuildAuxState, partition, () => auxState = RemoteLogAuxState.Build(tiering.Open(partition), start, first, copied));
+        lane.Post(_ => onDone(auxState is null ? null : nowMs => Apply(auxState, nowMs)));
     });
 
-    private void Apply(RemoteRestart restart, long nowMs)
+    private void Apply(RemoteLogAuxState auxState, long nowMs)
     {
         if (!partition.IsFollowing(leaderEpoch)) return;
-        restart.Apply(nowMs);
-        tiering.Reports.Count(RemoteWork.Restart, partition, new RemoteCounts(1, 0, 0));
-        tiering.Log.RestartedBehindRemote(partition.Name, restart.Offset);
+        auxState.Apply(nowMs);
+        tiering.Attempts.Count(RemoteWork.BuildAuxState, partition, new RemoteCounts(1, 0, 0));
+        tiering.Log.FollowerSkippedRemote(partition.Name, auxState.Offset);
     }
 }

@@ -12,7 +12,7 @@ namespace Sluice.Server.Replicas;
 /// Keeps a node from starting with logs whose older records it can't reach. If Apache Kafka has moved them to tiered storage, Sluice would
 /// take the log to begin with its first local segment, and after the way back Kafka would delete everything before it.
 /// </summary>
-internal static class TieredLogs
+internal static class TieredLogChecks
 {
     private const string DefaultManager = ".TopicBasedRemoteLogMetadataManager";
 

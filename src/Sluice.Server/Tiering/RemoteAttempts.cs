@@ -7,7 +7,7 @@ using Sluice.Storage.Disks;
 namespace Sluice.Server.Tiering;
 
 /// <summary>Counts the work with the store for each topic, and logs its failures. Any lane may use it.</summary>
-internal sealed class RemoteReports(ILogger log, TimeProvider time)
+internal sealed class RemoteAttempts(ILogger log, TimeProvider time)
 {
     /// <summary>Stands for all topics, also those that were deleted.</summary>
     public const string AllTopics = "";
@@ -18,7 +18,7 @@ internal sealed class RemoteReports(ILogger log, TimeProvider time)
     private readonly LogLimit[] _warnings = [.. Enum.GetValues<RemoteWork>().Select(static _ => new LogLimit(lines: 3, periodMs: 60_000))];
 
     /// <summary>True once the node stops. It closes the store then, so failures are no news.</summary>
-    public bool IsQuiet { get; set; }
+    public bool IsStopping { get; set; }
 
     /// <summary>Runs work for a partition, or for deleted topics. Returns false if it has failed, which never ends the node.</summary>
     public bool Try(RemoteWork work, Partition? partition, Action action)
@@ -30,7 +30,7 @@ internal sealed class RemoteReports(ILogger log, TimeProvider time)
         }
         catch (Exception failure)
         {
-            if (IsQuiet || partition is { IsRetired: true }) return false;
+            if (IsStopping || partition is { IsRetired: true }) return false;
 
             // Kafka has no metric for listings. Without one nothing is copied, so alarms for that must see it.
             Count(work == RemoteWork.List ? RemoteWork.Copy : work, partition, new RemoteCounts(1, 1, 0));

@@ -9,7 +9,7 @@ namespace Sluice.Storage.Remote;
 /// has passed it. An incomplete one may be completed at any moment by its author, so it is deleted only when complete ones have its
 /// offsets.</para>
 /// </summary>
-public sealed class RemoteUpkeep(RemoteLog log)
+public sealed class TieringSteps(RemoteLog log)
 {
     /// <summary>So many segments are deleted in one round, so that other partitions get their turns.</summary>
     private const int MaxDeletions = 100;
@@ -32,7 +32,7 @@ public sealed class RemoteUpkeep(RemoteLog log)
         using var held = _state.Lock.EnterScope();
         if (_listed is not { } chain || chain.LogVersion != _state.Version || chain.StartOffset != _state.LogStartOffset) return true;
         if (log.WantedLocalStart > _state.LocalStartOffset || chain.ReadableEnd < _state.LocalStartOffset) return true;
-        return isLeader && (SegmentUpload.FindRange(_state, chain) is not null || FindNeedless(chain).Any());
+        return isLeader && (SegmentUpload.FindRange(_state, chain) is not null || FindDeletable(chain).Any());
     }
 
     /// <summary>Begins a round.</summary>
@@ -46,24 +46,24 @@ public sealed class RemoteUpkeep(RemoteLog log)
         bool isMissing = copied?.EndOffset > _listed.StartOffset && !listing.Complete.Exists(one => one.Name == copied);
         if (!isMissing && !listing.Complete.Exists(one => one.Name == deleted) && !listing.Incomplete.Exists(one => one == deleted)) return;
         throw new IOException(
-            $"The listing of {log.Folder.Path} does not show a change that the store has confirmed. It must do so at once.");
+            $"The listing of {log.Objects.Path} does not show a change that the store has confirmed. It must do so at once.");
     }
 
     /// <summary>Throws if the store lacks records that this replica no longer has. It may be the wrong store.</summary>
-    public void RequireAll()
+    public void RequireNoGap()
     {
         using var held = _state.Lock.EnterScope();
         bool isCurrent = _listed!.LogVersion == _state.Version && _listed.StartOffset == _state.LogStartOffset;
         if (isCurrent && _listed.ReadableEnd < _state.LocalStartOffset && !_state.Settings.DeletesRemote)
-            throw log.Folder.Missing(_listed.ReadableEnd);
+            throw log.Objects.Missing(_listed.ReadableEnd);
     }
 
     /// <summary>Throws if a later leader has used the store, so that the metadata of this one must be old.</summary>
-    public void RequireLatest(Authorship author)
+    public void RequireNoLaterLeader(ObjectAuthor author)
     {
         if (_listed!.Listing.LatestEpoch is var latest && latest <= author.LeaderEpoch) return;
         throw new IOException(
-            $"{log.Folder.Path} has objects of leader epoch {latest}, but this broker leads in epoch {author.LeaderEpoch}. If this lasts, "
+            $"{log.Objects.Path} has objects of leader epoch {latest}, but this broker leads in epoch {author.LeaderEpoch}. If this lasts, "
             + "another cluster with the same id has written them. Give each cluster a sluice.remote.storage.url of its own.");
     }
 
@@ -91,35 +91,35 @@ public sealed class RemoteUpkeep(RemoteLog log)
         _listed!.LogVersion == _state.Version ? TieredRetention.DeleteCopied(_state, _comparedEnd, nowMs) : 0;
 
     /// <summary>Leader: deletes some of the remote segments that nobody needs, and returns their number.</summary>
-    public int DeleteRemote(Authorship author, Func<bool> isLeader)
+    public int DeleteRemote(ObjectAuthor author, Func<bool> isLeader)
     {
         List<StartMark> marks = _listed!.Listing.Starts;
-        SegmentName[] needless;
+        SegmentName[] deletable;
         bool deletesAll;
-        using (_state.Lock.EnterScope()) (needless, deletesAll) = ([.. FindNeedless(_listed).Take(MaxDeletions)], DeletesAll(_listed));
-        if (Array.Exists(needless, name => name.EndOffset <= _listed.StartOffset)) MarkStart(_listed.StartOffset, author);
-        foreach (SegmentName name in needless.TakeWhile(_ => isLeader() && (!deletesAll || _state.Settings.DeletesRemote)))
+        using (_state.Lock.EnterScope()) (deletable, deletesAll) = ([.. FindDeletable(_listed).Take(MaxDeletions)], DeletesAll(_listed));
+        if (Array.Exists(deletable, name => name.EndOffset <= _listed.StartOffset)) MarkStart(_listed.StartOffset, author);
+        foreach (SegmentName name in deletable.TakeWhile(_ => isLeader() && (!deletesAll || _state.Settings.DeletesRemote)))
         {
-            log.Folder.Delete(name);
+            log.Objects.Delete(name);
             _deleted = name;
         }
 
         for (int i = 0; i < marks.Count; i++)
         {
             StartMark mark = marks[i];
-            if ((deletesAll && needless.Length == 0) || marks.Skip(i + 1).Any(later => later.Includes(mark))) log.Folder.Delete(mark);
+            if ((deletesAll && deletable.Length == 0) || marks.Skip(i + 1).Any(later => later.Includes(mark))) log.Objects.Delete(mark);
         }
 
-        return needless.Length;
+        return deletable.Length;
     }
 
     /// <summary>Leader: copies the next closed segment to the store. Returns its bytes, or null if nothing was copied.</summary>
     /// <param name="author">What the leader knows.</param>
     /// <param name="isLeader">Ends the upload when it returns false.</param>
     /// <param name="mayCopy">Gets the size of the segment, and says whether the quota allows it now.</param>
-    public long? Upload(Authorship author, Func<bool> isLeader, Func<long, bool> mayCopy)
+    public long? Upload(ObjectAuthor author, Func<bool> isLeader, Func<long, bool> mayCopy)
     {
-        if (_interrupted is { } failed) log.Folder.Delete(failed);
+        if (_interrupted is { } failed) log.Objects.Delete(failed);
         _interrupted = null;
         if (_unmarked?.Author.LeaderEpoch != author.LeaderEpoch)
         {
@@ -132,22 +132,22 @@ public sealed class RemoteUpkeep(RemoteLog log)
         }
 
         SegmentName written = _unmarked!;
-        log.Folder.MarkDone(written);
+        log.Objects.MarkDone(written);
         (_copied, _unmarked) = (written, null);
         return written.RecordBytes;
     }
 
-    private void MarkStart(long offset, Authorship author)
+    private void MarkStart(long offset, ObjectAuthor author)
     {
         var start = new StartMark(offset, author);
-        if (offset > 0 && start != _marked && !_listed!.Listing.Starts.Exists(mark => mark.Includes(start))) log.Folder.Write(start);
+        if (offset > 0 && start != _marked && !_listed!.Listing.Starts.Exists(mark => mark.Includes(start))) log.Objects.Write(start);
         _marked = start;
     }
 
     /// <summary>Retention first moves the log start to the local records (KIP-950).</summary>
     private bool DeletesAll(RemoteChain chain) => _state.Settings.DeletesRemote && chain.StartOffset >= _state.LocalStartOffset;
 
-    private IEnumerable<SegmentName> FindNeedless(RemoteChain chain)
+    private IEnumerable<SegmentName> FindDeletable(RemoteChain chain)
     {
         bool deletesAll = DeletesAll(chain);
         return chain.Listing.Complete.Select(static one => one.Name).Where(name => deletesAll || name.EndOffset <= chain.StartOffset)

@@ -10,7 +10,7 @@ namespace Sluice.Server.Tiering;
 /// The searches of one ListOffsets request that need the store (KIP-1075). The pool collects them, and the request's loop owns them from
 /// <see cref="Respond"/> on.
 /// </summary>
-internal sealed class RemoteOffsetSearches(RequestContext context, int timeoutMs) : LaneTimer, ILaneWork
+internal sealed class RemoteListOffsets(RequestContext context, int timeoutMs) : LaneTimer, ILaneWork
 {
     /// <summary>One request must not fill the queue of the readers.</summary>
     private const int MaxAtOnce = 4;
@@ -61,10 +61,10 @@ internal sealed class RemoteOffsetSearches(RequestContext context, int timeoutMs
     private void BeginNext(RemoteReads reads)
     {
         if (!_waiting.TryDequeue(out var next)) return;
-        reads.Search(next.Partition, next.Search, _loop.Lane, (hasWorked, found) =>
+        reads.Search(next.Partition, next.Search, _loop.Lane, (succeeded, found) =>
         {
             if (_response is null) return;
-            next.OnDone(hasWorked, found);
+            next.OnDone(succeeded, found);
             if (--_left == 0) Fire(_loop.Lane);
             else BeginNext(reads);
         });

@@ -1,7 +1,7 @@
 namespace Sluice.Storage.Remote;
 
 /// <summary>Searches sorted lists.</summary>
-internal static class Ascending
+internal static class SortedSearch
 {
     /// <summary>Returns the index of the first item whose key is above the value, or the count.</summary>
     public static int FirstAbove<T>(IReadOnlyList<T> items, long value, Func<T, long> keyOf)

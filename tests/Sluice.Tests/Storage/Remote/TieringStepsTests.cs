@@ -9,7 +9,7 @@ using Xunit;
 namespace Sluice.Tests.Storage.Remote;
 
 /// <summary>Replicas with different segments and histories share a store that fails.</summary>
-public sealed class RemoteUpkeepTests : IDisposable
+public sealed class TieringStepsTests : IDisposable
 {
     private readonly MemoryStore _store = new();
     private readonly List<TieredLog> _logs = [];
@@ -59,11 +59,11 @@ public sealed class RemoteUpkeepTests : IDisposable
     {
         FailToLead(Replica("11|1"), StoreFault.Late, ObjectNames.Done);
         TieredLog next = Replica("111");
-        next.Upkeep.List();
+        next.Steps.List();
         _store.DeliverLate();
         TieredLog follower = Replica("11|1").DeleteLocal();
 
-        next.Upkeep.DeleteRemote(new Authorship(2, 100), static () => true);
+        next.Steps.DeleteRemote(new ObjectAuthor(2, 100), static () => true);
 
         Assert.Equal((2, "111"), (follower.Log.LocalStartOffset, follower.ReadAll()));
     }
@@ -232,7 +232,7 @@ public sealed class RemoteUpkeepTests : IDisposable
         TieredLog setBack = Replica("1|1|").Append("2|", bytes: 30).Lead(2);
 
         string message = Assert.Throws<IOException>(setBack.DeleteLocal).Message;
-        setBack.Upkeep.DeleteLocal(TieredLog.NowMs);
+        setBack.Steps.DeleteLocal(TieredLog.NowMs);
 
         Assert.Equal(1, setBack.Log.LocalStartOffset);
         _store.Delete(_store.Objects.Keys.Single(key => message.Contains(key, StringComparison.Ordinal)));
@@ -243,7 +243,8 @@ public sealed class RemoteUpkeepTests : IDisposable
     {
         long end = leader.Log.Remote!.CopiedEnd!.Value;
         var copied = new EpochEnd(leader.Log.EpochAt(end - 1), end);
-        RemoteRestart.Prepare(follower.Log.Remote!, leader.Log.LogStartOffset, leader.Log.LocalStartOffset, copied).Apply(TieredLog.NowMs);
+        RemoteLogAuxState.Build(follower.Log.Remote!, leader.Log.LogStartOffset, leader.Log.LocalStartOffset, copied)
+            .Apply(TieredLog.NowMs);
         return follower;
     }
 

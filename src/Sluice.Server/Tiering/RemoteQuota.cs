@@ -6,7 +6,7 @@ namespace Sluice.Server.Tiering;
 /// Keeps transfers within a number of bytes per second on average. The next one may begin when those before are paid for. A window of
 /// some seconds would forget a segment that takes minutes at that rate. Any lane may use it.
 /// </summary>
-internal sealed class BytePace(TimeProvider time, Func<long> bytesPerSecond)
+internal sealed class RemoteQuota(TimeProvider time, Func<long> bytesPerSecond)
 {
     private readonly Lock _gate = new();
     private double _owedBytes;

@@ -4,7 +4,7 @@ using Sluice.Storage.Indexes;
 namespace Sluice.Storage.Remote;
 
 /// <summary>Reads and writes the objects of one partition. All methods wait for the store, and throw <see cref="IOException"/>.</summary>
-internal sealed class RemoteFolder(RemoteTier tier, string path)
+internal sealed class PartitionObjects(RemoteTier tier, string path)
 {
     private long _readBytes;
 
@@ -52,7 +52,7 @@ internal sealed class RemoteFolder(RemoteTier tier, string path)
     {
         if (segment.Trailer is { } known) return known;
         SegmentTrailer trailer = ReadTrailer(segment.Name, out _);
-        if (segment.Trailer is { } quicker) return quicker;
+        if (segment.Trailer is { } loadedMeanwhile) return loadedMeanwhile;
         tier.Cache.Reserve(trailer.HeldBytes);
         tier.Cache.Keep(segment, trailer);
         return trailer;
@@ -61,11 +61,11 @@ internal sealed class RemoteFolder(RemoteTier tier, string path)
     /// <summary>Returns a chunk from the cache, or brings it there. The caller disposes it.</summary>
     public RemoteChunk LoadChunk(RemoteSegment segment, SegmentTrailer trailer, int index)
     {
-        if (Volatile.Read(ref trailer.Cached[index]) is { } known && known.TryHold()) return known;
+        if (Volatile.Read(ref trailer.Cached[index]) is { } known && known.TryLease()) return known;
         ChunkEntry entry = trailer.Chunks[index];
         long first = index == 0 ? 0 : trailer.Chunks[index - 1].EndOffset;
         AbortedTxn[] aborted = Array.FindAll(trailer.Aborted, one => one.LastOffset >= first && one.FirstOffset < entry.EndOffset);
-        long bytes = RemoteChunk.Measure(entry.Bytes, aborted.Length);
+        long bytes = RemoteChunk.EstimateMemory(entry.Bytes, aborted.Length);
         tier.Cache.Reserve(bytes);
         try
         {

@@ -9,20 +9,20 @@ namespace Sluice.Storage.Remote;
 /// Lets a follower go on behind a remote segment, because its leader has the next records only in the store. The follower gets the epochs
 /// and the producers of the records that it passes over from the trailer of that segment.
 /// </summary>
-public sealed class RemoteRestart
+public sealed class RemoteLogAuxState
 {
     private readonly LogState _state;
     private readonly LocalStartFile _file;
     private readonly byte[] _snapshot;
     private readonly List<ProducerEntry> _producers = [];
 
-    private RemoteRestart(RemoteLog log, SegmentName behind, Lineage lineage)
+    private RemoteLogAuxState(RemoteLog log, SegmentName behind, Lineage lineage)
     {
         _state = log.State;
         _file = new LocalStartFile(lineage.StartOffset, behind.EndOffset, lineage.Epochs);
-        log.Folder.ReadTrailer(behind, out ReadOnlyMemory<byte> producers);
+        log.Objects.ReadTrailer(behind, out ReadOnlyMemory<byte> producers);
         _snapshot = producers.ToArray();
-        if (!ProducerSnapshot.TryRead(_snapshot, _producers)) throw log.Folder.Damaged(behind, behind.RecordBytes);
+        if (!ProducerSnapshot.TryRead(_snapshot, _producers)) throw log.Objects.Damaged(behind, behind.RecordBytes);
     }
 
     /// <summary>The offset at which the follower goes on.</summary>
@@ -33,16 +33,16 @@ public sealed class RemoteRestart
     /// <param name="logStart">Where the leader's log begins.</param>
     /// <param name="localStart">The follower goes on here, or as soon behind it as possible.</param>
     /// <param name="copied">The end of the leader's copies, and the epoch of their last record. That identifies its lineage.</param>
-    public static RemoteRestart Prepare(RemoteLog log, long logStart, long localStart, EpochEnd copied)
+    public static RemoteLogAuxState Build(RemoteLog log, long logStart, long localStart, EpochEnd copied)
     {
-        RemoteListing listing = log.Folder.List(before: null);
+        RemoteListing listing = log.Objects.List(before: null);
         RemoteSegment last = listing.Complete.Find(one => one.Name.EndOffset == copied.EndOffset && one.Name.LastEpoch == copied.Epoch)
-            ?? throw log.Folder.Missing(copied.EndOffset - 1);
-        var lineage = new Lineage(log.Folder.ReadTrailer(last.Name, out _).Epochs, logStart, copied.EndOffset);
-        RemoteChain chain = log.Folder.FindChain(listing, lineage, logVersion: -1);
-        RemoteSegment behind = chain.Whole.Where(one => one.Name.EndOffset >= localStart).MinBy(static one => one.Name.EndOffset)
-            ?? throw log.Folder.Missing(chain.ReadableEnd);
-        return new RemoteRestart(log, behind.Name, lineage);
+            ?? throw log.Objects.Missing(copied.EndOffset - 1);
+        var lineage = new Lineage(log.Objects.ReadTrailer(last.Name, out _).Epochs, logStart, copied.EndOffset);
+        RemoteChain chain = log.Objects.FindChain(listing, lineage, logVersion: -1);
+        RemoteSegment behind = chain.WholeSegments.Where(one => one.Name.EndOffset >= localStart).MinBy(static one => one.Name.EndOffset)
+            ?? throw log.Objects.Missing(chain.ReadableEnd);
+        return new RemoteLogAuxState(log, behind.Name, lineage);
     }
 
     /// <summary>
