@@ -52,8 +52,8 @@ internal sealed partial class FetchOperation
     }
 
     /// <summary>
-    /// Has records loaded from tiered storage. Returns true if the fetch waits for them, which it does only while it has nothing else to
-    /// tell, and for <c>remote.fetch.max.wait.ms</c> instead of its own time.
+    /// Begins to load records from tiered storage. Returns true if the fetch waits for them. It does so only if it has nothing else to
+    /// return, and for at most <c>remote.fetch.max.wait.ms</c>, whatever wait the request asks for.
     /// </summary>
     private bool TryWaitForStore(FetchProgress read)
     {

@@ -8,8 +8,8 @@ using Sluice.Storage.Remote;
 namespace Sluice.Server.Followers;
 
 /// <summary>
-/// Follows up on OFFSET_MOVED_TO_TIERED_STORAGE: asks the leader which records are in the store, and reads from there what the follower
-/// needs to go on behind them.
+/// Handles OFFSET_MOVED_TO_TIERED_STORAGE: asks the leader which records are in the store, and reads the <see cref="RemoteLogAuxState"/>
+/// with which the follower can skip them.
 /// </summary>
 /// <param name="tiering">The store.</param>
 /// <param name="leader">The connection to the leader.</param>

@@ -17,7 +17,7 @@ internal sealed class PooledSteps(RequestContext context, BlockingPool pool, IEn
     private readonly long _heldBytes = context.HeldBytes;
     private volatile bool _isClosed;
 
-    /// <summary>Takes the response instead of the client, if that has to wait for something else. On a lane of the pool.</summary>
+    /// <summary>If it is set, it gets the response on a lane of the pool, and must send it.</summary>
     public Action<IMessage>? OnDone { get; init; }
 
     /// <summary>Returns false if too much waits already.</summary>

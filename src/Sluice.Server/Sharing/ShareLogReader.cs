@@ -134,7 +134,7 @@ internal sealed class ShareLogReader(Partition partition, ProcessorLoop loop, Sh
         return read;
     }
 
-    /// <summary>The load begins when the fetch has joined the line, so that its end wakes the fetch.</summary>
+    /// <summary>The load is posted, so that the fetch is already waiting when the load ends and wakes it.</summary>
     private void LoadRemote(long offset) => loop.Lane.Post(lane => loop.RemoteReads?.Load(partition, offset, lane));
 
     private void OnColdBytesRead() => loop.Lane.Post(lane =>

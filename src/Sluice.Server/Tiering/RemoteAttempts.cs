@@ -6,7 +6,7 @@ using Sluice.Storage.Disks;
 
 namespace Sluice.Server.Tiering;
 
-/// <summary>Counts the work with the store for each topic, and logs its failures. Any lane may use it.</summary>
+/// <summary>Runs work that uses the store, logs its failures, and counts attempts for the metrics. Any lane may use it.</summary>
 internal sealed class RemoteAttempts(ILogger log, TimeProvider time)
 {
     /// <summary>Stands for all topics, also those that were deleted.</summary>
@@ -17,7 +17,7 @@ internal sealed class RemoteAttempts(ILogger log, TimeProvider time)
 
     private readonly LogLimit[] _warnings = [.. Enum.GetValues<RemoteWork>().Select(static _ => new LogLimit(lines: 3, periodMs: 60_000))];
 
-    /// <summary>True once the node stops. It closes the store then, so failures are no news.</summary>
+    /// <summary>True once the node stops. It closes the store then, so failures are expected and not reported.</summary>
     public bool IsStopping { get; set; }
 
     /// <summary>Runs work for a partition, or for deleted topics. Returns false if it has failed, which never ends the node.</summary>
@@ -32,7 +32,7 @@ internal sealed class RemoteAttempts(ILogger log, TimeProvider time)
         {
             if (IsStopping || partition is { IsRetired: true }) return false;
 
-            // Kafka has no metric for listings. Without one nothing is copied, so alarms for that must see it.
+            // Kafka has no metric for listings. A failed listing prevents the copy, so it counts as a failed copy, which alarms watch.
             Count(work == RemoteWork.List ? RemoteWork.Copy : work, partition, new RemoteCounts(1, 1, 0));
             if (!_warnings[(int)work].TryTake(Clock.Now(time), out _)) return false;
 

@@ -19,10 +19,10 @@ internal sealed class RemoteLanes
         _idle = new Stack<Lane>(_lanes);
     }
 
-    /// <summary>Queues work whose amount has a limit of its own, such as one for each partition.</summary>
+    /// <summary>Queues work without a limit. The caller must have one, such as one job for each partition.</summary>
     public void Run(Action work) => TryRun(work, int.MaxValue);
 
-    /// <summary>Returns false if too much waits already.</summary>
+    /// <summary>Returns false if the queue is full.</summary>
     public bool TryRun(Action work, int maxWaiting)
     {
         Lane? lane;
@@ -37,7 +37,7 @@ internal sealed class RemoteLanes
         return true;
     }
 
-    /// <summary>Drops what waits. It does not wait for calls that are under way.</summary>
+    /// <summary>Drops the queued work. It does not wait for calls that are under way.</summary>
     public void Stop(IScheduler scheduler) => Array.ForEach(_lanes, scheduler.Stop);
 
     private void RunNext(Lane lane)

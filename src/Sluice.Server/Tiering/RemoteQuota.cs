@@ -3,8 +3,8 @@ using Sluice.Base;
 namespace Sluice.Server.Tiering;
 
 /// <summary>
-/// Keeps transfers within a number of bytes per second on average. The next one may begin when those before are paid for. A window of
-/// some seconds would forget a segment that takes minutes at that rate. Any lane may use it.
+/// Limits the average bytes per second. A transfer may begin when the time that earlier ones need at this rate has passed. A window of some
+/// seconds, as for clients, would forget a segment that needs minutes. Any lane may use it.
 /// </summary>
 internal sealed class RemoteQuota(TimeProvider time, Func<long> bytesPerSecond)
 {
@@ -12,7 +12,7 @@ internal sealed class RemoteQuota(TimeProvider time, Func<long> bytesPerSecond)
     private double _owedBytes;
     private Instant _paidAt = Clock.Now(time);
 
-    /// <summary>Counts a transfer if it may begin now. With 0 bytes, it only asks.</summary>
+    /// <summary>Returns true, and counts the bytes, if a transfer may begin now. Pass 0 to check without counting.</summary>
     public bool TryTake(long bytes)
     {
         long rate = bytesPerSecond();
@@ -20,7 +20,7 @@ internal sealed class RemoteQuota(TimeProvider time, Func<long> bytesPerSecond)
         {
             Instant now = Clock.Now(time);
 
-            // One second may be saved up, because those who were refused don't ask again at the very moment.
+            // Up to one second of unused quota is kept, because a transfer that was refused tries again only after a pause.
             _owedBytes = rate == long.MaxValue ? 0 : Math.Max(-rate, _owedBytes - (rate * ((now.Nanoseconds - _paidAt.Nanoseconds) / 1e9)));
             _paidAt = now;
             if (_owedBytes > 0) return false;

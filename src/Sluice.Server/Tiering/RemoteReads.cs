@@ -7,9 +7,8 @@ using Sluice.Storage.Remote;
 namespace Sluice.Server.Tiering;
 
 /// <summary>
-/// Reads from the store for clients. A fetch does not own such a read: it waits as for new records, and responds when it has any or its
-/// time is over. So a store that stalls delays no other partition, and what comes too late is in memory for the next fetch. Any loop may
-/// use this.
+/// Reads from the store for clients. A fetch starts a load, and then waits as it does for new records. So a store that stalls delays no
+/// other partition, and a chunk that comes too late is in memory for the next fetch. Any loop may use this.
 /// </summary>
 internal sealed class RemoteReads(TieredStorage tiering, RemoteQuota quota)
 {
@@ -23,7 +22,7 @@ internal sealed class RemoteReads(TieredStorage tiering, RemoteQuota quota)
     /// <summary>How long a fetch waits for records from the store.</summary>
     public int FetchWaitMs => tiering.Settings.Int("remote.fetch.max.wait.ms");
 
-    /// <summary>How long ListOffsets waits for the store, unless the request says it.</summary>
+    /// <summary>How long ListOffsets waits for the store, if the request has no timeout.</summary>
     public long SearchWaitMs => tiering.Settings.Long("remote.list.offsets.request.timeout.ms");
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace Sluice.Server.Tiering;
 
-/// <summary>What a node uses the store for. The metrics count each kind.</summary>
+/// <summary>What a node uses the store for. Each kind except <see cref="List"/> has its own metrics.</summary>
 internal enum RemoteWork
 {
     List,

@@ -6,12 +6,12 @@ using Sluice.Storage.Remote;
 namespace Sluice.Server.Tiering;
 
 /// <summary>
-/// The rounds of one replica. Each lists the store. That of a leader then deletes what is too old, and uploads one segment, so that the
+/// Decides when one replica has a round, and runs its <see cref="TieringSteps"/>. A leader uploads only one segment in a round, so that the
 /// partitions take turns. The housekeeping lane owns it between rounds, and a copier during one.
 /// </summary>
 internal sealed class TieredReplica(TieredStorage tiering, Partition partition, RemoteLog log)
 {
-    /// <summary>A replica without work still lists the store after so many intervals. A former leader may have left something.</summary>
+    /// <summary>An idle replica still lists the store after this many intervals, to find what a former leader has left.</summary>
     private const int MaxIdleIntervals = 20;
 
     private Instant _begunAt;
@@ -43,7 +43,7 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
         return true;
     }
 
-    /// <summary>Waits for the store. Returns true if local segments can be deleted now.</summary>
+    /// <summary>Runs a round on a copier. Returns true if local segments can be deleted now.</summary>
     public bool Run()
     {
         RemoteAttempts attempts = tiering.Attempts;

@@ -42,7 +42,7 @@ internal sealed class TieredStorage
     /// <summary>The lanes that list, upload and delete.</summary>
     public RemoteLanes Copiers { get; }
 
-    /// <summary>The lanes for which clients and followers wait.</summary>
+    /// <summary>The lanes that read for clients and followers.</summary>
     public RemoteLanes Readers { get; }
 
     public RemoteQuota CopyQuota { get; }

@@ -13,8 +13,8 @@ namespace Sluice.Server.Tiering;
 /// by the housekeeping lane, which never waits for the store.
 /// </summary>
 /// <param name="tiering">The store and its lanes.</param>
-/// <param name="housekeeping">Lends its lane, and deletes the files of local segments.</param>
-/// <param name="hasSession">False while the controller is not heard. The leaderships and the retention known here may then be old.</param>
+/// <param name="housekeeping">Provides the lane, and deletes the files of local segments.</param>
+/// <param name="hasSession">False while the broker has no session with the controller, so that its metadata may be old.</param>
 internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housekeeping, Func<Instant, bool> hasSession)
 {
     /// <summary>A new leader lists the store within this time, because new followers ask it where the copies end.</summary>

@@ -39,7 +39,7 @@ public sealed record LogSettings
     /// <summary>remote.storage.enable, but false for compacted and internal topics.</summary>
     public bool IsTiered { get; init; }
 
-    /// <summary>True if segments go to the store, which <c>remote.log.copy.disable</c> ends. Only then local retention applies.</summary>
+    /// <summary>True if the log is tiered and <c>remote.log.copy.disable</c> is off. Local retention applies only then.</summary>
     public bool CopiesToRemote { get; init; }
 
     /// <summary>True if tiering was switched off with <c>remote.log.delete.on.disable</c>.</summary>

@@ -8,8 +8,8 @@ namespace Sluice.Storage.Remote;
 internal static class CachedRemoteRead
 {
     /// <summary>
-    /// Returns false if the store has no more batches from the offset on, as in a log that was once compacted. The offset is then that
-    /// of the first local segment.
+    /// Returns true with the batches, or with the offset that must be loaded first. Returns false if the store has no more batches from the
+    /// offset on, as in a log that was once compacted. The offset is then moved to the first local segment.
     /// </summary>
     public static bool TryRead(LogState state, ref long offset, int maxBytes, bool wholeFirstBatch, long upperOffset, out LogRead read)
     {

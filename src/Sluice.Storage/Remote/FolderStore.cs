@@ -22,7 +22,8 @@ public sealed class FolderStore(IDisk disk, string path) : IRemoteStore
     {
         string target = PathOf(key);
 
-        // A mark counts as soon as it is listed. So it must not stay under a name that invites people to delete it.
+        // A mark counts as soon as it is listed, even under its temporary name. An operator might delete such a file as a leftover, so
+        // marks get their final names at once.
         string written = content.Length <= 1 ? target : target + Unfinished;
         byte[] buffer = ArrayPool<byte>.Shared.Rent(CopyBytes);
         try
@@ -145,7 +146,10 @@ public sealed class FolderStore(IDisk disk, string path) : IRemoteStore
         }
     }
 
-    /// <summary>Brokers delete their own copies of what they see here, and its writer may have died before it synced the folder.</summary>
+    /// <summary>
+    /// Also syncs the folder, because the writer of an object may have died before it did. Brokers delete local segments when they see the
+    /// copies here.
+    /// </summary>
     private IReadOnlyList<DiskEntry> ListDurable(string directory)
     {
         try

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Sluice.Storage.Remote;
 
-/// <summary>The keys in the store. The names say so much that a replica learns all about its partition from one listing.</summary>
+/// <summary>The keys in the store. They contain offsets, epochs and sizes, so a replica can usually work from a listing alone.</summary>
 /// <remarks>
 /// A partition has the folder <c>CLUSTER/TOPIC-TOPICID-PARTITION/</c>. A name consists of numbers that are joined by '_', and a suffix.
 /// <see cref="SegmentName"/> and <see cref="StartMark"/> say what the numbers mean. No object is ever changed.
@@ -31,7 +31,7 @@ internal static class ObjectNames
         folder.LastIndexOf('-') is > IdChars and int end && folder[^1] == '/'
         && Uuid.TryParse(folder.AsSpan(end - IdChars, IdChars), out Uuid id) ? id : null;
 
-    /// <summary>Returns the numbers of a name, or none if it is foreign or has another suffix.</summary>
+    /// <summary>Returns the numbers of a name, or none if it has another form or another suffix.</summary>
     public static long[] Parse(string name, string suffix)
     {
         if (!name.EndsWith(suffix, StringComparison.Ordinal)) return [];

@@ -3,7 +3,7 @@ using Sluice.Storage.Indexes;
 
 namespace Sluice.Storage.Remote;
 
-/// <summary>Reads and writes the objects of one partition. All methods wait for the store, and throw <see cref="IOException"/>.</summary>
+/// <summary>Reads and writes the objects of one partition. Calls to the store block, and throw <see cref="IOException"/>.</summary>
 internal sealed class PartitionObjects(RemoteTier tier, string path)
 {
     private long _readBytes;
@@ -15,7 +15,7 @@ internal sealed class PartitionObjects(RemoteTier tier, string path)
 
     public RemoteListing List(RemoteListing? before) => new(tier.Store.List(path), before);
 
-    /// <summary>Finds the segments of a lineage. Only those that leave it, or reach beyond it, have to be read for that.</summary>
+    /// <summary>Finds the segments that belong to a log. A trailer is read only if the segment's name does not settle that.</summary>
     public RemoteChain FindChain(RemoteListing listing, Lineage lineage, long logVersion)
     {
         foreach (RemoteSegment segment in listing.Complete)

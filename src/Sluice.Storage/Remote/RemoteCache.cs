@@ -11,9 +11,10 @@ internal sealed class RemoteCache(long maxBytes)
     private long _bytes;
 
     /// <summary>
-    /// Makes room for something that is about to be read. The last one may exceed the limit, so that a large batch can be read at all.
+    /// Drops old entries to make room. It succeeds as long as any room is left, even if that is too little, so that a batch that is larger
+    /// than the cache can be read.
     /// </summary>
-    /// <exception cref="IOException">Responses hold all the memory.</exception>
+    /// <exception cref="IOException">The cache is full, and all of it is in use.</exception>
     public void Reserve(long bytes)
     {
         lock (_gate)
@@ -55,7 +56,7 @@ internal sealed class RemoteCache(long maxBytes)
         Volatile.Write(ref trailer.Cached[index], chunk);
         if (segment.Trailer is null)
         {
-            // The trailer has made room for its own chunk, which nobody would find without it.
+            // The trailer was dropped to make room for this chunk. It must come back, because readers find the chunk through it.
             lock (_gate) _bytes += trailer.HeldBytes;
             Keep(segment, trailer);
         }

@@ -37,10 +37,14 @@ internal sealed class RemoteChain
     /// <summary>The store has all records from the log start up to here.</summary>
     public long ReadableEnd { get; }
 
-    /// <summary>The segments that end within these records. A new replica can go on behind each of them.</summary>
+    /// <summary>
+    /// The segments whose last records belong to this log, up to <see cref="ReadableEnd"/>. A follower can begin at the end of each.
+    /// </summary>
     public RemoteSegment[] WholeSegments { get; }
 
-    /// <summary>The end of the last of them. Local segments up to here may be deleted, and the next upload begins here.</summary>
+    /// <summary>
+    /// The end of the <see cref="WholeSegments"/>. Local segments up to here may be deleted, and the next upload begins here.
+    /// </summary>
     public long CopiedEnd { get; }
 
     public long SizeBytes { get; }

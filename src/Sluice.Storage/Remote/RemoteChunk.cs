@@ -13,7 +13,7 @@ internal sealed class RemoteChunk(int length, AbortedTxn[] aborted) : IFileLease
 {
     private const int Freed = -1;
 
-    /// <summary>A search begins at a batch that is at most so many bytes before the one it wants.</summary>
+    /// <summary>The smallest distance between two entries of the index.</summary>
     private const int IndexIntervalBytes = 4096;
 
     private readonly byte[] _bytes = IsPooled(length) ? ArrayPool<byte>.Shared.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
@@ -78,6 +78,7 @@ internal sealed class RemoteChunk(int length, AbortedTxn[] aborted) : IFileLease
         return this;
     }
 
+    /// <summary>Gives back one lease. Only <see cref="TryFree"/> frees the memory.</summary>
     public void Dispose() => Interlocked.Decrement(ref _leases);
 
     /// <summary>Takes a lease. Returns false if the chunk was dropped.</summary>

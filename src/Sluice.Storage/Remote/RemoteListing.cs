@@ -1,10 +1,12 @@
 namespace Sluice.Storage.Remote;
 
-/// <summary>What the folder of a partition had at one moment, of all lineages. Objects with foreign names are left out.</summary>
+/// <summary>
+/// The objects in the folder of a partition, also those that don't belong to this replica's log. Unknown names are left out.
+/// </summary>
 internal sealed class RemoteListing
 {
     /// <param name="entries">The objects.</param>
-    /// <param name="before">An earlier listing, whose segments keep what is cached of them.</param>
+    /// <param name="before">An earlier listing. Its segments are used again, so that their cached chunks stay.</param>
     public RemoteListing(IReadOnlyList<RemoteEntry> entries, RemoteListing? before)
     {
         Dictionary<SegmentName, RemoteSegment> known = before?.Complete.ToDictionary(static one => one.Name) ?? [];

@@ -4,9 +4,8 @@ using Sluice.Storage.Segments;
 namespace Sluice.Storage.Remote;
 
 /// <summary>
-/// What a replica knows about the copies of its records in the store (KIP-405). The store is the only source of that: a replica believes
-/// what it has listed itself. Properties are read under the log's lock. Methods are called without it, wait for the store, and throw
-/// <see cref="IOException"/>.
+/// What a replica knows about the copies of its records in the store (KIP-405). It learns that only by listing the store itself. Properties
+/// are read under the log's lock. Methods that use the store are called without it, block, and throw <see cref="IOException"/>.
 /// </summary>
 public sealed class RemoteLog
 {
@@ -18,7 +17,7 @@ public sealed class RemoteLog
     /// <summary>The store has all records from the log start up to here. Null if it was not listed yet.</summary>
     public long? CopiedEnd => Chain is { } chain ? Math.Max(chain.CopiedEnd, _state.LogStartOffset) : null;
 
-    /// <summary>What the last listing has shown. Without one, all closed segments wait, because none of them can leave the disk.</summary>
+    /// <summary>The sizes according to the last listing. Without a listing, all closed segments count as not copied.</summary>
     public RemoteSizes Sizes
     {
         get

@@ -6,8 +6,8 @@ using Sluice.Storage.Segments;
 namespace Sluice.Storage.Remote;
 
 /// <summary>
-/// Lets a follower go on behind a remote segment, because its leader has the next records only in the store. The follower gets the epochs
-/// and the producers of the records that it passes over from the trailer of that segment.
+/// The leader epochs and the producers at the end of a remote segment, from its trailer. With them, a follower can skip the records that
+/// its leader has only in the store, and fetch from that offset on.
 /// </summary>
 public sealed class RemoteLogAuxState
 {
@@ -16,22 +16,22 @@ public sealed class RemoteLogAuxState
     private readonly byte[] _snapshot;
     private readonly List<ProducerEntry> _producers = [];
 
-    private RemoteLogAuxState(RemoteLog log, SegmentName behind, Lineage lineage)
+    private RemoteLogAuxState(RemoteLog log, SegmentName segment, Lineage lineage)
     {
         _state = log.State;
-        _file = new LocalStartFile(lineage.StartOffset, behind.EndOffset, lineage.Epochs);
-        log.Objects.ReadTrailer(behind, out ReadOnlyMemory<byte> producers);
+        _file = new LocalStartFile(lineage.StartOffset, segment.EndOffset, lineage.Epochs);
+        log.Objects.ReadTrailer(segment, out ReadOnlyMemory<byte> producers);
         _snapshot = producers.ToArray();
-        if (!ProducerSnapshot.TryRead(_snapshot, _producers)) throw log.Objects.Damaged(behind, behind.RecordBytes);
+        if (!ProducerSnapshot.TryRead(_snapshot, _producers)) throw log.Objects.Damaged(segment, segment.RecordBytes);
     }
 
-    /// <summary>The offset at which the follower goes on.</summary>
+    /// <summary>The offset that the follower fetches next.</summary>
     public long Offset => _file.LocalStart;
 
     /// <summary>Reads what is needed from the store. Throws <see cref="IOException"/>, also if the store lacks any record.</summary>
     /// <param name="log">The follower's log.</param>
     /// <param name="logStart">Where the leader's log begins.</param>
-    /// <param name="localStart">The follower goes on here, or as soon behind it as possible.</param>
+    /// <param name="localStart">The follower begins at the first end of a remote segment that is not below this offset.</param>
     /// <param name="copied">The end of the leader's copies, and the epoch of their last record. That identifies its lineage.</param>
     public static RemoteLogAuxState Build(RemoteLog log, long logStart, long localStart, EpochEnd copied)
     {
@@ -40,9 +40,9 @@ public sealed class RemoteLogAuxState
             ?? throw log.Objects.Missing(copied.EndOffset - 1);
         var lineage = new Lineage(log.Objects.ReadTrailer(last.Name, out _).Epochs, logStart, copied.EndOffset);
         RemoteChain chain = log.Objects.FindChain(listing, lineage, logVersion: -1);
-        RemoteSegment behind = chain.WholeSegments.Where(one => one.Name.EndOffset >= localStart).MinBy(static one => one.Name.EndOffset)
+        RemoteSegment segment = chain.WholeSegments.Where(one => one.Name.EndOffset >= localStart).MinBy(static one => one.Name.EndOffset)
             ?? throw log.Objects.Missing(chain.ReadableEnd);
-        return new RemoteLogAuxState(log, behind.Name, lineage);
+        return new RemoteLogAuxState(log, segment.Name, lineage);
     }
 
     /// <summary>

@@ -2,7 +2,7 @@ using Sluice.Storage.Checkpoints;
 
 namespace Sluice.Storage.Remote;
 
-/// <summary>A complete upload, and what is in memory of it. Any lane may use it.</summary>
+/// <summary>A complete upload, and its cached parts. Any lane may use it.</summary>
 internal sealed class RemoteSegment(SegmentName name)
 {
     private volatile SegmentTrailer? _trailer;
@@ -13,6 +13,6 @@ internal sealed class RemoteSegment(SegmentName name)
     /// <summary>The trailer while it is in the <see cref="RemoteCache"/>.</summary>
     public SegmentTrailer? Trailer { get => _trailer; set => _trailer = value; }
 
-    /// <summary>The epochs of the trailer. They are only kept if the name does not show that the segment fits to the log.</summary>
+    /// <summary>The epochs of the trailer. They are kept only if the name doesn't show whether the segment belongs to the log.</summary>
     public EpochEntry[]? Epochs { get => _epochs; set => _epochs = value; }
 }

@@ -5,7 +5,7 @@ namespace Sluice.Storage.Remote;
 /// <summary>The part of a store that belongs to one cluster, as one node uses it. Any lane that may wait can use it.</summary>
 public sealed class RemoteTier(IRemoteStore store, string clusterId, long cacheBytes)
 {
-    /// <summary>So many reads can be under way without taking the room from one another.</summary>
+    /// <summary>How many chunks may be loaded at once. With more, they would push each other out of the cache.</summary>
     public int MaxReads => (int)Math.Max(1, cacheBytes / ChunkEntry.TargetBytes / 2);
 
     internal IRemoteStore Store => store;
@@ -20,7 +20,7 @@ public sealed class RemoteTier(IRemoteStore store, string clusterId, long cacheB
     /// Deletes the objects of topics that no longer exist. An object stays if its author had newer metadata, because then its topic may
     /// only be unknown here.
     /// </summary>
-    /// <param name="metadataOffset">The offset of the metadata by which <paramref name="exists"/> answers.</param>
+    /// <param name="metadataOffset">The offset of the metadata image that <paramref name="exists"/> uses.</param>
     /// <param name="exists">Tells whether a topic has this id.</param>
     /// <returns>The number of deleted objects.</returns>
     public int DeleteUnknownTopics(long metadataOffset, Func<Uuid, bool> exists)

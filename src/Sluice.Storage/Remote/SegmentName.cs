@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace Sluice.Storage.Remote;
 
-/// <summary>The name of one upload. It has the values of the properties, in their order.</summary>
+/// <summary>The name of one upload. It consists of these properties, in this order.</summary>
 internal sealed record SegmentName
 {
-    /// <summary>Limits what a name can make a reader allocate.</summary>
+    /// <summary>A reader allocates the size that the name states, so that size needs a limit.</summary>
     public const int MaxTrailerBytes = 256 << 20;
 
     public required long BaseOffset { get; init; }
 
-    /// <summary>The offset behind the last record.</summary>
+    /// <summary>The offset after the last record.</summary>
     public required long EndOffset { get; init; }
 
     public required ObjectAuthor Author { get; init; }

@@ -49,7 +49,7 @@ internal sealed class SegmentTrailer(ChunkEntry[] chunks, AbortedTxn[] aborted, 
         return Array.TrueForAll(trailer.Chunks, static chunk => chunk is { Position: >= 0, Bytes: > 0 }) ? trailer : null;
     }
 
-    /// <summary>Returns the index of the first chunk that ends behind an offset, or their count.</summary>
+    /// <summary>Returns the index of the first chunk that ends after an offset, or the number of chunks.</summary>
     public int FindChunk(long offset) => SortedSearch.FirstAbove(chunks, offset, static one => one.EndOffset);
 
     public byte[] Write(ReadOnlySpan<byte> producers)

@@ -9,7 +9,7 @@ namespace Sluice.Storage.Remote;
 
 /// <summary>
 /// Copies a closed segment to the store, from the offset at which the copies end. It checks all batches first, because the other replicas
-/// will delete theirs, which may be the only sound ones.
+/// will delete theirs, which may be the only undamaged ones.
 /// </summary>
 internal sealed class SegmentUpload
 {
@@ -35,7 +35,7 @@ internal sealed class SegmentUpload
 
     public long LogStartOffset => _lineage.StartOffset;
 
-    /// <summary>True if the log was truncated, moved or closed, or has deleted the segment.</summary>
+    /// <summary>True if the log was truncated, moved or closed, has deleted the segment, or copies nothing any more.</summary>
     private bool IsOutdated
     {
         get
@@ -69,7 +69,10 @@ internal sealed class SegmentUpload
         return new LogReader(log.State).TryCollectAborted(from, end, upload._aborted) ? upload : null;
     }
 
-    /// <summary>Returns false if the copy is not wanted any more. <paramref name="name"/> is set before the store is changed.</summary>
+    /// <summary>
+    /// Returns false if the copy is not wanted any more, or must wait for a producer snapshot. <paramref name="name"/> is set before the
+    /// store is changed, so that the caller can delete what a failure leaves.
+    /// </summary>
     public bool TryWrite(ObjectAuthor author, Func<bool> isLeader, ref SegmentName? name)
     {
         try
@@ -115,7 +118,7 @@ internal sealed class SegmentUpload
         };
     }
 
-    /// <summary>Divides the batches into chunks. Damage before the first of them does not matter.</summary>
+    /// <summary>Divides the batches into chunks. Damage before the first offset to copy does not matter.</summary>
     private ChunkEntry[] Scan(FileLease file)
     {
         List<ChunkEntry> chunks = [];
@@ -144,7 +147,7 @@ internal sealed class SegmentUpload
                 Crc32C.Append(chunk.Checksum, batches.Bytes));
         }
 
-        // Compaction leaves gaps, too. But this one is a lost file, which another replica may still have.
+        // A gap at the end may come from compaction. It is an error only if the log has lost a file, which another replica may have.
         if (isDamaged || (chunk.EndOffset < _end && _state.FirstLostOffset < _end))
         {
             throw new IOException(

@@ -14,7 +14,7 @@ internal readonly record struct StartMark(long Offset, ObjectAuthor Author)
             ? new StartMark(offset, new ObjectAuthor((int)epoch, metadata))
             : null;
 
-    /// <summary>True if this mark says all that the other one does.</summary>
+    /// <summary>True if this mark makes the other one unnecessary.</summary>
     public bool Includes(StartMark other) => Offset >= other.Offset && Author.LeaderEpoch >= other.Author.LeaderEpoch;
 
     public override string ToString() =>

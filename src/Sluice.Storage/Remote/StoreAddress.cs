@@ -21,7 +21,10 @@ public sealed record StoreAddress(StoreKind Kind, string Place, string Prefix = 
     /// <summary>The id of an access key for S3.</summary>
     public string? KeyId { get; init; }
 
-    /// <summary>The secret access key for S3, or an account key or a shared access signature for Azure. Null uses the machine's.</summary>
+    /// <summary>
+    /// The secret access key for S3, or an account key or a shared access signature for Azure. If it is null, the credentials of the
+    /// machine are used.
+    /// </summary>
     public string? Secret { get; init; }
 
     /// <summary>Returns null if the text has none of the <see cref="Forms"/>.</summary>

@@ -3,15 +3,15 @@ using Sluice.Storage.Logs;
 namespace Sluice.Storage.Remote;
 
 /// <summary>
-/// Keeps one replica and the store in step. A round begins with <see cref="List"/>, and all its decisions rest on that listing. One lane
-/// at a time uses it, without the log's lock.
+/// The steps of a round of one replica: list the store, delete remote segments, upload, and delete local segments. All decisions rest on
+/// the listing with which the round begins. One lane at a time uses it, without the log's lock.
 /// <para>Leaders need not exclude each other. Each upload has a name of its own, and a complete one is deleted only when the log start
 /// has passed it. An incomplete one may be completed at any moment by its author, so it is deleted only when complete ones have its
 /// offsets.</para>
 /// </summary>
 public sealed class TieringSteps(RemoteLog log)
 {
-    /// <summary>So many segments are deleted in one round, so that other partitions get their turns.</summary>
+    /// <summary>The most segments that one round deletes, so that other partitions get their turns.</summary>
     private const int MaxDeletions = 100;
 
     private readonly LogState _state = log.State;
@@ -20,10 +20,10 @@ public sealed class TieringSteps(RemoteLog log)
     private SegmentName? _copied; // the next listing must have it
     private SegmentName? _deleted; // the next listing must lack it
     private long _comparedEnd; // in this round, the copies before it have matched the local records
-    private SegmentName? _interrupted; // it will never be marked as done
-    private SegmentName? _unmarked; // it is whole, and its mark may have arrived
+    private SegmentName? _interrupted; // an upload that has failed; the next one deletes it
+    private SegmentName? _unmarked; // an upload that has succeeded, but whose mark is not confirmed yet
 
-    /// <summary>True if <see cref="CompareCopies"/> has found records in the store for which local retention waits.</summary>
+    /// <summary>True if <see cref="CompareCopies"/> has confirmed copies of segments that local retention wants to delete.</summary>
     public bool CanDeleteLocal => _comparedEnd > 0;
 
     /// <summary>Returns false if a round would most likely do nothing. Clouds charge for each listing.</summary>
@@ -41,7 +41,7 @@ public sealed class TieringSteps(RemoteLog log)
         (_listed, _marked, _comparedEnd) = (log.Refresh(), null, 0);
         (SegmentName? copied, SegmentName? deleted, _copied, _deleted) = (_copied, _deleted, null, null);
 
-        // Otherwise the same segment would be uploaded or deleted again and again, without a pause.
+        // If listings lagged behind changes, the same segment would be uploaded or deleted again and again, without a pause.
         RemoteListing listing = _listed.Listing;
         bool isMissing = copied?.EndOffset > _listed.StartOffset && !listing.Complete.Exists(one => one.Name == copied);
         if (!isMissing && !listing.Complete.Exists(one => one.Name == deleted) && !listing.Incomplete.Exists(one => one == deleted)) return;
@@ -114,7 +114,7 @@ public sealed class TieringSteps(RemoteLog log)
     }
 
     /// <summary>Leader: copies the next closed segment to the store. Returns its bytes, or null if nothing was copied.</summary>
-    /// <param name="author">What the leader knows.</param>
+    /// <param name="author">The leader epoch and the metadata offset for the name of the object.</param>
     /// <param name="isLeader">Ends the upload when it returns false.</param>
     /// <param name="mayCopy">Gets the size of the segment, and says whether the quota allows it now.</param>
     public long? Upload(ObjectAuthor author, Func<bool> isLeader, Func<long, bool> mayCopy)
@@ -144,7 +144,7 @@ public sealed class TieringSteps(RemoteLog log)
         _marked = start;
     }
 
-    /// <summary>Retention first moves the log start to the local records (KIP-950).</summary>
+    /// <summary>True if tiering was switched off, and retention has moved the log start to the local records (KIP-950).</summary>
     private bool DeletesAll(RemoteChain chain) => _state.Settings.DeletesRemote && chain.StartOffset >= _state.LocalStartOffset;
 
     private IEnumerable<SegmentName> FindDeletable(RemoteChain chain)

@@ -101,7 +101,10 @@ internal sealed class DirectorySurvey(BrokerSettings settings, MigrationReport r
         }
     }
 
-    /// <summary>Old messages precede new ones. To read further would take hours, and would empty the page cache of the node.</summary>
+    /// <summary>
+    /// Reads only the first message, because old formats come before new ones. Reading all would take hours, and push Kafka's data out of
+    /// the page cache.
+    /// </summary>
     private bool BeginsWithOldMessage(string segment)
     {
         try

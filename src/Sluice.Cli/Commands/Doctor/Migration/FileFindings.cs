@@ -8,7 +8,10 @@ internal static class FileFindings
     public const string MustChange = "Sluice would not start. Change the setting first.";
     public const string Harmless = "Nothing needs to be done, unless you rely on it.";
 
-    /// <summary>Returns the settings without those that Sluice refuses, for further checks. Returns null if that is not enough.</summary>
+    /// <summary>
+    /// Returns the settings without those that Sluice refuses, for further checks. Returns null if the node uses ZooKeeper, or if the
+    /// remaining settings are not valid either.
+    /// </summary>
     public static BrokerSettings? Judge(ServerProperties properties, MigrationReport report)
     {
         if (properties.TryGet("zookeeper.connect", out _) && !properties.TryGet("process.roles", out _))

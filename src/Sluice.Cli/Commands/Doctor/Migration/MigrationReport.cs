@@ -1,6 +1,6 @@
 namespace Sluice.Cli.Commands.Doctor.Migration;
 
-/// <summary>Collects findings. One that holds for many brokers, topics or logs is listed once, with the first of these places.</summary>
+/// <summary>Collects findings. One that holds for many brokers, topics or logs is listed once, with up to ten of them.</summary>
 internal sealed class MigrationReport
 {
     public const string Version = "version";
@@ -11,7 +11,7 @@ internal sealed class MigrationReport
     public const string Tiering = "tiering";
     public const string Logs = "logs";
 
-    /// <summary>The end of the remedy for all that a new cluster would not inherit.</summary>
+    /// <summary>Ends the remedy for each problem that a new cluster would not have.</summary>
     public const string OrMirror = "Or copy the cluster to a new one with 'sluice mirror'.";
 
     private const int MaxPlaces = 10;
@@ -26,7 +26,7 @@ internal sealed class MigrationReport
         if (place is not null) places.Add(place);
     }
 
-    /// <summary>Says that a check was made. The message is shown only if the check has found nothing.</summary>
+    /// <summary>Records that a check was made. The message is shown only if the check has found nothing.</summary>
     public void Pass(string check, string message) => Add(Finding.Ok(check, message));
 
     /// <summary>What could not be checked is a blocker, so that no script takes it for a success.</summary>

@@ -21,15 +21,17 @@ internal static class PluginFindings
         if (definition.Name == JaasEntry.Setting) return JudgeLoginModule(name, value);
         if (definition.IsSensitive) return null;
 
-        // The server would ask for a store of Sluice's own, which must wait until no node runs Kafka.
+        // The server refuses this because sluice.remote.storage.url is missing. But that must not be set while a node runs Kafka.
         if (isRefused && name == "remote.log.storage.system.enable")
             return Finding.Problem(MigrationReport.Plugins, $"{name} turns on a Java plug-in, which Sluice can't run.", NoTiering);
-        string message = $"{name} names {value}, but Sluice runs no Java code.";
+        string message = DescribePlugin(name, value);
         if (isRefused && AdviseOnRefused(definition) is { } remedy) return Finding.Problem(MigrationReport.Plugins, message, remedy);
         return AdviseOnIgnored(definition.Name) is { } note
             ? new(MigrationReport.Plugins, isRefused ? Verdict.Problem : Verdict.Warning, message, note)
             : null;
     }
+
+    private static string DescribePlugin(string setting, string plugin) => $"{setting} names {plugin}, but Sluice runs no Java code.";
 
     private static string? AdviseOnRefused(SettingDefinition setting) => setting.Name switch
     {
@@ -59,9 +61,7 @@ internal static class PluginFindings
             string module = JaasEntry.Parse(value).LoginModule;
             bool isBuiltIn = module.StartsWith("org.apache.kafka.common.security.", StringComparison.Ordinal)
                 || module.EndsWith(".Krb5LoginModule", StringComparison.Ordinal);
-            return isBuiltIn
-                ? null
-                : Finding.Problem(MigrationReport.Plugins, $"{name} names {module}, but Sluice runs no Java code.", UseBuiltInLogins);
+            return isBuiltIn ? null : Finding.Problem(MigrationReport.Plugins, DescribePlugin(name, module), UseBuiltInLogins);
         }
         catch (SecurityConfigException)
         {
