@@ -5,7 +5,7 @@ namespace Sluice.Scenarios;
 /// <summary>Reads the options of a campaign. Each is a name and a value.</summary>
 internal static class CampaignOptions
 {
-    /// <summary>Puts the value of an option in the place of its default. Returns false if it is unknown, or no number.</summary>
+    /// <summary>Replaces the default of an option. Returns false if the option is unknown, or its value is not a number.</summary>
     public static bool TrySetNumber(Dictionary<string, int> numbers, string[] option)
     {
         if (!numbers.ContainsKey(option[0]) || !int.TryParse(option[^1], CultureInfo.InvariantCulture, out int number)) return false;

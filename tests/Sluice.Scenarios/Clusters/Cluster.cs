@@ -17,6 +17,9 @@ internal sealed class Cluster : IAsyncDisposable
 
     public IReadOnlyList<Node> Nodes { get; }
 
+    /// <summary>The value of <c>bootstrap.servers</c> for clients that use no proxies.</summary>
+    public string Servers => string.Join(',', Nodes.Select(static node => node.Address));
+
     /// <summary>Manages the cluster. Nothing disturbs its connections.</summary>
     public IAdminClient Admin => _kafka.Admin;
 

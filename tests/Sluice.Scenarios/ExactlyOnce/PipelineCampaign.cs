@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Sluice.IntegrationTests;
 using Sluice.Scenarios.Clusters;
 
@@ -14,8 +13,7 @@ internal static class PipelineCampaign
         Console.WriteLine($"repeat: ./campaign exactly-once {options}");
         await using var cluster = new Cluster(options.Program, 3, options.Port);
         using var clients = new ClientProcesses("ExactlyOnce");
-        using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
-        using var onEnd = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
+        using var cleanup = new SignalCleanup(clients.Kill, cluster.Kill);
         try
         {
             await cluster.StartAsync("log.segment.bytes=1048576");
@@ -31,12 +29,6 @@ internal static class PipelineCampaign
         {
             Console.WriteLine($"FAILED: {failure}\nlogs: {string.Join(' ', cluster.KeepFiles())}");
             return 1;
-        }
-
-        void OnSignal(PosixSignalContext context)
-        {
-            clients.Kill();
-            cluster.Kill();
         }
     }
 }

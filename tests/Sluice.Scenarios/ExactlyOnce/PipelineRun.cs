@@ -20,7 +20,6 @@ internal sealed class PipelineRun(PipelineOptions options, Cluster cluster, Clie
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private readonly Random _random = new(options.Seed);
-    private readonly string _servers = string.Join(',', cluster.Nodes.Select(static node => node.Address));
     private readonly List<Copier> _copiers = [];
     private volatile Action<Copier>? _onOpen;
     private volatile int _arrived;
@@ -34,7 +33,8 @@ internal sealed class PipelineRun(PipelineOptions options, Cluster cluster, Clie
             bool isJava = options.Copiers == "mixed" ? i % 2 == 0 : options.Copiers == "java";
             _copiers.Add(new Copier(1 + (i / CopiersPerStage), isJava, $"{(isJava ? "java" : "sluice")}-{i}"));
         }
-        _reader = clients.Start("reader", true, ["Audit", _servers], line => _arrived = int.Parse(line, CultureInfo.InvariantCulture));
+        _reader = clients.Start(
+            "reader", true, ["Audit", cluster.Servers], line => _arrived = int.Parse(line, CultureInfo.InvariantCulture));
 
         PipelineFault[] kinds = Enum.GetValues<PipelineFault>();
         PipelineFault[] faults = [.. Enumerable.Range(0, options.Records / RecordsPerFault).Select(i => kinds[i % kinds.Length])];
@@ -43,7 +43,7 @@ internal sealed class PipelineRun(PipelineOptions options, Cluster cluster, Clie
         Console.WriteLine(string.Join(", ", faults.Order().CountBy(static fault => fault).Select(static one => $"{one.Value} {one.Key}")));
 
         clients.Kill();
-        Process audit = clients.Start("audit", true, ["Audit", _servers, $"{options.Records}"], Console.WriteLine);
+        Process audit = clients.Start("audit", true, ["Audit", cluster.Servers, $"{options.Records}"], Console.WriteLine);
         await audit.WaitForExitAsync().WaitAsync(5 * Patience);
         if (audit.ExitCode != 0) throw new InvalidOperationException("The audit has failed.");
     }
@@ -149,7 +149,7 @@ internal sealed class PipelineRun(PipelineOptions options, Cluster cluster, Clie
     private void Start(Copier copier) => copier.Process = clients.Start(
         copier.TransactionalId,
         copier.IsJava,
-        ["Copier", _servers, $"{copier.Stage}", copier.TransactionalId],
+        ["Copier", cluster.Servers, $"{copier.Stage}", copier.TransactionalId],
         _ => _onOpen?.Invoke(copier));
 
     private void CheckNodes(Node? killed = null)

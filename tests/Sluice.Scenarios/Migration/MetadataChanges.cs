@@ -1,6 +1,8 @@
 namespace Sluice.Scenarios.Migration;
 
-/// <summary>Writes each usual kind of metadata, in whatever mix the cluster is, and checks that nothing of it gets lost.</summary>
+/// <summary>
+/// Changes topics, users, ACLs, quotas and settings after each restart, and checks that the earlier changes are still there.
+/// </summary>
 internal sealed class MetadataChanges(SecuredCluster cluster)
 {
     private const string Setting = "retention.bytes";
@@ -24,9 +26,9 @@ internal sealed class MetadataChanges(SecuredCluster cluster)
         await cluster.WaitForMetadataAsync();
 
         // A broker that has fetched the new user refuses its login until it has applied the record too.
-        await cluster.WaitUntilAsync("all brokers have applied the changes", HaveBrokersLastSettingAsync);
+        await cluster.WaitUntilAsync("all brokers have applied the changes", AllBrokersHaveSettingAsync);
 
-        // The controller must learn from the broker who asks. One of Kafka that is still loading its ACLs responds with another error.
+        // The broker must forward the user's principal. A controller of Kafka responds with another error while it loads its ACLs.
         await using KafkaClient user = cluster.Connect(name);
         await cluster.WaitUntilAsync("a forbidden topic is refused", async () =>
         {
@@ -62,10 +64,10 @@ internal sealed class MetadataChanges(SecuredCluster cluster)
         Expect((await Admin.ListAclsAsync()).Count(static one => IsOfStep(one.ResourceName)) == _steps, "ACLs were lost");
         Expect((await Admin.DescribeClientQuotasAsync()).Count == _steps, "quotas were lost");
         Expect((await Admin.ListDelegationTokensAsync()).Count == _steps, "tokens were lost");
-        Expect(await HaveBrokersLastSettingAsync(), "a broker lacks a setting");
+        Expect(await AllBrokersHaveSettingAsync(), "a broker lacks a setting");
     }
 
-    private async Task<bool> HaveBrokersLastSettingAsync() =>
+    private async Task<bool> AllBrokersHaveSettingAsync() =>
         (await Admin.DescribeConfigsAsync(cluster.Brokers.Select(static node => ConfigTarget.Broker(node.Id))))
         .All(broker => broker.EnsureSuccess()["log.retention.ms"].Value == $"{_steps}000000000");
 }

@@ -2,16 +2,13 @@ using Sluice.IntegrationTests;
 
 namespace Sluice.Scenarios.Migration;
 
-/// <summary><c>./campaign migrate</c>.</summary>
+/// <summary>Starts a cluster for each <see cref="MigrationRun"/>: <c>./campaign migrate</c>.</summary>
 internal static class MigrationCampaign
 {
     public static async Task<int> RunAsync(string[] words)
     {
         if (new MigrationOptions().With(words) is not { } options || !ApacheKafka.IsHere)
-        {
-            await Console.Error.WriteLineAsync("This needs a JDK and Apache Kafka (../shared/peers). ./campaign lists its options.");
-            return 2;
-        }
+            return CampaignOptions.Refuse("This needs a JDK and Apache Kafka (../shared/peers). ./campaign lists its options.");
         using var clients = new ClientProcesses("Migration");
 
         // No JVM lives long enough to gain from its optimizing compiler, whose work would only make Kafka's pauses longer.
@@ -29,7 +26,7 @@ internal static class MigrationCampaign
         IReadOnlyList<string> problems;
         try
         {
-            problems = await new MigrationRun(options, cluster, new Load(cluster, clients)).PlayAsync();
+            problems = await new MigrationRun(options, cluster, new JavaApplications(cluster, clients)).PlayAsync();
         }
         catch (Exception failure)
         {

@@ -20,7 +20,7 @@ internal sealed record MigrationOptions
     /// <summary>False to leave out the rolling restart of Kafka. Pauses and logs are then shown, but not judged.</summary>
     public bool Compares { get; init; } = true;
 
-    /// <summary>True if each kind has to recover the files that the other one was writing.</summary>
+    /// <summary>True to kill nodes instead of stopping them, so that Sluice and Kafka must recover each other's files.</summary>
     public bool Kills { get; init; }
 
     public bool HasSeparateRoles => Layout?.Split('-') is ["separate", _];

@@ -7,9 +7,9 @@ namespace Sluice.Scenarios.Migration;
 /// Restarts all nodes three times, as docs/how-to/migrate-from-apache-kafka.md says: with Apache Kafka for comparison, with Sluice, and
 /// with Apache Kafka again. In both directions, the first node comes back with an empty disk.
 /// </summary>
-internal sealed class MigrationRun(MigrationOptions options, SecuredCluster cluster, Load load)
+internal sealed class MigrationRun(MigrationOptions options, SecuredCluster cluster, JavaApplications applications)
 {
-    /// <summary>Clients and followers wait up to this long before they try again, so equal restarts differ by as much.</summary>
+    /// <summary>Clients and followers wait up to this long before a retry, so pauses differ by this much through chance alone.</summary>
     private const int BackoffMs = 1_000;
 
     private const int MaxLineLength = 400;
@@ -24,22 +24,22 @@ internal sealed class MigrationRun(MigrationOptions options, SecuredCluster clus
     public async Task<IReadOnlyList<string>> PlayAsync()
     {
         await cluster.StartAsync();
-        await load.StartAsync();
+        await applications.StartAsync();
         Console.Write(RunWithCluster("doctor", "migrate", cluster.Brokers[0].SettingsFile));
-        await load.MeasureAsync();
-        Dictionary<string, long> plain = options.Compares ? await RollAsync(ApacheKafka.Program) : [];
+        await applications.MeasurePausesAsync();
+        Dictionary<string, long> baseline = options.Compares ? await RollAsync(ApacheKafka.Program) : [];
         ReadLogs();
         _isMoving = true;
-        Dictionary<string, long> there = await RollAsync(options.Program);
+        Dictionary<string, long> toSluice = await RollAsync(options.Program);
         Dictionary<string, long> back = await RollAsync(ApacheKafka.Program);
-        await load.FinishAsync();
+        await applications.FinishAsync();
         CompareReplicas();
         Console.WriteLine($"Passed through: {string.Join("; ", _mixes)}.");
         _problems.AddRange(ListWantedMixes().Except(_mixes).Select(static mix => $"The cluster never had {mix}."));
         if (!options.Compares) return _problems;
         Console.WriteLine($"{"longest pause in ms",-20}{"restart",10}{"to Sluice",10}{"back",10}");
-        foreach (string name in plain.Keys) Console.WriteLine($"{name,-20}{plain[name],10}{there[name],10}{back[name],10}");
-        if (Math.Max(there.Values.Max(), back.Values.Max()) > plain.Values.Max() + BackoffMs)
+        foreach (string name in baseline.Keys) Console.WriteLine($"{name,-20}{baseline[name],10}{toSluice[name],10}{back[name],10}");
+        if (Math.Max(toSluice.Values.Max(), back.Values.Max()) > baseline.Values.Max() + BackoffMs)
             _problems.Add("The move had a longer pause than the rolling restart. Was the machine busy with something else?");
         return _problems;
     }
@@ -52,15 +52,15 @@ internal sealed class MigrationRun(MigrationOptions options, SecuredCluster clus
         Dictionary<string, long> longest = [];
         for (List<Node> left = [.. cluster.Nodes]; left.Count > 0;)
         {
-            Node leader = await cluster.FindLeaderAsync();
+            Node leader = await cluster.FindActiveControllerAsync();
             Node node = left.MinBy(one => (one == leader, -one.Id))!;
             string before = KindOf(node);
             await ReplaceAsync(node, program, emptiesDisk: _isMoving && left.Count == cluster.Nodes.Length);
             left.Remove(node);
             await cluster.Admin.ElectLeadersAsync();
             await _changes.MakeAsync();
-            NoteMixes(leader = await cluster.FindLeaderAsync());
-            Dictionary<string, long> pauses = await load.MeasureAsync();
+            NoteMixes(leader = await cluster.FindActiveControllerAsync());
+            Dictionary<string, long> pauses = await applications.MeasurePausesAsync();
             foreach ((string name, long ms) in pauses) longest[name] = Math.Max(ms, longest.GetValueOrDefault(name));
             ReadLogs();
             Console.WriteLine($"{DateTime.Now:HH:mm:ss} node {node.Id}: {before} → {KindOf(node)}; {KindOf(leader)} {leader.Id} leads; "
@@ -85,18 +85,18 @@ internal sealed class MigrationRun(MigrationOptions options, SecuredCluster clus
         node.Start();
         await cluster.WaitUntilHealthyAsync();
         if (!emptiesDisk) return;
-        _mixes.Add($"an empty {KindOf(node)} node with {KindOf(await cluster.FindLeaderAsync())}'s snapshot");
+        _mixes.Add($"an empty {KindOf(node)} node with {KindOf(await cluster.FindActiveControllerAsync())}'s snapshot");
         if (options.HasDynamicQuorum && cluster.Controllers.Contains(node)) await ReplaceVoterAsync(node);
     }
 
     private async Task<bool> NeedsSnapshotAsync()
     {
-        string data = (await cluster.FindLeaderAsync()).DataDirectory;
+        string data = (await cluster.FindActiveControllerAsync()).DataDirectory;
         string log = Directory.GetDirectories(data, "__cluster_metadata-0", SearchOption.AllDirectories).Single();
         return !File.Exists(Path.Combine(log, $"{0:D20}.log"));
     }
 
-    /// <summary>A dynamic quorum knows its voters by their directories.</summary>
+    /// <summary>A dynamic quorum identifies a voter by its directory id, so one with a new disk must be removed and added.</summary>
     private async Task ReplaceVoterAsync(Node node)
     {
         MetadataQuorum quorum = await cluster.Admin.DescribeMetadataQuorumAsync();
@@ -124,14 +124,14 @@ internal sealed class MigrationRun(MigrationOptions options, SecuredCluster clus
 
     private void ReadLogs()
     {
-        foreach (string line in _logs.ReadNews().Where(_ => _isMoving))
+        foreach (string line in _logs.ReadNewKinds().Where(_ => _isMoving))
         {
             Console.WriteLine($"    {line[..Math.Min(line.Length, MaxLineLength)]}");
             if (options.Compares && NodeLogs.IsError(line)) _problems.Add(line);
         }
     }
 
-    /// <summary>The applications have read only from leaders.</summary>
+    /// <summary>Compares the files of all replicas, because the applications have read only from leaders.</summary>
     private void CompareReplicas()
     {
         foreach (IGrouping<string?, string> log in cluster.Brokers

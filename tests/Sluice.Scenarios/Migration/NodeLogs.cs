@@ -27,30 +27,30 @@ internal sealed partial class NodeLogs(Node[] nodes)
     private readonly HashSet<string> _kinds = [];
 
     /// <summary>Returns the first line of each new kind. Must be called before a node changes its program.</summary>
-    public List<string> ReadNews()
+    public List<string> ReadNewKinds()
     {
-        List<string> news = [];
+        List<string> found = [];
         foreach (Node node in nodes)
         {
             string[] lines = File.ReadAllLines(node.LogFile);
             for (int i = _linesRead.GetValueOrDefault(node); i < lines.Length; i++)
             {
-                if (Complaint().Match(lines[i]) is not { Success: true, Value: var text }) continue;
+                if (WarningOrError().Match(lines[i]) is not { Success: true, Value: var text }) continue;
                 if (i + 1 < lines.Length && !lines[i + 1].StartsWith('[')) text += $" {lines[i + 1]}"; // its exception
                 if (_kinds.Add(IsError(text) + Details().Replace(text, "")))
-                    news.Add($"{(node.IsApache ? "Kafka" : "Sluice")} {node.Id}: {text}");
+                    found.Add($"{(node.IsApache ? "Kafka" : "Sluice")} {node.Id}: {text}");
             }
             _linesRead[node] = lines.Length;
         }
-        return news;
+        return found;
     }
 
     public static bool IsError(string line) => !Harmless.Append("WARN ").Any(text => line.Contains(text, StringComparison.Ordinal));
 
     [GeneratedRegex(@"(?<=^\[[^\]]+\] )(WARN|ERROR|FATAL) .*")]
-    private static partial Regex Complaint();
+    private static partial Regex WarningOrError();
 
-    /// <summary>Whatever stands in brackets or has a digit.</summary>
+    /// <summary>What differs between lines of one kind: text in brackets, words with digits, and white space.</summary>
     [GeneratedRegex(@"\(.*\)|\[.*?\]|\S*\d\S*|\s")]
     private static partial Regex Details();
 }

@@ -69,7 +69,7 @@ internal sealed class SecuredCluster : IAsyncDisposable
             ListSettings(node), ["--release-version", _options.Release, "--feature", "group.version=1", "--add-scram", admin, .. quorum]);
     }
 
-    public async Task<Node> FindLeaderAsync()
+    public async Task<Node> FindActiveControllerAsync()
     {
         int id = 0;
         await WaitUntilAsync("the quorum has a leader", async () => (id = (await Admin.DescribeMetadataQuorumAsync()).LeaderId) > 0);
@@ -101,7 +101,7 @@ internal sealed class SecuredCluster : IAsyncDisposable
                 .All(static one => one.InSync.Count == one.Replicas.Count));
     }
 
-    /// <summary>All nodes must be running meanwhile.</summary>
+    /// <summary>Throws if the time is over, or if any node is not running.</summary>
     public async Task WaitUntilAsync(string what, Func<Task<bool>> condition)
     {
         KafkaException? last = null;

@@ -6,7 +6,7 @@ import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Load SERVERS FROM TO: writes these committed records and some aborted ones, prints a line in the middle, and moves groups. */
+/** Load SERVERS FROM TO: writes these committed records and some aborted ones, prints a line at three quarters, and moves groups. */
 public class Load {
     static final List<String> TOPICS = List.of("plain", "trimmed", "transactional", "compacted");
     static final int GROUPS = 6;
@@ -23,7 +23,7 @@ public class Load {
         var transactional = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
         transactional.initTransactions();
         for (int step = from; step < to; step += size) {
-            if ((step - from) / size == (to - from) * 3 / 4 / size) System.out.println("middle");
+            if ((step - from) / size == (to - from) * 3 / 4 / size) System.out.println("three quarters");
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             if (random.nextInt(4) == 0) {
                 transactional.beginTransaction();

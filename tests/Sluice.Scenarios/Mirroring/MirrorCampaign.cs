@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Sluice.IntegrationTests;
 using Sluice.Scenarios.Clusters;
 
@@ -21,8 +20,7 @@ internal static class MirrorCampaign
         await using var kafka = new Cluster(program, numbers["--nodes"], numbers["--port"]);
         await using var sluice = new Cluster(SluiceProgram.Path, 3, numbers["--port"] + 20);
         using var run = new MirrorRun(kafka, sluice, new Random(numbers["--seed"]));
-        using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
-        using var onEnd = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
+        using var cleanup = new SignalCleanup(run.Dispose, kafka.Kill, sluice.Kill);
         try
         {
             string[] settings =
@@ -40,13 +38,6 @@ internal static class MirrorCampaign
         {
             Console.WriteLine($"FAILED: {failure}\nlogs: {string.Join(' ', kafka.KeepFiles().Concat(sluice.KeepFiles()))}");
             return 1;
-        }
-
-        void OnSignal(PosixSignalContext context)
-        {
-            run.Dispose();
-            kafka.Kill();
-            sluice.Kill();
         }
     }
 }

@@ -34,11 +34,9 @@ internal sealed class MirrorRun(Cluster kafka, Cluster sluice, Random random) : 
 
     public void Dispose()
     {
-        while (_mirrors.Count > 0) KillMirror();
+        while (_mirrors.Count > 0) KillOldestMirror();
         _clients.Dispose();
     }
-
-    private static string Address(Cluster cluster) => string.Join(',', cluster.Nodes.Select(static node => node.Address));
 
     private static async Task FinishAsync(Process process, string what)
     {
@@ -57,33 +55,33 @@ internal sealed class MirrorRun(Cluster kafka, Cluster sluice, Random random) : 
                 Node node = hit.Nodes[random.Next(hit.Nodes.Count)];
                 Console.WriteLine($"killing a mirror, and node {node.Id} of {(hit == kafka ? "Kafka" : "Sluice")}");
                 ThrowIfMirrorHasEnded();
-                KillMirror();
+                KillOldestMirror();
                 node.Kill();
                 node.Start();
             });
             await hit.HealAsync();
         }
         ThrowIfMirrorHasEnded();
-        while (_mirrors.Count > 0) KillMirror();
+        while (_mirrors.Count > 0) KillOldestMirror();
         await FinishAsync(StartMirror(from, to, "--until-caught-up"), "The last mirror");
-        KillMirror();
-        string[] words = ["Comparison", Address(from), Address(to), to == sluice ? "kept" : "translated"];
+        KillOldestMirror();
+        string[] words = ["Comparison", from.Servers, to.Servers, to == sluice ? "kept" : "translated"];
         await FinishAsync(_clients.Start("comparison", isJava: true, words, Console.WriteLine), "The comparison");
     }
 
-    private async Task WriteAsync(Cluster cluster, int records, Action inTheMiddle)
+    private async Task WriteAsync(Cluster cluster, int records, Action disturb)
     {
-        var middle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        string[] words = ["Load", Address(cluster), $"{_written}", $"{_written += records}"];
-        Task load = FinishAsync(_clients.Start("load", isJava: true, words, _ => middle.TrySetResult()), "The load");
-        await Task.WhenAny(middle.Task, load);
-        inTheMiddle();
+        var underWay = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        string[] words = ["Load", cluster.Servers, $"{_written}", $"{_written += records}"];
+        Task load = FinishAsync(_clients.Start("load", isJava: true, words, _ => underWay.TrySetResult()), "The load");
+        await Task.WhenAny(underWay.Task, load);
+        disturb();
         await load;
     }
 
     private Process StartMirror(Cluster from, Cluster to, params string[] flags)
     {
-        Process mirror = SluiceProgram.Start(SluiceProgram.Path, null, ["mirror", "--from", Address(from), "--to", Address(to), .. flags]);
+        Process mirror = SluiceProgram.Start(SluiceProgram.Path, null, ["mirror", "--from", from.Servers, "--to", to.Servers, .. flags]);
         int id = mirror.Id;
         mirror.OutputDataReceived += Print;
         mirror.ErrorDataReceived += Print;
@@ -105,7 +103,7 @@ internal sealed class MirrorRun(Cluster kafka, Cluster sluice, Random random) : 
         if (_hasError || _mirrors.Any(static mirror => mirror.HasExited)) throw new InvalidOperationException("A mirror has given up.");
     }
 
-    private void KillMirror()
+    private void KillOldestMirror()
     {
         using Process mirror = _mirrors[0];
         _mirrors.RemoveAt(0);

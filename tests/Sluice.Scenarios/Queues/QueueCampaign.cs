@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Sluice.IntegrationTests;
 using Sluice.Scenarios.Clusters;
 
@@ -29,8 +28,7 @@ internal static class QueueCampaign
     private static async Task<string[]> PlayAsync(Cluster cluster, int seed, int faults)
     {
         using var run = new QueueRun(cluster, new Random(seed));
-        using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
-        using var onEnd = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
+        using var cleanup = new SignalCleanup(run.Dispose, cluster.Kill);
         int count = cluster.Nodes.Count;
         try
         {
@@ -47,12 +45,6 @@ internal static class QueueCampaign
         catch (Exception failure)
         {
             return [failure.ToString()];
-        }
-
-        void OnSignal(PosixSignalContext context)
-        {
-            run.Dispose();
-            cluster.Kill();
         }
     }
 }

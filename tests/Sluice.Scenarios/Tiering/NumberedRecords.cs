@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Sluice.Scenarios.Tiering;
 
-/// <summary>Writes records that contain the offset at which they must be, and lets kcat read them, which is librdkafka.</summary>
+/// <summary>Writes records that contain their expected offsets, and reads them with kcat, which uses librdkafka.</summary>
 internal sealed class NumberedRecords(KafkaClient kafka, string servers)
 {
     public const int Partitions = 3;
@@ -33,7 +33,9 @@ internal sealed class NumberedRecords(KafkaClient kafka, string servers)
         }
     }
 
-    /// <summary>Writes transactions that span segments to partition 0, and aborts each second. Returns the committed offsets.</summary>
+    /// <summary>
+    /// Writes transactions that span segments to partition 0, and aborts every other one. Returns the offsets of the committed records.
+    /// </summary>
     public async Task<List<int>> WriteTransactionsAsync(string topic)
     {
         await using IProducer<Null, string> producer =

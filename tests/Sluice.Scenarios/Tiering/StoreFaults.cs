@@ -20,22 +20,22 @@ internal sealed class StoreFaults : IDisposable
     }
 
     /// <summary>Kills a leader while it uploads a segment. Returns the proof of that, or null if the kill came too late.</summary>
-    public async Task<string?> KillInUploadAsync(Node leader, int partition, bool atMarker)
+    public async Task<string?> KillInUploadAsync(Node leader, int partition, bool atMark)
     {
         if (_store.Kind == StoreKind.Folder)
         {
-            string ending = atMarker ? ".segment" : ".segment.uploading";
+            string ending = atMark ? ".segment" : ".segment.uploading";
             string file = await KillAtFileAsync(leader, partition, change =>
                 change.ChangeType != WatcherChangeTypes.Deleted && change.FullPath.EndsWith(ending, StringComparison.Ordinal));
             string stem = file[..^ending.Length];
             return File.Exists($"{stem}.segment.uploading") ? "an unfinished file is left"
-                : File.Exists($"{stem}.done") ? null : "a segment is left without its marker";
+                : File.Exists($"{stem}.done") ? null : "a segment is left without its mark";
         }
         int pieces = _random.Next(2, 12);
-        await KillAtRequestAsync(leader, text => atMarker
+        await KillAtRequestAsync(leader, text => atMark
             ? text.StartsWith("PUT ", StringComparison.Ordinal) && text.Contains(".done", StringComparison.Ordinal)
             : text.Contains(NumberedRecords.Filler, StringComparison.Ordinal) && Interlocked.Decrement(ref pieces) == 0);
-        return atMarker ? "the marker of a stored segment was held back" : "the rest of a segment was held back";
+        return atMark ? "the mark of a stored segment was held back" : "the rest of a segment was held back";
     }
 
     /// <summary>Kills a leader after it has begun to delete objects.</summary>
@@ -48,7 +48,7 @@ internal sealed class StoreFaults : IDisposable
                 leader, text => text.StartsWith("DELETE ", StringComparison.Ordinal) && Interlocked.Decrement(ref deletions) == 0);
     }
 
-    /// <summary>A server falls silent, and a folder vanishes, as if its share was not mounted.</summary>
+    /// <summary>Makes the store unavailable: a server stops responding, or a folder vanishes as if it were unmounted.</summary>
     public async Task TakeStoreAwayAsync(Loss loss, Func<Task> meanwhile)
     {
         string folder = _store.Address.Place;
@@ -95,7 +95,8 @@ internal sealed class StoreFaults : IDisposable
 
         void OnChange(object sender, FileSystemEventArgs change)
         {
-            if (killed.Task.IsCompleted || !StoreListing.IsOf(change.FullPath, UploadRun.Topic, partition) || !isMoment(change)) return;
+            if (killed.Task.IsCompleted || !StoreChecker.BelongsTo(change.FullPath, UploadRun.Topic, partition) || !isMoment(change))
+                return;
             node.Kill();
             killed.SetResult(change.FullPath);
         }

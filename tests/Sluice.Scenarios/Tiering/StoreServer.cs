@@ -61,7 +61,7 @@ internal sealed class StoreServer(StoreKind kind, int port) : IDisposable
         Directory.CreateDirectory(_directory["tiered"]);
         if (kind == StoreKind.Folder) return;
 
-        // s3rver encrypts the tokens of pages with DES.
+        // s3rver needs the legacy provider, because it encrypts its continuation tokens with DES.
         string command = kind == StoreKind.S3
             ? $"--openssl-legacy-provider \"$0/s3rver\" -d . -a 127.0.0.1 -p {port}"
             : $"\"$0/azurite-blob\" --disableTelemetry --blobHost 127.0.0.1 --blobPort {port}";
@@ -73,7 +73,7 @@ internal sealed class StoreServer(StoreKind kind, int port) : IDisposable
         if (kind == StoreKind.Azure) (await _http.PutAsync(Container, null)).EnsureSuccessStatusCode();
     }
 
-    /// <summary>Lists all that takes space, also parts of uploads, and for a folder those in it that are empty.</summary>
+    /// <summary>Lists everything that takes space, including unfinished uploads and, in a folder, empty subfolders.</summary>
     public async Task<Dictionary<string, long>> ListAsync()
     {
         if (kind == StoreKind.Azure)

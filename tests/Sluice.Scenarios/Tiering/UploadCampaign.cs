@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Sluice.IntegrationTests;
 using Sluice.Scenarios.Clusters;
 using Sluice.Storage.Remote;
@@ -19,21 +18,20 @@ internal static class UploadCampaign
             else if (option is ["--on", var name] && Enum.TryParse(name, ignoreCase: true, out StoreKind kind)) kinds = [kind];
             else if (!CampaignOptions.TrySetNumber(numbers, option)) return CampaignOptions.Refuse();
         }
-        bool isKept = true;
+        bool hasPassed = true;
         foreach (StoreKind kind in kinds)
         {
             Console.WriteLine($"repeat: ./campaign uploads --on {kind} {CampaignOptions.Format(numbers)}");
             using var store = new StoreServer(kind, numbers["--port"]);
             await using var cluster = new Cluster(program, 3, numbers["--port"]);
-            isKept &= await PlayAsync(cluster, store, new Random(numbers["--seed"]), numbers["--kills"]);
+            hasPassed &= await PlayAsync(cluster, store, new Random(numbers["--seed"]), numbers["--kills"]);
         }
-        return isKept ? 0 : 1;
+        return hasPassed ? 0 : 1;
     }
 
     private static async Task<bool> PlayAsync(Cluster cluster, StoreServer store, Random random, int kills)
     {
-        using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
-        using var onEnd = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
+        using var cleanup = new SignalCleanup(cluster.Kill, store.Kill);
         using var faults = new StoreFaults(store, cluster.Nodes, random);
         try
         {
@@ -52,12 +50,6 @@ internal static class UploadCampaign
         {
             Console.WriteLine($"FAILED: {failure}\nlogs: {string.Join(' ', cluster.KeepFiles())}");
             return false;
-        }
-
-        void OnSignal(PosixSignalContext context)
-        {
-            cluster.Kill();
-            store.Kill();
         }
     }
 }

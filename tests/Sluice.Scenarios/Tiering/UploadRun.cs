@@ -27,7 +27,7 @@ internal sealed class UploadRun(Cluster cluster, StoreServer store, StoreFaults 
             new NewTopic(Payments) { Replicas = [[1, 2, 3]], Configs = tiered },
         ]);
         await using KafkaClient kafka = cluster.Connect();
-        var records = new NumberedRecords(kafka, string.Join(',', cluster.Nodes.Select(static node => node.Address)));
+        var records = new NumberedRecords(kafka, cluster.Servers);
         List<int> committed = await records.WriteTransactionsAsync(Payments);
         using var stop = new CancellationTokenSource();
         Task writing = records.WriteAsync(Topic, stop.Token);
@@ -41,9 +41,9 @@ internal sealed class UploadRun(Cluster cluster, StoreServer store, StoreFaults 
             await writing;
         }
 
-        Assert.All((await ListAsync(OffsetSpec.Latest))[..NumberedRecords.Partitions], end => Assert.Equal(records.Acknowledged, end));
+        Assert.All((await OffsetsAsync(OffsetSpec.Latest))[..NumberedRecords.Partitions], end => Assert.Equal(records.Acknowledged, end));
         await UntilAsync("the leaders have no records on their disks", async () =>
-            Enumerable.SequenceEqual(await ListAsync(OffsetSpec.EarliestLocal), await ListAsync(OffsetSpec.Latest)));
+            Enumerable.SequenceEqual(await OffsetsAsync(OffsetSpec.EarliestLocal), await OffsetsAsync(OffsetSpec.Latest)));
         await ExpectAsync(records, [0, 0, 0]);
         records.Expect(Payments, 0, committed);
         await ExpireAsync(records);
@@ -53,31 +53,32 @@ internal sealed class UploadRun(Cluster cluster, StoreServer store, StoreFaults 
     private async Task DisturbAsync(NumberedRecords records, int kills)
     {
         await HealAsync();
-        await UntilAsync("records have left the disks", async () => (await ListAsync(OffsetSpec.EarliestLocal)).All(static at => at > 0));
+        await UntilAsync("records have left the disks", async () =>
+            (await OffsetsAsync(OffsetSpec.EarliestLocal)).All(static at => at > 0));
         for (int hits = 0, misses = 0; hits < kills;)
         {
             int partition = random.Next(NumberedRecords.Partitions);
-            string? proof = await faults.KillInUploadAsync(cluster.Nodes[partition], partition, atMarker: (hits + misses) % 3 == 2);
+            string? proof = await faults.KillInUploadAsync(cluster.Nodes[partition], partition, atMark: (hits + misses) % 3 == 2);
             Say($"node {partition + 1} was killed: {proof ?? "too late, so that doesn't count"}");
             if (proof is not null) hits++;
             else Assert.True(++misses < 5 * kills, "The kills don't hit uploads.");
 
-            // Otherwise the node is back before the others miss it.
-            if (random.Next(2) == 0) await WriteOnAsync(records, 1_500);
+            // In half of the cases, the node stays down until another one has taken over its partition.
+            if (random.Next(2) == 0) await WaitForRecordsAsync(records, 1_500);
             await HealAsync();
         }
         foreach (Loss loss in (Loss[])[Loss.Responses, Loss.Everything])
         {
-            await faults.TakeStoreAwayAsync(loss, () => WriteOnAsync(records, 2_500));
+            await faults.TakeStoreAwayAsync(loss, () => WaitForRecordsAsync(records, 2_500));
             int written = records.Acknowledged;
             await UntilAsync("the uploads have caught up", async () =>
-                (await ListAsync(OffsetSpec.LatestTiered))[..NumberedRecords.Partitions].All(at => at >= written));
+                (await OffsetsAsync(OffsetSpec.LatestTiered))[..NumberedRecords.Partitions].All(at => at >= written));
             Say("producers went on without the store, and the uploads have caught up");
         }
         Node emptied = cluster.Nodes[0];
         emptied.Kill();
         foreach (TopicPartition partition in Partitions) Directory.Delete($"{emptied.DataDirectory}/{partition}", recursive: true);
-        await WriteOnAsync(records, 500);
+        await WaitForRecordsAsync(records, 500);
         await HealAsync();
         records.Expect(Topic, 0, [.. Enumerable.Range(0, records.Acknowledged)]);
         Say("node 1 has lost its logs, leads again, and serves all records");
@@ -95,8 +96,8 @@ internal sealed class UploadRun(Cluster cluster, StoreServer store, StoreFaults 
 
         // A segment has about 1,000 records, and a record a little more than 1,000 bytes.
         await UntilAsync("retention is done", async () =>
-            (await ListAsync(OffsetSpec.Earliest))[..NumberedRecords.Partitions].All(at => at > kept - 1_100));
-        long[] starts = await ListAsync(OffsetSpec.Earliest);
+            (await OffsetsAsync(OffsetSpec.Earliest))[..NumberedRecords.Partitions].All(at => at > kept - 1_100));
+        long[] starts = await OffsetsAsync(OffsetSpec.Earliest);
         Assert.All(starts, start => Assert.True(start < kept * 1.05, $"Retention has deleted {start} records, and not {kept}."));
         await ExpectAsync(records, starts);
     }
@@ -118,7 +119,8 @@ internal sealed class UploadRun(Cluster cluster, StoreServer store, StoreFaults 
 
     private async Task ExpectAsync(NumberedRecords records, long[] starts)
     {
-        int objects = await ExpectStoreAsync([.. Partitions.Zip(await ListAsync(OffsetSpec.Earliest), await ListAsync(OffsetSpec.Latest))]);
+        int objects = await ExpectStoreAsync(
+            [.. Partitions.Zip(await OffsetsAsync(OffsetSpec.Earliest), await OffsetsAsync(OffsetSpec.Latest))]);
         int read = 0;
         for (int partition = 0; partition < NumberedRecords.Partitions; partition++)
         {
@@ -134,7 +136,7 @@ internal sealed class UploadRun(Cluster cluster, StoreServer store, StoreFaults 
         for (var waited = Stopwatch.StartNew(); ; await Task.Delay(1_000))
         {
             Dictionary<string, long> objects = await store.ListAsync();
-            List<string> problems = StoreListing.FindProblems(objects, logs);
+            List<string> problems = StoreChecker.FindProblems(objects, logs);
             if (problems.Count == 0) return objects.Count;
             Assert.True(waited.Elapsed < Patience, string.Join('\n', problems.Take(Program.MostProblems)));
         }
@@ -148,14 +150,14 @@ internal sealed class UploadRun(Cluster cluster, StoreServer store, StoreFaults 
             await Admin.ElectLeadersAsync(Partitions);
             TopicDescription[] topics = [await Admin.DescribeTopicAsync(Topic), await Admin.DescribeTopicAsync(Payments)];
             return topics.SelectMany(static topic => topic.Partitions).All(static one => one.InSync.Count == 3 && one.Leader == one.Id + 1)
-                && (await ListAsync(OffsetSpec.Latest)).Length > 0;
+                && (await OffsetsAsync(OffsetSpec.Latest)).Length > 0;
         });
     }
 
-    private async Task<long[]> ListAsync(OffsetSpec at) =>
+    private async Task<long[]> OffsetsAsync(OffsetSpec at) =>
         [.. (await Admin.ListOffsetsAsync(Partitions, at)).Select(static result => (long)result.EnsureSuccess().Offset)];
 
-    private static Task WriteOnAsync(NumberedRecords records, int more)
+    private static Task WaitForRecordsAsync(NumberedRecords records, int more)
     {
         int wanted = records.Acknowledged + more;
         return UntilAsync("more records are acknowledged", () => Task.FromResult(records.Acknowledged >= wanted));

@@ -4,7 +4,7 @@ using System.Globalization;
 namespace Sluice.Scenarios.Migration;
 
 /// <summary>Runs the applications of Load.java, and follows their progress.</summary>
-internal sealed class Load(SecuredCluster cluster, ClientProcesses clients)
+internal sealed class JavaApplications(SecuredCluster cluster, ClientProcesses clients)
 {
     private const string Prefix = "load";
     private const int Partitions = 6;
@@ -15,7 +15,7 @@ internal sealed class Load(SecuredCluster cluster, ClientProcesses clients)
     private Process? _process;
     private string _settingsFile = "";
 
-    /// <summary>The applications are no super users, so each of their requests needs an ACL.</summary>
+    /// <summary>The applications are not super users, so each of their requests needs an ACL.</summary>
     public async Task StartAsync()
     {
         IAdminClient admin = cluster.Admin;
@@ -29,14 +29,14 @@ internal sealed class Load(SecuredCluster cluster, ClientProcesses clients)
         await cluster.WaitForMetadataAsync();
         _settingsFile = cluster.WriteClientSettings(Prefix);
         _process = clients.Start("Java", isJava: true, ["Load", _settingsFile, shares ? "share" : "-"], Read);
-        await MeasureAsync();
+        await MeasurePausesAsync();
     }
 
     /// <summary>
     /// Waits until each application has got a record from each partition that is newer than this call. Returns the pause of each: the
     /// longest time that a record has needed to reach it since the last call.
     /// </summary>
-    public async Task<Dictionary<string, long>> MeasureAsync()
+    public async Task<Dictionary<string, long>> MeasurePausesAsync()
     {
         long nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         await cluster.WaitUntilAsync("all applications go on", () =>
