@@ -26,8 +26,7 @@ internal sealed class TopicSurvey(MirrorContext context)
     public async Task RunAsync()
     {
         await Task.WhenAll(context.Source.RefreshAsync(), context.Target.RefreshAsync());
-        if (context.Source.Id == context.Target.Id && context.Source.Brokers.Intersect(context.Target.Brokers).Any())
-            throw CommandFailedException.Usage("--from and --to are the same cluster.");
+        ThrowIfSame(context.Source, context.Target);
         FindTopics();
         await CreateTopicsAsync();
         _takesCopies ??= await context.Target.TakesCopiesAsync(MirrorNotes.Partition);
@@ -36,6 +35,19 @@ internal sealed class TopicSurvey(MirrorContext context)
         await CompareAsync([.. Present.Where(static topic => topic.IsDescribed).SelectMany(static topic => topic.Logs)]);
         await settings.RunAsync(Owned.Where(static topic => !topic.IsConfigured), changes: true);
         foreach (MirroredTopic topic in Owned) await AddPartitionsAsync(topic);
+    }
+
+    /// <summary>
+    /// Two clusters may have the same id from an example, and one cluster has other addresses on each listener. So the ids of topics
+    /// decide. Clusters that are too old for those have made up their own ids.
+    /// </summary>
+    private static void ThrowIfSame(MirrorSide source, MirrorSide target)
+    {
+        if (source.Id != target.Id) return;
+        if (source.Brokers.Intersect(target.Brokers).Any()) throw CommandFailedException.Usage("--from and --to are the same cluster.");
+        if (source.Topics.Keys.Intersect(target.Topics.Keys).All(name => source.FindId(name) != target.FindId(name))) return;
+        throw CommandFailedException.Usage($"--from and --to are two listeners of the same cluster, {source.Id}, or clones of it.\n"
+            + "If one comes from a backup of the other, restore it with another cluster id.");
     }
 
     private void FindTopics()
