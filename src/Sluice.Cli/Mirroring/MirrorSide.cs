@@ -32,6 +32,8 @@ internal sealed class MirrorSide(KafkaClient client, string name)
 
     public Dictionary<string, TopicDescription> Topics { get; private set; } = [];
 
+    private IEnumerable<BrokerDescription> Running => Brokers.Where(static broker => !broker.IsFenced);
+
     public async Task RefreshAsync()
     {
         IReadOnlyList<TopicDescription> topics = await Admin.DescribeAllTopicsAsync();
@@ -137,11 +139,11 @@ internal sealed class MirrorSide(KafkaClient client, string name)
         return writes.All(one => found.ContainsKey(one.Partition)) ? found : throw Unavailable(writes[0].Partition);
     }
 
-    /// <summary>Finds out whether all brokers take <see cref="CopiedBatches"/>, with one at an offset that no log has reached.</summary>
+    /// <summary>Finds out whether all running brokers take <see cref="CopiedBatches"/>, with one at an offset that no log has.</summary>
     public async Task<bool> TakesCopiesAsync(TopicPartition partition)
     {
         bool hasLeaderAgreed = false;
-        foreach (BrokerDescription broker in Brokers)
+        foreach (BrokerDescription broker in Running)
         {
             var results = await ProduceAsync([(partition, CopiedBatches.CreateGap(1L << 60, 1))], CopiedBatches.Acks, Link(broker));
             var error = (ErrorCode)results[partition].ErrorCode;
