@@ -19,6 +19,7 @@ internal sealed class MirrorSide(KafkaClient client, string name)
     private const short FetchVersion = 10;
     private const short ProduceVersion = 7;
     private const short ListOffsetsVersion = 4;
+    private const short MetadataVersion = 7;
     private const int ProduceTimeoutMs = 15_000;
 
     public IAdminClient Admin => client.Admin;
@@ -45,6 +46,14 @@ internal sealed class MirrorSide(KafkaClient client, string name)
         if (Id.Length > 0 && cluster.Id != Id) throw new CommandFailedException($"The {name} is now the cluster {cluster.Id}, not {Id}.");
         (Id, Brokers) = (cluster.Id, cluster.Brokers);
         Topics = topics.DistinctBy(static topic => topic.Name).ToDictionary(static topic => topic.Name);
+    }
+
+    /// <summary>Asks for a topic by its name. Unlike <see cref="Topics"/>, that tells a missing topic from a hidden one.</summary>
+    public async Task<MetadataResponseTopic> DescribeAsync(string topic)
+    {
+        var response = await Link(Running.FirstOrDefault() ?? throw Unavailable(new(topic, 0))).SendAsync<MetadataResponse>(
+            ApiKey.Metadata, MetadataVersion, new MetadataRequest { Topics = [new() { Name = topic }], AllowAutoTopicCreation = false });
+        return response.Topics is [var found] ? found : throw Unavailable(new(topic, 0));
     }
 
     public PartitionDescription? Find(TopicPartition partition) =>

@@ -16,9 +16,8 @@ internal sealed class PositionCopy(MirrorContext context)
     {
         (_countedBefore, _counted) = (_counted, []);
         var there = (await context.Target.Admin.ListGroupsAsync()).ToLookup(static group => group.Id, static group => group.State);
-        bool isDone = true;
-        var groups = await context.Source.Admin.ListGroupsAsync();
-        context.Options.Groups.ReportUnmatched("group", groups.Select(static group => group.Id), context);
+        (IReadOnlyList<GroupListing> groups, bool isDone) = await new GroupSurvey(context).RunAsync();
+        if (isDone) context.Options.Groups.ReportUnmatched("group", groups.Select(static group => group.Id), context);
         foreach (GroupListing group in groups)
         {
             if (!context.Options.Groups.Matches(group.Id)) continue;

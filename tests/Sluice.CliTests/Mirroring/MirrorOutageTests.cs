@@ -1,3 +1,4 @@
+using Sluice.Protocol;
 using Sluice.Testing;
 using Xunit;
 
@@ -15,6 +16,41 @@ public sealed class MirrorOutageTests : MirrorPair
         Mirror(Old, target);
 
         Assert.Equal("a0 b1", await ReadAsync(target));
+    }
+
+    [Fact]
+    public async Task A_mirror_has_not_caught_up_while_a_coordinator_of_the_source_is_down()
+    {
+        await using TestCluster source = await StartTwoBrokersAsync();
+        Assert.Equal(0, RunningCommand.Run(
+            $"kafka-topics --bootstrap-server {source.BootstrapServers} --create --topic {Topic} --replica-assignment 1").ExitCode);
+        await WriteAsync(source, "ab");
+        Mirror(source, New);
+        await CommitAsync(source, "a", 1);
+        await CommitAsync(source, "b", 2);
+        await StopSecondBrokerAsync(source);
+
+        ProgramResult result = RunningCommand.Run($"{Command(source, New)} --until-caught-up --timeout 1ms");
+
+        Assert.Equal(5, result.ExitCode);
+        Assert.Contains("no coordinator", result.Error, StringComparison.Ordinal);
+        await source.Brokers[1].StartAsync(Token);
+        Mirror(source, New);
+        Assert.Equal((1, 2), (await FindPositionAsync(New, "a"), await FindPositionAsync(New, "b")));
+    }
+
+    [Fact]
+    public async Task A_mirror_has_not_caught_up_while_a_coordinator_lists_nothing_because_it_has_not_loaded_its_groups()
+    {
+        using var files = new TemporaryDirectory();
+        File.WriteAllText(files["hasty"], "default.api.timeout.ms=1000");
+        await Admin(Old).ListGroupOffsetsAsync("billing", null, Token);
+        Mirror(Old, New);
+        Old.Faults.On(ApiKey.OffsetFetch).Times(int.MaxValue).FailWith(ErrorCode.NotCoordinator);
+
+        ProgramResult result = RunningCommand.Run($"{Command(Old, New)} --until-caught-up --timeout 1ms --from-config {files["hasty"]}");
+
+        Assert.Equal(5, result.ExitCode);
     }
 
     private static Task<TestCluster> StartTwoBrokersAsync() => TestCluster.StartAsync(
