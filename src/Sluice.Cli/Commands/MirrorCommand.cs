@@ -62,8 +62,9 @@ internal sealed class MirrorCommand : FriendlyCommand
         await using KafkaClient source = await ConnectAsync(run, _from, _fromConfig);
         await using KafkaClient fetcher = await ConnectAsync(run, _from, _fromConfig);
         await using KafkaClient target = await ConnectAsync(run, _to, _toConfig);
-        var context = new MirrorContext(new(source, "source") { Fetcher = fetcher }, new(target, "target"), options, new MirrorReport(run));
-        return await new Mirror(context).RunAsync(run.Terminal.ListenForStop());
+        var context = new MirrorContext(
+            new(source, "source") { Fetcher = fetcher }, new(target, "target"), options, new(run), run.Terminal.ListenForStop());
+        return await new Mirror(context).RunAsync();
     }
 
     /// <summary>MirrorMaker takes lists with commas. In a pattern for topics, a comma has a use only in a count such as {1,3}.</summary>

@@ -11,6 +11,7 @@ internal sealed class Mirror(MirrorContext context)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ShortRound = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(5);
 
     private readonly TopicSurvey _survey = new(context);
     private readonly PositionCopy _positions = new(context);
@@ -22,8 +23,19 @@ internal sealed class Mirror(MirrorContext context)
     private bool IsCaughtUp => _survey.Logs.All(
         static log => log.IsStopped || log is { HasReachedGoal: true, Topic.IsConfigured: true, NeedsStart: false });
 
-    /// <summary>Returns the exit code.</summary>
-    public async Task<int> RunAsync(CancellationToken stop)
+    /// <summary>Returns the exit code. The caller must then close the clients, which ends a round that is still waiting.</summary>
+    public async Task<int> RunAsync()
+    {
+        Task rounds = RunRoundsAsync(context.Stop);
+        await rounds.WaitAsync(context.Stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await rounds.WaitAsync(StopLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (rounds.IsCompleted) await rounds;
+        else _report.Warn("The mirror stops without waiting any longer for the brokers. The same command goes on from here.");
+        _report.ShowResult(_survey.Logs);
+        return _report.HasFailed ? ExitCode.PartlyDone : ExitCode.Ok;
+    }
+
+    private async Task RunRoundsAsync(CancellationToken stop)
     {
         (long progress, long progressAt) = (0, Stopwatch.GetTimestamp());
         while (!stop.IsCancellationRequested)
@@ -38,8 +50,6 @@ internal sealed class Mirror(MirrorContext context)
             await pause;
         }
         await _besides;
-        _report.ShowResult(_survey.Logs);
-        return _report.HasFailed ? ExitCode.PartlyDone : ExitCode.Ok;
     }
 
     private CommandFailedException GiveUp()

@@ -1,7 +1,8 @@
 namespace Sluice.Cli.Mirroring;
 
 /// <summary>What all parts of a mirror share.</summary>
-internal sealed record MirrorContext(MirrorSide Source, MirrorSide Target, MirrorOptions Options, MirrorReport Report)
+internal sealed record MirrorContext(
+    MirrorSide Source, MirrorSide Target, MirrorOptions Options, MirrorReport Report, CancellationToken Stop)
 {
     public MirrorNotes Notes { get; } = new(Target, Source);
 

@@ -20,6 +20,7 @@ internal sealed class PositionCopy(MirrorContext context)
         if (isDone) context.Options.Groups.ReportUnmatched("group", groups.Select(static group => group.Id), context);
         foreach (GroupListing group in groups)
         {
+            if (context.Stop.IsCancellationRequested) return false;
             if (!context.Options.Groups.Matches(group.Id)) continue;
             if (there[group.Id].Any(static state => state is not (GroupState.Empty or GroupState.Dead or GroupState.Unknown)))
                 OnActive(group);
@@ -96,6 +97,8 @@ internal sealed class PositionCopy(MirrorContext context)
 
     private async Task CommitAsync(GroupListing group, IEnumerable<TopicPartitionOffset> positions)
     {
+        // A commit has no condition. If the mirror ended while one is on its way, that could replace a newer position.
+        if (context.Stop.IsCancellationRequested) return;
         try
         {
             var results = group.Kind == GroupKind.Share

@@ -12,7 +12,8 @@ internal sealed class TopicSurvey(MirrorContext context)
     private readonly Dictionary<string, MirroredTopic> _topics = [];
     private bool? _takesCopies;
 
-    public MirroredLog[] Logs => [.. _topics.Values.SelectMany(static topic => topic.Logs)];
+    /// <summary>The partitions of all topics. They may be listed while a survey runs.</summary>
+    public MirroredLog[] Logs { get; private set; } = [];
 
     /// <summary>The topics that may be changed on the target, because none of their partitions there belongs to somebody else.</summary>
     public MirroredTopic[] Owned =>
@@ -68,6 +69,7 @@ internal sealed class TopicSurvey(MirrorContext context)
             context.Report.Warn($"The source no longer has the topic {topic.Name}. Its copy stays.");
             _topics.Remove(topic.Name);
         }
+        Logs = [.. _topics.Values.SelectMany(static topic => topic.Logs)];
     }
 
     private async Task CreateTopicsAsync()
