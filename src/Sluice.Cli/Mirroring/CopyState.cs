@@ -17,6 +17,9 @@ internal sealed record CopyState(OffsetMap Map, string? SourceId, string? Target
     /// <summary>The offset of the target that has the sequence number 0.</summary>
     public long SequenceBase { get; init; }
 
+    /// <summary>The target's leader epoch when the logs were compared. See <see cref="ForkSearch"/>.</summary>
+    public int? TargetEpoch { get; init; }
+
     /// <summary>The last batch that was read from the source.</summary>
     public BatchMark? Mark { get; init; }
 

@@ -8,10 +8,8 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
 {
     private const string StartAgain = "To copy it anew, delete the topic on the target, and start the mirror again.";
 
-    /// <summary>So much is compared at a turn, and of a target that has become shorter, because it could also be another log.</summary>
-    private const int ComparedOffsets = 1000;
-
     private readonly TopicPartition _partition = log.Partition;
+    private readonly ForkSearch _forks = new(context, log);
     private readonly string? _sourceId = context.Source.FindId(log.Partition.Topic);
     private readonly string? _targetId = context.Target.FindId(log.Partition.Topic);
 
@@ -19,17 +17,17 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
     public async Task RunAsync(long targetStart, long targetEnd)
     {
         log.LeaderEpoch = context.Source.Find(_partition)?.LeaderEpoch ?? -1;
-        (CopyState? known, bool isTurning) = FindState();
+        (CopyState? known, bool isTurning, bool doubtsSource) = await FindStateAsync();
         bool isGone = known is null || Differ(known.TargetId, _targetId) || targetEnd < known.Map.Anchors[0].Target
             || (targetEnd == 0 && (known.Map.Last.Target > 0 || Differ(known.SourceId, _sourceId)));
         if (known is not null && known.Map.Last.Target > targetEnd) await CheckShorterAsync(targetEnd);
         CopyState state = isGone ? Begin(targetStart, targetEnd) : known!;
         await CheckSourceAsync(state);
-        if (state.Map.Last.Target > targetEnd)
-            state = state with { Map = state.Map.CutAt(targetEnd - ComparedOffsets), SequenceBase = targetEnd };
-        if (isTurning) state = state with { Map = await CutAtForkAsync(state.Map, targetStart) };
+        OffsetMap valid = await _forks.CutAsync(state, targetEnd, doubtsSource);
+        bool hasForked = valid.Last != state.Map.Last;
+        if (hasForked) state = state with { Map = valid, SequenceBase = targetEnd };
         if (state.Map.Last.Target < targetEnd)
-            state = await new TailMatch(context, log, targetStart, targetEnd).RunAsync(state, isTurning);
+            state = await new TailMatch(context, log, targetStart, targetEnd).RunAsync(state, isTurning, hasForked);
 
         long position = state.Map.Last.Source;
         if (log.SourceStart > Math.Max(position, state.Start))
@@ -37,19 +35,27 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
                 $"The source has deleted the offsets {position} to {log.SourceStart - 1} of {_partition} before their copy.");
         if (position > log.SourceStart && !(state.Mark?.LastOffset >= position - 1))
             state = state with { Mark = (await ReadFirstAsync(position - 1)).Mark };
-        log.State = state with { SourceId = _sourceId, TargetId = _targetId };
+        log.State = state with { SourceId = _sourceId, TargetId = _targetId, TargetEpoch = context.Target.FindEpoch(_partition) };
         log.Trust();
     }
 
     private static bool Differ(string? one, string? other) => one is not null && other is not null && one != other;
 
-    private (CopyState? State, bool IsTurning) FindState()
+    private async Task<(CopyState? State, bool IsTurning, bool DoubtsSource)> FindStateAsync()
     {
         CopyState? own = log.State ?? context.Notes.Find<CopyState>(log.NoteName);
-        if (context.OppositeNotes.Find<CopyState>(log.NoteName) is not { } opposite || own?.Turn > opposite.Turn) return (own, false);
-        OffsetMap map = opposite.Map.Reverse();
-        var turned = new CopyState(map, opposite.TargetId, opposite.SourceId);
-        return (turned with { Turn = opposite.Turn + 1, KeepsGaps = takesCopies, SequenceBase = map.Last.Target }, true);
+        CopyState? opposite = context.OppositeNotes.Find<CopyState>(log.NoteName);
+        if (opposite is null || own?.Turn > opposite.Turn) return (own, false, false);
+        long? fork = await _forks.FindEndAsync(context.Source, opposite.TargetEpoch);
+        OffsetMap map = opposite.Map.CutAt(fork ?? long.MaxValue).Reverse();
+        var turned = new CopyState(map, opposite.TargetId, opposite.SourceId)
+        {
+            Turn = opposite.Turn + 1,
+            KeepsGaps = takesCopies,
+            SequenceBase = map.Last.Target,
+            TargetEpoch = opposite.Mark is { } mark && mark.LastOffset >= map.Last.Target - 1 ? mark.Epoch : null,
+        };
+        return (turned, true, fork is null);
     }
 
     private CopyState Begin(long targetStart, long targetEnd)
@@ -76,31 +82,6 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
     {
         if (await context.Target.ReadAsync(_partition, targetEnd + 1, 1) is not null) throw context.Target.Unavailable(_partition);
         context.Report.Warn($"The target has lost {_partition} from offset {targetEnd} on, so that is copied again.");
-    }
-
-    /// <summary>The former target may have lost its last copies in a power cut, and given their offsets to new records.</summary>
-    private async Task<OffsetMap> CutAtForkAsync(OffsetMap map, long targetStart)
-    {
-        if (map.Anchors is not [.., var before, { IsParallel: true } last]) return map;
-        long start = Math.Max(before.Target, Math.Max(targetStart, log.SourceStart + last.Shift));
-        if (await FindForkAsync(Math.Max(start, last.Target - ComparedOffsets), last) is null) return map;
-        return await FindForkAsync(start, last) is { } fork ? map.CutAt(fork) with { TurnedAt = fork - last.Shift } : map;
-    }
-
-    /// <summary>If the logs have different records in the same place, returns the target's offset up to which they agree.</summary>
-    private async Task<long?> FindForkAsync(long agreed, Anchor end)
-    {
-        var sources = new RecordCursor(context.Source, _partition, agreed - end.Shift, end.Source);
-        var targets = new RecordCursor(context.Target, _partition, agreed, end.Target);
-        RecordPrint? source = await sources.NextAsync();
-        while (await targets.NextAsync() is { } target)
-        {
-            while (source?.Offset + end.Shift < target.Offset) source = await sources.NextAsync();
-            if (source is not { } same || same.Offset + end.Shift != target.Offset) continue;
-            if (!same.IsLike(target)) return agreed;
-            agreed = target.Offset + 1;
-        }
-        return null;
     }
 
     private async Task CheckSourceAsync(CopyState state)

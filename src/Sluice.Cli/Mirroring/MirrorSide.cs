@@ -62,6 +62,9 @@ internal sealed class MirrorSide(KafkaClient client, string name)
     /// <summary>Topics have ids since Kafka 2.8.</summary>
     public string? FindId(string topic) => Topics.GetValueOrDefault(topic)?.Id is { } id && id != default ? id.ToString() : null;
 
+    /// <summary>Returns the leader epoch. Brokers that have no topic ids yet may tell wrong ones.</summary>
+    public int? FindEpoch(TopicPartition partition) => FindId(partition.Topic) is null ? null : Find(partition)?.LeaderEpoch;
+
     /// <summary>Returns <see cref="Earliest"/> or <see cref="Latest"/> of the partitions whose leaders respond.</summary>
     public async Task<IReadOnlyDictionary<TopicPartition, long>> ListOffsetsAsync(IEnumerable<TopicPartition> partitions, long which)
     {

@@ -43,13 +43,14 @@ internal sealed record OffsetMap(Anchor[] Anchors, long TurnedAt = 0)
     public OffsetMap Reverse() =>
         new([.. Anchors.Select(static one => one with { Source = one.Target, Target = one.Source })], Last.Target);
 
-    /// <summary>Forgets what is behind an offset of the target, except the first anchor.</summary>
+    /// <summary>Forgets what is behind an offset of the target.</summary>
     public OffsetMap CutAt(long target)
     {
         int next = Array.FindIndex(Anchors, one => one.Target > target);
         if (next < 0) return this;
-        var kept = new OffsetMap(Anchors[..Math.Max(1, next)], TurnedAt);
-        return Anchors[next].IsParallel ? kept.Add(new(target - Anchors[next].Shift, target, IsParallel: true)) : kept;
+        var kept = new OffsetMap(next > 0 ? Anchors[..next] : [Anchors[0] with { Target = target }], TurnedAt);
+        if (Anchors[next].IsParallel) kept = kept.Add(new(target - Anchors[next].Shift, target, IsParallel: true));
+        return kept with { TurnedAt = Math.Min(TurnedAt, kept.Last.Source) };
     }
 
     /// <summary>

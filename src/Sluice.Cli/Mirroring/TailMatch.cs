@@ -11,15 +11,15 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
     private readonly TopicPartition _partition = log.Partition;
 
     /// <summary>Returns the state at the end of the target.</summary>
-    public async Task<CopyState> RunAsync(CopyState state, bool isTurning)
+    public async Task<CopyState> RunAsync(CopyState state, bool isTurning, bool hasForked)
     {
         Anchor from = state.Map.Last;
-        if (state.KeepsGaps && !isTurning && await MatchesByOffsetAsync(from))
+        if (state.KeepsGaps && !isTurning && await MatchesByOffsetAsync(from, hasForked))
             return state with { Map = state.Map.Add(new Anchor(targetEnd - from.Shift, targetEnd, IsParallel: true)) };
         return await MatchInOrderAsync(state);
     }
 
-    private async Task<bool> MatchesByOffsetAsync(Anchor from)
+    private async Task<bool> MatchesByOffsetAsync(Anchor from, bool hasForked)
     {
         long end = targetEnd - from.Shift;
         long start = Math.Max(from.Source, Math.Max(log.SourceStart, targetStart - from.Shift));
@@ -37,7 +37,8 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
         }
         ThrowIfUnfinished(copies);
         if (originals.Reached < end) await ThrowIfSourceHidesMoreAsync(originals);
-        return originals.Reached >= end && !copies.HasSeenProducers && (hasMatched || !await WouldSkipAsync(from.Source, end));
+        if (originals.Reached < end || copies.HasSeenProducers) return false;
+        return hasMatched || (!hasForked && !await WouldSkipAsync(from.Source, end));
     }
 
     /// <summary>If no copy is left, nothing shows that it was a mirror which used up these offsets on the target.</summary>

@@ -146,5 +146,6 @@ internal sealed class TopicSurvey(MirrorContext context)
     private bool IsUnchanged(MirroredLog log, long targetEnd) =>
         log is { IsInStep: true, State: { } state } && state.Map.Last.Target == targetEnd
         && state.SourceId == context.Source.FindId(log.Topic.Name) && state.TargetId == context.Target.FindId(log.Topic.Name)
+        && state.TargetEpoch == context.Target.FindEpoch(log.Partition)
         && log.LeaderEpoch == context.Source.Find(log.Partition)?.LeaderEpoch;
 }

@@ -1,4 +1,3 @@
-using Sluice.Cli.Mirroring;
 using Sluice.Protocol;
 using Sluice.Testing;
 using Xunit;
@@ -18,27 +17,6 @@ public sealed class MirrorMishapTests : MirrorPair
         Mirror(Old, New);
 
         Assert.Equal("a2 b3 c4", await ReadAsync(New));
-    }
-
-    [Fact]
-    public async Task The_way_back_notices_new_records_at_the_offsets_of_lost_copies()
-    {
-        await WriteAsync(Old, "a");
-        Mirror(Old, New);
-        await New.Brokers[0].StopAsync(Token);
-        await New.Brokers[0].StartAsync(Token);
-        await SetAsync(New, MirrorNotes.Topic, ConfigChange.Set("flush.messages", "1"));
-        await WriteAsync(Old, "b");
-        Mirror(Old, New);
-        await New.Brokers[0].CutPowerAsync();
-        await New.Brokers[0].StartAsync(Token);
-        await WriteAsync(New, "xy");
-        Assert.Equal("a0 x1 y2", await ReadAsync(New));
-
-        Mirror(New, Old, exitCode: 6);
-        Mirror(New, Old, "--append");
-
-        Assert.Equal("a0 b1 x2 y3", await ReadAsync(Old));
     }
 
     [Fact]
@@ -84,14 +62,5 @@ public sealed class MirrorMishapTests : MirrorPair
         Mirror(New, large);
 
         Assert.Equal("2", await GetAsync(large, Topic, "min.insync.replicas"));
-    }
-
-    private static async Task<string?> GetAsync(TestCluster cluster, string topic, string name) =>
-        (await Admin(cluster).DescribeConfigAsync(ConfigTarget.Topic(topic), Token))[name].Value;
-
-    private static async Task SetAsync(TestCluster cluster, string topic, params ConfigChange[] changes)
-    {
-        await Admin(cluster).AlterConfigAsync(ConfigTarget.Topic(topic), changes, false, Token);
-        WaitFor(async () => await GetAsync(cluster, topic, changes[0].Name) == changes[0].Value);
     }
 }

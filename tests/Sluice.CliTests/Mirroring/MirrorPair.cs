@@ -48,10 +48,11 @@ public abstract class MirrorPair : IAsyncLifetime
         cluster.Faults.On(ApiKey.Produce).ForTopic(MirrorNotes.Topic).FailWith(ErrorCode.InvalidRequiredAcks);
 
     /// <summary>Writes a record for each letter.</summary>
-    protected static async Task WriteAsync(TestCluster cluster, string letters, bool? commits = null)
+    protected static async Task WriteAsync(TestCluster cluster, string letters, bool? commits = null, bool isIdempotent = true)
     {
         await using KafkaClient client = cluster.CreateClient();
-        await using var producer = client.CreateProducer<string, string>(new() { TransactionalId = commits is null ? null : "writer" });
+        await using var producer = client.CreateProducer<string, string>(
+            new() { TransactionalId = commits is null ? null : "writer", EnableIdempotence = isIdempotent });
         var records = letters.Select(static letter => new ProducerRecord<string, string>(Topic, "key", $"{letter}"));
         if (commits is null)
         {
@@ -80,11 +81,25 @@ public abstract class MirrorPair : IAsyncLifetime
     protected static async Task<long> FindPositionAsync(TestCluster cluster, string group) =>
         Assert.Single(await Admin(cluster).ListGroupOffsetsAsync(group, null, Token)).Offset;
 
+    protected static async Task<string?> GetAsync(TestCluster cluster, string topic, string name) =>
+        (await Admin(cluster).DescribeConfigAsync(ConfigTarget.Topic(topic), Token))[name].Value;
+
+    protected static async Task SetAsync(TestCluster cluster, string topic, params ConfigChange[] changes)
+    {
+        await Admin(cluster).AlterConfigAsync(ConfigTarget.Topic(topic), changes, false, Token);
+        WaitFor(async () => await GetAsync(cluster, topic, changes[0].Name) == changes[0].Value);
+    }
+
     /// <summary>Puts the first note back, as if the mirror had been killed before it could write another.</summary>
     protected static async Task ForgetProgressAsync(TestCluster cluster)
     {
         var first = (await cluster.Topic(MirrorNotes.Topic).ReadAsync<string>(Token))[0];
+        await WriteNoteAsync(cluster, first.Key!, first.Value!);
+    }
+
+    protected static async Task WriteNoteAsync(TestCluster cluster, string key, string value)
+    {
         await using var producer = cluster.CreateClient().CreateProducer<string, string>();
-        await producer.ProduceAsync(MirrorNotes.Topic, first.Key, first.Value, null, Token);
+        await producer.ProduceAsync(MirrorNotes.Topic, key, value, null, Token);
     }
 }

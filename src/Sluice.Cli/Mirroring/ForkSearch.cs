@@ -1,0 +1,73 @@
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+
+namespace Sluice.Cli.Mirroring;
+
+/// <summary>
+/// A log can lose its end after the mirror has noted it, in a power cut or an unclean election, and give these offsets to new records.
+/// Those have a later leader epoch, so a note holds up to the end of its epoch. Without epochs, records are compared.
+/// </summary>
+internal sealed class ForkSearch(MirrorContext context, MirroredLog log)
+{
+    /// <summary>So much of the end is compared. Without a topic id, it could also be another log.</summary>
+    private const int ComparedOffsets = 1000;
+
+    private const short EpochVersion = 2;
+
+    private readonly TopicPartition _partition = log.Partition;
+
+    /// <summary>Returns the offset at which the records of later epochs begin, or null if that is unknown.</summary>
+    public async Task<long?> FindEndAsync(MirrorSide side, int? epoch)
+    {
+        if (epoch is not >= 0 || side.FindEpoch(_partition) is not { } current) return null;
+        var asked = new OffsetForLeaderEpochRequestPartition
+        {
+            Partition = _partition.Partition,
+            CurrentLeaderEpoch = current,
+            LeaderEpoch = epoch.Value,
+        };
+        var request = new OffsetForLeaderEpochRequest { Topics = [new() { Topic = _partition.Topic, Partitions = [asked] }] };
+        var response = await side.LinkToLeader(_partition)
+            .SendAsync<OffsetForLeaderEpochResponse>(ApiKey.OffsetForLeaderEpoch, EpochVersion, request);
+        if (response.Topics is not [{ Partitions: [var found] }]) throw side.Unavailable(_partition);
+        side.ThrowIfFailed(found.ErrorCode, _partition);
+        return found.EndOffset >= 0 ? found.EndOffset : null;
+    }
+
+    /// <summary>Returns the part of the map that still holds for the target.</summary>
+    public async Task<OffsetMap> CutAsync(CopyState state, long targetEnd, bool doubtsSource)
+    {
+        OffsetMap map = state.Map;
+        long? fork = await FindEndAsync(context.Target, state.TargetEpoch);
+        if (fork is not null) map = map.CutAt(fork.Value);
+        if (map.Last.Target > targetEnd) map = map.CutAt(Math.Max(map.Anchors[0].Target, targetEnd - ComparedOffsets));
+        return fork is null || doubtsSource ? await CutAtDifferenceAsync(map) : map;
+    }
+
+    private async Task<OffsetMap> CutAtDifferenceAsync(OffsetMap map)
+    {
+        // Markers at the end of one log add anchors, but no copies.
+        Anchor[] anchors = map.Anchors;
+        while (anchors is [.., var one, var next] && (one.Source == next.Source || one.Target == next.Target)) anchors = anchors[..^1];
+        if (anchors is not [.., var before, { IsParallel: true } last]) return map;
+        long start = Math.Max(before.Target, Math.Max(log.TargetStart, log.SourceStart + last.Shift));
+        if (await FindForkAsync(Math.Max(start, last.Target - ComparedOffsets), last) is null) return map;
+        return await FindForkAsync(start, last) is { } fork ? map.CutAt(fork) : map;
+    }
+
+    /// <summary>If the logs have different records in the same place, returns the target's offset up to which they agree.</summary>
+    private async Task<long?> FindForkAsync(long agreed, Anchor end)
+    {
+        var sources = new RecordCursor(context.Source, _partition, agreed - end.Shift, end.Source);
+        var targets = new RecordCursor(context.Target, _partition, agreed, end.Target);
+        RecordPrint? source = await sources.NextAsync();
+        while (await targets.NextAsync() is { } target)
+        {
+            while (source?.Offset + end.Shift < target.Offset) source = await sources.NextAsync();
+            if (source is not { } same || same.Offset + end.Shift != target.Offset) continue;
+            if (!same.IsLike(target)) return agreed;
+            agreed = target.Offset + 1;
+        }
+        return null;
+    }
+}
