@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Sluice.Cli.Mirroring;
 
 /// <summary>A position in the source, and the same position in the target.</summary>
@@ -6,5 +8,22 @@ namespace Sluice.Cli.Mirroring;
 /// <param name="IsParallel">Whether all records since the anchor before have the same shift as that anchor and this one.</param>
 internal readonly record struct Anchor(long Source, long Target, bool IsParallel = false)
 {
+    /// <summary>Whether the target has records of others since the anchor before, which the copy has passed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool TargetHasMore { get; init; }
+
+    /// <summary>The same for the source. These records were passed while it was the target.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SourceHasMore { get; init; }
+
     public long Shift => Target - Source;
+
+    public Anchor Reverse() => new(Target, Source, IsParallel) { TargetHasMore = SourceHasMore, SourceHasMore = TargetHasMore };
+
+    /// <summary>Returns this anchor for a map from which the one before it is dropped.</summary>
+    public Anchor Absorb(Anchor before) => new(Source, Target)
+    {
+        TargetHasMore = TargetHasMore || before.TargetHasMore,
+        SourceHasMore = SourceHasMore || before.SourceHasMore,
+    };
 }

@@ -30,9 +30,7 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
             state = await new TailMatch(context, log, targetStart, targetEnd).RunAsync(state, isTurning, hasForked);
 
         long position = state.Map.Last.Source;
-        if (log.SourceStart > Math.Max(position, state.Start))
-            context.Report.Fail(
-                $"The source has deleted the offsets {position} to {log.SourceStart - 1} of {_partition} before their copy.");
+        ReportUncopied(state);
         if (position > log.SourceStart && !(state.Mark?.LastOffset >= position - 1))
             state = state with { Mark = (await ReadFirstAsync(position - 1)).Mark };
         log.State = state with { SourceId = _sourceId, TargetId = _targetId, TargetEpoch = context.Target.FindEpoch(_partition) };
@@ -58,6 +56,19 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
         return (turned, true, fork is null);
     }
 
+    private void ReportUncopied(CopyState state)
+    {
+        long position = state.Map.Last.Source;
+        if (log.SourceStart > Math.Max(position, state.Start))
+            context.Report.Fail(
+                $"The source has deleted the offsets {position} to {log.SourceStart - 1} of {_partition} before their copy.");
+        foreach ((long first, long last) in state.Map.FindLeftOut(log.SourceStart))
+        {
+            context.Report.Warn($"The source has records among the offsets {first} to {last} of {_partition} that are not copied.\n"
+                + "A mirror with --append has passed them on its way there. Save them before you give up the source.");
+        }
+    }
+
     private CopyState Begin(long targetStart, long targetEnd)
     {
         if (targetStart < targetEnd && !context.Options.Appends)
@@ -68,7 +79,8 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
         log.Topic.IsConfigured = false;
         log.SavedState = null;
         bool keepsOffsets = takesCopies && targetStart >= targetEnd && targetEnd <= log.SourceStart;
-        return new CopyState(new([new Anchor(keepsOffsets ? targetEnd : log.SourceStart, targetEnd)]), _sourceId, _targetId)
+        var first = new Anchor(keepsOffsets ? targetEnd : log.SourceStart, targetEnd) { TargetHasMore = targetStart < targetEnd };
+        return new CopyState(new([first]), _sourceId, _targetId)
         {
             Turn = context.OppositeNotes.Find<CopyState>(log.NoteName)?.Turn + 1 ?? 0,
             KeepsGaps = takesCopies,

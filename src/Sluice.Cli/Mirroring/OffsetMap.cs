@@ -17,12 +17,14 @@ internal sealed record OffsetMap(Anchor[] Anchors, long TurnedAt = 0)
     {
         if (next.Source == Last.Source && next.Target == Last.Target) return this;
         next = next with { IsParallel = next.IsParallel && next.Shift == Last.Shift };
-        List<Anchor> all = [.. Anchors.AsSpan(..^(next.IsParallel && Last.IsParallel ? 1 : 0)), next];
+        bool extendsLast = (next.IsParallel && Last.IsParallel)
+            || (next.TargetHasMore && Anchors is [.., var before, { TargetHasMore: true }] && before.Source == next.Source);
+        List<Anchor> all = [.. Anchors.AsSpan(..^(extendsLast ? 1 : 0)), next];
         if (all.Count > MaxAnchors)
         {
             int dropped = Enumerable.Range(1, all.Count - 2).MinBy(i => MeasureWorth(all[i - 1], all[i], all[i + 1]));
+            all[dropped + 1] = all[dropped + 1].Absorb(all[dropped]);
             all.RemoveAt(dropped);
-            all[dropped] = all[dropped] with { IsParallel = false };
         }
         return new([.. all], TurnedAt);
     }
@@ -40,8 +42,17 @@ internal sealed record OffsetMap(Anchor[] Anchors, long TurnedAt = 0)
         return Anchors[next - 1];
     }
 
-    public OffsetMap Reverse() =>
-        new([.. Anchors.Select(static one => one with { Source = one.Target, Target = one.Source })], Last.Target);
+    /// <summary>Returns the map for the way back. It ends before passed records that no copy follows, so that these are copied.</summary>
+    public OffsetMap Reverse()
+    {
+        Anchor[] kept = [.. Anchors.TakeWhile((one, i) => i == 0 || !one.TargetHasMore || Anchors[i - 1].Source < Last.Source)];
+        return new([.. kept.Select(static one => one.Reverse())], kept[^1].Target);
+    }
+
+    /// <summary>Returns the ranges of the source, from an offset on, in which there are records that are never copied.</summary>
+    public IEnumerable<(long First, long Last)> FindLeftOut(long start) => Anchors.Index()
+        .Where(one => one.Item.SourceHasMore && one.Item.Source > start)
+        .Select(one => (Math.Max(start, one.Index > 0 ? Anchors[one.Index - 1].Source : 0), one.Item.Source - 1));
 
     /// <summary>Forgets what is behind an offset of the target.</summary>
     public OffsetMap CutAt(long target)

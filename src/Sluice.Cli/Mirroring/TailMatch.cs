@@ -24,21 +24,32 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
         long end = targetEnd - from.Shift;
         long start = Math.Max(from.Source, Math.Max(log.SourceStart, targetStart - from.Shift));
         var originals = new RecordCursor(context.Source, _partition, start, end);
-        var copies = new RecordCursor(context.Target, _partition, start + from.Shift, targetEnd);
+        var copies = new RecordCursor(context.Target, _partition, Math.Max(from.Target, targetStart), targetEnd);
         (RecordPrint? original, RecordPrint? copy) = (await originals.NextAsync(), await copies.NextAsync());
-        bool hasMatched = false;
+        (bool hasMatched, long? unproven) = (false, copy?.Offset);
+        while (copy?.Offset < start + from.Shift) copy = await copies.NextAsync();
         while (original is not null || copy is not null)
         {
             int order = (original?.Offset + from.Shift ?? long.MaxValue).CompareTo(copy?.Offset ?? long.MaxValue);
             if (order == 0 ? !original!.Value.IsLike(copy!.Value) : !log.Topic.IsCompacted) return false;
-            hasMatched |= order == 0;
+            if (order == 0) (hasMatched, unproven) = (true, null);
+            else unproven ??= copy?.Offset;
             if (order <= 0) original = await originals.NextAsync();
             if (order >= 0) copy = await copies.NextAsync();
         }
         ThrowIfUnfinished(copies);
         if (originals.Reached < end) await ThrowIfSourceHidesMoreAsync(originals);
         if (originals.Reached < end || copies.HasSeenProducers) return false;
-        return hasMatched || (!hasForked && !await WouldSkipAsync(from.Source, end));
+        if (!hasMatched && (hasForked || await WouldSkipAsync(from.Source, end))) return false;
+        WarnIfUnproven(unproven);
+        return true;
+    }
+
+    private void WarnIfUnproven(long? offset)
+    {
+        if (offset is null) return;
+        context.Report.Warn($"The source has no originals left for the offsets {offset} to {targetEnd - 1} of {_partition} on the target.\n"
+            + "They count as copies. If others have written them, the way back will leave them out.");
     }
 
     /// <summary>If no copy is left, nothing shows that it was a mirror which used up these offsets on the target.</summary>
@@ -70,7 +81,10 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
             }
             if (original is null && !hasSeenEnd) await ThrowIfSourceHidesMoreAsync(originals);
             hasSeenEnd = original is null;
-            OnUnmatched(copy, producer.HasWritten(copy), state.Map.Last, targetHasGaps: copy.Offset > expected);
+            if (producer.HasWritten(copy) && MayLackOriginal(state.Map.Last, targetHasGaps: copy.Offset > expected)) continue;
+            OnForeign(copy);
+            map = map.Add(at).Add(new Anchor(at.Source, copy.Offset + 1) { TargetHasMore = true });
+            at = map.Last;
         }
         ThrowIfUnfinished(copies);
 
@@ -81,14 +95,17 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
         return state with { Map = map.Add(at).Add(new Anchor(sourceEnd, targetEnd, IsParallel: true)), SequenceBase = sequenceBase };
     }
 
-    private void OnUnmatched(RecordPrint copy, bool isOwn, Anchor from, bool targetHasGaps)
+    private bool MayLackOriginal(Anchor from, bool targetHasGaps)
     {
-        if (isOwn && (log.Topic.IsCompacted || from.Source < log.SourceStart || from.Target < targetStart))
-        {
-            // If only the source has removed records, the comparison finds its place again behind them.
-            if (targetHasGaps) context.Report.Warn($"The target has removed recent copies in {_partition}, so some may come twice.");
-            return;
-        }
+        if (!log.Topic.IsCompacted && from.Source >= log.SourceStart && from.Target >= targetStart) return false;
+
+        // If only the source has removed records, the comparison finds its place again behind them.
+        if (targetHasGaps) context.Report.Warn($"The target has removed recent copies in {_partition}, so some may come twice.");
+        return true;
+    }
+
+    private void OnForeign(RecordPrint copy)
+    {
         if (!context.Options.Appends)
         {
             throw new CommandFailedException($"The target has a record at offset {copy.Offset} that the source lacks: "
