@@ -12,6 +12,9 @@ internal sealed record OffsetMap(Anchor[] Anchors, long TurnedAt = 0)
 
     public bool KeepsOffsets => Anchors is [{ Shift: 0 }] or [{ Shift: 0 }, { IsParallel: true }];
 
+    /// <summary>Whether the target has records that are no copies.</summary>
+    public bool TargetHasOriginals => TurnedAt > 0 || Anchors.Any(static one => one.TargetHasMore);
+
     /// <summary>Adds a later anchor. It counts as parallel only if it has the shift of the last one.</summary>
     public OffsetMap Add(Anchor next)
     {

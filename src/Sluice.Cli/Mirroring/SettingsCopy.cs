@@ -52,6 +52,13 @@ internal sealed class SettingsCopy(MirrorContext context)
     private static int ReadNumber(Settings settings, string name) =>
         int.TryParse(Read(settings, name), CultureInfo.InvariantCulture, out int number) ? number : 0;
 
+    private static bool KeepsAsMuch(string name, string wanted, string present) => name == Policy
+        ? wanted.Split(',', StringSplitOptions.TrimEntries).All(one => present.Contains(one, StringComparison.Ordinal))
+        : ParseLimit(wanted) >= ParseLimit(present);
+
+    private static long ParseLimit(string text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out long limit) && limit >= 0 ? limit : long.MaxValue;
+
     private async Task CopyAsync(MirroredTopic topic, Settings source, Settings target, bool changes)
     {
         topic.IsCompacted |= (Read(source, Policy) + Read(target, Policy)).Contains("compact", StringComparison.Ordinal);
@@ -62,6 +69,7 @@ internal sealed class SettingsCopy(MirrorContext context)
         var own = target.Where(static one => one.Value.Origin == ConfigOrigin.Topic)
             .ToDictionary(static x => x.Key, static x => x.Value.Value);
         IEnumerable<ConfigChange> all = context.Options.CopiesSettings ? Compare(topic.Name, source, target) : [];
+        if (MayHaveOriginals(topic)) all = all.Where(change => SparesOriginals(topic.Name, change, Read(target, change.Name)));
 
         // The vital ones change together: a new policy with the old retention could delete what the source keeps.
         foreach (var together in all.GroupBy(static one => Vital.Contains(one.Name) ? "" : one.Name))
@@ -79,6 +87,18 @@ internal sealed class SettingsCopy(MirrorContext context)
             }
         }
         topic.IsConfigured = true;
+    }
+
+    /// <summary>The mirror knows nothing about partitions that only the target has.</summary>
+    private bool MayHaveOriginals(MirroredTopic topic) => context.Target.Find(new(topic.Name, topic.Logs.Length)) is not null
+        || topic.Logs.Any(static log => log.State?.Map.TargetHasOriginals == true);
+
+    private bool SparesOriginals(string topic, ConfigChange change, string present)
+    {
+        if (change.Name == TimeType || !Vital.Contains(change.Name) || KeepsAsMuch(change.Name, change.Value!, present)) return true;
+        context.Report.Warn($"{topic} keeps {change.Name}={present} on the target, although the source has {change.Value}.\n"
+            + "That could delete the target's own records. Change it there yourself if you want that.");
+        return false;
     }
 
     private IEnumerable<ConfigChange> Compare(string topic, Settings source, Settings target)

@@ -1,0 +1,33 @@
+using Xunit;
+
+namespace Sluice.CliTests.Mirroring;
+
+public sealed class TargetRetentionTests : MirrorPair
+{
+    [Theory]
+    [InlineData(1, "--append"), InlineData(2, "")]
+    public async Task A_target_with_records_of_its_own_gets_only_the_settings_that_keep_more(int partitions, string flags)
+    {
+        await Admin(New).CreateTopicAsync(Topic, partitions, cancellationToken: Token);
+        await SetAsync(New, Topic, ConfigChange.Set("retention.ms", "-1"), ConfigChange.Set("retention.bytes", "5000000"));
+        await SetAsync(Old, Topic, ConfigChange.Set("cleanup.policy", "compact"));
+        if (partitions == 1) await WriteAsync(New, "x");
+
+        Assert.Contains("keeps retention.ms=-1", Mirror(Old, New, flags).Error, StringComparison.Ordinal);
+
+        WaitFor(async () => await GetAsync(New, Topic, "retention.bytes") == "-1");
+        Assert.Equal(("-1", "delete"), (await GetAsync(New, Topic, "retention.ms"), await GetAsync(New, Topic, "cleanup.policy")));
+    }
+
+    [Fact]
+    public async Task The_way_back_does_not_shorten_the_retention_of_the_originals()
+    {
+        await SetAsync(Old, Topic, ConfigChange.Set("retention.ms", "9000000000"));
+        await WriteAsync(Old, "a");
+        Mirror(Old, New, "--no-configs");
+
+        Mirror(New, Old);
+
+        Assert.Equal("9000000000", await GetAsync(Old, Topic, "retention.ms"));
+    }
+}
