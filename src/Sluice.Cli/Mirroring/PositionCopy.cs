@@ -7,9 +7,9 @@ namespace Sluice.Cli.Mirroring;
 internal sealed class PositionCopy(MirrorContext context)
 {
     /// <summary>The positions that had to be counted, so that the next count begins there. Each lives for two rounds.</summary>
-    private Dictionary<(string Note, Anchor From), Anchor> _counted = [];
+    private Dictionary<(string Group, TopicPartition, Anchor From), Anchor> _counted = [];
 
-    private Dictionary<(string Note, Anchor From), Anchor> _countedBefore = [];
+    private Dictionary<(string Group, TopicPartition, Anchor From), Anchor> _countedBefore = [];
 
     /// <summary>Returns false if some group must be tried again.</summary>
     public async Task<bool> RunAsync(Dictionary<TopicPartition, CopyState> states)
@@ -28,8 +28,6 @@ internal sealed class PositionCopy(MirrorContext context)
         }
         return isDone;
     }
-
-    private static string Name(GroupListing group, TopicPartitionOffset one) => $"position/{one.Topic}/{one.Partition}/{group.Id}";
 
     private static async Task<TopicPartitionOffset[]> ListAsync(MirrorSide side, GroupListing group)
     {
@@ -57,45 +55,27 @@ internal sealed class PositionCopy(MirrorContext context)
         List<TopicPartitionOffset> translated = [];
         foreach (TopicPartitionOffset one in originals)
         {
-            long offset = await TranslateAsync(Name(group, one), one, states[one.TopicPartition].Map);
+            long offset = await TranslateAsync(group.Id, one, states[one.TopicPartition].Map);
             translated.Add(one with { Offset = offset, LeaderEpoch = -1 });
         }
         var present = (await ListAsync(context.Target, group)).ToDictionary(static one => one.TopicPartition);
         await context.Notes.RefreshAsync();
-        List<(TopicPartitionOffset Position, PositionNote Note)> moves = [];
+        List<(TopicPartitionOffset Position, PositionHistory History, PositionNote Note)> moves = [];
         foreach ((TopicPartitionOffset original, TopicPartitionOffset wanted) in originals.Zip(translated))
         {
             long before = present.TryGetValue(wanted.TopicPartition, out TopicPartitionOffset found) ? found.Offset.Value : -1;
             var note = new PositionNote(states[wanted.TopicPartition].Turn, original.Offset, before, wanted.Offset);
-            if (before == wanted.Offset.Value && (found.Metadata ?? "") == (wanted.Metadata ?? "")) continue;
-            if (before < 0 || MayReplace(group, original, note)) moves.Add((wanted, note));
+            var history = new PositionHistory(context, group.Id, wanted.TopicPartition);
+            bool isThere = before == wanted.Offset.Value && (found.Metadata ?? "") == (wanted.Metadata ?? "");
+            if (isThere ? history.IsOutdatedBy(note) : history.Allows(note)) moves.Add((wanted, history, note));
         }
         if (moves.Count == 0) return;
-        await context.Notes.WriteAsync(moves.Select(move => (Name(group, move.Position), move.Note)));
-        await CommitAsync(group, moves.Select(static move => move.Position));
+        await context.Notes.WriteAsync(moves.Select(static move => (move.History.NoteName, move.Note)));
+        if (await TryCommitAsync(group, moves.Select(static move => move.Position)))
+            await context.Notes.WriteAsync(moves.Select(static move => (move.History.ReceiptName, move.Note)));
     }
 
-    private bool MayReplace(GroupListing group, TopicPartitionOffset original, PositionNote move)
-    {
-        string name = Name(group, original);
-        if (context.Notes.Find<PositionNote>(name) is { } note && note.Turn == move.Turn)
-        {
-            if (move.Before == note.Written || move.Before == note.Before) return true;
-        }
-        else if (move.Turn > 0)
-        {
-            // On the way back, the target has the position from before the move. That stays if the group has never worked on the source.
-            PositionNote? opposite = context.OppositeNotes.Find<PositionNote>(name);
-            if (opposite?.Written == move.Original) return false;
-            bool hasRewound = opposite?.Original == move.Before && move.Original < opposite.Written;
-            if (hasRewound || move.Written >= move.Before) return true;
-        }
-        context.Report.Warn($"The group \"{group.Id}\" has positions of its own in {original.Topic} on the target, so they stay.\n"
-            + "To have those of the source, remove them with 'sluice group delete-offsets'.");
-        return false;
-    }
-
-    private async Task CommitAsync(GroupListing group, IEnumerable<TopicPartitionOffset> positions)
+    private async Task<bool> TryCommitAsync(GroupListing group, IEnumerable<TopicPartitionOffset> positions)
     {
         // A commit has no condition. If the mirror ended while one is on its way, that could replace a newer position.
         if (context.Stop.IsCancellationRequested) return;
@@ -105,11 +85,13 @@ internal sealed class PositionCopy(MirrorContext context)
                 ? await context.Target.Admin.AlterShareGroupOffsetsAsync(group.Id, positions)
                 : await context.Target.Admin.AlterGroupOffsetsAsync(group.Id, positions);
             foreach (var result in results) result.EnsureSuccess();
+            return true;
         }
         catch (KafkaException e)
             when (e.Error.Code is ErrorCode.UnknownMemberId or ErrorCode.RebalanceInProgress or ErrorCode.NonEmptyGroup)
         {
             OnActive(group);
+            return false;
         }
     }
 
@@ -117,12 +99,13 @@ internal sealed class PositionCopy(MirrorContext context)
         context.Report.Warn($"The group \"{group.Id}\" has members on the target, so its positions are not copied.");
 
     /// <summary>Records that the source has removed since their copy are not counted, which can only make the result earlier.</summary>
-    private async Task<long> TranslateAsync(string name, TopicPartitionOffset original, OffsetMap map)
+    private async Task<long> TranslateAsync(string group, TopicPartitionOffset original, OffsetMap map)
     {
         long position = original.Offset;
         Anchor anchor = map.Find(position);
         if (anchor.Source == position) return anchor.Target;
-        Anchor from = _countedBefore.TryGetValue((name, anchor), out Anchor known) && known.Source <= position ? known : anchor;
+        var key = (group, original.TopicPartition, anchor);
+        Anchor from = _countedBefore.TryGetValue(key, out Anchor known) && known.Source <= position ? known : anchor;
         long target = from.Target;
         if (from.Source < position && anchor.Source < map.TurnedAt)
         {
@@ -135,7 +118,7 @@ internal sealed class PositionCopy(MirrorContext context)
             while (await records.NextAsync() is not null) target++;
             if (records.Reached < position) throw context.Source.Unavailable(original.TopicPartition);
         }
-        _counted[(name, anchor)] = new Anchor(position, target);
+        _counted[key] = new Anchor(position, target);
         return target;
     }
 
