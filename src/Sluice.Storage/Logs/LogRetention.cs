@@ -23,19 +23,10 @@ internal static class LogRetention
     public static void DeleteFirst(LogState state, int count, bool areCopied)
     {
         FlushFirst(state, count);
-        LocalStartFile? file = null;
-        if (areCopied)
-        {
-            using (state.Lock.EnterScope()) file = new(state.LogStartOffset, state.Segments[count].BaseOffset, state.Epochs.Entries);
-            state.Directory.Disk.SyncDirectory(state.Path); // the file must not outlast the segment and the snapshot that it names
-            file.Write(state.Directory.Disk, state.Path);
-        }
-        else
-        {
-            LocalStartFile.Delete(state);
-        }
-
-        foreach (LogSegment segment in TakeFirst(state, count, file)) state.DeleteFiles(segment);
+        LocalStartFile? file = areCopied || state.LocalStartFile is not null
+            ? LocalStartFile.Write(state, state.Segments[count].BaseOffset, keepsLogStart: areCopied)
+            : null;
+        foreach (LogSegment segment in TakeFirst(state, count, areCopied, file)) state.DeleteFiles(segment);
         state.Directory.Disk.SyncDirectory(state.Path);
         using (state.Lock.EnterScope()) state.RemovedBelow = 0;
     }
@@ -109,13 +100,13 @@ internal static class LogRetention
         if (newBase >= flushedEnd) LogClose.FlushFile(state, SegmentFiles.Path(state.Path, newBase, SegmentFiles.ProducerSnapshot));
     }
 
-    private static LogSegment[] TakeFirst(LogState state, int count, LocalStartFile? file)
+    private static LogSegment[] TakeFirst(LogState state, int count, bool areCopied, LocalStartFile? file)
     {
         using var held = state.Lock.EnterScope();
         LogSegment[] taken = state.Segments.TakeFirst(count);
         state.LocalStartFile = file;
-        if (file is null) state.AdvanceStart(state.Segments[0].BaseOffset);
-        else Array.ForEach(taken, static segment => segment.IsReplaced = true);
+        if (areCopied) Array.ForEach(taken, static segment => segment.IsReplaced = true);
+        else state.AdvanceStart(state.Segments[0].BaseOffset);
         state.RemovedBelow = state.LogStartOffset;
         return taken;
     }

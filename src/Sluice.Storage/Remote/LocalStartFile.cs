@@ -9,9 +9,9 @@ using Sluice.Storage.Segments;
 namespace Sluice.Storage.Remote;
 
 /// <summary>
-/// The file <c>local-log-start</c>, which a replica has if its log begins before its first segment. Without it, the replica would take the
-/// records in the store for deleted. It is written before segments go, and a start deletes those that a crash has left. It has one line of
-/// numbers:
+/// The file <c>local-log-start</c>, which a replica has while some of its records are in the store. Without it, the replica would take the
+/// records before its first segment for deleted. It is written before segments go, and a start deletes those that a crash has left. It has
+/// one line of numbers:
 /// <code>
 /// CRC-32C of the rest | version = 0 | log start | base offset of the first segment | epoch and start offset of the epochs before that
 /// </code>
@@ -59,6 +59,36 @@ public sealed class LocalStartFile
         static bool IsLog(DiskEntry entry) => SegmentFiles.TryParse(entry.Name, SegmentFiles.Log, out _);
     }
 
+    /// <summary>
+    /// Writer: writes or deletes the file, as the log needs it. The file must exist before any segment leaves the disk. Otherwise, the loss
+    /// of the first one would move the log start, and its copy would be deleted.
+    /// </summary>
+    internal static void Update(LogState state)
+    {
+        bool hasCopies;
+        using (state.Lock.EnterScope())
+            hasCopies = state.Remote?.CopiedEnd is { } end ? end > state.LogStartOffset : state.LocalStartFile is not null;
+        if (!state.BeginsRemotely && !(hasCopies && state.Settings.IsTiered))
+        {
+            Delete(state);
+        }
+        else if (state.LocalStartFile?.LocalStart != state.Segments[0].BaseOffset)
+        {
+            LocalStartFile file = Write(state, state.Segments[0].BaseOffset, keepsLogStart: true);
+            using (state.Lock.EnterScope()) state.LocalStartFile = file;
+        }
+    }
+
+    /// <summary>Writer: durably writes the file for a log whose first segment will begin at <paramref name="localStart"/>.</summary>
+    internal static LocalStartFile Write(LogState state, long localStart, bool keepsLogStart)
+    {
+        LocalStartFile file;
+        using (state.Lock.EnterScope()) file = new(keepsLogStart ? state.LogStartOffset : localStart, localStart, state.Epochs.Entries);
+        state.Directory.Disk.SyncDirectory(state.Path); // the file must not outlast the segment and the snapshot that it names
+        file.Write(state.Directory.Disk, state.Path);
+        return file;
+    }
+
     /// <summary>Writer: deletes the file durably, if the log has one.</summary>
     internal static void Delete(LogState state)
     {
@@ -80,7 +110,15 @@ public sealed class LocalStartFile
         if (start >= state.LogStartOffset) return;
         EpochEntry[] local = state.Epochs.Entries.ToArray();
         state.Epochs.Clear();
-        foreach (EpochEntry entry in _epochs.Length > 0 ? _epochs : checkpoint) state.Epochs.Assign(entry.Epoch, entry.StartOffset);
+        foreach (EpochEntry entry in _epochs) state.Epochs.Assign(entry.Epoch, entry.StartOffset);
+
+        // Only the checkpoint has the epochs of segments that were lost.
+        foreach (EpochEntry entry in checkpoint)
+        {
+            if (entry.StartOffset >= LocalStart && entry.Epoch > state.Epochs.LatestEpoch)
+                state.Epochs.Assign(entry.Epoch, entry.StartOffset);
+        }
+
         state.Epochs.TruncateFromEnd(state.LogStartOffset);
 
         // The checkpoint may be from before the log began again, and then its last epoch is older than these.

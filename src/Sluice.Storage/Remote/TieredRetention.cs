@@ -35,7 +35,7 @@ internal static class TieredRetention
     {
         try
         {
-            if (!state.BeginsRemotely) LocalStartFile.Delete(state);
+            LocalStartFile.Update(state);
             if (state.Remote is not { } remote) return;
             int count = CountDue(state, nowMs);
             if (count == state.Segments.Count || HoldsUpOrphan(state, remote)) LogRoll.Roll(state, state.LogEndOffset, nowMs);

@@ -62,10 +62,12 @@ internal sealed class TieredLog : IDisposable
         return this;
     }
 
-    public TieredLog DeleteLocal()
+    public TieredLog DeleteLocal() => DeleteLocalBefore(Log.LogEndOffset);
+
+    public TieredLog DeleteLocalBefore(long offset)
     {
         Steps.List();
-        Log.Remote!.WantedLocalStart = Log.LogEndOffset;
+        Log.Remote!.WantedLocalStart = offset;
         Steps.CompareCopies();
         Steps.DeleteLocal(NowMs);
         return this;

@@ -225,6 +225,25 @@ public sealed class TieringStepsTests : IDisposable
         Assert.False(LocalStartFile.BelongsTo(log.Disk.List(log.Log.Path)));
     }
 
+    [Theory]
+    [InlineData(0, 0, "1234")]
+    [InlineData(0, 1, "1234")]
+    [InlineData(1, 1, "234")]
+    public void Uploaded_segments_that_were_deleted_by_hand_are_read_from_the_store(long logStart, long localStart, string expected)
+    {
+        using var log = new TieredLog(_store);
+        log.Append("1|2|3|4").Lead(4).Log.DeleteOldSegments(TieredLog.NowMs);
+        log.Log.AdvanceLogStart(logStart);
+        log.Log.DeleteOldSegments(TieredLog.NowMs);
+        log.DeleteLocalBefore(localStart).Directory.Stop();
+        foreach (var file in log.Disk.List(log.Log.Path).Where(static one => SegmentFiles.TryParseOffset(one.Name, out long at) && at < 3))
+            log.Disk.DeleteFile($"{log.Log.Path}/{file.Name}");
+
+        using var opened = new TieredLog(_store, log.Disk);
+
+        Assert.Equal(expected, opened.Lead(5).ReadAll());
+    }
+
     [Fact]
     public void Records_stay_on_the_disk_while_the_store_has_others_with_their_offsets_and_epochs()
     {
