@@ -60,6 +60,15 @@ groups:
           description: Read its log before each start. If that just ends, check the limit for its memory.
           console: /brokers
 
+      - alert: SluiceTieredStorageFails
+        expr: increase(kafka_server_brokertopicmetrics_remotecopyerrors_total{job=~"sluice.*", topic=""}[3m]) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} can't copy segments to tiered storage."
+          description: Its disks fill up meanwhile. Look for "Tiered storage could not" in its log.
+          console: /brokers
+
       - alert: SluiceLogDirectoryOffline
         expr: kafka_log_logmanager_logdirectoryoffline{job=~"sluice.*"} == 1
         for: 1m

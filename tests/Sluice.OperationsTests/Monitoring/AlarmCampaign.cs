@@ -40,7 +40,8 @@ public sealed class AlarmCampaign(ITestOutputHelper output)
         await shop.StartAsync();
 
         await WatchHealthyClusterAsync();
-        await Task.WhenAll(DisturbShopAsync(shop), FillDiskAsync(second), AgeCertificateAsync(first), SlowDownAsync(third, first));
+        await Task.WhenAll(
+            DisturbShopAsync(shop), FillDiskAsync(second), AgeCertificateAsync(first), SlowDownAsync(third, first), HideStoreAsync(first));
         await BreakNodesAsync(second, third);
         foreach (MonitoredNode node in nodes[1..]) node.Start();
         await prometheus.WaitForAsync($"{AllRun} and absent(ALERTS)");
@@ -73,6 +74,12 @@ public sealed class AlarmCampaign(ITestOutputHelper output)
     {
         await ExpectAsync(() => node.FillDisk(percent: 82), On(node), "SluiceDiskAlmostFull", "SluiceDiskFullWithinADay");
         node.FillDisk(percent: 0);
+    }
+
+    private async Task HideStoreAsync(MonitoredNode node)
+    {
+        await ExpectAsync(() => Directory.Move(node.Store, $"{node.Store}-hidden"), On(node), "SluiceTieredStorageFails");
+        Directory.Move($"{node.Store}-hidden", node.Store);
     }
 
     private async Task AgeCertificateAsync(MonitoredNode node)

@@ -19,6 +19,9 @@ internal sealed class MonitoredNode(string parent, int id, int firstPort) : IDis
     /// <summary>The address of the metrics, which is the node's name in Prometheus.</summary>
     public string Instance => AddressOf(id, 3);
 
+    /// <summary>The folder for tiered storage, which all nodes share.</summary>
+    public string Store { get; } = $"{parent}/store";
+
     private string Properties => $"{_folder}/server.properties";
 
     /// <summary>The disk without the metadata. The node survives its failure.</summary>
@@ -32,6 +35,7 @@ internal sealed class MonitoredNode(string parent, int id, int firstPort) : IDis
             Run("mount", "-t", "tmpfs", "-o", "size=256m", "tmpfs", disk);
             _mounted.Add(disk);
         }
+        Directory.CreateDirectory(Store);
         ReplaceCertificate(days: 15);
         File.WriteAllText(Properties, $"""
             process.roles=broker,controller
@@ -42,6 +46,9 @@ internal sealed class MonitoredNode(string parent, int id, int firstPort) : IDis
             controller.quorum.voters=1@{AddressOf(1, 1)},2@{AddressOf(2, 1)},3@{AddressOf(3, 1)}
             log.dirs={string.Join(',', _mounted.Select(static disk => disk + "/data"))}
             offsets.topic.num.partitions=1
+            remote.log.storage.system.enable=true
+            remote.log.manager.task.interval.ms=500
+            sluice.remote.storage.url=file://{Store}
             ssl.keystore.type=PEM
             ssl.keystore.location={_folder}/key.pem
             sluice.http.listeners=http://{Instance}

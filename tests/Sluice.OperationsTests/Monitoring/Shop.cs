@@ -18,6 +18,7 @@ internal sealed class Shop(string bootstrap) : IAsyncDisposable
         [
             new("orders") { Replicas = [[1, 2, 3], [2, 3, 1], [3, 1, 2]] },
             new("payments") { Replicas = [[1, 2, 3]], Configs = new Dictionary<string, string> { ["min.insync.replicas"] = "3" } },
+            new("archive") { Replicas = [[1]], Configs = new Dictionary<string, string> { ["remote.storage.enable"] = "true" } },
             new(DeadLetters) { Replicas = [[1, 2, 3]] },
 
             // Whichever node coordinates the group has only one of these partitions.

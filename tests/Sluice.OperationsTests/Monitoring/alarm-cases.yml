@@ -85,3 +85,13 @@ tests:
       - eval_time: 30m
         expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         exp_samples: [{ labels: '{alertname="SluiceDiskFullWithinADay", instance="hours"}', value: 1 }]
+
+  - name: One failed upload is no alarm, but lasting failures are
+    interval: 1m
+    input_series:
+      - { series: 'kafka_server_brokertopicmetrics_remotecopyerrors_total{job="sluice", instance="once"}', values: 0 1+0x14 }
+      - { series: 'kafka_server_brokertopicmetrics_remotecopyerrors_total{job="sluice", instance="lasting"}', values: 0+2x15 }
+    promql_expr_test:
+      - eval_time: 12m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        exp_samples: [{ labels: '{alertname="SluiceTieredStorageFails", instance="lasting"}', value: 1 }]
