@@ -78,7 +78,7 @@ internal sealed class PositionCopy(MirrorContext context)
     private async Task<bool> TryCommitAsync(GroupListing group, IEnumerable<TopicPartitionOffset> positions)
     {
         // A commit has no condition. If the mirror ended while one is on its way, that could replace a newer position.
-        if (context.Stop.IsCancellationRequested) return;
+        if (context.Stop.IsCancellationRequested) return false;
         try
         {
             var results = group.Kind == GroupKind.Share
