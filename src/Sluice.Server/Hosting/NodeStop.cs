@@ -9,9 +9,9 @@ using Sluice.Storage.Logs;
 namespace Sluice.Server.Hosting;
 
 /// <summary>
-/// Stops a node cleanly: accept no more connections and requests, finish the produce requests in progress, ask the controller for
-/// permission, close the connections, close the logs, write the checkpoints and the marker of a clean stop, close the metadata log, and
-/// unlock the directories.
+/// Stops a node cleanly: serve until a controller responds, accept no more connections and requests, finish the produce requests in
+/// progress, ask the controller for permission, close the connections, close the logs, write the checkpoints and the marker of a clean
+/// stop, close the metadata log, and unlock the directories.
 /// <para>Each step runs on the lane that owns what it stops. If a disk fails, its directory gets no marker, and the next start recovers the
 /// logs there. The other steps still happen.</para>
 /// </summary>
@@ -26,6 +26,11 @@ internal sealed class NodeStop(
         _onStopped = onStopped;
         seams.Log.NodeStopping(settings.NodeId);
         setState(NodeState.PendingControlledShutdown);
+        parts.Lifecycle.WaitForController(StopServing);
+    }
+
+    private void StopServing()
+    {
         if (parts.Network.AcceptorLane is { } acceptor) acceptor.Post(_ => StopAccepting(acceptor));
         else StopReading();
     }

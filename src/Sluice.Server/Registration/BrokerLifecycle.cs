@@ -28,7 +28,7 @@ namespace Sluice.Server.Registration;
 /// </summary>
 internal sealed class BrokerLifecycle
 {
-    /// <summary>The time between two heartbeats until the broker is unfenced, and while it waits for permission to stop.</summary>
+    /// <summary>The time between two heartbeats until the broker is unfenced, and while its stop waits for the controller.</summary>
     private const int FastHeartbeatMs = 10;
 
     /// <summary>The pause after a registration was refused.</summary>
@@ -44,10 +44,12 @@ internal sealed class BrokerLifecycle
     private readonly long _previousEpoch;
     private readonly ActionTimer _timer;
     private NodeRegistration? _registration;
+    private Action? _onWaitOver;
     private Action? _onMustWait;
     private Action? _onMayStop;
-    private Instant _stopBy;
-    private Instant _heardAt; // when the controller responded last, or the stop began
+    private Instant _stopWaitsSince;
+    private long _stopWaitLeftMs; // for both waits of a stop together
+    private Instant _heardAt; // when the controller responded last
     private Instant _registerBy;
     private ErrorCode _refusal;
     private long _lastEpoch = -1; // of the last registration, also if it has ended since
@@ -71,6 +73,7 @@ internal sealed class BrokerLifecycle
         IncarnationId = RandomIds.Next(random);
         _previousEpoch = PreviousEpoch(_dataDirectories);
         _timer = new ActionTimer(OnTimerDue);
+        _stopWaitLeftMs = settings.Cluster.StopTimeoutMs / 2; // the rest is for closing the logs
     }
 
     /// <summary>A new id for each run of the process.</summary>
@@ -84,6 +87,8 @@ internal sealed class BrokerLifecycle
     /// count as clean.
     /// </summary>
     public bool IsReportingLoss { get; set; }
+
+    private bool IsStopWaiting => _onWaitOver is not null || _onMayStop is not null;
 
     /// <summary>Returns true if the image has the registration of this process. Can be called from any lane.</summary>
     public bool IsRegisteredIn(MetadataImage image) => image.Cluster.Broker(_settings.NodeId)?.IncarnationId == IncarnationId;
@@ -107,16 +112,26 @@ internal sealed class BrokerLifecycle
     });
 
     /// <summary>
+    /// Calls <paramref name="onWaitOver"/> when a controller responds to a heartbeat, or none does so in time. Without a controller, nobody
+    /// can take over the partitions of a stopping broker, so it should go on serving them. Can be called from any lane.
+    /// </summary>
+    public void WaitForController(Action onWaitOver) => _metadata.Lane.Post(lane =>
+    {
+        (_onWaitOver, _stopWaitsSince) = (onWaitOver, lane.Now);
+        bool isServing = BrokerEpoch >= 0 && _metadata.Image.Cluster.IsAlive(_settings.NodeId);
+        if (!isServing || !_settings.Cluster.ControlledShutdown) EndWaitForController(lane);
+        else SendNext(lane);
+    });
+
+    /// <summary>
     /// Asks the controller for permission to stop, so that it can first give this broker's partitions other leaders. Calls
     /// <paramref name="onMayStop"/> when the controller agrees or does not respond in time. Can be called from any lane.
     /// <paramref name="onMustWait"/> is called before that, at most once, if the controller responds without agreeing yet.
     /// </summary>
     public void RequestShutdown(Action onMustWait, Action onMayStop) => _metadata.Lane.Post(lane =>
     {
-        (_onMustWait, _onMayStop) = (onMustWait, onMayStop);
-        _heardAt = lane.Now;
-        _stopBy = lane.Now.PlusMs(_settings.Cluster.StopTimeoutMs / 2); // the rest is for closing the logs
-        if (BrokerEpoch < 0 || !_settings.Cluster.ControlledShutdown) AllowStop(lane);
+        (_onMustWait, _onMayStop, _stopWaitsSince) = (onMustWait, onMayStop, lane.Now);
+        if (_mayStop || BrokerEpoch < 0 || !_settings.Cluster.ControlledShutdown) AllowStop(lane);
         else SendNext(lane);
     });
 
@@ -146,7 +161,7 @@ internal sealed class BrokerLifecycle
     /// </summary>
     private void SendNext(Lane lane)
     {
-        if (_onMayStop is not null && (lane.Now >= _stopBy || HasLostSession(lane))) AllowStop(lane);
+        if (IsStopWaiting && HasStopWaitedEnough(lane.Now)) AllowStop(lane);
         if (_mayStop) return;
         if (_onMayStop is null && _lastEpoch < 0 && lane.Now >= _registerBy) throw NotRegistered();
         if (_isRequestPending) return;
@@ -162,9 +177,11 @@ internal sealed class BrokerLifecycle
     }
 
     /// <summary>
-    /// Returns true if no controller has responded for a whole session timeout. This happens to the last nodes when a whole cluster stops.
+    /// Returns true if the time of the stop is used up, or if it has waited for a whole session timeout without a response. That happens to
+    /// the last nodes when a whole cluster stops.
     /// </summary>
-    private bool HasLostSession(Lane lane) => lane.Now.MsSince(_heardAt) >= _settings.Cluster.SessionTimeoutMs;
+    private bool HasStopWaitedEnough(Instant now) => now.MsSince(_stopWaitsSince) >= _stopWaitLeftMs
+        || Math.Min(now.MsSince(_stopWaitsSince), now.MsSince(_heardAt)) >= _settings.Cluster.SessionTimeoutMs;
 
     /// <summary>
     /// Returns true once another process has taken this broker's place in a cluster. This one must not take it back by itself: it could be
@@ -207,7 +224,7 @@ internal sealed class BrokerLifecycle
         _isRequestPending = false;
         if (_mayStop) return;
         int pauseMs = _refusal != ErrorCode.None ? RetryMs
-            : _isFenced || _onMayStop is not null ? FastHeartbeatMs
+            : _isFenced || IsStopWaiting ? FastHeartbeatMs
             : _settings.Cluster.HeartbeatIntervalMs;
         lane.Arm(_timer, lane.Now.PlusMs(pauseMs));
     }
@@ -220,6 +237,15 @@ internal sealed class BrokerLifecycle
         Action? onMayStop = _onMayStop;
         _onMustWait = _onMayStop = null;
         onMayStop?.Invoke();
+        EndWaitForController(lane);
+    }
+
+    private void EndWaitForController(Lane lane)
+    {
+        if (_onWaitOver is not { } onWaitOver) return;
+        _onWaitOver = null;
+        _stopWaitLeftMs -= lane.Now.MsSince(_stopWaitsSince);
+        onWaitOver();
     }
 
     private void OnRegistration(ErrorCode error, Lane lane)
@@ -297,6 +323,7 @@ internal sealed class BrokerLifecycle
             if (response.ErrorCode == (short)ErrorCode.StaleBrokerEpoch) owner.BrokerEpoch = -1;
             owner._isFenced = response.ErrorCode != 0 || response.IsFenced;
             owner._isRequestPending = false;
+            if (response.ErrorCode != (short)ErrorCode.NotController) owner.EndWaitForController(lane);
             if (owner._onMayStop is not null && (response.ShouldShutDown || owner.BrokerEpoch < 0)) owner.AllowStop(lane);
             else owner.SendLater(lane);
             owner._onMustWait?.Invoke();

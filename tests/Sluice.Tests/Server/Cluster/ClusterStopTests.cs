@@ -1,3 +1,4 @@
+using Sluice.Server.Settings;
 using Sluice.Stepped;
 using Xunit;
 
@@ -34,6 +35,27 @@ public sealed class ClusterStopTests
         Assert.False(cluster.RunUntil(() => member.HasStopped, maxMs: 500));
         client.Pump();
         Assert.True(client.IsClosed);
+    }
+
+    [Fact]
+    public void A_stopping_leader_serves_clients_until_a_controller_can_replace_it()
+    {
+        SteppedCluster cluster = ClusterFixture.Run(3, static id => id == 1 ? ProcessRoles.Controller : ProcessRoles.Broker);
+        SteppedMember[] brokers = [.. cluster.Members.Skip(1)];
+        brokers[0].Connect().CreateTopic("t", 1, 2);
+        Assert.True(cluster.RunUntil(() => brokers.All(static one => one.Broker!.View.Topics.Find("t") is not null)));
+        SteppedMember leader = brokers.Single(Leads);
+        cluster.Members[0].Kill();
+
+        leader.BeginStop();
+
+        Assert.False(cluster.RunUntil(() => leader.HasStopped, maxMs: 1_000));
+        Assert.Equal(0, leader.Connect().Produce("t", 0, Batches.Of("a")).ErrorCode);
+        cluster.Members[0].Start();
+        Assert.True(cluster.RunUntil(() => leader.HasStopped));
+        Assert.True(Leads(brokers.Single(one => one != leader)));
+
+        static bool Leads(SteppedMember broker) => broker.Broker!.View.Image.Topics.Partition("t", 0)!.Leader == broker.Id;
     }
 
     [Fact]
