@@ -28,6 +28,16 @@ public static class ConfigChangeValidation
             : ApiError.None;
     }
 
+    /// <summary>Refuses changes that name a setting twice, or that lack a value although they don't delete the setting.</summary>
+    public static ApiError CheckForm(IReadOnlyList<RequestedChange> changes)
+    {
+        if (changes.DistinctBy(static change => change.Name).Count() < changes.Count)
+            return new(ErrorCode.InvalidRequest, "Error due to duplicate config keys");
+        foreach ((string name, string? value, bool deletes) in changes)
+            if (value is null && !deletes) return new(ErrorCode.InvalidRequest, $"Null value not supported for : {name}");
+        return ApiError.None;
+    }
+
     /// <summary>Checks all settings of a topic, group or client metrics subscription.</summary>
     public static ApiError Check(SettingScope scope, IReadOnlyDictionary<string, string> overrides, BrokerConfigLayers layers)
     {

@@ -78,10 +78,7 @@ internal static class ConfigChanges
         ControllerView view, IncrementalAlterConfigsRequestResource request, MetricsSubscriptionLimit room, List<MetadataRecord> into)
     {
         var resource = new ConfigResource((ConfigResourceType)request.ResourceType, request.ResourceName);
-        if (Duplicates.Count(request.Configs.Select(config => config.Name)).Any(name => name.Value > 1))
-            return new(ErrorCode.InvalidRequest, "Error due to duplicate config keys");
-        if (request.Configs.Find(c => c.Value is null && c.ConfigOperation != (sbyte)ConfigOperation.Delete) is { } valueless)
-            return new(ErrorCode.InvalidRequest, $"Null value not supported for : {valueless.Name}");
+        if (ConfigChangeValidation.CheckForm(RequestedChange.AllOf(request)) is { IsFailure: true } malformed) return malformed;
         if (CheckResource(view, resource) is { IsFailure: true } refused) return refused;
         ImmutableSortedDictionary<string, string> before = view.Image.Configs.Of(resource);
         SortedDictionary<string, string?> changes = new(StringComparer.Ordinal);
@@ -98,10 +95,7 @@ internal static class ConfigChanges
         ControllerView view, AlterConfigsRequestResource request, MetricsSubscriptionLimit room, List<MetadataRecord> into)
     {
         var resource = new ConfigResource((ConfigResourceType)request.ResourceType, request.ResourceName);
-        if (Duplicates.Count(request.Configs.Select(config => config.Name)).Any(name => name.Value > 1))
-            return new(ErrorCode.InvalidRequest, "Error due to duplicate config keys");
-        if (request.Configs.Find(config => config.Value is null) is { } valueless)
-            return new(ErrorCode.InvalidRequest, $"Null value not supported for : {valueless.Name}");
+        if (ConfigChangeValidation.CheckForm(RequestedChange.AllOf(request)) is { IsFailure: true } malformed) return malformed;
         if (CheckResource(view, resource) is { IsFailure: true } refused) return refused;
         ImmutableSortedDictionary<string, string> before = view.Image.Configs.Of(resource);
         SortedDictionary<string, string?> changes = new(StringComparer.Ordinal);
@@ -155,7 +149,9 @@ internal static class ConfigChanges
             case ConfigOperation.Append or ConfigOperation.Subtract:
                 break;
             default:
-                return new(ErrorCode.UnknownServerError);
+                return resource.Type == ConfigResourceType.Broker
+                    ? new(ErrorCode.InvalidRequest, $"There is no operation {(sbyte)operation}.")
+                    : new(ErrorCode.UnknownServerError);
         }
         SettingDefinition? definition = resource.Type == ConfigResourceType.Broker
             ? SettingCatalog.Instance.FindBroker(name)

@@ -13,9 +13,12 @@ namespace Sluice.Server.Requests;
 /// The checks of a changed configuration that only the broker itself can make, before the controller decides: that the request reached
 /// the right broker, that its numbers of threads change in small steps, that the settings go together with those in its file, and that
 /// its listeners can use new key stores. Otherwise a change could shut out all clients, or could not be applied.
+/// <para>It also checks the form of the request, and the settings for all brokers. Apache Kafka's controllers rely on that.</para>
 /// </summary>
 internal sealed class ConfigChangePrecheck(BrokerView view)
 {
+    private static readonly ApiError Repeated = new(ErrorCode.InvalidRequest, "Each resource must appear at most once.");
+
     private static readonly string[] ThreadCounts =
     [
         "num.io.threads", "num.network.threads", "num.replica.fetchers", "num.recovery.threads.per.data.dir", "background.threads",
@@ -36,7 +39,7 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
     /// <param name="submit">Gets the results for the refused resources.</param>
     public void TakeRefused<TResource, TResult>(
         RequestContext context, List<TResource> resources, Func<TResource, (sbyte Type, string Name)> nameOf,
-        Func<TResource, IEnumerable<(string Name, string? Value)>> changesOf,
+        Func<TResource, IReadOnlyList<RequestedChange>> changesOf,
         Func<Controller, TResource, (ApiError Error, IReadOnlyList<MetadataRecord> Records)> decide,
         Func<TResource, ErrorCode, string?, TResult> refuse, Action<List<TResult>> submit)
     {
@@ -50,20 +53,22 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
         Dictionary<(sbyte Type, string Name), int> times = [];
         foreach (TResource resource in resources)
             CollectionsMarshal.GetValueRefOrAddDefault(times, nameOf(resource), out _)++;
-        Controller? controller = null;
+        bool hasDecidedOwn = false;
         (TResource Resource, IReadOnlyList<MetadataRecord> Records)? own = null;
         foreach (TResource resource in resources)
         {
             (sbyte type, string name) = nameOf(resource);
-            if (times[(type, name)] > 1) continue; // the controller refuses them
-            ApiError error = Check(new ConfigResource((ConfigResourceType)type, name), changesOf(resource));
-            bool isOwn = type == (sbyte)ConfigResourceType.Broker && name.Length > 0;
-            if (!error.IsFailure && isOwn)
+            ApiError error = times[(type, name)] > 1 ? Repeated : Check(new((ConfigResourceType)type, name), changesOf(resource));
+            bool mustDecide = !error.IsFailure && type == (sbyte)ConfigResourceType.Broker;
+            if (mustDecide && name.Length == 0)
+            {
+                error = decide(CreateController(), resource).Error;
+            }
+            else if (mustDecide)
             {
                 // This broker has many names, such as 1 and 01, and each decision takes a while.
-                (error, IReadOnlyList<MetadataRecord> records) = controller is null
-                    ? decide(controller = CreateController(), resource)
-                    : (new ApiError(ErrorCode.InvalidRequest, "Each resource must appear at most once."), []);
+                (error, IReadOnlyList<MetadataRecord> records) = hasDecidedOwn ? (Repeated, []) : decide(CreateController(), resource);
+                hasDecidedOwn = true;
                 if (!error.IsFailure) own = (resource, records);
             }
             if (!error.IsFailure) continue;
@@ -87,11 +92,14 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
     private Controller CreateController() =>
         new(new ControllerSettings(view.NodeId, view.ClusterId, view.Settings.Properties.ToDictionary()), view.Image);
 
-    private ApiError Check(ConfigResource resource, IEnumerable<(string Name, string? Value)> changes)
+    private ApiError Check(ConfigResource resource, IReadOnlyList<RequestedChange> changes)
     {
+        if (ConfigChangeValidation.CheckForm(changes) is { IsFailure: true } malformed) return malformed;
+        if (resource.Type is ConfigResourceType.Topic or ConfigResourceType.Group or ConfigResourceType.ClientMetrics) return ApiError.None;
         bool isLogger = resource.Type == ConfigResourceType.BrokerLogger;
-        if (!isLogger && (resource.Type != ConfigResourceType.Broker || resource.Name.Length == 0))
-            return resource.Type == ConfigResourceType.Broker ? CheckThreads(changes) : ApiError.None;
+        if (!isLogger && resource.Type != ConfigResourceType.Broker)
+            return new ApiError(ErrorCode.InvalidRequest, $"Unknown resource type {(sbyte)resource.Type}");
+        if (!isLogger && resource.Name.Length == 0) return CheckThreads(changes);
         if (!resource.TryGetNodeId(out int nodeId))
             return new ApiError(ErrorCode.InvalidRequest, $"Node id must be an integer, but it is: {resource.Name}");
         if (nodeId != view.NodeId)
@@ -100,9 +108,9 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
             : CheckThreads(changes);
     }
 
-    private ApiError CheckThreads(IEnumerable<(string Name, string? Value)> changes)
+    private ApiError CheckThreads(IReadOnlyList<RequestedChange> changes)
     {
-        foreach ((string name, string? value) in changes)
+        foreach ((string name, string? value, _) in changes)
         {
             if (!ThreadCounts.Contains(name) || value is null || !SettingText.TryInt(value, out int to)) continue;
             if (ConfigChangeValidation.CheckThreads(name, view.TopicSettings.Layers.Int(name), to) is { } refused)

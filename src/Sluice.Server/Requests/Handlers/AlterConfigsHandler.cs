@@ -1,3 +1,4 @@
+using Sluice.Metadata.Configs;
 using Sluice.Metadata.Controller;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
@@ -20,11 +21,12 @@ internal sealed class AlterConfigsHandler(MetadataDriver driver)
 
     protected override void Handle(RequestContext context, BrokerView view, AlterConfigsRequest request)
     {
+        var order = new ResourceOrder(request.Resources.Select(static one => (one.ResourceType, one.ResourceName)));
         Action<AlterConfigsResponse> addDenied = TakeDenied(view.AccessOf(context), request);
         new ConfigChangePrecheck(view).TakeRefused(
             context, request.Resources,
             resource => (resource.ResourceType, resource.ResourceName),
-            resource => resource.Configs.Select(config => (config.Name, config.Value)),
+            RequestedChange.AllOf,
             static (controller, resource) =>
             {
                 ControllerResult<AlterConfigsResponse> decided = controller.Configs.Replace(new() { Resources = [resource] });
@@ -32,7 +34,8 @@ internal sealed class AlterConfigsHandler(MetadataDriver driver)
                 return (new ApiError((ErrorCode)result.ErrorCode, result.ErrorMessage), decided.Records);
             },
             Result,
-            refused => Submit(context, view, request, addDenied + (response => response.Responses.AddRange(refused))));
+            refused => Submit(context, view, request, addDenied + (response => response.Responses =
+                order.Sort([.. response.Responses, .. refused], static one => (one.ResourceType, one.ResourceName)))));
     }
 
     protected override AlterConfigsResponse Refuse(AlterConfigsRequest request, ErrorCode error) =>

@@ -1,3 +1,4 @@
+using Sluice.Metadata.Configs;
 using Sluice.Metadata.Controller;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
@@ -21,13 +22,14 @@ internal sealed class IncrementalAlterConfigsHandler(MetadataDriver driver)
 
     protected override void Handle(RequestContext context, BrokerView view, IncrementalAlterConfigsRequest request)
     {
+        var order = new ResourceOrder(request.Resources.Select(static one => (one.ResourceType, one.ResourceName)));
         Action<IncrementalAlterConfigsResponse> addDenied = TakeDenied(view.AccessOf(context), request);
         IEnumerable<IncrementalAlterConfigsResponseResult> loggers =
             [.. LoggerChanges.Take(view, request).Select(done => Result(done.Resource, done.Error.Code, done.Error.Text))];
         new ConfigChangePrecheck(view).TakeRefused(
             context, request.Resources,
             resource => (resource.ResourceType, resource.ResourceName),
-            resource => resource.Configs.Select(config => (config.Name, config.Value)),
+            RequestedChange.AllOf,
             static (controller, resource) =>
             {
                 ControllerResult<IncrementalAlterConfigsResponse> decided = controller.Configs.Alter(new() { Resources = [resource] });
@@ -35,7 +37,8 @@ internal sealed class IncrementalAlterConfigsHandler(MetadataDriver driver)
                 return (new ApiError((ErrorCode)result.ErrorCode, result.ErrorMessage), decided.Records);
             },
             Result,
-            refused => Submit(context, view, request, addDenied + (response => response.Responses.AddRange(refused.Concat(loggers)))));
+            refused => Submit(context, view, request, addDenied + (response => response.Responses =
+                order.Sort([.. response.Responses, .. refused, .. loggers], static one => (one.ResourceType, one.ResourceName)))));
     }
 
     protected override IncrementalAlterConfigsResponse Refuse(IncrementalAlterConfigsRequest request, ErrorCode error) =>
