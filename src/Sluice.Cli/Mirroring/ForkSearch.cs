@@ -34,11 +34,24 @@ internal sealed class ForkSearch(MirrorContext context, MirroredLog log)
         return found.EndOffset >= 0 ? found.EndOffset : null;
     }
 
+    /// <summary>Returns the offset of its target up to which a note holds, or null if that is unknown.</summary>
+    public async Task<long?> FindLimitAsync(CopyState state, MirrorSide source, MirrorSide target)
+    {
+        long noted = state.Map.Last.Target;
+        long? end = await FindEndAsync(target, state.TargetEpoch);
+        if (state.KeepsGaps || !(end < noted)) return end;
+
+        // The epoch may only have risen during a round. Then the last copy is still there, and its producer shows that.
+        long producerId = new SharedProducer(source.Id).Identify(noted - 1, state.SequenceBase).Id;
+        Stretch? last = await target.ReadAsync(_partition, noted - 1, 1);
+        return last?.Batches is [var batch, ..] && batch.Header.ProducerId == producerId ? noted : end;
+    }
+
     /// <summary>Returns the part of the map that still holds for the target.</summary>
     public async Task<OffsetMap> CutAsync(CopyState state, long targetEnd, bool doubtsSource)
     {
         OffsetMap map = state.Map;
-        long? fork = await FindEndAsync(context.Target, state.TargetEpoch);
+        long? fork = await FindLimitAsync(state, context.Source, context.Target);
         if (fork is not null) map = map.CutAt(fork.Value);
         if (map.Last.Target > targetEnd) map = map.CutAt(Math.Max(map.Anchors[0].Target, targetEnd - ComparedOffsets));
         return fork is null || doubtsSource ? await CutAtDifferenceAsync(map) : map;

@@ -44,7 +44,7 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
         CopyState? own = log.State ?? context.Notes.Find<CopyState>(log.NoteName);
         CopyState? opposite = context.OppositeNotes.Find<CopyState>(log.NoteName);
         if (opposite is null || own?.Turn > opposite.Turn) return (own, false, false);
-        long? fork = await _forks.FindEndAsync(context.Source, opposite.TargetEpoch);
+        long? fork = await _forks.FindLimitAsync(opposite, source: context.Target, target: context.Source);
         OffsetMap map = opposite.Map.CutAt(fork ?? long.MaxValue).Reverse();
         var turned = new CopyState(map, opposite.TargetId, opposite.SourceId)
         {
@@ -104,6 +104,7 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
         if (state.Mark is not { } mark || mark.LastOffset < log.SourceStart) return;
         (BatchMark found, long baseOffset) = await ReadFirstAsync(mark.LastOffset);
         if (!mark.Allows(found, baseOffset, log.Topic.IsCompacted)) throw Truncated(mark.LastOffset);
+        if (found != mark && await _forks.FindEndAsync(context.Source, mark.Epoch) <= mark.LastOffset) throw Truncated(mark.LastOffset);
     }
 
     private async Task<(BatchMark Mark, long BaseOffset)> ReadFirstAsync(long offset) =>

@@ -86,12 +86,16 @@ internal sealed class Stretch
     /// <summary>A log can start in the middle of a batch. The records before were deleted, and must not come back.</summary>
     private void AddRest(in RecordBatchView batch)
     {
+        RecordBatchHeader header = batch.Header;
         using var builder = new RecordBatchBuilder(new RecordBatchSettings
         {
             BaseOffset = End,
-            Codec = batch.Header.Codec,
-            TimestampType = batch.Header.TimestampType,
-            LogAppendTimeMs = batch.Header.MaxTimestamp,
+            ProducerId = header.ProducerId,
+            ProducerEpoch = header.ProducerEpoch,
+            BaseSequence = header.HasProducerId ? (int)((header.BaseSequence + End - header.BaseOffset) & int.MaxValue) : -1,
+            Codec = header.Codec,
+            TimestampType = header.TimestampType,
+            LogAppendTimeMs = header.MaxTimestamp,
         });
         ReadRecords(batch.Bytes, (in _, in record) =>
         {

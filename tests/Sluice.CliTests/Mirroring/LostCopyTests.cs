@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Sluice.Cli.Mirroring;
 using Sluice.Testing;
 using Xunit;
@@ -52,8 +53,7 @@ public sealed class LostCopyTests : MirrorPair
     {
         await LoseCopiesAsync(() => WriteAsync(Old, "bc"));
         await WriteAsync(New, "xy");
-        var note = (await New.Topic(MirrorNotes.Topic).ReadAsync<string>(Token))[^1];
-        if (!knowsEpoch) await WriteNoteAsync(New, note.Key!, note.Value!.Replace("targetEpoch", "unknown", StringComparison.Ordinal));
+        if (!knowsEpoch) await NoteEpochAsync(null);
 
         Mirror(Old, New, exitCode: 6);
         Mirror(Old, New, "--append");
@@ -74,10 +74,55 @@ public sealed class LostCopyTests : MirrorPair
         Assert.Equal("a2 b3", await ReadAsync(Old));
     }
 
+    [Theory]
+    [InlineData(false, "b2 c3"), InlineData(true, "b1 c2")]
+    public async Task A_leader_epoch_that_rises_during_a_round_repeats_nothing(bool isApache, string expected)
+    {
+        if (isApache) PoseAsApache(New);
+        Mirror(Old, New);
+        await New.Brokers[0].StopAsync(Token);
+        await New.Brokers[0].StartAsync(Token);
+        await WriteAsync(Old, "a", commits: true);
+        await WriteAsync(Old, "bc");
+        Mirror(Old, New);
+        await Admin(New).DeleteRecordsAsync([new(Topic, 0, 1)], Token);
+        await NoteEpochAsync(0);
+
+        Mirror(Old, New);
+
+        Assert.Equal(expected, await ReadAsync(New));
+    }
+
+    [Fact]
+    public async Task A_source_that_has_lost_its_end_is_noticed_although_compaction_has_removed_that_offset()
+    {
+        await SetAsync(Old, Topic, ConfigChange.Set("cleanup.policy", "compact"), ConfigChange.Set("max.compaction.lag.ms", "60000"));
+        await WriteAsync(Old, "a");
+        Mirror(Old, New);
+        await CutPowerAsync(Old);
+        await WriteAsync(Old, "x", isIdempotent: false);
+        WaitFor(async () =>
+        {
+            await WriteAsync(Old, "y", isIdempotent: false);
+            await Old.AdvanceAsync(TimeSpan.FromMinutes(2), Token);
+            return (await ReadAsync(Old)).StartsWith('y');
+        });
+
+        Assert.Contains("truncated", Mirror(Old, New, exitCode: 6).Error, StringComparison.Ordinal);
+    }
+
     private static async Task CutPowerAsync(TestCluster cluster)
     {
         await cluster.Brokers[0].CutPowerAsync();
         await cluster.Brokers[0].StartAsync(Token);
+    }
+
+    private async Task NoteEpochAsync(int? epoch)
+    {
+        var last = (await New.Topic(MirrorNotes.Topic).ReadAsync<string>(Token))[^1];
+        JsonNode note = JsonNode.Parse(last.Value!)!;
+        note["targetEpoch"] = epoch;
+        await WriteNoteAsync(New, last.Key!, note.ToJsonString());
     }
 
     /// <summary>The new cluster keeps the record "a" and its notes, but loses the copies of what is written here.</summary>
