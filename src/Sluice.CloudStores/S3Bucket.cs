@@ -11,7 +11,7 @@ namespace Sluice.CloudStores;
 internal sealed class S3Bucket(StoreAddress address) : IBucket
 {
     private readonly AmazonS3Client _client =
-        address.Secret is null ? new(Configure(address)) : new(address.KeyId, address.Secret, Configure(address));
+        address.Secret is null ? new(new AwsMachineLogin(), Configure(address)) : new(address.KeyId, address.Secret, Configure(address));
 
     public Task PutAsync(string key, Stream content, CancellationToken cancellationToken) => _client.PutObjectAsync(
         new PutObjectRequest

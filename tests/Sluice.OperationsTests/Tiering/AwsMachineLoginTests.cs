@@ -1,0 +1,45 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Xunit;
+
+namespace Sluice.OperationsTests.Tiering;
+
+/// <summary>The node is a process of its own, because only there do libraries go on in the threads of sockets.</summary>
+public sealed class AwsMachineLoginTests
+{
+    [Fact]
+    public async Task A_node_goes_on_when_the_credentials_of_its_container_are_about_to_expire()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such threads.");
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        using var data = new TemporaryDirectory();
+        string url = $"http://{server.LocalEndpoint}";
+        using var node = RunningSluice.StartInShell(
+            $"exec env -i DOTNET_ROOT=\"$DOTNET_ROOT\" HOME='{data.Path}' DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT=1 "
+            + $"AWS_EC2_METADATA_DISABLED=true AWS_CONTAINER_CREDENTIALS_FULL_URI={url}/login \"$0\" \"$@\"",
+            "up", "--port", "0", "--data", $"{data.Path}/node", "--override", "remote.log.storage.system.enable=true",
+            "--override", "sluice.remote.storage.url=s3://bucket", "--override", $"sluice.remote.storage.endpoint={url}",
+            "--override", "remote.log.manager.task.interval.ms=10");
+        using var patience = new CancellationTokenSource(SluiceProgram.Patience);
+
+        for (int listings = 0; listings < 10;)
+        {
+            using TcpClient connection = await server.AcceptTcpClientAsync(patience.Token);
+            using var reader = new StreamReader(connection.GetStream());
+            var request = new StringBuilder();
+            while (await reader.ReadLineAsync(patience.Token) is { Length: > 0 } line) request.Append(line);
+            bool isSigned = request.ToString().Contains("Credential=made-up/", StringComparison.Ordinal);
+            if (isSigned) listings++;
+
+            // The library renews credentials at each use in their last minute.
+            string body = isSigned ? "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>"
+                : $$"""{"AccessKeyId":"made-up","SecretAccessKey":"a","Token":"b","Expiration":"{{DateTime.UtcNow.AddSeconds(59):s}}Z"}""";
+            string response = $"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}";
+            await reader.BaseStream.WriteAsync(Encoding.ASCII.GetBytes(response), patience.Token);
+        }
+
+        Assert.Equal(0, node.Stop());
+    }
+}
