@@ -98,10 +98,12 @@ public sealed class TieringSteps(RemoteLog log)
         bool deletesAll;
         using (_state.Lock.EnterScope()) (deletable, deletesAll) = ([.. FindDeletable(_listed).Take(MaxDeletions)], DeletesAll(_listed));
         if (Array.Exists(deletable, name => name.EndOffset <= _listed.StartOffset)) MarkStart(_listed.StartOffset, author);
+        int count = 0;
         foreach (SegmentName name in deletable.TakeWhile(_ => isLeader() && (!deletesAll || _state.Settings.DeletesRemote)))
         {
             log.Objects.Delete(name);
             _deleted = name;
+            count++;
         }
 
         for (int i = 0; i < marks.Count; i++)
@@ -110,7 +112,7 @@ public sealed class TieringSteps(RemoteLog log)
             if ((deletesAll && deletable.Length == 0) || marks.Skip(i + 1).Any(later => later.Includes(mark))) log.Objects.Delete(mark);
         }
 
-        return deletable.Length;
+        return count;
     }
 
     /// <summary>Leader: copies the next closed segment to the store. Returns its bytes, or null if nothing was copied.</summary>

@@ -69,6 +69,19 @@ public sealed class TieringStepsTests : IDisposable
     }
 
     [Fact]
+    public void A_leader_that_is_replaced_counts_only_the_segments_that_it_has_deleted()
+    {
+        TieredLog leader = Replica("1|1|1|1").Lead(1);
+        leader.Log.Remote!.Objects.Write(new StartMark(3, new ObjectAuthor(1, 100)));
+        leader.Steps.List();
+        int asked = 0;
+
+        int count = leader.Steps.DeleteRemote(new ObjectAuthor(1, 100), () => asked++ == 0);
+
+        Assert.Equal((1, "1-2 2-3"), (count, Stored));
+    }
+
+    [Fact]
     public void After_an_unclean_election_only_the_common_records_of_a_segment_count()
     {
         Replica("1111|").Lead(1);
