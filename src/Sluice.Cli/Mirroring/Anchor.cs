@@ -18,6 +18,11 @@ internal readonly record struct Anchor(long Source, long Target, bool IsParallel
 
     public long Shift => Target - Source;
 
+    /// <summary>No log gets further, and sums of a few such offsets can't overflow. Check each that a note or a broker tells.</summary>
+    public static bool IsPossible(long offset) => offset is >= 0 and < 1L << 60;
+
+    public bool CanFollow(Anchor before) => Source >= before.Source && Target >= before.Target && (!IsParallel || Shift == before.Shift);
+
     public Anchor Reverse() => new(Target, Source, IsParallel) { TargetHasMore = SourceHasMore, SourceHasMore = TargetHasMore };
 
     /// <summary>Returns this anchor for a map from which the one before it is dropped.</summary>

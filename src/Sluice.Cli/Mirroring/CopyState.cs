@@ -1,3 +1,6 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
 namespace Sluice.Cli.Mirroring;
 
 /// <summary>
@@ -6,7 +9,7 @@ namespace Sluice.Cli.Mirroring;
 /// <param name="Map">What was copied, and where to.</param>
 /// <param name="SourceId">The id of the topic on the source, if it has one.</param>
 /// <param name="TargetId">The same for the target.</param>
-internal sealed record CopyState(OffsetMap Map, string? SourceId, string? TargetId)
+internal sealed record CopyState(OffsetMap Map, string? SourceId, string? TargetId) : IJsonOnDeserialized
 {
     /// <summary>How often the direction has changed.</summary>
     public int Turn { get; init; }
@@ -25,4 +28,10 @@ internal sealed record CopyState(OffsetMap Map, string? SourceId, string? Target
 
     /// <summary>The log start that the target gets, or 0. It stays here, because brokers that are killed can forget theirs.</summary>
     public long Start { get; init; }
+
+    void IJsonOnDeserialized.OnDeserialized()
+    {
+        if (!Map.IsPossible() || !Array.TrueForAll([SequenceBase, Start, Mark?.LastOffset ?? 0], Anchor.IsPossible))
+            throw new JsonException("Its offsets are impossible.");
+    }
 }

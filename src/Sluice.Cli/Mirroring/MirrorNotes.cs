@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
+using Sluice.Cli.Backups;
 using Sluice.Protocol.Records;
 
 namespace Sluice.Cli.Mirroring;
@@ -33,11 +34,14 @@ internal sealed class MirrorNotes(MirrorSide target, MirrorSide source)
 
         // A new leader may hide the last notes from a fetch, but it doesn't tell the end until it knows it.
         long end = await target.FindOffsetAsync(Partition, MirrorSide.Latest);
+        int restarts = 0;
         while (_next != end)
         {
             long from = _next;
             Stretch? stretch = await target.ReadAsync(Partition, from);
             if (stretch is not null && from >= end) return;
+            if (stretch is null && ++restarts > 1)
+                throw new ClusterChangedException($"{Partition} leads to offset {from}, which it lacks. If this lasts, it is damaged.");
             long next = stretch?.End ?? await target.FindOffsetAsync(Partition, MirrorSide.Earliest);
             if (next == from) throw target.Unavailable(Partition);
             lock (_lock)
@@ -53,9 +57,7 @@ internal sealed class MirrorNotes(MirrorSide target, MirrorSide source)
     {
         try
         {
-            object? note =
-                _notes.TryGetValue(name, out byte[]? json) ? JsonSerializer.Deserialize(json, typeof(T), NoteJson.Default) : null;
-            return note is CopyState { Map.Anchors: [] } ? throw new JsonException("It has no anchor.") : (T?)note;
+            return _notes.TryGetValue(name, out byte[]? json) ? (T?)JsonSerializer.Deserialize(json, typeof(T), NoteJson.Default) : null;
         }
         catch (JsonException e)
         {

@@ -71,7 +71,7 @@ internal sealed class MirrorReport(CommandRun run)
         if (Stopwatch.GetElapsedTime(_progressAt) < interval) return;
         int stopped = logs.Count(static log => log.IsStopped);
         string text = $"Copied {HumanText.FormatCount(logs.Sum(static log => log.CopiedRecords), "record")} "
-            + $"of {HumanText.FormatCount(logs.Count, "partition")}. Lag: {HumanText.FormatCount(logs.Sum(static log => log.Lag))}."
+            + $"of {HumanText.FormatCount(logs.Count, "partition")}. Lag: {HumanText.FormatCount(SumLag(logs))}."
             + (stopped > 0 ? $" Stopped: {HumanText.FormatCount(stopped, "partition")}." : "")
             + (Interlocked.Exchange(ref _obstacle, null) is { } obstacle ? $" Waiting: {obstacle}" : "");
         if (text == _progress) return;
@@ -86,11 +86,14 @@ internal sealed class MirrorReport(CommandRun run)
         {
             string offsets = topic.Any(static log => log.IsStopped) ? "stopped"
                 : topic.All(static log => log.State?.Map.KeepsOffsets != false) ? "kept" : "translated";
-            (long copied, long lag) = (topic.Sum(static log => log.CopiedRecords), topic.Sum(static log => log.Lag));
+            (long copied, long lag) = (topic.Sum(static log => log.CopiedRecords), SumLag(topic));
             table.Add(topic.Key, topic.Count(), Cell.Count(copied), Cell.Count(lag), offsets);
         }
         run.Print(table);
     }
+
+    /// <summary>A sum of integers would throw if a broker told ends that are large enough.</summary>
+    private static long SumLag(IEnumerable<MirroredLog> logs) => (long)logs.Sum(static log => (double)log.Lag);
 
     private void SayOnce(string text, Action<string> say)
     {

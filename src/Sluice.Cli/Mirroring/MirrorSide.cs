@@ -81,7 +81,7 @@ internal sealed class MirrorSide(KafkaClient client, string name)
                     ApiKey.ListOffsets, ListOffsetsVersion, new ListOffsetsRequest { ReplicaId = -1, Topics = [.. topics] });
                 foreach (ListOffsetsResponseTopic topic in response.Topics)
                 {
-                    foreach (var one in topic.Partitions.Where(static one => one is { ErrorCode: 0, Offset: >= 0 }))
+                    foreach (var one in topic.Partitions.Where(static one => one.ErrorCode == 0 && Anchor.IsPossible(one.Offset)))
                         found[new(topic.Name, one.PartitionIndex)] = one.Offset;
                 }
             }

@@ -15,6 +15,11 @@ internal sealed record OffsetMap(Anchor[] Anchors, long TurnedAt = 0)
     /// <summary>Whether the target has records that are no copies.</summary>
     public bool TargetHasOriginals => TurnedAt > 0 || Anchors.Any(static one => one.TargetHasMore);
 
+    /// <summary>Returns true if a mirror can have made this map.</summary>
+    public bool IsPossible() => Anchors is [{ IsParallel: false }, ..] && Anchor.IsPossible(TurnedAt)
+        && Anchors.All(static one => Anchor.IsPossible(one.Source) && Anchor.IsPossible(one.Target))
+        && Anchors.Zip(Anchors.Skip(1)).All(static pair => pair.Second.CanFollow(pair.First));
+
     /// <summary>Adds a later anchor. It counts as parallel only if it has the shift of the last one.</summary>
     public OffsetMap Add(Anchor next)
     {

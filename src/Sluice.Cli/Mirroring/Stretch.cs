@@ -8,10 +8,12 @@ namespace Sluice.Cli.Mirroring;
 /// <summary>What a fetch has brought of a partition, as a consumer with read_committed sees it, in batches of magic 2.</summary>
 internal sealed class Stretch
 {
+    private readonly long _highWatermark;
+
     /// <exception cref="CommandFailedException">A batch is damaged.</exception>
     public Stretch(FetchResponsePartition fetched, long offset)
     {
-        End = offset;
+        (End, _highWatermark) = (offset, fetched.HighWatermark);
         var aborted = new AbortedTransactions([.. fetched.AbortedTransactions?.Select(static x => (x.ProducerId, x.FirstOffset)) ?? []]);
         using var legacy = new LegacyConverter(Batches);
 
@@ -20,6 +22,7 @@ internal sealed class Stretch
         {
             if (message.Magic is 0 or 1)
             {
+                CheckOffsets(message.Offset, message.Offset);
                 legacy.Add(message, End);
                 Pass(message.Offset, new BatchMark(message.Offset, -1, message.Length, message.Crc));
                 continue;
@@ -73,6 +76,7 @@ internal sealed class Stretch
     {
         if (!RecordBatchView.TryRead(bytes.Span, out RecordBatchView batch) || !batch.ChecksumIsValid) throw Damaged(End);
         RecordBatchHeader header = batch.Header;
+        CheckOffsets(header.BaseOffset, header.LastOffset);
         HasProducers |= header.HasProducerId;
         if (!aborted.Skips(in batch) && header.RecordCount > 0 && header.NextOffset > End)
         {
@@ -104,10 +108,18 @@ internal sealed class Stretch
         if (builder.RecordCount > 0) Batches.Add(Build(builder));
     }
 
+    /// <summary>
+    /// No checksum covers the offsets. To pass over a batch that is out of order would lose its records, and the gap before one that is far
+    /// ahead would be filled without end. A batch may be a little ahead, because Kafka reads the high watermark before the records.
+    /// </summary>
+    private void CheckOffsets(long first, long last)
+    {
+        bool isInOrder = first > (Last?.LastOffset ?? -1) && first <= last;
+        if (!isInOrder || !Anchor.IsPossible(last + 1) || last - int.MaxValue > _highWatermark) throw Damaged(End);
+    }
+
     private void Pass(long baseOffset, BatchMark mark)
     {
-        // No checksum covers the offsets. To pass over a batch that is out of order would lose its records.
-        if (baseOffset <= Last?.LastOffset) throw Damaged(End);
         if (mark.LastOffset < End) return;
         First ??= (mark, baseOffset);
         (Last, End) = (mark, mark.LastOffset + 1);
