@@ -70,6 +70,17 @@ public sealed class SecureMirrorTests : MirrorPair
         Assert.Equal("a5 b6", await ReadAsync(Old));
     }
 
+    [Fact]
+    public void A_mirror_that_may_not_see_the_coordinators_says_so()
+    {
+        using var files = new TemporaryDirectory();
+        File.WriteAllLines(files["app"], Old.CreateClientConfig("app").Select(static x => $"{x.Key}={x.Value}"));
+
+        ProgramResult result = Mirror(Old, New, $"--no-acls --from-config {files["app"]} --to-config {WriteLogin(files, "new", New)}");
+
+        Assert.Contains("whether it sees all groups", result.Error, StringComparison.Ordinal);
+    }
+
     protected override void Configure(TestClusterOptions options, bool isOld)
     {
         (options.UseTcp, options.UseAuthorizer, options.UseTls) = (true, true, !isOld);
