@@ -85,8 +85,10 @@ internal sealed class MirrorReport(CommandRun run)
         foreach (var topic in logs.OrderBy(static log => log.Partition).GroupBy(static log => log.Partition.Topic))
         {
             string offsets = topic.Any(static log => log.IsStopped) ? "stopped"
-                : topic.All(static log => log.State?.Map.KeepsOffsets != false) ? "kept" : "translated";
-            (long copied, long lag) = (topic.Sum(static log => log.CopiedRecords), SumLag(topic));
+                : topic.Any(static log => log.State is null) ? "waiting"
+                : topic.All(static log => log.State!.Map.KeepsOffsets) ? "kept" : "translated";
+            long copied = topic.Sum(static log => log.CopiedRecords);
+            long? lag = topic.All(static log => log.Goal is not null) ? SumLag(topic) : null;
             table.Add(topic.Key, topic.Count(), Cell.Count(copied), Cell.Count(lag), offsets);
         }
         run.Print(table);

@@ -53,6 +53,17 @@ public sealed class MirrorOutageTests : MirrorPair
         Assert.Equal(5, result.ExitCode);
     }
 
+    [Fact]
+    public async Task A_topic_whose_copy_could_not_begin_is_not_shown_as_done()
+    {
+        Mirror(Old, New, $"--exclude-topics {Topic}");
+        await WriteAsync(Old, "ab");
+
+        ProgramResult result = RunningCommand.Run($"{Command(Old, New)} --until-caught-up --timeout 1ms --replicas 3");
+
+        Assert.Matches(@"orders\t1\t0\t\D*\twaiting", result.Out);
+    }
+
     private static Task<TestCluster> StartTwoBrokersAsync() => TestCluster.StartAsync(
         static options =>
         {
