@@ -65,6 +65,7 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
         request.Read(ref body, forwarded.Version);
         ErrorCode error = forwarded.Access.Admit(group: null);
         Action<TResponse>? complete = error == ErrorCode.None ? TakeDenied(forwarded.Access, request) : null;
+        if (error == ErrorCode.None && TimeoutMs(request) <= 0) error = ErrorCode.RequestTimedOut;
         var work = new ForwardedWork(this, forwarded, request, complete) { HeldBytes = forwarded.Envelope.HeldBytes };
         if (error != ErrorCode.None) work.OnRefused(error, forwarded.Envelope.Loop.Lane);
         else if (!driver.TrySubmit(work)) forwarded.Refuse(ErrorCode.RequestTimedOut);
@@ -149,7 +150,9 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
         : ControllerWork<TResponse>
     {
         public override ControllerResult<TResponse> Decide(ControllerTurn turn) =>
-            handler.Decide(turn, forwarded.Access, request, forwarded.Version, forwarded.Mutations, ref complete);
+            turn.Now >= forwarded.Envelope.ReceivedAt.PlusMs(handler.TimeoutMs(request))
+                ? new([], handler.Refuse(request, ErrorCode.RequestTimedOut))
+                : handler.Decide(turn, forwarded.Access, request, forwarded.Version, forwarded.Mutations, ref complete);
 
         public override void OnResponse(TResponse response, Lane lane)
         {

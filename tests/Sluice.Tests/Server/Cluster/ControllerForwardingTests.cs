@@ -2,6 +2,7 @@ using Sluice.Base.Lanes;
 using Sluice.Metadata.Controller;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Protocol.Wire;
 using Sluice.Server.Controllers;
 using Sluice.Server.Network;
 using Sluice.Server.Settings;
@@ -79,6 +80,35 @@ public sealed class ControllerForwardingTests
 
         static CreateTopicsRequest Create(int nameLength) =>
             new() { Topics = [new() { Name = new string('t', nameLength), NumPartitions = 1, ReplicationFactor = 1 }], TimeoutMs = 5000 };
+    }
+
+    /// <summary>Apache Kafka's brokers forward such requests, and leave the timeout to the controller.</summary>
+    [Theory]
+    [InlineData(-1, ErrorCode.RequestTimedOut)]
+    [InlineData(0, ErrorCode.RequestTimedOut)]
+    [InlineData(1000, ErrorCode.None)]
+    public void The_controller_decides_a_forwarded_request_only_within_its_timeout(int timeoutMs, ErrorCode expected)
+    {
+        SteppedMember controller = ClusterFixture.Run(1).Leader!;
+        controller.Connect().CreateTopic("t");
+        SteppedClient broker = controller.Connect(port: SteppedMember.ControllerPort);
+        var principal = new WireWriter();
+        principal.WriteInt16(0);
+        new DefaultPrincipalData { Type = "User", Name = "alice" }.Write(principal, 0);
+        byte[] frame = broker.Frame(ApiKey.DeleteTopics, 3, new DeleteTopicsRequest { TopicNames = ["t"], TimeoutMs = timeoutMs });
+
+        EnvelopeResponse envelope = broker.Call<EnvelopeResponse>(ApiKey.Envelope, 0, new EnvelopeRequest
+        {
+            RequestData = frame[sizeof(int)..],
+            RequestPrincipal = principal.Written.ToArray(),
+            ClientHostAddress = [127, 0, 0, 1],
+        });
+
+        var reader = new WireReader(envelope.ResponseData.AsSpan(sizeof(int)));
+        var response = new DeleteTopicsResponse();
+        response.Read(ref reader, 3);
+        Assert.Equal(expected, (ErrorCode)response.Responses[0].ErrorCode);
+        Assert.Equal(expected == ErrorCode.None, controller.Metadata!.Image.Topics.Find("t") is null);
     }
 
     private sealed class Unwritable : ControllerWork<CreateTopicsResponse>
