@@ -9,9 +9,9 @@ using Sluice.Storage.Logs;
 namespace Sluice.Server.Hosting;
 
 /// <summary>
-/// Stops a node cleanly: serve until a controller responds, accept no more connections and requests, finish the produce requests in
-/// progress, ask the controller for permission, close the connections, close the logs, write the checkpoints and the marker of a clean
-/// stop, close the metadata log, and unlock the directories.
+/// Stops a node cleanly: serve until a controller responds, let followers fetch the last records, accept no more connections and requests,
+/// finish the produce requests in progress, ask the controller for permission, close the connections, close the logs, write the checkpoints
+/// and the marker of a clean stop, close the metadata log, and unlock the directories.
 /// <para>Each step runs on the lane that owns what it stops. If a disk fails, its directory gets no marker, and the next start recovers the
 /// logs there. The other steps still happen.</para>
 /// </summary>
@@ -26,7 +26,7 @@ internal sealed class NodeStop(
         _onStopped = onStopped;
         seams.Log.NodeStopping(settings.NodeId);
         setState(NodeState.PendingControlledShutdown);
-        parts.Lifecycle.WaitForController(StopServing);
+        parts.Lifecycle.WaitForController(() => ProduceDrain.Start(parts.Network.Loops, StopServing));
     }
 
     private void StopServing()
@@ -47,8 +47,8 @@ internal sealed class NodeStop(
     /// <summary>
     /// Lets the produce requests end whose records are in the log, or soon will be. Otherwise their clients would get an error and send the
     /// records again, and those of producers that are not idempotent would be written twice.
-    /// <para>Requests that wait for other replicas do not end, because the node receives no fetches any more. If a disk stalls, the stop
-    /// goes on after half of its time, so that other nodes can lead the partitions.</para>
+    /// <para>Requests that still wait for other replicas do not end, because the node receives no fetches any more. If a disk stalls, the
+    /// stop goes on after half of its time, so that other nodes can lead the partitions.</para>
     /// </summary>
     private void FinishRequests()
     {

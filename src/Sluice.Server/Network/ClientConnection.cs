@@ -140,6 +140,9 @@ internal sealed class ClientConnection
     /// <summary>True if no response is to be sent for a request in progress.</summary>
     internal bool IsQuiet => _inProgress.Count == 0 || _dropsInProgress;
 
+    /// <summary>True while a Produce request is in progress.</summary>
+    internal bool IsProducing => !IsQuiet && _inProgress.Peek().IsProduce;
+
     private bool CanSend => !_sendBlocked && _coldSend is null;
 
     private bool IsLoginBusy => _login is { IsBusy: true };
@@ -462,7 +465,7 @@ internal sealed class ClientConnection
 
     private bool MayStart(short apiKey, int size)
     {
-        if (!MayStartRequests()) return false;
+        if (!MayStartRequests() || (Loop.HoldsProduces && apiKey == (short)ApiKey.Produce)) return false;
         if (!_inProgress.TryPeek(out RequestContext? first)) return true;
         if (!first.IsProduce || apiKey != (short)ApiKey.Produce || _inProgress.Count >= NetworkLimits.PipelinedProduces) return false;
         _waitsForMemory = _inProgressBytes > 0 && _inProgressBytes + size > NetworkLimits.PipelinedBytes;

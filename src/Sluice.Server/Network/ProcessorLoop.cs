@@ -93,6 +93,12 @@ internal sealed class ProcessorLoop : ILaneOwner
 
     internal bool IsStopping { get; private set; }
 
+    /// <summary>True if no more Produce requests start, because the node is about to stop.</summary>
+    internal bool HoldsProduces { get; set; }
+
+    /// <summary>True while any connection has a Produce request in progress.</summary>
+    internal bool IsProducing => _connections.Any(static connection => connection.IsProducing);
+
     /// <summary>Creates the lane. Must run before the first connection is assigned.</summary>
     public void Start(IScheduler scheduler, ITransport transport, LaneSettings settings, Action<Lane, Exception> fault)
     {

@@ -77,7 +77,8 @@ public sealed class FlushAndDeletionTests : IDiskFaults
             _node.BeginStop();
             for (int i = 0; i < 100_000 && partition.Log is not null; i++)
             {
-                // The stop waits for the flush, but not for longer than half of its time.
+                // The stop waits for the request and then for the flush, but each wait has a time limit.
+                if (i == 5_000) _node.Time.AdvanceMs(200);
                 if (i == 10_000) _node.Time.AdvanceMs(_node.Settings.Cluster.StopTimeoutMs);
                 _node.Scheduler.Interleave!();
             }
