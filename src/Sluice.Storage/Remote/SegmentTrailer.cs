@@ -40,13 +40,17 @@ internal sealed class SegmentTrailer(ChunkEntry[] chunks, AbortedTxn[] aborted, 
         int end = bytes.Length - sizeof(uint);
         if (end < 0 || Crc32C.Compute(bytes.AsSpan(0, end)) != BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(end))) return null;
         using var from = new BinaryReader(new MemoryStream(bytes, 0, end));
-        if (from.ReadInt32() != Version) return null;
-        var trailer = new SegmentTrailer(
-            ReadList(from, () => new ChunkEntry(from.ReadInt64(), from.ReadInt32(), from.ReadInt32(), from.ReadInt64(), from.ReadUInt32())),
-            ReadList(from, () => new AbortedTxn(from.ReadInt64(), from.ReadInt64(), from.ReadInt64(), LastStableOffset: -1)),
-            ReadList(from, () => new EpochEntry(from.ReadInt32(), from.ReadInt64())));
-        producers = bytes.AsMemory((int)from.BaseStream.Position..end);
-        return Array.TrueForAll(trailer.Chunks, static chunk => chunk is { Position: >= 0, Bytes: > 0 }) ? trailer : null;
+        try
+        {
+            if (from.ReadInt32() != Version) return null;
+            SegmentTrailer trailer = ReadLists(from);
+            producers = bytes.AsMemory((int)from.BaseStream.Position..end);
+            return Array.TrueForAll(trailer.Chunks, static chunk => chunk is { Position: >= 0, Bytes: > 0 }) ? trailer : null;
+        }
+        catch (EndOfStreamException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Returns the index of the first chunk that ends after an offset, or the number of chunks.</summary>
@@ -87,11 +91,16 @@ internal sealed class SegmentTrailer(ChunkEntry[] chunks, AbortedTxn[] aborted, 
         return bytes.ToArray();
     }
 
+    private static SegmentTrailer ReadLists(BinaryReader from) => new(
+        ReadList(from, () => new ChunkEntry(from.ReadInt64(), from.ReadInt32(), from.ReadInt32(), from.ReadInt64(), from.ReadUInt32())),
+        ReadList(from, () => new AbortedTxn(from.ReadInt64(), from.ReadInt64(), from.ReadInt64(), LastStableOffset: -1)),
+        ReadList(from, () => new EpochEntry(from.ReadInt32(), from.ReadInt64())));
+
     /// <summary>The list grows with what is read, because the count may be wrong.</summary>
     private static T[] ReadList<T>(BinaryReader from, Func<T> read)
     {
         List<T> items = [];
-        for (int left = from.ReadInt32(); left > 0; left--) items.Add(read());
+        for (uint left = from.ReadUInt32(); left > 0; left--) items.Add(read());
         return [.. items];
     }
 }

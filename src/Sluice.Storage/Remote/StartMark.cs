@@ -9,9 +9,11 @@ namespace Sluice.Storage.Remote;
 /// </summary>
 internal readonly record struct StartMark(long Offset, ObjectAuthor Author)
 {
+    /// <summary>Returns null if no broker can have written the name.</summary>
     public static StartMark? Parse(string name) =>
         ObjectNames.Parse(name, ObjectNames.Start) is [>= 0 and var offset, >= 0 and <= int.MaxValue and var epoch, var metadata]
-            ? new StartMark(offset, new ObjectAuthor((int)epoch, metadata))
+        && new StartMark(offset, new ObjectAuthor((int)epoch, metadata)) is var mark && mark.ToString() == name
+            ? mark
             : null;
 
     /// <summary>True if this mark makes the other one unnecessary.</summary>
