@@ -4,8 +4,10 @@ using Sluice.Fuzz.Compression;
 using Sluice.Fuzz.Engine;
 using Sluice.Fuzz.Files;
 using Sluice.Fuzz.Messages;
+using Sluice.Fuzz.Mirroring;
 using Sluice.Fuzz.Network;
 using Sluice.Fuzz.Security;
+using Sluice.Fuzz.Tiering;
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Messages;
 
@@ -51,6 +53,13 @@ internal static class TargetCatalog
         ("producer-snapshot", name => new FileTarget(name, new BinaryFormats.Producers())),
         ("log", name => new LogTarget(name)),
         ("metadata", name => new MetadataTarget(name)),
+        ("segment-trailer", name => new FileTarget(name, new TrailerFormat())),
+        ("remote-chunk", name => new ChunkTarget(name)),
+        ("object-names", name => new ObjectNamesTarget(name)),
+        ("local-log-start", name => new LocalStartTarget(name)),
+        ("mirror-notes", name => new NotesTarget(name)),
+        ("mirror-batches", name => new FetchedTarget(name)),
+        ("mirror-legacy", name => new LegacyTarget(name)),
     ];
 
     public static IEnumerable<string> Names => All.Select(target => target.Name);
