@@ -129,8 +129,15 @@ internal sealed class MirrorSide(KafkaClient client, string name)
         FetchResponsePartition fetched = (await FetchAsync([new(partition.Topic, partition.Partition, offset)], 0, bytes))[partition];
         if (fetched.ErrorCode == (short)ErrorCode.OffsetOutOfRange) return null;
         ThrowIfFailed(fetched.ErrorCode, partition);
-        var stretch = new Stretch(fetched, offset);
-        return stretch.End > offset || offset >= fetched.LastStableOffset ? stretch : throw Unavailable(partition);
+        try
+        {
+            var stretch = new Stretch(fetched, offset);
+            return stretch.End > offset || offset >= fetched.LastStableOffset ? stretch : throw Unavailable(partition);
+        }
+        catch (CommandFailedException damaged)
+        {
+            throw new CommandFailedException($"{partition} on the {name}: {damaged.Message}");
+        }
     }
 
     /// <summary>Writes to partitions of one leader.</summary>

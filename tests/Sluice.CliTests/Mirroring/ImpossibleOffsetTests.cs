@@ -1,5 +1,4 @@
 using Sluice.Cli;
-using Sluice.Cli.Backups;
 using Sluice.Cli.Mirroring;
 using Sluice.Protocol.Records;
 using Xunit;
@@ -18,8 +17,10 @@ public sealed class ImpossibleOffsetTests
     public void A_batch_may_be_newer_than_the_high_watermark_of_its_response() =>
         Assert.Equal(15, new Stretch(new() { Records = CopiedBatches.CreateGap(10, 5), HighWatermark = 10 }, 10).End);
 
-    [Fact]
-    public async Task Notes_that_lead_out_of_their_log_are_not_read_for_ever()
+    [Theory]
+    [InlineData(6, "__sluice_mirror-0 leads to offset 257, which it lacks.")]
+    [InlineData(1, "__sluice_mirror-0 on the target: The batch at offset 0 is damaged.")]
+    public async Task Notes_that_lead_out_of_their_log_are_named_and_not_read_for_ever(int damagedByte, string message)
     {
         using var data = new TemporaryDirectory();
         using var node = RunningSluice.Up(data.Path);
@@ -33,9 +34,11 @@ public sealed class ImpossibleOffsetTests
         string log = Directory.GetFiles(data.Path, "*.log", SearchOption.AllDirectories)
             .Single(static path => path.Contains(MirrorNotes.Topic, StringComparison.Ordinal));
         using (var file = File.OpenHandle(log, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete))
-            RandomAccess.Write(file, "\u0001"u8, fileOffset: 6);
+            RandomAccess.Write(file, "\u0001"u8, damagedByte);
 
-        await Assert.ThrowsAsync<ClusterChangedException>(
+        var failure = await Assert.ThrowsAnyAsync<Exception>(
             () => notes.RefreshAsync().WaitAsync(SluiceProgram.Patience, TestContext.Current.CancellationToken));
+
+        Assert.StartsWith(message, failure.Message, StringComparison.Ordinal);
     }
 }
