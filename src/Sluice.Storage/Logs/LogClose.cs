@@ -40,6 +40,16 @@ internal static class LogClose
         return new PendingDeletion(state.Path, IsDirectory: true, delayMs);
     }
 
+    /// <summary>Makes the folder of the replica durable, with its topic id and the names of its files.</summary>
+    internal static void FlushFolder(LogState state)
+    {
+        FlushWork? work;
+        using (state.Lock.EnterScope()) work = LogFlush.BeginFolder(state);
+        work?.Run();
+        if (work?.Failure is { } failure) throw failure;
+        if (work is null) state.Directory.Disk.SyncDirectory(state.Path);
+    }
+
     /// <summary>Flushes the files of a segment.</summary>
     internal static void Flush(LogState state, LogSegment segment)
     {

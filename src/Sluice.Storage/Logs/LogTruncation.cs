@@ -49,6 +49,9 @@ internal static class LogTruncation
     /// <summary>Removes everything. The log begins again at <paramref name="offset"/>.</summary>
     public static void TruncateFully(LogState state, long offset, long nowMs)
     {
+        // A new replica can now be in sync without a record, so no flush may follow. A power loss must not take it back to offset 0.
+        LogClose.FlushFolder(state);
+
         // The new segment comes first, because recovery takes a log without any segment for one that has lost its records.
         if (state.Segments.HasBase(offset)) TruncateTo(state, offset);
         LogSegment first = state.Segments.HasBase(offset)

@@ -208,14 +208,7 @@ public sealed class FutureLog
     /// the replica has records. Without it, an empty log would take their place if the new disk failed. An empty log needs this too,
     /// because it may get its first records right after the move. The names of its newest segments must be durable in any case.
     /// </summary>
-    private void FlushOldFolder()
-    {
-        FlushWork? work;
-        using (_state.Lock.EnterScope()) work = LogFlush.BeginFolder(_state);
-        work?.Run();
-        if (work?.Failure is { } failure) throw failure;
-        if (work is null) _state.Directory.Disk.SyncDirectory(_state.Path);
-    }
+    private void FlushOldFolder() => LogClose.FlushFolder(_state);
 
     /// <summary>
     /// Writer: gives the copy its final name, and lets the log go on there. If the old folder cannot be renamed, the log goes back: the

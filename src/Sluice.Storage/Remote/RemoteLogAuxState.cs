@@ -52,6 +52,7 @@ public sealed class RemoteLogAuxState
     public void Apply(long nowMs)
     {
         if (Offset <= _state.LogEndOffset) return;
+        LogClose.FlushFolder(_state); // no flush follows if the leader has no newer records
         ProducerSnapshots.WriteDurably(_state, Offset, _snapshot);
         _file.Write(_state.Directory.Disk, _state.Path);
         var producers = new ProducerStates(_state.Directory.ProducerBudget);

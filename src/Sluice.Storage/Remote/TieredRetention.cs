@@ -46,7 +46,7 @@ internal static class TieredRetention
                 (snapshot, remote.WantedSnapshot) = (remote.WantedSnapshot, null);
             }
 
-            if (snapshot is { } offset && state.Segments.HasBase(offset)) RequireSnapshot(state, offset);
+            if (snapshot is { } offset && state.Segments.HasBase(offset)) EnsureSnapshot(state, offset);
         }
         catch (DiskException e)
         {
@@ -62,7 +62,7 @@ internal static class TieredRetention
         {
             int count = Math.Min(CountDue(state, nowMs), state.Segments.FloorIndex(copiedEnd));
             if (count <= 0) return 0;
-            RequireSnapshot(state, state.Segments[count].BaseOffset);
+            EnsureSnapshot(state, state.Segments[count].BaseOffset);
             LogRetention.DeleteFirst(state, count, areCopied: true);
             return count;
         }
@@ -81,7 +81,7 @@ internal static class TieredRetention
     private static int CountDue(LogState state, long nowMs) =>
         state.Settings is { CopiesToRemote: true } settings ? LogRetention.Count(state, settings.ForLocalSegments(), nowMs).Total : 0;
 
-    private static void RequireSnapshot(LogState state, long offset)
+    private static void EnsureSnapshot(LogState state, long offset)
     {
         if (ProducerSnapshots.ReadIfValid(state, offset) is not null) return;
         ProducerStates producers = LogTruncation.LoadProducers(state, offset);

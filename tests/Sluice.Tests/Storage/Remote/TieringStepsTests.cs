@@ -1,9 +1,11 @@
 using Sluice.Base;
 using Sluice.Base.Buffers;
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Epochs;
 using Sluice.Storage.Remote;
 using Sluice.Storage.Segments;
+using Sluice.Tests.Storage.Crashes;
 using Xunit;
 
 namespace Sluice.Tests.Storage.Remote;
@@ -204,6 +206,20 @@ public sealed class TieringStepsTests : IDisposable
             Assert.Equal(expected, string.Concat(expected.Select((_, offset) => recovered.Log.EpochAt(offset))));
             Assert.Equal(expected.Length - 1, Assert.Single(recovered.Log.Producers).LastSequence);
         }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_new_replica_that_is_in_sync_without_a_record_keeps_its_topic_id_in_a_power_cut(bool areRecordsRemote)
+    {
+        TieredLog log = Replica("");
+        if (areRecordsRemote) Restart(log, Replica("11|").Lead(1).DeleteLocal());
+        else log.Log.TruncateFullyAndStartAt(2, TieredLog.NowMs);
+
+        MemoryDisk image = log.Disk.CrashImage(CrashPolicies.LoseUnsynced);
+
+        Assert.Equal(CrashDirectory.TopicId, new PartitionMetadataFile(image, $"{log.Log.Path}/{PartitionMetadataFile.Name}").Read());
     }
 
     [Theory]
