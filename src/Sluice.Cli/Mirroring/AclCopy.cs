@@ -1,6 +1,6 @@
 namespace Sluice.Cli.Mirroring;
 
-/// <summary>Copies ACLs, and takes back those of its copies that the source has lost. The target's own ACLs stay.</summary>
+/// <summary>Copies ACLs, and deletes a copy when its original is deleted on the source. The target's own ACLs stay.</summary>
 internal sealed class AclCopy(MirrorContext context)
 {
     private const string Prefix = "acl/";
@@ -16,7 +16,7 @@ internal sealed class AclCopy(MirrorContext context)
             return;
         }
 
-        // What the target has revoked must not come back from its own copy.
+        // An ACL that came from the target must not be copied back, because the target may have revoked it since.
         Acl[] fromTarget = [.. ListCopies(context.OppositeNotes)];
         foreach (Acl acl in fromTarget.Where(one => wanted.Contains(one) != present.Contains(one)))
         {
@@ -24,7 +24,7 @@ internal sealed class AclCopy(MirrorContext context)
                 + $"{(wanted.Contains(acl) ? "source" : "target")} still has it. Create or delete it by hand.");
         }
 
-        // Denials come first and go last, so that nobody has more rights in between.
+        // Denials are created first and deleted last, so that nobody has too many rights in between.
         foreach (Acl[] added in wanted.Except(present).Except(fromTarget).OrderBy(IsGrant).Chunk(AclsPerRequest))
         {
             await context.Notes.WriteAsync(added.Select(static acl => (Name(acl), acl)));
@@ -42,7 +42,9 @@ internal sealed class AclCopy(MirrorContext context)
     private static string Name(Acl acl) => $"{Prefix}{acl.Permission}/{acl.Operation}/{acl.ResourceType}/{acl.PatternType}/{acl.Host}/"
         + $"{Uri.EscapeDataString(acl.ResourceName)}/{acl.Principal}";
 
-    /// <summary>Only a grant for one topic is left out with its topic. A denial may limit a wider grant that is copied.</summary>
+    /// <summary>
+    /// The topic filter applies only to grants for a single topic. Denials are always copied, since they may limit wider grants.
+    /// </summary>
     private bool IsChosen(Acl acl) => !IsGrant(acl) || context.Options.Topics.Matches(acl.ResourceName)
         || acl is not { ResourceType: AclResourceType.Topic, PatternType: AclPatternType.Literal, ResourceName: not "*" };
 

@@ -20,7 +20,7 @@ internal sealed class GroupSurvey(MirrorContext context)
         if (areAll && context.Options.EndsWhenCaughtUp) areAll = await AreLoadedAsync(leaders.Length);
         IReadOnlyList<GroupListing> groups = await context.Source.Admin.ListGroupsAsync();
         areAll = areAll && (await FindLeadersAsync()).SequenceEqual(leaders);
-        if (!areAll) context.Report.OnObstacle($"Groups of the source may have no coordinator: a partition of {Topic} is not available.");
+        if (!areAll) context.Report.OnRetry($"Groups of the source may have no coordinator: a partition of {Topic} is not available.");
         return (groups, areAll);
     }
 

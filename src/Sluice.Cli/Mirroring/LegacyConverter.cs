@@ -20,7 +20,8 @@ internal sealed class LegacyConverter(List<(RecordBatchHeader Header, Memory<byt
     public void Add(LegacyMessage outer, long from)
     {
         _next = from;
-        if (!outer.ChecksumIsValid || !outer.TryReadContent(out _, out _, out ReadOnlySpan<byte> value, out _)) throw Stretch.Damaged(from);
+        if (!outer.ChecksumIsValid || !outer.TryReadContent(out _, out _, out ReadOnlySpan<byte> value, out _))
+            throw FetchedBatches.Damaged(from);
         if (outer.Codec == CompressionType.None)
         {
             Append(outer, outer, outer.Offset);
@@ -28,21 +29,21 @@ internal sealed class LegacyConverter(List<(RecordBatchHeader Header, Memory<byt
         }
         using var plain = new BoundedBuffer(BatchRules.MaxDecompressedBytes);
         if (outer is { Magic: 0, Codec: CompressionType.Lz4 } && value.Length > Lz4ChecksumAt) value = RepairLz4(value.ToArray());
-        if (Codecs.Decompress(outer.Codec, value, plain) != CodecStatus.Ok) throw Stretch.Damaged(from);
+        if (Codecs.Decompress(outer.Codec, value, plain) != CodecStatus.Ok) throw FetchedBatches.Damaged(from);
         long shift = outer.Magic == 0 ? 0 : outer.Offset - LegacyMessage.FindLastOffset(plain.Written);
         ReadOnlySpan<byte> rest = plain.Written;
         while (LegacyMessage.TryTake(ref rest, out LegacyMessage inner))
         {
-            if (inner.Offset + shift < _next && _next > from) throw Stretch.Damaged(from);
+            if (inner.Offset + shift < _next && _next > from) throw FetchedBatches.Damaged(from);
             Append(outer, inner, inner.Offset + shift);
         }
-        if (!rest.IsEmpty) throw Stretch.Damaged(from);
+        if (!rest.IsEmpty) throw FetchedBatches.Damaged(from);
     }
 
     public void Flush()
     {
         if (_builder is null) return;
-        into.Add(Stretch.Build(_builder));
+        into.Add(FetchedBatches.Build(_builder));
         _builder.Dispose();
         _builder = null;
     }
@@ -60,7 +61,7 @@ internal sealed class LegacyConverter(List<(RecordBatchHeader Header, Memory<byt
     {
         if (offset < _next) return;
         if (offset > outer.Offset || !inner.TryReadContent(out var key, out bool keyIsNull, out var value, out bool valueIsNull))
-            throw Stretch.Damaged(_next);
+            throw FetchedBatches.Damaged(_next);
         var settings = new RecordBatchSettings
         {
             BaseOffset = _settings.BaseOffset,

@@ -1,40 +1,44 @@
 namespace Sluice.Cli.Mirroring;
 
 /// <summary>
-/// Finds out where the copy of a partition goes on: at the start, after any failure, and when the direction has changed. It begins at the
-/// last note, checks that the source is still the log that was copied, and lets a <see cref="TailMatch"/> explain the rest of the target.
+/// Finds the offsets at which the copy of a partition continues: at the start, after any failure, and when the direction has changed. It
+/// begins at the last note, checks that the source is still the log that was copied, and leaves later records of the target to a
+/// <see cref="TailComparison"/>.
 /// </summary>
-internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool takesCopies)
+internal sealed class LogComparison(MirrorContext context, MirroredPartition log, bool takesCopies)
 {
     private const string StartAgain = "To copy it anew, delete the topic on the target, and start the mirror again.";
 
     private readonly TopicPartition _partition = log.Partition;
-    private readonly ForkSearch _forks = new(context, log);
+    private readonly DivergenceSearch _divergences = new(context, log);
     private readonly string? _sourceId = context.Source.FindId(log.Partition.Topic);
     private readonly string? _targetId = context.Target.FindId(log.Partition.Topic);
 
-    /// <summary>The end must have been read before the notes, so that the first records of another mirror don't look foreign.</summary>
+    /// <summary>
+    /// The target's end must have been read before the notes. Otherwise the first records of another mirror could look like those of a
+    /// producer.
+    /// </summary>
     public async Task RunAsync(long targetStart, long targetEnd)
     {
         log.LeaderEpoch = context.Source.Find(_partition)?.LeaderEpoch ?? -1;
         (CopyState? known, bool isTurning, bool doubtsSource) = await FindStateAsync();
-        bool isGone = known is null || Differ(known.TargetId, _targetId) || targetEnd < known.Map.Anchors[0].Target
+        bool isGone = known is null || Differ(known.TargetId, _targetId) || targetEnd < known.Map.Syncs[0].Target
             || (targetEnd == 0 && (known.Map.Last.Target > 0 || Differ(known.SourceId, _sourceId)));
         if (known is not null && known.Map.Last.Target > targetEnd) await CheckShorterAsync(targetEnd);
         CopyState state = isGone ? Begin(targetStart, targetEnd) : known!;
         await CheckSourceAsync(state);
-        OffsetMap valid = await _forks.CutAsync(state, targetEnd, doubtsSource);
-        bool hasForked = valid.Last != state.Map.Last;
-        if (hasForked) state = state with { Map = valid, SequenceBase = targetEnd };
+        OffsetMap valid = await _divergences.CutAsync(state, targetEnd, doubtsSource);
+        bool hasDiverged = valid.Last != state.Map.Last;
+        if (hasDiverged) state = state with { Map = valid, SequenceBase = targetEnd };
         if (state.Map.Last.Target < targetEnd)
-            state = await new TailMatch(context, log, targetStart, targetEnd).RunAsync(state, isTurning, hasForked);
+            state = await new TailComparison(context, log, targetStart, targetEnd).RunAsync(state, isTurning, hasDiverged);
 
         long position = state.Map.Last.Source;
         ReportUncopied(state);
         if (position > log.SourceStart && !(state.Mark?.LastOffset >= position - 1))
             state = state with { Mark = (await ReadFirstAsync(position - 1)).Mark };
         log.State = state with { SourceId = _sourceId, TargetId = _targetId, TargetEpoch = context.Target.FindEpoch(_partition) };
-        log.Trust();
+        log.MarkVerified();
     }
 
     private static bool Differ(string? one, string? other) => one is not null && other is not null && one != other;
@@ -44,8 +48,8 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
         CopyState? own = log.State ?? context.Notes.Find<CopyState>(log.NoteName);
         CopyState? opposite = context.OppositeNotes.Find<CopyState>(log.NoteName);
         if (opposite is null || own?.Turn > opposite.Turn) return (own, false, false);
-        long? fork = await _forks.FindLimitAsync(opposite, source: context.Target, target: context.Source);
-        OffsetMap map = opposite.Map.CutAt(fork ?? long.MaxValue).Reverse();
+        long? divergence = await _divergences.FindLimitAsync(opposite, source: context.Target, target: context.Source);
+        OffsetMap map = opposite.Map.CutAt(divergence ?? long.MaxValue).Reverse();
         var turned = new CopyState(map, opposite.TargetId, opposite.SourceId)
         {
             Turn = opposite.Turn + 1,
@@ -53,7 +57,7 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
             SequenceBase = map.Last.Target,
             TargetEpoch = opposite.Mark is { } mark && mark.LastOffset >= map.Last.Target - 1 ? mark.Epoch : null,
         };
-        return (turned, true, fork is null);
+        return (turned, true, divergence is null);
     }
 
     private void ReportUncopied(CopyState state)
@@ -79,7 +83,7 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
         log.Topic.IsConfigured = false;
         log.SavedState = null;
         bool keepsOffsets = takesCopies && targetStart >= targetEnd && targetEnd <= log.SourceStart;
-        var first = new Anchor(keepsOffsets ? targetEnd : log.SourceStart, targetEnd) { TargetHasMore = targetStart < targetEnd };
+        var first = new OffsetSync(keepsOffsets ? targetEnd : log.SourceStart, targetEnd) { TargetHasMore = targetStart < targetEnd };
         return new CopyState(new([first]), _sourceId, _targetId)
         {
             Turn = context.OppositeNotes.Find<CopyState>(log.NoteName)?.Turn + 1 ?? 0,
@@ -102,15 +106,16 @@ internal sealed class LogComparison(MirrorContext context, MirroredLog log, bool
             throw new CommandFailedException($"The topic was deleted and created again on the source.\n{StartAgain}");
         if (state.Map.Last.Source > log.SourceEnd) await ReadAsync(state.Map.Last.Source);
         if (state.Mark is not { } mark || mark.LastOffset < log.SourceStart) return;
-        (BatchMark found, long baseOffset) = await ReadFirstAsync(mark.LastOffset);
+        (BatchFingerprint found, long baseOffset) = await ReadFirstAsync(mark.LastOffset);
         if (!mark.Allows(found, baseOffset, log.Topic.IsCompacted)) throw Truncated(mark.LastOffset);
-        if (found != mark && await _forks.FindEndAsync(context.Source, mark.Epoch) <= mark.LastOffset) throw Truncated(mark.LastOffset);
+        if (found != mark && await _divergences.FindEndAsync(context.Source, mark.Epoch) <= mark.LastOffset)
+            throw Truncated(mark.LastOffset);
     }
 
-    private async Task<(BatchMark Mark, long BaseOffset)> ReadFirstAsync(long offset) =>
+    private async Task<(BatchFingerprint Mark, long BaseOffset)> ReadFirstAsync(long offset) =>
         (await ReadAsync(offset)).First ?? throw context.Source.Unavailable(_partition);
 
-    private async Task<Stretch> ReadAsync(long offset) => await context.Source.ReadAsync(_partition, offset, 1)
+    private async Task<FetchedBatches> ReadAsync(long offset) => await context.Source.ReadAsync(_partition, offset, 1)
         ?? throw (offset < await context.Source.FindOffsetAsync(_partition, MirrorSide.Earliest)
             ? context.Source.Unavailable(_partition)
             : Truncated(offset));

@@ -14,14 +14,14 @@ internal sealed class Mirror(MirrorContext context)
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(5);
 
     private readonly TopicSurvey _survey = new(context);
-    private readonly PositionCopy _positions = new(context);
+    private readonly GroupOffsetCopy _positions = new(context);
     private readonly MirrorOptions _options = context.Options;
     private readonly MirrorReport _report = context.Report;
-    private Task _besides = Task.CompletedTask;
-    private long _besidesAt;
+    private Task _metadataCopy = Task.CompletedTask;
+    private long _metadataAt;
 
     private bool IsCaughtUp => _survey.Logs.All(
-        static log => log.IsStopped || log is { HasReachedGoal: true, Topic.IsConfigured: true, NeedsStart: false });
+        static log => log.IsStopped || log is { IsCaughtUp: true, Topic.IsConfigured: true, NeedsStart: false });
 
     /// <summary>Returns the exit code. The caller must then close the clients, which ends a round that is still waiting.</summary>
     public async Task<int> RunAsync()
@@ -41,15 +41,15 @@ internal sealed class Mirror(MirrorContext context)
         while (!stop.IsCancellationRequested)
         {
             Task pause = Task.Delay(_options.Interval < Pause ? _options.Interval : Pause, CancellationToken.None);
-            bool isWhole = await _report.TryAsync(() => RunRoundAsync(stop));
-            if (_options.EndsWhenCaughtUp && isWhole && IsCaughtUp && await CopyBesidesAsync()) break;
+            bool succeeded = await _report.TryAsync(() => RunRoundAsync(stop));
+            if (_options.EndsWhenCaughtUp && succeeded && IsCaughtUp && await CopyMetadataAsync()) break;
             _report.ShowProgress(_survey.Logs, _options.Interval);
             long reached = _survey.Logs.Aggregate(0L, static (sum, log) => sum + log.FetchOffset);
             if (reached != progress) (progress, progressAt) = (reached, Stopwatch.GetTimestamp());
             if (_options.EndsWhenCaughtUp && Stopwatch.GetElapsedTime(progressAt) > _options.Patience) throw GiveUp();
             await pause;
         }
-        await _besides;
+        await _metadataCopy;
     }
 
     private CommandFailedException GiveUp()
@@ -68,15 +68,15 @@ internal sealed class Mirror(MirrorContext context)
 
         // Without a note, the next run would take the first records for those of somebody else.
         await SaveAsync();
-        if (!_options.EndsWhenCaughtUp && _besides.IsCompleted && Stopwatch.GetElapsedTime(_besidesAt) >= _options.Interval)
+        if (!_options.EndsWhenCaughtUp && _metadataCopy.IsCompleted && Stopwatch.GetElapsedTime(_metadataAt) >= _options.Interval)
         {
-            await _besides;
-            (_besides, _besidesAt) = (CopyBesidesAsync(), Stopwatch.GetTimestamp());
+            await _metadataCopy;
+            (_metadataCopy, _metadataAt) = (CopyMetadataAsync(), Stopwatch.GetTimestamp());
         }
-        var logs = _survey.Logs.Where(static log => !log.IsStopped).ToLookup(static log => log.IsInStep && log.Topic.IsConfigured);
+        var logs = _survey.Logs.Where(static log => !log.IsStopped).ToLookup(static log => log.IsVerified && log.Topic.IsConfigured);
         TimeSpan interval = logs.Contains(false) && ShortRound < _options.Interval ? ShortRound : _options.Interval;
         await Task.WhenAll(logs[true].GroupBy(log => context.Source.Find(log.Partition)?.Leader)
-            .Select(some => new RecordPump(context, [.. some]).RunAsync(interval, stop)));
+            .Select(some => new RecordCopy(context, [.. some]).RunAsync(interval, stop)));
         await SetStartsAsync();
         await SaveAsync();
     }
@@ -84,7 +84,7 @@ internal sealed class Mirror(MirrorContext context)
     /// <summary>A log that starts above 0 begins with empty batches on the target, which are deleted here.</summary>
     private async Task SetStartsAsync()
     {
-        var logs = _survey.Logs.Where(static log => log.IsInStep && log.NeedsStart && log.State!.Map.Last.Target >= log.State.Start)
+        var logs = _survey.Logs.Where(static log => log.IsVerified && log.NeedsStart && log.State!.Map.Last.Target >= log.State.Start)
             .ToDictionary(static log => log.Partition);
         if (logs.Count == 0) return;
         var starts = logs.Select(static one => new TopicPartitionOffset(one.Key.Topic, one.Key.Partition, one.Value.State!.Start));
@@ -98,16 +98,16 @@ internal sealed class Mirror(MirrorContext context)
 
     private async Task SaveAsync()
     {
-        MirroredLog[] changed = [.. _survey.Logs.Where(static log => log.Topic.IsConfigured && log.State != log.SavedState)];
+        MirroredPartition[] changed = [.. _survey.Logs.Where(static log => log.Topic.IsConfigured && log.State != log.SavedState)];
         await context.Notes.WriteAsync(changed.Select(static log => (log.NoteName, log.State)));
-        foreach (MirroredLog log in changed) log.SavedState = log.State;
+        foreach (MirroredPartition log in changed) log.SavedState = log.State;
     }
 
     /// <summary>Copies all but records. Returns false if some of it must be tried again.</summary>
-    private async Task<bool> CopyBesidesAsync()
+    private async Task<bool> CopyMetadataAsync()
     {
         MirroredTopic[] topics = [.. _survey.Owned.Where(static topic => topic.IsConfigured)];
-        var states = _survey.Logs.Where(static log => log.IsInStep).ToDictionary(static log => log.Partition, static log => log.State!);
+        var states = _survey.Logs.Where(static log => log.IsVerified).ToDictionary(static log => log.Partition, static log => log.State!);
         bool isDone = true;
         bool hasRun = await _report.TryAsync("the positions of groups", async () => isDone &= await _positions.RunAsync(states));
         hasRun &= await _report.TryAsync("the settings", async () => isDone &= await new SettingsCopy(context).RunAsync(topics, true));

@@ -10,7 +10,7 @@ internal sealed record MirrorContext(
     public MirrorNotes OppositeNotes { get; } = new(Source, Target);
 
     /// <summary>Returns the replication factor for a new topic. A broker that is down must not lower it.</summary>
-    public short CountReplicas(int usual)
+    public short ChooseReplicationFactor(int usual)
     {
         IEnumerable<int> holders = Target.Topics.Values.SelectMany(static topic => topic.Partitions).SelectMany(static one => one.Replicas);
         return Options.Replicas ?? (short)Target.Brokers.Select(static broker => broker.Id).Union(holders).Take(usual).Count();

@@ -38,16 +38,16 @@ internal sealed class MirrorNotes(MirrorSide target, MirrorSide source)
         while (_next != end)
         {
             long from = _next;
-            Stretch? stretch = await target.ReadAsync(Partition, from);
-            if (stretch is not null && from >= end) return;
-            if (stretch is null && ++restarts > 1)
+            FetchedBatches? committed = await target.ReadAsync(Partition, from);
+            if (committed is not null && from >= end) return;
+            if (committed is null && ++restarts > 1)
                 throw new ClusterChangedException($"{Partition} leads to offset {from}, which it lacks. If this lasts, it is damaged.");
-            long next = stretch?.End ?? await target.FindOffsetAsync(Partition, MirrorSide.Earliest);
+            long next = committed?.End ?? await target.FindOffsetAsync(Partition, MirrorSide.Earliest);
             if (next == from) throw target.Unavailable(Partition);
             lock (_lock)
             {
                 if (_next != from) continue;
-                foreach (var batch in stretch?.Batches ?? []) Stretch.ReadRecords(batch.Bytes.Span, Apply);
+                foreach (var batch in committed?.Batches ?? []) FetchedBatches.ReadRecords(batch.Bytes.Span, Apply);
                 _next = next;
             }
         }

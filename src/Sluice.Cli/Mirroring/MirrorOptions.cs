@@ -7,7 +7,7 @@ internal sealed record MirrorOptions(NameFilter Topics, NameFilter Groups)
 
     public bool CopiesAcls { get; init; }
 
-    /// <summary>Whether records of others on the target are passed over. Otherwise they stop their topic.</summary>
+    /// <summary>True to append after records that others have written to the target. Otherwise such records stop their topic.</summary>
     public bool Appends { get; init; }
 
     public bool EndsWhenCaughtUp { get; init; }

@@ -14,15 +14,15 @@ internal sealed class MirrorReport(CommandRun run)
 
     private readonly Lock _lock = new();
     private readonly HashSet<string> _said = [];
-    private string? _obstacle;
+    private string? _retryReason;
     private string? _progress;
     private long _progressAt;
 
     /// <summary>True if something could not be copied.</summary>
     public bool HasFailed { get; private set; }
 
-    /// <summary>Returns true for a failure that passes by itself, such as a broker that restarts.</summary>
-    public static bool IsPassing(Exception e) =>
+    /// <summary>Returns true for a temporary failure, such as a broker that restarts.</summary>
+    public static bool IsRetriable(Exception e) =>
         e is ClusterChangedException or WireFormatException or KafkaTimeoutException or BrokerUnreachableException
             or KafkaException { IsRetriable: true } or KafkaException { Error.Code: ErrorCode.UnknownTopicOrPartition };
 
@@ -35,9 +35,9 @@ internal sealed class MirrorReport(CommandRun run)
     }
 
     /// <summary>Notes why something must be tried again, for the next line of progress.</summary>
-    public void OnObstacle(string text) => _obstacle = text;
+    public void OnRetry(string text) => _retryReason = text;
 
-    /// <summary>Returns false if the work has met a passing failure.</summary>
+    /// <summary>Returns false if the work has failed with a retriable error.</summary>
     public async Task<bool> TryAsync(Func<Task> work)
     {
         try
@@ -45,14 +45,14 @@ internal sealed class MirrorReport(CommandRun run)
             await work();
             return true;
         }
-        catch (Exception e) when (IsPassing(e))
+        catch (Exception e) when (IsRetriable(e))
         {
-            OnObstacle(e.Message);
+            OnRetry(e.Message);
             return false;
         }
     }
 
-    /// <summary>The same for work whose lasting failure must not end the mirror.</summary>
+    /// <summary>Also catches a permanent failure. It reports that and returns true, because a retry would not help.</summary>
     public async Task<bool> TryAsync(string what, Func<Task> work)
     {
         try
@@ -66,20 +66,20 @@ internal sealed class MirrorReport(CommandRun run)
         }
     }
 
-    public void ShowProgress(IReadOnlyCollection<MirroredLog> logs, TimeSpan interval)
+    public void ShowProgress(IReadOnlyCollection<MirroredPartition> logs, TimeSpan interval)
     {
         if (Stopwatch.GetElapsedTime(_progressAt) < interval) return;
         int stopped = logs.Count(static log => log.IsStopped);
         string text = $"Copied {HumanText.FormatCount(logs.Sum(static log => log.CopiedRecords), "record")} "
             + $"of {HumanText.FormatCount(logs.Count, "partition")}. Lag: {HumanText.FormatCount(SumLag(logs))}."
             + (stopped > 0 ? $" Stopped: {HumanText.FormatCount(stopped, "partition")}." : "")
-            + (Interlocked.Exchange(ref _obstacle, null) is { } obstacle ? $" Waiting: {obstacle}" : "");
+            + (Interlocked.Exchange(ref _retryReason, null) is { } reason ? $" Waiting: {reason}" : "");
         if (text == _progress) return;
         (_progress, _progressAt) = (text, Stopwatch.GetTimestamp());
         lock (_lock) run.Say(text);
     }
 
-    public void ShowResult(IEnumerable<MirroredLog> logs)
+    public void ShowResult(IEnumerable<MirroredPartition> logs)
     {
         var table = new Table("topic", "partitions", "copied", "lag", "offsets");
         foreach (var topic in logs.OrderBy(static log => log.Partition).GroupBy(static log => log.Partition.Topic))
@@ -88,14 +88,14 @@ internal sealed class MirrorReport(CommandRun run)
                 : topic.Any(static log => log.State is null) ? "waiting"
                 : topic.All(static log => log.State!.Map.KeepsOffsets) ? "kept" : "translated";
             long copied = topic.Sum(static log => log.CopiedRecords);
-            long? lag = topic.All(static log => log.Goal is not null) ? SumLag(topic) : null;
+            long? lag = topic.All(static log => log.InitialSourceEnd is not null) ? SumLag(topic) : null;
             table.Add(topic.Key, topic.Count(), Cell.Count(copied), Cell.Count(lag), offsets);
         }
         run.Print(table);
     }
 
     /// <summary>A sum of integers would throw if a broker told ends that are large enough.</summary>
-    private static long SumLag(IEnumerable<MirroredLog> logs) => (long)logs.Sum(static log => (double)log.Lag);
+    private static long SumLag(IEnumerable<MirroredPartition> logs) => (long)logs.Sum(static log => (double)log.Lag);
 
     private void SayOnce(string text, Action<string> say)
     {

@@ -7,8 +7,8 @@ using Sluice.Protocol.Records;
 namespace Sluice.Cli.Mirroring;
 
 /// <summary>
-/// One of the two clusters. Requests have the versions of Kafka 2.1, which 4.3 still takes. None is repeated here, so that a partition
-/// without a leader holds up no other.
+/// The source or the target. Requests use the versions of Kafka 2.1, which 4.3 still accepts. This class retries none of them, so that a
+/// partition without a leader delays no other.
 /// </summary>
 internal sealed class MirrorSide(KafkaClient client, string name)
 {
@@ -81,11 +81,11 @@ internal sealed class MirrorSide(KafkaClient client, string name)
                     ApiKey.ListOffsets, ListOffsetsVersion, new ListOffsetsRequest { ReplicaId = -1, Topics = [.. topics] });
                 foreach (ListOffsetsResponseTopic topic in response.Topics)
                 {
-                    foreach (var one in topic.Partitions.Where(static one => one.ErrorCode == 0 && Anchor.IsPossible(one.Offset)))
+                    foreach (var one in topic.Partitions.Where(static one => one.ErrorCode == 0 && OffsetSync.IsPossible(one.Offset)))
                         found[new(topic.Name, one.PartitionIndex)] = one.Offset;
                 }
             }
-            catch (Exception e) when (MirrorReport.IsPassing(e))
+            catch (Exception e) when (MirrorReport.IsRetriable(e))
             {
                 // The caller sees which partitions are missing.
             }
@@ -124,15 +124,15 @@ internal sealed class MirrorSide(KafkaClient client, string name)
     }
 
     /// <summary>Reads from an offset. Returns null if that is outside of the log.</summary>
-    public async Task<Stretch?> ReadAsync(TopicPartition partition, long offset, int bytes = PartitionBytes)
+    public async Task<FetchedBatches?> ReadAsync(TopicPartition partition, long offset, int bytes = PartitionBytes)
     {
         FetchResponsePartition fetched = (await FetchAsync([new(partition.Topic, partition.Partition, offset)], 0, bytes))[partition];
         if (fetched.ErrorCode == (short)ErrorCode.OffsetOutOfRange) return null;
         ThrowIfFailed(fetched.ErrorCode, partition);
         try
         {
-            var stretch = new Stretch(fetched, offset);
-            return stretch.End > offset || offset >= fetched.LastStableOffset ? stretch : throw Unavailable(partition);
+            var committed = new FetchedBatches(fetched, offset);
+            return committed.End > offset || offset >= fetched.LastStableOffset ? committed : throw Unavailable(partition);
         }
         catch (CommandFailedException damaged)
         {
@@ -158,7 +158,9 @@ internal sealed class MirrorSide(KafkaClient client, string name)
         return writes.All(one => found.ContainsKey(one.Partition)) ? found : throw Unavailable(writes[0].Partition);
     }
 
-    /// <summary>Finds out whether all running brokers take <see cref="CopiedBatches"/>, with one at an offset that no log has.</summary>
+    /// <summary>
+    /// Finds out whether all running brokers accept <see cref="CopiedBatches"/>, by sending one for an offset that no log has.
+    /// </summary>
     public async Task<bool> TakesCopiesAsync(TopicPartition partition)
     {
         bool hasLeaderAgreed = false;

@@ -5,7 +5,7 @@ internal sealed class MirroredTopic(string name, MirrorReport report)
 {
     public string Name => name;
 
-    public MirroredLog[] Logs { get; set; } = [];
+    public MirroredPartition[] Logs { get; set; } = [];
 
     /// <summary>Whether its settings were read on both sides.</summary>
     public bool IsDescribed { get; set; }
@@ -22,7 +22,7 @@ internal sealed class MirroredTopic(string name, MirrorReport report)
     /// <summary>The target's <c>max.message.bytes</c>.</summary>
     public int MaxBatchBytes { get; set; }
 
-    /// <summary>In how many rounds the source has not listed it. A broker that has just started may not know it yet.</summary>
+    /// <summary>For how many rounds in a row the source has lacked it. A broker that has just started may not know it yet.</summary>
     public int Misses { get; set; }
 
     /// <summary>True if it has a problem that only a person can solve.</summary>

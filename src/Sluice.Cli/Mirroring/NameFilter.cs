@@ -12,7 +12,10 @@ internal sealed class NameFilter(string? included, string? excluded)
 
     public bool Matches(string name) => _included?.IsMatch(name) != false && _excluded?.IsMatch(name) != true;
 
-    /// <summary>Reports patterns that match none of the source's names. Only a mirror that goes on can still meet such a name.</summary>
+    /// <summary>
+    /// Reports patterns that match none of the source's names. For the pattern that includes names, that is an error if the mirror ends
+    /// when it has caught up.
+    /// </summary>
     public void ReportUnmatched(string kind, IEnumerable<string> names, MirrorContext context)
     {
         string[] all = [.. names];

@@ -9,6 +9,6 @@ namespace Sluice.Cli.Mirroring;
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(CopyState))]
-[JsonSerializable(typeof(PositionNote))]
+[JsonSerializable(typeof(GroupOffsetNote))]
 [JsonSerializable(typeof(Acl))]
 internal sealed partial class NoteJson : JsonSerializerContext;

@@ -15,10 +15,10 @@ internal sealed class SettingsCopy(MirrorContext context)
     private const string TimeType = "message.timestamp.type";
 
     /// <summary>These decide which records stay, so they are also copied if they are only the defaults of the source's brokers.</summary>
-    private static readonly string[] Vital =
+    private static readonly string[] Retention =
         [Policy, TimeType, "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms"];
 
-    /// <summary>Settings that begin like this are about the brokers and stores of one cluster.</summary>
+    /// <summary>Settings with these prefixes are not copied, because they are about the brokers and stores of one cluster.</summary>
     private static readonly string[] Local = ["leader.", "follower.", "remote.", "local.", "sluice.", "message.format.version"];
 
     /// <summary>Reads the settings of both sides, and copies them if it may. Returns false if some topic must be tried again.</summary>
@@ -71,8 +71,8 @@ internal sealed class SettingsCopy(MirrorContext context)
         IEnumerable<ConfigChange> all = context.Options.CopiesSettings ? Compare(topic.Name, source, target) : [];
         if (MayHaveOriginals(topic)) all = all.Where(change => SparesOriginals(topic.Name, change, Read(target, change.Name)));
 
-        // The vital ones change together: a new policy with the old retention could delete what the source keeps.
-        foreach (var together in all.GroupBy(static one => Vital.Contains(one.Name) ? "" : one.Name))
+        // The retention settings change together: a new policy with the old retention could delete what the source keeps.
+        foreach (var together in all.GroupBy(static one => Retention.Contains(one.Name) ? "" : one.Name))
         {
             ConfigChange change = together.First();
             try
@@ -80,7 +80,7 @@ internal sealed class SettingsCopy(MirrorContext context)
                 await AlterAsync(topic.Name, [.. together], own);
                 foreach (ConfigChange one in together) own[one.Name] = one.Value;
             }
-            catch (KafkaException e) when (!Vital.Contains(change.Name)
+            catch (KafkaException e) when (!Retention.Contains(change.Name)
                 && e.Error.Code is ErrorCode.InvalidConfig or ErrorCode.InvalidRequest or ErrorCode.PolicyViolation)
             {
                 context.Report.Warn($"The target refuses {change.Name}={change.Value} for {topic.Name}.\n{e.Error.Reason}");
@@ -95,7 +95,7 @@ internal sealed class SettingsCopy(MirrorContext context)
 
     private bool SparesOriginals(string topic, ConfigChange change, string present)
     {
-        if (change.Name == TimeType || !Vital.Contains(change.Name) || KeepsAsMuch(change.Name, change.Value!, present)) return true;
+        if (change.Name == TimeType || !Retention.Contains(change.Name) || KeepsAsMuch(change.Name, change.Value!, present)) return true;
         context.Report.Warn($"{topic} keeps {change.Name}={present} on the target, although the source has {change.Value}.\n"
             + "That could delete the target's own records. Change it there yourself if you want that.");
         return false;
@@ -115,7 +115,7 @@ internal sealed class SettingsCopy(MirrorContext context)
             if (name == MinInSync) value = ChooseMinInSync(topic, source, target).ToString(CultureInfo.InvariantCulture);
             bool isSetThere = there.Origin == ConfigOrigin.Topic;
             if (value == there.Value && (isSetThere || !isSet)) continue;
-            bool isNeeded = Vital.Contains(name) || (name == MaxBytes && ReadNumber(source, name) > ReadNumber(target, name));
+            bool isNeeded = Retention.Contains(name) || (name == MaxBytes && ReadNumber(source, name) > ReadNumber(target, name));
             if (isSet || isNeeded) yield return ConfigChange.Set(name, value);
             else if (isSetThere && name != MaxBytes) yield return ConfigChange.Reset(name);
         }

@@ -15,9 +15,9 @@ internal sealed class SharedProducer(string sourceClusterId)
     public (long Id, int Sequence) Identify(long offset, long sequenceBase) =>
         (_firstId + sequenceBase, (int)((offset - sequenceBase) & int.MaxValue));
 
-    public bool HasWritten(RecordPrint record) => record.ProducerId >= _firstId && record.ProducerId - _firstId <= record.Offset;
+    public bool HasWritten(RecordFingerprint record) => record.ProducerId >= _firstId && record.ProducerId - _firstId <= record.Offset;
 
-    /// <summary>Returns the sequence base for a log with this last record. Behind the writes of others, a new producer begins.</summary>
-    public long FindBase(RecordPrint last, long end) =>
+    /// <summary>Returns the sequence base for a log with this last record. After the writes of others, a new producer begins.</summary>
+    public long FindBase(RecordFingerprint last, long end) =>
         HasWritten(last) && Identify(end - 1, last.ProducerId - _firstId).Sequence == last.Sequence ? last.ProducerId - _firstId : end;
 }

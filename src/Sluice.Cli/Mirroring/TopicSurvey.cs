@@ -1,6 +1,6 @@
 namespace Sluice.Cli.Mirroring;
 
-/// <summary>Looks at both clusters before each round: it creates topics and partitions, and brings each partition in step.</summary>
+/// <summary>Looks at both clusters before each round: it creates topics and partitions, and verifies each partition.</summary>
 internal sealed class TopicSurvey(MirrorContext context)
 {
     private const int MaxMisses = 10;
@@ -13,7 +13,7 @@ internal sealed class TopicSurvey(MirrorContext context)
     private bool? _takesCopies;
 
     /// <summary>The partitions of all topics. They may be listed while a survey runs.</summary>
-    public MirroredLog[] Logs { get; private set; } = [];
+    public MirroredPartition[] Logs { get; private set; } = [];
 
     /// <summary>The topics that may be changed on the target, because none of their partitions there belongs to somebody else.</summary>
     public MirroredTopic[] Owned =>
@@ -62,7 +62,7 @@ internal sealed class TopicSurvey(MirrorContext context)
             if (!_topics.TryGetValue(name, out MirroredTopic? topic)) _topics[name] = topic = new MirroredTopic(name, context.Report);
             topic.Misses = 0;
             var added = Enumerable.Range(0, found.Partitions.Count).Skip(topic.Logs.Length);
-            topic.Logs = [.. topic.Logs, .. added.Select(i => new MirroredLog(new(name, i), topic, context.Report))];
+            topic.Logs = [.. topic.Logs, .. added.Select(i => new MirroredPartition(new(name, i), topic, context.Report))];
         }
         foreach (MirroredTopic topic in _topics.Values.Where(static topic => topic.Misses > MaxMisses))
         {
@@ -75,14 +75,14 @@ internal sealed class TopicSurvey(MirrorContext context)
     private async Task CreateTopicsAsync()
     {
         bool hasNotes = context.Target.Topics.ContainsKey(MirrorNotes.Topic);
-        if (!hasNotes) await context.Notes.CreateAsync(context.CountReplicas(NoteReplicas));
+        if (!hasNotes) await context.Notes.CreateAsync(context.ChooseReplicationFactor(NoteReplicas));
         NewTopic[] missing = [.. Live.Except(Present).Select(Plan)];
         foreach (NewTopic[] some in missing.Chunk(TopicsPerRequest))
         {
             foreach (var result in await context.Target.Admin.CreateTopicsAsync(some))
             {
                 if (result.Error is not { Code: not ErrorCode.TopicAlreadyExists } error) continue;
-                if (error.IsRetriable || error.Code == ErrorCode.InvalidReplicationFactor) context.Report.OnObstacle(error.Reason);
+                if (error.IsRetriable || error.Code == ErrorCode.InvalidReplicationFactor) context.Report.OnRetry(error.Reason);
                 else _topics[result.Item].Stop(error.Reason);
             }
         }
@@ -92,7 +92,7 @@ internal sealed class TopicSurvey(MirrorContext context)
     private NewTopic Plan(MirroredTopic topic)
     {
         int usual = context.Source.Topics[topic.Name].Partitions.Select(static one => one.Replicas.Count).DefaultIfEmpty(1).Min();
-        short replicas = context.CountReplicas(usual);
+        short replicas = context.ChooseReplicationFactor(usual);
         if (replicas < usual && context.Options.Replicas is null)
             context.Report.Warn($"The target has too few brokers, so topics get a replication factor of {replicas}, not {usual}.");
         return new NewTopic(topic.Name, topic.Logs.Length, replicas);
@@ -110,11 +110,11 @@ internal sealed class TopicSurvey(MirrorContext context)
         }
         catch (KafkaException e)
         {
-            context.Report.OnObstacle(e.Error.Reason);
+            context.Report.OnRetry(e.Error.Reason);
         }
     }
 
-    private async Task CompareAsync(MirroredLog[] logs)
+    private async Task CompareAsync(MirroredPartition[] logs)
     {
         (MirrorSide source, MirrorSide target) = (context.Source, context.Target);
         TopicPartition[] all = [.. logs.Select(static log => log.Partition)];
@@ -127,7 +127,7 @@ internal sealed class TopicSurvey(MirrorContext context)
             try
             {
                 (long start, log.SourceEnd) = (Take(0, source), Take(1, source));
-                log.Goal ??= log.SourceEnd;
+                log.InitialSourceEnd ??= log.SourceEnd;
                 log.TargetStart = Take(2, target);
                 if (IsUnchanged(log, Take(3, target))) return;
                 log.SourceStart = start;
@@ -143,8 +143,8 @@ internal sealed class TopicSurvey(MirrorContext context)
         });
     }
 
-    private bool IsUnchanged(MirroredLog log, long targetEnd) =>
-        log is { IsInStep: true, State: { } state } && state.Map.Last.Target == targetEnd
+    private bool IsUnchanged(MirroredPartition log, long targetEnd) =>
+        log is { IsVerified: true, State: { } state } && state.Map.Last.Target == targetEnd
         && state.SourceId == context.Source.FindId(log.Topic.Name) && state.TargetId == context.Target.FindId(log.Topic.Name)
         && state.TargetEpoch == context.Target.FindEpoch(log.Partition)
         && log.LeaderEpoch == context.Source.Find(log.Partition)?.LeaderEpoch;

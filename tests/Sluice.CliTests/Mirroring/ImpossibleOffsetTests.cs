@@ -11,11 +11,11 @@ public sealed class ImpossibleOffsetTests
     [Theory]
     [InlineData(-5, 1, 10), InlineData(5, -2, 10), InlineData(1L << 50, 1, 10), InlineData(long.MaxValue, 1, long.MaxValue)]
     public void A_batch_that_cannot_be_in_its_log_is_damaged(long offset, int count, long end) => Assert.Throws<CommandFailedException>(
-        () => new Stretch(new() { Records = CopiedBatches.CreateGap(offset, count), HighWatermark = end }, 0));
+        () => new FetchedBatches(new() { Records = CopiedBatches.CreateGap(offset, count), HighWatermark = end }, 0));
 
     [Fact]
     public void A_batch_may_be_newer_than_the_high_watermark_of_its_response() =>
-        Assert.Equal(15, new Stretch(new() { Records = CopiedBatches.CreateGap(10, 5), HighWatermark = 10 }, 10).End);
+        Assert.Equal(15, new FetchedBatches(new() { Records = CopiedBatches.CreateGap(10, 5), HighWatermark = 10 }, 10).End);
 
     [Theory]
     [InlineData(6, "__sluice_mirror-0 leads to offset 257, which it lacks.")]

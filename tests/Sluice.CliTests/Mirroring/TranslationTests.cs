@@ -16,10 +16,10 @@ public sealed class TranslationTests
         var map = new OffsetMap([new(0, 0)]);
         for (int i = 0; i < copied.Length; i++) map = map.Add(new(copied[i] + 1, i + 1, IsParallel: true));
 
-        Assert.Equal(OffsetMap.MaxAnchors, map.Anchors.Length);
+        Assert.Equal(OffsetMap.MaxSyncs, map.Syncs.Length);
         for (int i = 0; i < copied.Length; i++)
         {
-            Anchor found = map.Find(copied[i]);
+            OffsetSync found = map.Find(copied[i]);
             Assert.Equal(i, found.Target + copied.Take(i).Count(offset => offset >= found.Source));
             Assert.InRange(map.Reverse().Find(i).Target, copied[i] - 100, copied[i]);
         }
@@ -36,14 +36,14 @@ public sealed class TranslationTests
         if (magic == 0) inner.Written[6]++; // Kafka's wrong checksum of the header.
         byte[] log = [.. Message(magic, 12, inner.Written, codec), .. Message(magic, 13, "c"u8), .. Message(magic, 14, "d"u8)[..^1]];
 
-        var stretch = new Stretch(new() { Records = log }, 11);
+        var committed = new FetchedBatches(new() { Records = log }, 11);
 
         List<string> read = [];
-        foreach (var batch in stretch.Batches)
-            Stretch.ReadRecords(batch.Bytes.Span, (in _, in one) => read.Add($"{(char)one.Value[0]}{one.Offset}@{one.Timestamp}"));
-        Assert.Equal((expected, 14), (string.Join(' ', read), stretch.End));
+        foreach (var batch in committed.Batches)
+            FetchedBatches.ReadRecords(batch.Bytes.Span, (in _, in one) => read.Add($"{(char)one.Value[0]}{one.Offset}@{one.Timestamp}"));
+        Assert.Equal((expected, 14), (string.Join(' ', read), committed.End));
         log[30]++;
-        Assert.Throws<CommandFailedException>(() => new Stretch(new() { Records = log }, 11));
+        Assert.Throws<CommandFailedException>(() => new FetchedBatches(new() { Records = log }, 11));
     }
 
     private static byte[] Message(int magic, long offset, ReadOnlySpan<byte> value, CompressionType codec = CompressionType.None)

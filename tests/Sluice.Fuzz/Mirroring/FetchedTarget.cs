@@ -27,12 +27,12 @@ internal class FetchedTarget(string name) : BatchRunTarget(name)
         try
         {
             long end = input.Length % 2 == 0 ? 1000 : long.MaxValue;
-            var stretch = new Stretch(new() { Records = input.ToArray(), HighWatermark = end }, From);
-            if (stretch.End < From) throw new FuzzFinding($"the next fetch goes back to {stretch.End}");
-            meter.NoteSize(stretch.Batches.Count);
-            Check(Parcels.PackWithGaps(stretch, new Anchor(From, From)), meter);
-            long[] ends = [From, .. Parcels.PackDensely(stretch, maxBatchBytes: 2000).Select(static one => one.SourceEnd)];
-            if (!ends.SequenceEqual(ends.Order())) throw new FuzzFinding("a parcel goes back");
+            var committed = new FetchedBatches(new() { Records = input.ToArray(), HighWatermark = end }, From);
+            if (committed.End < From) throw new FuzzFinding($"the next fetch goes back to {committed.End}");
+            meter.NoteSize(committed.Batches.Count);
+            Check(BatchPacking.PackWithGaps(committed, new OffsetSync(From, From)), meter);
+            long[] ends = [From, .. BatchPacking.PackDensely(committed, maxBatchBytes: 2000).Select(static one => one.SourceEnd)];
+            if (!ends.SequenceEqual(ends.Order())) throw new FuzzFinding("a write goes back");
             meter.Accept();
         }
         catch (CommandFailedException damaged)
@@ -42,16 +42,16 @@ internal class FetchedTarget(string name) : BatchRunTarget(name)
         meter.End();
     }
 
-    private void Check(Parcel parcel, CaseMeter meter)
+    private void Check(PartitionWrite write, CaseMeter meter)
     {
         (long next, ErrorCode error) = (From, ErrorCode.None);
-        for (ReadOnlySpan<byte> rest = parcel.Bytes; RecordBatchView.TryRead(rest, out var batch); rest = rest[batch.Bytes.Length..])
+        for (ReadOnlySpan<byte> rest = write.Bytes; RecordBatchView.TryRead(rest, out var batch); rest = rest[batch.Bytes.Length..])
         {
             if (batch.Header.BaseOffset != next || batch.Header.NextOffset <= next) throw new FuzzFinding($"no batch goes on at {next}");
             next = batch.Header.NextOffset;
             error = CopiedBatches.Validate(in batch, new BatchRules { MaxMessageBytes = 1 << 20, MaxPlainBytes = 1 << 20 }, _scratch);
         }
         meter.Note((long)error);
-        if (next != parcel.SourceEnd) throw new FuzzFinding($"a parcel up to {parcel.SourceEnd} ends at {next}");
+        if (next != write.SourceEnd) throw new FuzzFinding($"a write up to {write.SourceEnd} ends at {next}");
     }
 }

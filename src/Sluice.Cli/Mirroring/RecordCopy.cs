@@ -9,7 +9,7 @@ namespace Sluice.Cli.Mirroring;
 /// Copies the partitions of one broker of the source. It holds one fetch at a time, which bounds its memory. It repeats nothing: a
 /// partition whose request fails is left to the next <see cref="LogComparison"/>.
 /// </summary>
-internal sealed class RecordPump(MirrorContext context, List<MirroredLog> logs)
+internal sealed class RecordCopy(MirrorContext context, List<MirroredPartition> logs)
 {
     private const int MaxWaitMs = 250;
 
@@ -21,15 +21,15 @@ internal sealed class RecordPump(MirrorContext context, List<MirroredLog> logs)
         long start = Stopwatch.GetTimestamp();
         do
         {
-            logs.RemoveAll(log => !log.IsInStep || (context.Options.EndsWhenCaughtUp && log.HasReachedGoal));
+            logs.RemoveAll(log => !log.IsVerified || (context.Options.EndsWhenCaughtUp && log.IsCaughtUp));
             if (logs.Count == 0) return;
-            if (!await context.Report.TryAsync(CopyAsync)) logs.ForEach(static log => log.Doubt());
+            if (!await context.Report.TryAsync(CopyAsync)) logs.ForEach(static log => log.MarkUnverified());
         }
         while (!stop.IsCancellationRequested && Stopwatch.GetElapsedTime(start) < interval);
     }
 
-    /// <summary>Brokers with ZooKeeper that have no topic ids yet may tell leader epochs that their own leaders refuse.</summary>
-    private static TopicPartitionOffset Locate(MirroredLog log) =>
+    /// <summary>Sends no leader epoch if the topic has no id: such old brokers may report epochs that their own leaders refuse.</summary>
+    private static TopicPartitionOffset Locate(MirroredPartition log) =>
         new(log.Partition.Topic, log.Partition.Partition, log.FetchOffset, log.State!.SourceId is null ? -1 : log.LeaderEpoch);
 
     private async Task CopyAsync()
@@ -38,11 +38,11 @@ internal sealed class RecordPump(MirrorContext context, List<MirroredLog> logs)
         int waitMs = (int)Math.Clamp(context.Options.Interval.TotalMilliseconds, 1, MaxWaitMs);
         var fetched = await context.Source.FetchAsync([.. logs.OrderBy(static log => log.ServedAt).Select(Locate)], waitMs);
         List<Load> loads = [];
-        foreach (MirroredLog log in logs)
+        foreach (MirroredPartition log in logs)
         {
             try
             {
-                if (Pack(log, fetched[log.Partition]) is { } parcels) loads.Add(new Load(log, new(parcels)));
+                if (Pack(log, fetched[log.Partition]) is { } writes) loads.Add(new Load(log, new(writes)));
             }
             catch (Exception e) when (log.TryHandle(e))
             {
@@ -53,26 +53,28 @@ internal sealed class RecordPump(MirrorContext context, List<MirroredLog> logs)
             .Select(async some =>
             {
                 if (await context.Report.TryAsync(() => WriteAsync([.. some], some.Key.KeepsGaps))) return;
-                foreach (Load load in some) load.Log.Doubt();
+                foreach (Load load in some) load.Log.MarkUnverified();
             }));
     }
 
-    private List<Parcel>? Pack(MirroredLog log, FetchResponsePartition fetched)
+    private List<PartitionWrite>? Pack(MirroredPartition log, FetchResponsePartition fetched)
     {
         context.Source.ThrowIfFailed(fetched.ErrorCode, log.Partition);
-        log.Trust();
+        log.MarkVerified();
         log.SourceEnd = fetched.HighWatermark;
         CopyState state = log.State!;
         if (fetched.Records is not { Length: > 0 } && log.FetchOffset == state.Map.Last.Source)
         {
-            if (fetched.LastStableOffset == log.FetchOffset && log.FetchOffset < log.Goal)
-                context.Report.OnObstacle($"{log.Partition} has an open transaction at offset {log.FetchOffset}.");
+            if (fetched.LastStableOffset == log.FetchOffset && log.FetchOffset < log.InitialSourceEnd)
+                context.Report.OnRetry($"{log.Partition} has an open transaction at offset {log.FetchOffset}.");
             return null;
         }
-        var stretch = new Stretch(fetched, log.FetchOffset);
-        if (stretch.End == state.Map.Last.Source) return null;
-        (log.State, log.ServedAt) = (state with { Mark = stretch.Last ?? state.Mark }, Stopwatch.GetTimestamp());
-        return state.KeepsGaps ? [Parcels.PackWithGaps(stretch, state.Map.Last)] : Parcels.PackDensely(stretch, log.Topic.MaxBatchBytes);
+        var committed = new FetchedBatches(fetched, log.FetchOffset);
+        if (committed.End == state.Map.Last.Source) return null;
+        (log.State, log.ServedAt) = (state with { Mark = committed.Last ?? state.Mark }, Stopwatch.GetTimestamp());
+        return state.KeepsGaps
+            ? [BatchPacking.PackWithGaps(committed, state.Map.Last)]
+            : BatchPacking.PackDensely(committed, log.Topic.MaxBatchBytes);
     }
 
     private async Task WriteAsync(List<Load> loads, bool keepsGaps)
@@ -80,15 +82,16 @@ internal sealed class RecordPump(MirrorContext context, List<MirroredLog> logs)
         if (!keepsGaps) await CheckEndsAsync(loads);
         while (true)
         {
-            loads.RemoveAll(static load => !load.Log.IsInStep);
-            foreach ((MirroredLog log, Queue<Parcel> parcels) in loads)
+            loads.RemoveAll(static load => !load.Log.IsVerified);
+            foreach ((MirroredPartition log, Queue<PartitionWrite> writes) in loads)
             {
-                if (parcels.TryPeek(out Parcel? next) && next.Bytes.Length == 0) log.OnWritten(parcels.Dequeue());
+                if (writes.TryPeek(out PartitionWrite? next) && next.Bytes.Length == 0) log.OnWritten(writes.Dequeue());
             }
-            loads.RemoveAll(static load => load.Parcels.Count == 0);
+            loads.RemoveAll(static load => load.Writes.Count == 0);
             if (loads.Count == 0) return;
-            var results = await context.Target.ProduceAsync([.. loads.Select(Address)], keepsGaps ? CopiedBatches.Acks : (short)-1);
-            foreach ((MirroredLog log, Queue<Parcel> parcels) in loads) OnResult(log, parcels.Dequeue(), results[log.Partition]);
+            var results = await context.Target.ProduceAsync([.. loads.Select(PrepareWrite)], keepsGaps ? CopiedBatches.Acks : (short)-1);
+            foreach ((MirroredPartition log, Queue<PartitionWrite> writes) in loads)
+                OnResult(log, writes.Dequeue(), results[log.Partition]);
         }
     }
 
@@ -96,15 +99,15 @@ internal sealed class RecordPump(MirrorContext context, List<MirroredLog> logs)
     private async Task CheckEndsAsync(List<Load> loads)
     {
         var ends = await context.Target.ListOffsetsAsync(loads.Select(static load => load.Log.Partition), MirrorSide.Latest);
-        foreach ((MirroredLog log, _) in loads)
+        foreach ((MirroredPartition log, _) in loads)
         {
-            if (ends.GetValueOrDefault(log.Partition, -1) != log.State!.Map.Last.Target) log.Doubt();
+            if (ends.GetValueOrDefault(log.Partition, -1) != log.State!.Map.Last.Target) log.MarkUnverified();
         }
     }
 
-    private (TopicPartition, byte[]) Address(Load load)
+    private (TopicPartition, byte[]) PrepareWrite(Load load)
     {
-        (CopyState state, byte[] bytes) = (load.Log.State!, load.Parcels.Peek().Bytes);
+        (CopyState state, byte[] bytes) = (load.Log.State!, load.Writes.Peek().Bytes);
         if (state.KeepsGaps) return (load.Log.Partition, bytes);
         (long id, int sequence) = _producer.Identify(state.Map.Last.Target, state.SequenceBase);
         RecordBatchEdit.SetOffsetAndEpoch(bytes, 0, -1);
@@ -112,7 +115,7 @@ internal sealed class RecordPump(MirrorContext context, List<MirroredLog> logs)
         return (load.Log.Partition, bytes);
     }
 
-    private void OnResult(MirroredLog log, Parcel parcel, ProduceResponsePartitionResponse result)
+    private void OnResult(MirroredPartition log, PartitionWrite write, ProduceResponsePartitionResponse result)
     {
         long end = log.State!.Map.Last.Target;
 
@@ -124,10 +127,11 @@ internal sealed class RecordPump(MirrorContext context, List<MirroredLog> logs)
                 throw new ClusterChangedException($"{log.Partition} has changed on the target. Does another mirror or a producer run?");
             context.Target.ThrowIfFailed(result.ErrorCode, log.Partition);
 
-            // The response to a duplicate has a time. The original has as many records, but others if the source was compacted since.
+            // Kafka responds to a duplicate with an append time. The batch that it has kept may have other records, if the source was
+            // compacted since.
             bool isDuplicate = result.LogAppendTimeMs >= 0 && !log.Topic.HasAppendTime;
-            if (result.BaseOffset != end || isDuplicate) log.Doubt();
-            else log.OnWritten(parcel);
+            if (result.BaseOffset != end || isDuplicate) log.MarkUnverified();
+            else log.OnWritten(write);
         }
         catch (Exception e) when (log.TryHandle(e))
         {
@@ -135,5 +139,5 @@ internal sealed class RecordPump(MirrorContext context, List<MirroredLog> logs)
         }
     }
 
-    private sealed record Load(MirroredLog Log, Queue<Parcel> Parcels);
+    private sealed record Load(MirroredPartition Log, Queue<PartitionWrite> Writes);
 }

@@ -4,7 +4,7 @@ namespace Sluice.Cli.Mirroring;
 /// Knows where a group was on both sides when a mirror last copied its position, in whichever direction. That shows on which side the
 /// group has moved since, and whether it was rewound.
 /// </summary>
-internal sealed class PositionHistory(MirrorContext context, string group, TopicPartition partition)
+internal sealed class GroupOffsetHistory(MirrorContext context, string group, TopicPartition partition)
 {
     /// <summary>The note that is written before the position is committed.</summary>
     public string NoteName => $"position/{partition.Topic}/{partition.Partition}/{group}";
@@ -13,17 +13,17 @@ internal sealed class PositionHistory(MirrorContext context, string group, Topic
     public string ReceiptName => $"committed-{NoteName}";
 
     /// <summary>Returns true if a position that the target has already must be noted, because only the source's has changed.</summary>
-    public bool IsOutdatedBy(PositionNote move)
+    public bool IsOutdatedBy(GroupOffsetNote move)
     {
-        (PositionNote? own, PositionNote? opposite) = FindLast();
+        (GroupOffsetNote? own, GroupOffsetNote? opposite) = FindLast();
         return (own?.Written ?? opposite?.Original) == move.Before && (own?.Original ?? opposite?.Written) != move.Original;
     }
 
     /// <summary>Returns true if the position on the target may be replaced.</summary>
-    public bool Allows(PositionNote move)
+    public bool Allows(GroupOffsetNote move)
     {
         if (move.Before < 0) return true;
-        (PositionNote? own, PositionNote? opposite) = FindLast();
+        (GroupOffsetNote? own, GroupOffsetNote? opposite) = FindLast();
         if (own is not null)
         {
             if (move.Before == own.Written || move.Before == own.Before) return true;
@@ -45,19 +45,19 @@ internal sealed class PositionHistory(MirrorContext context, string group, Topic
     }
 
     /// <summary>After a change of direction, the later position wins, unless the group was rewound to the earlier one.</summary>
-    private static bool Prevails(PositionNote move, long sourceThen, long targetThen) =>
+    private static bool Prevails(GroupOffsetNote move, long sourceThen, long targetThen) =>
         move.Written >= move.Before ? move.Before >= targetThen : move.Original < sourceThen || move.Before == targetThen;
 
-    private (PositionNote? Own, PositionNote? Opposite) FindLast()
+    private (GroupOffsetNote? Own, GroupOffsetNote? Opposite) FindLast()
     {
-        (PositionNote? own, PositionNote? opposite) = (Find(context.Notes), Find(context.OppositeNotes));
+        (GroupOffsetNote? own, GroupOffsetNote? opposite) = (Find(context.Notes), Find(context.OppositeNotes));
         return own is null || opposite?.Turn > own.Turn ? (null, opposite) : (own, null);
     }
 
     /// <summary>After the commit, a group that has the position from before was put there by somebody else.</summary>
-    private PositionNote? Find(MirrorNotes notes)
+    private GroupOffsetNote? Find(MirrorNotes notes)
     {
-        PositionNote? note = notes.Find<PositionNote>(NoteName);
-        return note is not null && note == notes.Find<PositionNote>(ReceiptName) ? note with { Before = note.Written } : note;
+        GroupOffsetNote? note = notes.Find<GroupOffsetNote>(NoteName);
+        return note is not null && note == notes.Find<GroupOffsetNote>(ReceiptName) ? note with { Before = note.Written } : note;
     }
 }

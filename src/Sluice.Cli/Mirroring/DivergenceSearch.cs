@@ -7,9 +7,9 @@ namespace Sluice.Cli.Mirroring;
 /// A log can lose its end after the mirror has noted it, in a power cut or an unclean election, and give these offsets to new records.
 /// Those have a later leader epoch, so a note holds up to the end of its epoch. Without epochs, records are compared.
 /// </summary>
-internal sealed class ForkSearch(MirrorContext context, MirroredLog log)
+internal sealed class DivergenceSearch(MirrorContext context, MirroredPartition log)
 {
-    /// <summary>So much of the end is compared. Without a topic id, it could also be another log.</summary>
+    /// <summary>How many offsets at the end are compared. Without a topic id, it could also be another log.</summary>
     private const int ComparedOffsets = 1000;
 
     private const short EpochVersion = 2;
@@ -43,7 +43,7 @@ internal sealed class ForkSearch(MirrorContext context, MirroredLog log)
 
         // The epoch may only have risen during a round. Then the last copy is still there, and its producer shows that.
         long producerId = new SharedProducer(source.Id).Identify(noted - 1, state.SequenceBase).Id;
-        Stretch? last = await target.ReadAsync(_partition, noted - 1, 1);
+        FetchedBatches? last = await target.ReadAsync(_partition, noted - 1, 1);
         return last?.Batches is [var batch, ..] && batch.Header.ProducerId == producerId ? noted : end;
     }
 
@@ -51,34 +51,34 @@ internal sealed class ForkSearch(MirrorContext context, MirroredLog log)
     public async Task<OffsetMap> CutAsync(CopyState state, long targetEnd, bool doubtsSource)
     {
         OffsetMap map = state.Map;
-        long? fork = await FindLimitAsync(state, context.Source, context.Target);
-        if (fork is not null) map = map.CutAt(fork.Value);
-        if (map.Last.Target > targetEnd) map = map.CutAt(Math.Max(map.Anchors[0].Target, targetEnd - ComparedOffsets));
-        return fork is null || doubtsSource ? await CutAtDifferenceAsync(map) : map;
+        long? divergence = await FindLimitAsync(state, context.Source, context.Target);
+        if (divergence is not null) map = map.CutAt(divergence.Value);
+        if (map.Last.Target > targetEnd) map = map.CutAt(Math.Max(map.Syncs[0].Target, targetEnd - ComparedOffsets));
+        return divergence is null || doubtsSource ? await CutAtDifferenceAsync(map) : map;
     }
 
     private async Task<OffsetMap> CutAtDifferenceAsync(OffsetMap map)
     {
-        // Markers at the end of one log add anchors, but no copies.
-        Anchor[] anchors = map.Anchors;
-        while (anchors is [.., var one, var next] && (one.Source == next.Source || one.Target == next.Target)) anchors = anchors[..^1];
-        if (anchors is not [.., var before, { IsParallel: true } last]) return map;
+        // Markers at the end of one log add syncs, but no copies.
+        OffsetSync[] syncs = map.Syncs;
+        while (syncs is [.., var one, var next] && (one.Source == next.Source || one.Target == next.Target)) syncs = syncs[..^1];
+        if (syncs is not [.., var before, { IsParallel: true } last]) return map;
         long start = Math.Max(before.Target, Math.Max(log.TargetStart, log.SourceStart + last.Shift));
-        if (await FindForkAsync(Math.Max(start, last.Target - ComparedOffsets), last) is null) return map;
-        return await FindForkAsync(start, last) is { } fork ? map.CutAt(fork) : map;
+        if (await FindDivergenceAsync(Math.Max(start, last.Target - ComparedOffsets), last) is null) return map;
+        return await FindDivergenceAsync(start, last) is { } divergence ? map.CutAt(divergence) : map;
     }
 
     /// <summary>If the logs have different records in the same place, returns the target's offset up to which they agree.</summary>
-    private async Task<long?> FindForkAsync(long agreed, Anchor end)
+    private async Task<long?> FindDivergenceAsync(long agreed, OffsetSync end)
     {
         var sources = new RecordCursor(context.Source, _partition, agreed - end.Shift, end.Source);
         var targets = new RecordCursor(context.Target, _partition, agreed, end.Target);
-        RecordPrint? source = await sources.NextAsync();
+        RecordFingerprint? source = await sources.NextAsync();
         while (await targets.NextAsync() is { } target)
         {
             while (source?.Offset + end.Shift < target.Offset) source = await sources.NextAsync();
             if (source is not { } same || same.Offset + end.Shift != target.Offset) continue;
-            if (!same.IsLike(target)) return agreed;
+            if (!same.Matches(target)) return agreed;
             agreed = target.Offset + 1;
         }
         return null;

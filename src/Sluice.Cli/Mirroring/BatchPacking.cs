@@ -4,22 +4,22 @@ using Sluice.Protocol.Records;
 namespace Sluice.Cli.Mirroring;
 
 /// <summary>Packs what was fetched for the target. Does no I/O.</summary>
-internal static class Parcels
+internal static class BatchPacking
 {
     private const int MaxGap = 1 << 30;
 
-    /// <summary>A request has one batch for each partition, so it is quicker to join smaller batches than to send them.</summary>
+    /// <summary>A request can have only one batch for each partition, so batches below this size are joined to save requests.</summary>
     private const int LargeBatchBytes = 64 << 10;
 
     private const int JoinedBytes = 256 << 10;
 
     /// <summary>For Sluice: the batches as they are, without their producers, and empty batches between them.</summary>
-    public static Parcel PackWithGaps(Stretch stretch, Anchor from)
+    public static PartitionWrite PackWithGaps(FetchedBatches committed, OffsetSync from)
     {
         using var bytes = new BoundedBuffer(int.MaxValue);
         (long next, long records) = (from.Source, 0);
-        long end = Math.Min(stretch.End, from.Source + MaxGap);
-        foreach ((RecordBatchHeader header, Memory<byte> batch) in stretch.Batches.TakeWhile(one => one.Header.BaseOffset < end))
+        long end = Math.Min(committed.End, from.Source + MaxGap);
+        foreach ((RecordBatchHeader header, Memory<byte> batch) in committed.Batches.TakeWhile(one => one.Header.BaseOffset < end))
         {
             FillUpTo(header.BaseOffset);
             RecordBatchEdit.SetOffsetAndEpoch(batch.Span, header.BaseOffset + from.Shift, -1);
@@ -28,7 +28,7 @@ internal static class Parcels
             (next, records) = (header.NextOffset, records + header.RecordCount);
         }
         FillUpTo(end);
-        return new Parcel(bytes.Written.ToArray(), records, next, next - from.Source);
+        return new PartitionWrite(bytes.Written.ToArray(), records, next, next - from.Source);
 
         void FillUpTo(long offset)
         {
@@ -39,28 +39,28 @@ internal static class Parcels
 
         void Write(ReadOnlySpan<byte> batch)
         {
-            if (!bytes.TryWrite(batch)) throw Stretch.Damaged(next);
+            if (!bytes.TryWrite(batch)) throw FetchedBatches.Damaged(next);
         }
     }
 
-    /// <summary>For Apache Kafka: one batch in each parcel, without gaps between its records.</summary>
-    public static List<Parcel> PackDensely(Stretch stretch, int maxBatchBytes)
+    /// <summary>For Apache Kafka: one batch in each write, without gaps between its records.</summary>
+    public static List<PartitionWrite> PackDensely(FetchedBatches committed, int maxBatchBytes)
     {
-        List<Parcel> parcels = [];
+        List<PartitionWrite> writes = [];
         var settings = new RecordBatchSettings();
         using var builder = new RecordBatchBuilder(settings);
         long next = 0;
-        foreach ((RecordBatchHeader header, Memory<byte> batch) in stretch.Batches)
+        foreach ((RecordBatchHeader header, Memory<byte> batch) in committed.Batches)
         {
             bool goesAsItIs = header.RecordCount == header.LastOffsetDelta + 1 && header.TimestampType == TimestampType.CreateTime
-                && batch.Length <= maxBatchBytes && (batch.Length >= LargeBatchBytes || stretch.Batches.Count == 1);
+                && batch.Length <= maxBatchBytes && (batch.Length >= LargeBatchBytes || committed.Batches.Count == 1);
             if (goesAsItIs || header.Codec != settings.Codec) Flush(header.Codec);
-            if (goesAsItIs) parcels.Add(new Parcel(batch.ToArray(), header.RecordCount, header.NextOffset, header.RecordCount));
-            else Stretch.ReadRecords(batch.Span, Join);
+            if (goesAsItIs) writes.Add(new PartitionWrite(batch.ToArray(), header.RecordCount, header.NextOffset, header.RecordCount));
+            else FetchedBatches.ReadRecords(batch.Span, Join);
         }
         Flush(default);
-        parcels.Add(new Parcel([], 0, stretch.End, 0));
-        return parcels;
+        writes.Add(new PartitionWrite([], 0, committed.End, 0));
+        return writes;
 
         void Join(in RecordBatchHeader header, in RecordReader record)
         {
@@ -72,7 +72,7 @@ internal static class Parcels
 
         void Flush(CompressionType nextCodec)
         {
-            if (builder.RecordCount > 0) parcels.Add(new Parcel(builder.Build(), builder.RecordCount, next, builder.RecordCount));
+            if (builder.RecordCount > 0) writes.Add(new PartitionWrite(builder.Build(), builder.RecordCount, next, builder.RecordCount));
             builder.Reset(settings = settings with { Codec = nextCodec });
         }
     }

@@ -3,35 +3,35 @@ using Sluice.Cli.Backups;
 namespace Sluice.Cli.Mirroring;
 
 /// <summary>
-/// Compares what the target has behind the last note with the source, record by record. Each is either a copy whose note is missing, or
+/// Compares what the target has after the last note with the source, record by record. Each is either a copy whose note is missing, or
 /// was written by somebody else.
 /// </summary>
-internal sealed class TailMatch(MirrorContext context, MirroredLog log, long targetStart, long targetEnd)
+internal sealed class TailComparison(MirrorContext context, MirroredPartition log, long targetStart, long targetEnd)
 {
     private readonly TopicPartition _partition = log.Partition;
 
     /// <summary>Returns the state at the end of the target.</summary>
-    public async Task<CopyState> RunAsync(CopyState state, bool isTurning, bool hasForked)
+    public async Task<CopyState> RunAsync(CopyState state, bool isTurning, bool hasDiverged)
     {
-        Anchor from = state.Map.Last;
-        if (state.KeepsGaps && !isTurning && await MatchesByOffsetAsync(from, hasForked))
-            return state with { Map = state.Map.Add(new Anchor(targetEnd - from.Shift, targetEnd, IsParallel: true)) };
+        OffsetSync from = state.Map.Last;
+        if (state.KeepsGaps && !isTurning && await MatchesByOffsetAsync(from, hasDiverged))
+            return state with { Map = state.Map.Add(new OffsetSync(targetEnd - from.Shift, targetEnd, IsParallel: true)) };
         return await MatchInOrderAsync(state);
     }
 
-    private async Task<bool> MatchesByOffsetAsync(Anchor from, bool hasForked)
+    private async Task<bool> MatchesByOffsetAsync(OffsetSync from, bool hasDiverged)
     {
         long end = targetEnd - from.Shift;
         long start = Math.Max(from.Source, Math.Max(log.SourceStart, targetStart - from.Shift));
         var originals = new RecordCursor(context.Source, _partition, start, end);
         var copies = new RecordCursor(context.Target, _partition, Math.Max(from.Target, targetStart), targetEnd);
-        (RecordPrint? original, RecordPrint? copy) = (await originals.NextAsync(), await copies.NextAsync());
+        (RecordFingerprint? original, RecordFingerprint? copy) = (await originals.NextAsync(), await copies.NextAsync());
         (bool hasMatched, long? unproven) = (false, copy?.Offset);
         while (copy?.Offset < start + from.Shift) copy = await copies.NextAsync();
         while (original is not null || copy is not null)
         {
             int order = (original?.Offset + from.Shift ?? long.MaxValue).CompareTo(copy?.Offset ?? long.MaxValue);
-            if (order == 0 ? !original!.Value.IsLike(copy!.Value) : !log.Topic.IsCompacted) return false;
+            if (order == 0 ? !original!.Value.Matches(copy!.Value) : !log.Topic.IsCompacted) return false;
             if (order == 0) (hasMatched, unproven) = (true, null);
             else unproven ??= copy?.Offset;
             if (order <= 0) original = await originals.NextAsync();
@@ -40,7 +40,7 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
         ThrowIfUnfinished(copies);
         if (originals.Reached < end) await ThrowIfSourceHidesMoreAsync(originals);
         if (originals.Reached < end || copies.HasSeenProducers) return false;
-        if (!hasMatched && (hasForked || await WouldSkipAsync(from.Source, end))) return false;
+        if (!hasMatched && (hasDiverged || await WouldSkipAsync(from.Source, end))) return false;
         WarnIfUnproven(unproven);
         return true;
     }
@@ -60,22 +60,24 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
         return true;
     }
 
-    /// <summary>The source moves on only for a record that the target has, so no doubt can lead to a loss.</summary>
+    /// <summary>
+    /// A record of the source is skipped only if the target has it, so a wrong guess can repeat records but not lose any.
+    /// </summary>
     private async Task<CopyState> MatchInOrderAsync(CopyState state)
     {
         var producer = new SharedProducer(context.Source.Id);
-        (OffsetMap map, Anchor at, long sequenceBase) = (state.Map, state.Map.Last, targetEnd);
+        (OffsetMap map, OffsetSync at, long sequenceBase) = (state.Map, state.Map.Last, targetEnd);
         var originals = new RecordCursor(context.Source, _partition, Math.Max(at.Source, log.SourceStart));
         var copies = new RecordCursor(context.Target, _partition, Math.Max(at.Target, targetStart), targetEnd);
-        RecordPrint? original = await originals.NextAsync();
+        RecordFingerprint? original = await originals.NextAsync();
         bool hasSeenEnd = false;
         for (long expected = at.Target; await copies.NextAsync() is { } copy; expected++)
         {
             sequenceBase = producer.FindBase(copy, targetEnd);
-            if (original is { } same && same.IsLike(copy))
+            if (original is { } same && same.Matches(copy))
             {
-                if (copy.Offset - same.Offset != at.Shift) map = map.Add(at).Add(new Anchor(same.Offset, copy.Offset));
-                at = new Anchor(same.Offset + 1, copy.Offset + 1, IsParallel: true);
+                if (copy.Offset - same.Offset != at.Shift) map = map.Add(at).Add(new OffsetSync(same.Offset, copy.Offset));
+                at = new OffsetSync(same.Offset + 1, copy.Offset + 1, IsParallel: true);
                 original = await originals.NextAsync();
                 continue;
             }
@@ -83,7 +85,7 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
             hasSeenEnd = original is null;
             if (producer.HasWritten(copy) && MayLackOriginal(state.Map.Last, targetHasGaps: copy.Offset > expected)) continue;
             OnForeign(copy);
-            map = map.Add(at).Add(new Anchor(at.Source, copy.Offset + 1) { TargetHasMore = true });
+            map = map.Add(at).Add(new OffsetSync(at.Source, copy.Offset + 1) { TargetHasMore = true });
             at = map.Last;
         }
         ThrowIfUnfinished(copies);
@@ -92,10 +94,10 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
         if (original is null && originals.Reached < targetEnd - at.Shift) await ThrowIfSourceHidesMoreAsync(originals);
         long sourceEnd = Math.Min(targetEnd - at.Shift, original?.Offset ?? originals.Reached);
         if (at.Source < log.SourceStart) sourceEnd = at.Source;
-        return state with { Map = map.Add(at).Add(new Anchor(sourceEnd, targetEnd, IsParallel: true)), SequenceBase = sequenceBase };
+        return state with { Map = map.Add(at).Add(new OffsetSync(sourceEnd, targetEnd, IsParallel: true)), SequenceBase = sequenceBase };
     }
 
-    private bool MayLackOriginal(Anchor from, bool targetHasGaps)
+    private bool MayLackOriginal(OffsetSync from, bool targetHasGaps)
     {
         if (!log.Topic.IsCompacted && from.Source >= log.SourceStart && from.Target >= targetStart) return false;
 
@@ -104,7 +106,7 @@ internal sealed class TailMatch(MirrorContext context, MirroredLog log, long tar
         return true;
     }
 
-    private void OnForeign(RecordPrint copy)
+    private void OnForeign(RecordFingerprint copy)
     {
         if (!context.Options.Appends)
         {

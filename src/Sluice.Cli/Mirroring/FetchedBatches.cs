@@ -5,13 +5,13 @@ using Sluice.Storage.Segments;
 
 namespace Sluice.Cli.Mirroring;
 
-/// <summary>What a fetch has brought of a partition, as a consumer with read_committed sees it, in batches of magic 2.</summary>
-internal sealed class Stretch
+/// <summary>The fetched batches of one partition, as a consumer with read_committed sees them, converted to magic 2.</summary>
+internal sealed class FetchedBatches
 {
     private readonly long _highWatermark;
 
     /// <exception cref="CommandFailedException">A batch is damaged.</exception>
-    public Stretch(FetchResponsePartition fetched, long offset)
+    public FetchedBatches(FetchResponsePartition fetched, long offset)
     {
         (End, _highWatermark) = (offset, fetched.HighWatermark);
         var aborted = new AbortedTransactions([.. fetched.AbortedTransactions?.Select(static x => (x.ProducerId, x.FirstOffset)) ?? []]);
@@ -24,7 +24,7 @@ internal sealed class Stretch
             {
                 CheckOffsets(message.Offset, message.Offset);
                 legacy.Add(message, End);
-                Pass(message.Offset, new BatchMark(message.Offset, -1, message.Length, message.Crc));
+                Pass(message.Offset, new BatchFingerprint(message.Offset, -1, message.Length, message.Crc));
                 continue;
             }
             legacy.Flush();
@@ -33,7 +33,7 @@ internal sealed class Stretch
         legacy.Flush();
     }
 
-    public delegate void RecordUse(in RecordBatchHeader header, in RecordReader record);
+    public delegate void RecordVisitor(in RecordBatchHeader header, in RecordReader record);
 
     /// <summary>The batches with committed records. None begins before the offset that was fetched.</summary>
     public List<(RecordBatchHeader Header, Memory<byte> Bytes)> Batches { get; } = [];
@@ -42,9 +42,9 @@ internal sealed class Stretch
     public long End { get; private set; }
 
     /// <summary>The first batch that came, whether it has committed records or not.</summary>
-    public (BatchMark Mark, long BaseOffset)? First { get; private set; }
+    public (BatchFingerprint Mark, long BaseOffset)? First { get; private set; }
 
-    public BatchMark? Last { get; private set; }
+    public BatchFingerprint? Last { get; private set; }
 
     /// <summary>Whether any batch has a producer id, markers and aborted ones included.</summary>
     public bool HasProducers { get; private set; }
@@ -58,7 +58,7 @@ internal sealed class Stretch
         return RecordBatchHeader.TryRead(bytes, out RecordBatchHeader header) ? (header, bytes) : throw Damaged(header.BaseOffset);
     }
 
-    public static void ReadRecords(ReadOnlySpan<byte> bytes, RecordUse use)
+    public static void ReadRecords(ReadOnlySpan<byte> bytes, RecordVisitor use)
     {
         using var scratch = new BoundedBuffer(BatchRules.MaxDecompressedBytes);
         if (!RecordBatchView.TryRead(bytes, out RecordBatchView batch) || batch.OpenRecords(scratch, out var reader) != CodecStatus.Ok)
@@ -84,7 +84,7 @@ internal sealed class Stretch
             else AddRest(in batch);
         }
         long shape = ((long)header.RecordCount << 32) | (header.HasProducerId ? 1L << 16 : 0) | (ushort)header.Attributes;
-        Pass(header.BaseOffset, new BatchMark(header.LastOffset, header.PartitionLeaderEpoch, shape, header.Crc));
+        Pass(header.BaseOffset, new BatchFingerprint(header.LastOffset, header.PartitionLeaderEpoch, shape, header.Crc));
     }
 
     /// <summary>A log can start in the middle of a batch. The records before were deleted, and must not come back.</summary>
@@ -115,10 +115,10 @@ internal sealed class Stretch
     private void CheckOffsets(long first, long last)
     {
         bool isInOrder = first > (Last?.LastOffset ?? -1) && first <= last;
-        if (!isInOrder || !Anchor.IsPossible(last + 1) || last - int.MaxValue > _highWatermark) throw Damaged(End);
+        if (!isInOrder || !OffsetSync.IsPossible(last + 1) || last - int.MaxValue > _highWatermark) throw Damaged(End);
     }
 
-    private void Pass(long baseOffset, BatchMark mark)
+    private void Pass(long baseOffset, BatchFingerprint mark)
     {
         if (mark.LastOffset < End) return;
         First ??= (mark, baseOffset);

@@ -1,15 +1,15 @@
 namespace Sluice.Cli.Mirroring;
 
 /// <summary>
-/// Copies the positions of groups, and the start offsets of share groups. A group that has members on the target, or has moved there by
-/// itself, is left alone. If members join at the last moment, the coordinator refuses the commit.
+/// Copies the committed offsets of groups, and the start offsets of share groups. A group that has members on the target, or has committed
+/// there, is left alone. If members join at the last moment, the coordinator refuses the commit.
 /// </summary>
-internal sealed class PositionCopy(MirrorContext context)
+internal sealed class GroupOffsetCopy(MirrorContext context)
 {
-    /// <summary>The positions that had to be counted, so that the next count begins there. Each lives for two rounds.</summary>
-    private Dictionary<(string Group, TopicPartition, Anchor From), Anchor> _counted = [];
+    /// <summary>The offsets that this run has translated by counting records. The next run counts on from them.</summary>
+    private Dictionary<(string Group, TopicPartition, OffsetSync From), OffsetSync> _counted = [];
 
-    private Dictionary<(string Group, TopicPartition, Anchor From), Anchor> _countedBefore = [];
+    private Dictionary<(string Group, TopicPartition, OffsetSync From), OffsetSync> _countedBefore = [];
 
     /// <summary>Returns false if some group must be tried again.</summary>
     public async Task<bool> RunAsync(Dictionary<TopicPartition, CopyState> states)
@@ -60,12 +60,12 @@ internal sealed class PositionCopy(MirrorContext context)
         }
         var present = (await ListAsync(context.Target, group)).ToDictionary(static one => one.TopicPartition);
         await context.Notes.RefreshAsync();
-        List<(TopicPartitionOffset Position, PositionHistory History, PositionNote Note)> moves = [];
+        List<(TopicPartitionOffset Position, GroupOffsetHistory History, GroupOffsetNote Note)> moves = [];
         foreach ((TopicPartitionOffset original, TopicPartitionOffset wanted) in originals.Zip(translated))
         {
             long before = present.TryGetValue(wanted.TopicPartition, out TopicPartitionOffset found) ? found.Offset.Value : -1;
-            var note = new PositionNote(states[wanted.TopicPartition].Turn, original.Offset, before, wanted.Offset);
-            var history = new PositionHistory(context, group.Id, wanted.TopicPartition);
+            var note = new GroupOffsetNote(states[wanted.TopicPartition].Turn, original.Offset, before, wanted.Offset);
+            var history = new GroupOffsetHistory(context, group.Id, wanted.TopicPartition);
             bool isThere = before == wanted.Offset.Value && (found.Metadata ?? "") == (wanted.Metadata ?? "");
             if (isThere ? history.IsOutdatedBy(note) : history.Allows(note)) moves.Add((wanted, history, note));
         }
@@ -102,12 +102,12 @@ internal sealed class PositionCopy(MirrorContext context)
     private async Task<long> TranslateAsync(string group, TopicPartitionOffset original, OffsetMap map)
     {
         long position = original.Offset;
-        Anchor anchor = map.Find(position);
-        if (anchor.Source == position) return anchor.Target;
-        var key = (group, original.TopicPartition, anchor);
-        Anchor from = _countedBefore.TryGetValue(key, out Anchor known) && known.Source <= position ? known : anchor;
+        OffsetSync sync = map.Find(position);
+        if (sync.Source == position) return sync.Target;
+        var key = (group, original.TopicPartition, sync);
+        OffsetSync from = _countedBefore.TryGetValue(key, out OffsetSync known) && known.Source <= position ? known : sync;
         long target = from.Target;
-        if (from.Source < position && anchor.Source < map.TurnedAt)
+        if (from.Source < position && sync.Source < map.TurnedAt)
         {
             target = await PassOriginalsAsync(original.TopicPartition, from, position, map.Last.Target);
         }
@@ -118,7 +118,7 @@ internal sealed class PositionCopy(MirrorContext context)
             while (await records.NextAsync() is not null) target++;
             if (records.Reached < position) throw context.Source.Unavailable(original.TopicPartition);
         }
-        _counted[key] = new Anchor(position, target);
+        _counted[key] = new OffsetSync(position, target);
         return target;
     }
 
@@ -126,7 +126,7 @@ internal sealed class PositionCopy(MirrorContext context)
     /// On the way back, the gaps are in the target, where counting can't find them. So this passes over the target's records as long as
     /// the source has the same ones before the position.
     /// </summary>
-    private async Task<long> PassOriginalsAsync(TopicPartition partition, Anchor from, long position, long targetEnd)
+    private async Task<long> PassOriginalsAsync(TopicPartition partition, OffsetSync from, long position, long targetEnd)
     {
         long sourceStart = Math.Max(from.Source, await context.Source.FindOffsetAsync(partition, MirrorSide.Earliest));
         long target = Math.Max(from.Target, await context.Target.FindOffsetAsync(partition, MirrorSide.Earliest));
@@ -135,7 +135,7 @@ internal sealed class PositionCopy(MirrorContext context)
 
         // Without its first records, the target could have a later record that only looks the same.
         if (target > from.Target) return target;
-        while (await copies.NextAsync() is { } copy && await originals.NextAsync() is { } original && original.IsLike(copy))
+        while (await copies.NextAsync() is { } copy && await originals.NextAsync() is { } original && original.Matches(copy))
             target = original.Offset + 1;
         return target;
     }

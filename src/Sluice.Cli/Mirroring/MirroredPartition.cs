@@ -3,9 +3,9 @@ using System.Diagnostics;
 namespace Sluice.Cli.Mirroring;
 
 /// <summary>A partition that is being mirrored. One task at a time changes it.</summary>
-internal sealed class MirroredLog(TopicPartition partition, MirroredTopic topic, MirrorReport report)
+internal sealed class MirroredPartition(TopicPartition partition, MirroredTopic topic, MirrorReport report)
 {
-    /// <summary>Without topic ids and leader epochs, a log that nobody watches for longer could be replaced unnoticed.</summary>
+    /// <summary>Without topic ids, a log could be replaced unnoticed. So it is compared again after this long without a fetch.</summary>
     private static readonly TimeSpan MaxUnwatched = TimeSpan.FromSeconds(30);
 
     private long? _seenAt;
@@ -21,8 +21,8 @@ internal sealed class MirroredLog(TopicPartition partition, MirroredTopic topic,
     /// <summary>The state that this run has last written to the notes.</summary>
     public CopyState? SavedState { get; set; }
 
-    /// <summary>True while <see cref="State"/> is known to fit both logs. After any surprise, they must be compared again.</summary>
-    public bool IsInStep =>
+    /// <summary>True while <see cref="State"/> is known to match both logs. After any failure, they must be compared again.</summary>
+    public bool IsVerified =>
         !IsStopped && _seenAt is { } at && (State!.SourceId is not null || Stopwatch.GetElapsedTime(at) < MaxUnwatched);
 
     public bool IsStopped => topic.IsStopped;
@@ -42,37 +42,37 @@ internal sealed class MirroredLog(TopicPartition partition, MirroredTopic topic,
     public bool NeedsStart => !IsStartRefused && TargetStart < State?.Start;
 
     /// <summary>The end of the source when this run first saw it.</summary>
-    public long? Goal { get; set; }
+    public long? InitialSourceEnd { get; set; }
 
     public long CopiedRecords { get; private set; }
 
-    /// <summary>When a fetch has last brought something.</summary>
+    /// <summary>When a fetch last returned batches.</summary>
     public long ServedAt { get; set; }
 
     public long FetchOffset => Math.Max(SourceStart, State?.Map.Last.Source ?? 0);
 
     public long Lag => Math.Max(0, SourceEnd - FetchOffset);
 
-    public bool HasReachedGoal => IsInStep && State!.Map.Last.Source >= Goal;
+    public bool IsCaughtUp => IsVerified && State!.Map.Last.Source >= InitialSourceEnd;
 
-    public void Trust() => _seenAt = Stopwatch.GetTimestamp();
+    public void MarkVerified() => _seenAt = Stopwatch.GetTimestamp();
 
-    public void Doubt() => _seenAt = null;
+    public void MarkUnverified() => _seenAt = null;
 
-    public void OnWritten(Parcel parcel)
+    public void OnWritten(PartitionWrite write)
     {
-        Anchor last = State!.Map.Last;
-        long target = parcel.TargetOffsets + last.Target;
-        State = State with { Map = State.Map.Add(new Anchor(parcel.SourceEnd, target, IsParallel: true)) };
-        CopiedRecords += parcel.Records;
+        OffsetSync last = State!.Map.Last;
+        long target = write.TargetOffsets + last.Target;
+        State = State with { Map = State.Map.Add(new OffsetSync(write.SourceEnd, target, IsParallel: true)) };
+        CopiedRecords += write.Records;
     }
 
     /// <summary>Returns false if the failure is not one of this partition alone.</summary>
     public bool TryHandle(Exception failure)
     {
-        Doubt();
+        MarkUnverified();
         if (failure is CommandFailedException) topic.Stop($"Partition {partition.Partition}: {failure.Message}");
-        else if (MirrorReport.IsPassing(failure)) report.OnObstacle(failure.Message);
+        else if (MirrorReport.IsRetriable(failure)) report.OnRetry(failure.Message);
         else return false;
         return true;
     }
