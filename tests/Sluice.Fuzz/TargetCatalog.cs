@@ -53,6 +53,13 @@ internal static class TargetCatalog
         ("producer-snapshot", name => new FileTarget(name, new BinaryFormats.Producers())),
         ("log", name => new LogTarget(name)),
         ("metadata", name => new MetadataTarget(name)),
+        .. TieringAndMirror,
+    ];
+
+    public static IEnumerable<string> Names => All.Select(target => target.Name);
+
+    private static (string, Func<string, FuzzTarget>)[] TieringAndMirror =>
+    [
         ("segment-trailer", name => new FileTarget(name, new TrailerFormat())),
         ("remote-chunk", name => new ChunkTarget(name)),
         ("object-names", name => new ObjectNamesTarget(name)),
@@ -61,8 +68,6 @@ internal static class TargetCatalog
         ("mirror-batches", name => new FetchedTarget(name)),
         ("mirror-legacy", name => new LegacyTarget(name)),
     ];
-
-    public static IEnumerable<string> Names => All.Select(target => target.Name);
 
     /// <summary>
     /// Returns the targets with these names, or all if there are none. Throws <see cref="ArgumentException"/> if a name is unknown.
