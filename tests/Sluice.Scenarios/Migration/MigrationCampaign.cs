@@ -23,6 +23,7 @@ internal static class MigrationCampaign
     {
         Console.WriteLine($"repeat: ./campaign migrate {options}");
         await using var cluster = new SecuredCluster(options);
+        using var cleanup = new SignalCleanup(clients.Kill, cluster.Kill);
         IReadOnlyList<string> problems;
         try
         {

@@ -128,6 +128,11 @@ internal sealed class SecuredCluster : IAsyncDisposable
         return Nodes.Select(static node => node.LogFile);
     }
 
+    public void Kill()
+    {
+        foreach (Node node in Nodes.Where(static node => node.IsRunning)) node.Kill();
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _kafka.DisposeAsync();
