@@ -38,11 +38,15 @@ internal sealed class Mirror(MirrorContext context)
     private async Task RunRoundsAsync(CancellationToken stop)
     {
         (long progress, long progressAt) = (0, Stopwatch.GetTimestamp());
+        bool wasCaughtUp = false;
         while (!stop.IsCancellationRequested)
         {
             Task pause = Task.Delay(_options.Interval < Pause ? _options.Interval : Pause, CancellationToken.None);
             bool succeeded = await _report.TryAsync(() => RunRoundAsync(stop));
-            if (_options.EndsWhenCaughtUp && succeeded && IsCaughtUp && await CopyMetadataAsync()) break;
+
+            // A note holds only for its leader epoch. If that has risen during the last writes, one more round notes the new one.
+            if (_options.EndsWhenCaughtUp && succeeded && wasCaughtUp && IsCaughtUp && await CopyMetadataAsync()) break;
+            wasCaughtUp = succeeded && IsCaughtUp;
             _report.ShowProgress(_survey.Logs, _options.Interval);
             long reached = _survey.Logs.Aggregate(0L, static (sum, log) => sum + log.FetchOffset);
             if (reached != progress) (progress, progressAt) = (reached, Stopwatch.GetTimestamp());
