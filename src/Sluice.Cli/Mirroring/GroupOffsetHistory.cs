@@ -12,10 +12,13 @@ internal sealed class GroupOffsetHistory(MirrorContext context, string group, To
     /// <summary>The same note is written here afterwards. It has its own name, so that a slow mirror can't replace a newer note.</summary>
     public string ReceiptName => $"committed-{NoteName}";
 
-    /// <summary>Returns true if a position that the target has already must be noted, because only the source's has changed.</summary>
+    /// <summary>
+    /// Returns true if a position that the target has already must be noted: its receipt is missing, or only the source's has changed.
+    /// </summary>
     public bool IsOutdatedBy(GroupOffsetNote move)
     {
         (GroupOffsetNote? own, GroupOffsetNote? opposite) = FindLast();
+        if (own?.Written == move.Before && own.Before != own.Written) return true;
         return (own?.Written ?? opposite?.Original) == move.Before && (own?.Original ?? opposite?.Written) != move.Original;
     }
 
@@ -27,6 +30,10 @@ internal sealed class GroupOffsetHistory(MirrorContext context, string group, To
         if (own is not null)
         {
             if (move.Before == own.Written || move.Before == own.Before) return true;
+
+            // The commit of a second mirror may have come after that of the last note.
+            if (context.Notes.Find<GroupOffsetNote>(ReceiptName) is { } late && late.Turn == own.Turn && late.Written == move.Before)
+                return true;
             if (own.Turn < move.Turn && Prevails(move, own.Original, own.Written)) return true;
         }
         else if (opposite is not null)
