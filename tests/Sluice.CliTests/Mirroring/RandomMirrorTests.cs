@@ -130,6 +130,10 @@ public sealed class RandomMirrorTests : MirrorPair
             long position = _copiedPositions[(Target, group)] = await FindPositionAsync(Target, group);
             Log($"{group} is at {position}.");
             Assert.DoesNotContain(records, one => one.Offset < position && one.Value![0] >= unread);
+
+            // Only deleted records may make a position earlier.
+            char kept = _firstKept.Values.Max();
+            if (kept == FirstLetter || (_apache is null && kept < unread)) Assert.Equal(unread, await FindLetterAsync(Target, position));
         }
     }
 }
