@@ -112,10 +112,10 @@ public sealed class LocalStartFile
         state.Epochs.Clear();
         foreach (EpochEntry entry in _epochs) state.Epochs.Assign(entry.Epoch, entry.StartOffset);
 
-        // Only the checkpoint has the epochs of segments that were lost.
+        // Only the checkpoint has the epochs of segments that were lost. The first of them may begin before the log does.
         foreach (EpochEntry entry in checkpoint)
         {
-            if (entry.StartOffset >= LocalStart && entry.Epoch > state.Epochs.LatestEpoch)
+            if ((_epochs.Length == 0 || entry.StartOffset >= LocalStart) && entry.Epoch > state.Epochs.LatestEpoch)
                 state.Epochs.Assign(entry.Epoch, entry.StartOffset);
         }
 

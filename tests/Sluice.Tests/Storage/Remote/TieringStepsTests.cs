@@ -274,6 +274,21 @@ public sealed class TieringStepsTests : IDisposable
     }
 
     [Fact]
+    public void A_lost_segment_is_read_from_the_store_if_the_saved_epochs_begin_before_the_log_start()
+    {
+        TieredLog log = Replica("1|1|2").Lead(2);
+        log.Log.BeginFlush(long.MaxValue)!.Run();
+        log.Log.AdvanceLogStart(1);
+        log.Log.DeleteOldSegments(TieredLog.NowMs);
+        MemoryDisk image = log.Disk.CrashImage(CrashPolicies.KeepAll);
+        image.DeleteFile(SegmentFiles.Path(log.Log.Path, 1, SegmentFiles.Log));
+
+        using var opened = new TieredLog(_store, image);
+
+        Assert.Equal("12", opened.Lead(3).ReadAll());
+    }
+
+    [Fact]
     public void Records_stay_on_the_disk_while_the_store_has_others_with_their_offsets_and_epochs()
     {
         Replica("1|12|").Lead(2);
