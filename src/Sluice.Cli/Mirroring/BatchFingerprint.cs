@@ -6,7 +6,9 @@ namespace Sluice.Cli.Mirroring;
 /// <param name="Shape">
 /// The record count and the flags, or the length of an old message. If compaction changes the checksum, it changes these too.
 /// </param>
-/// <param name="Crc">The checksum.</param>
+/// <param name="Crc">
+/// The checksum, or 0 if compaction has rewritten the batch. Each replica does that with its own delete horizon and compressor.
+/// </param>
 internal readonly record struct BatchFingerprint(long LastOffset, int Epoch, long Shape, uint Crc)
 {
     /// <summary>Returns true if a fetch at <see cref="LastOffset"/> may begin with <paramref name="found"/>.</summary>

@@ -84,7 +84,8 @@ internal sealed class FetchedBatches
             else AddRest(in batch);
         }
         long shape = ((long)header.RecordCount << 32) | (header.HasProducerId ? 1L << 16 : 0) | (ushort)header.Attributes;
-        Pass(header.BaseOffset, new BatchFingerprint(header.LastOffset, header.PartitionLeaderEpoch, shape, header.Crc));
+        bool isRewritten = header.HasDeleteHorizon || header.RecordCount <= header.LastOffsetDelta;
+        Pass(header.BaseOffset, new BatchFingerprint(header.LastOffset, header.PartitionLeaderEpoch, shape, isRewritten ? 0 : header.Crc));
     }
 
     /// <summary>A log can start in the middle of a batch. The records before were deleted, and must not come back.</summary>

@@ -2,6 +2,7 @@ using System.IO.Hashing;
 using Sluice.Cli;
 using Sluice.Cli.Mirroring;
 using Sluice.Protocol.Compression;
+using Sluice.Protocol.Records;
 using Sluice.Protocol.Wire;
 using Xunit;
 
@@ -44,6 +45,20 @@ public sealed class TranslationTests
         Assert.Equal((expected, 14), (string.Join(' ', read), committed.End));
         log[30]++;
         Assert.Throws<CommandFailedException>(() => new FetchedBatches(new() { Records = log }, 11));
+    }
+
+    [Fact]
+    public void A_batch_that_two_replicas_have_compacted_at_different_times_is_the_same_batch()
+    {
+        Assert.True(Read("a"u8, horizonMs: 1000).Allows(Read("a"u8, horizonMs: 2000), 0, isCompacted: true));
+        Assert.False(Read("a"u8, horizonMs: null).Allows(Read("b"u8, horizonMs: null), 0, isCompacted: true));
+
+        static BatchFingerprint Read(ReadOnlySpan<byte> key, long? horizonMs)
+        {
+            using var batch = new RecordBatchBuilder(new RecordBatchSettings { DeleteHorizonMs = horizonMs });
+            batch.Append(55, key.ToArray(), null);
+            return new FetchedBatches(new() { Records = batch.Build() }, 0).Last!.Value;
+        }
     }
 
     private static byte[] Message(int magic, long offset, ReadOnlySpan<byte> value, CompressionType codec = CompressionType.None)
