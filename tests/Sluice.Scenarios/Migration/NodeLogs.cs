@@ -11,7 +11,10 @@ internal sealed partial class NodeLogs(Node[] nodes)
     [
         // Requests were under way while a leader or a coordinator changed.
         "OutOfOrderSequenceException", "leader epoch is smaller", "The leader epoch in the request is older", "Share session error",
-        "Failed to write the share group state", "deleted topics [",
+        "Failed to write the share group state",
+
+        // A topic was deleted while a coordinator was loading.
+        "deleted topics [", "CoordinatorLoadInProgressException",
 
         // A node is starting, or the machine is busy.
         "AuthorizerNotReadyException", "NotControllerException", "Exceptionally slow controller event", "STALE_BROKER_EPOCH. Retrying",
