@@ -14,7 +14,9 @@ internal sealed partial class NodeLogs(Node[] nodes)
         "Failed to write the share group state",
 
         // A topic was deleted while a coordinator was loading.
-        "deleted topics [", "CoordinatorLoadInProgressException",
+        "deleted topics [",
+        "cleanup deleted topics. (org.apache.kafka.coordinator.share.ShareCoordinatorService) "
+            + "org.apache.kafka.common.errors.CoordinatorLoadInProgressException",
 
         // A node is starting, or the machine is busy.
         "AuthorizerNotReadyException", "NotControllerException", "Exceptionally slow controller event", "STALE_BROKER_EPOCH. Retrying",
