@@ -98,7 +98,6 @@ dotnet() {
     run) command dotnet "$_program" ;;
     "run -- "*) command dotnet "$_program" "${@:3}" ;;
     "run --project src/Sluice.Cli -c Release -- "*) sluice "${@:7}" ;;
-    "run -c Release --project samples/"*) ls "$REPOSITORY/$5"/*.csproj ;;
     "publish src/Sluice.Cli -c Release -o "*) mkdir -p "$6" && ln -s "$BUILT/sluice" "$6" ;;
     "pack "*) ls "$REPOSITORY/$2" && mkdir "${5#*=}" ;;
     "nuget add source "*) ls "$4" ;;

@@ -10,7 +10,7 @@ namespace Sluice.Server.Network;
 /// sent with one call. The queue holds the leases of its files until their bytes are sent or dropped. Owned by the connection's loop.
 /// </summary>
 /// <remarks>
-/// There are two ways to send a file region, and measurements decided which is used when (docs/performance.md, "How records are sent").
+/// There are two ways to send a file region, and measurements decided which is used when (docs/internals/requests.md).
 /// A <c>sendfile</c> call that begins inside a page takes twice as long as one that begins at a page, and batches in a log seldom begin at
 /// a page. The reason is that the kernel sends sixteen pages at a time, and the rest of the first page causes a seventeenth, which becomes
 /// a TCP segment of its own and is delayed by pacing. So only whole pages are sent by <c>sendfile</c>. The bytes before and behind them

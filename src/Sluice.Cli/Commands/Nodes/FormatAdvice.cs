@@ -33,7 +33,7 @@ internal static class FormatAdvice
             + $"formatted. Run this once:\n{format}";
         return isBroker || hasVoters ? text
             : $"{text} --no-initial-controllers\n"
-                + "If the cluster is new, give its first controllers the same list instead (docs/operations.md):\n"
+                + "If the cluster is new, give its first controllers the same list instead (docs/operations/clusters.md):\n"
                 + $"{format} --initial-controllers 1@HOST:PORT:DIRECTORY_ID,2@HOST:PORT:DIRECTORY_ID,…";
     }
 

@@ -29,7 +29,7 @@ public sealed partial class MetricCatalogTests
     [Fact]
     public void The_documentation_names_only_metrics_that_exist()
     {
-        string text = File.ReadAllText(Repository.PathOf("docs/operations.md"));
+        string text = File.ReadAllText(Repository.PathOf("docs/operations/monitoring.md"));
         string[] documented = [.. NameInText().Matches(text).Select(static match => match.Groups[1].Value)];
         Assert.NotEmpty(documented);
         Assert.Empty(documented.Except(MetricCatalog.All.Select(static metric => metric.Name)));
