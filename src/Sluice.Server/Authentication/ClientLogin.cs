@@ -55,17 +55,22 @@ internal sealed class ClientLogin : IDisposable
     /// <summary>True if the client has logged in, and is not doing so again.</summary>
     public bool IsComplete => !IsBusy && _sasl is not { IsOpen: false };
 
+    /// <inheritdoc cref="SaslSession.ExpectsBareToken"/>
+    public bool ExpectsBareToken => _sasl is { ExpectsBareToken: true };
+
     private Lane Lane => _connection.Loop.Lane;
 
     public void Begin()
     {
         Lane lane = Lane;
-        _deadline = new ActionTimer(_ => GiveUp("The login took longer than sluice.login.timeout.ms."), _logins.TimeoutMs);
+        _deadline = new ActionTimer(
+            _ => GiveUp(CloseReason.SlowLogin, "The login took longer than sluice.login.timeout.ms."), _logins.TimeoutMs);
         _deadline.Begin(lane);
         ClientConnection first = _connection;
         _pending = new PendingLogin(first.ClientAddress, () => lane.Post(_ =>
         {
-            if (!first.IsClosed && _pending is not null) GiveUp("Too many connections have not logged in, and this address has the most.");
+            if (!first.IsClosed && _pending is not null)
+                GiveUp(CloseReason.TooManyLogins, "Too many connections have not logged in, and this address has the most.");
         }))
         { Bytes = ConnectionBytes };
         _logins.Pending.Add(_pending);
@@ -123,6 +128,7 @@ internal sealed class ClientLogin : IDisposable
     {
         ReadOnlySpan<byte> start = default;
         if (_sasl!.Skips(size) && !input.TrySkip(size, out start)) return false;
+        if (!start.IsEmpty) _connection.Notes.OnRequest(start, readsClientId: false);
         string reason = FrameHints.ReasonOf(size) switch
         {
             CloseReason.InvalidFrameSize => $"A frame has {size} bytes, and sasl.server.max.receive.size allows {_security.MaxFrameBytes}.",
@@ -201,7 +207,7 @@ internal sealed class ClientLogin : IDisposable
     private void Refuse(string reason, byte[]? response)
     {
         Count(_pending is null ? LoginOutcome.RenewalRefused : LoginOutcome.Refused);
-        Log(reason);
+        _connection.Notes.Explain(IsHandshaking ? CloseReason.HandshakeFailed : CloseReason.LoginFailed, reason);
         _isRefused = true;
         if (_deadline is not null) Lane.Disarm(_deadline);
         After(_logins.FailureDelayMs, () =>
@@ -212,10 +218,10 @@ internal sealed class ClientLogin : IDisposable
         });
     }
 
-    private void GiveUp(string reason)
+    private void GiveUp(CloseReason reason, string detail)
     {
-        if (!_isRefused) Log(reason);
-        _connection.Close(CloseReason.LoginFailed);
+        _connection.Notes.Explain(reason, detail);
+        _connection.Close(reason);
     }
 
     private void EndPending()
@@ -227,7 +233,7 @@ internal sealed class ClientLogin : IDisposable
     }
 
     private void LimitFrames() =>
-        _connection.LimitFrames(_sasl is { ExpectsBareToken: true }, _sasl is { IsOpen: false } ? _security.MaxFrameBytes : int.MaxValue);
+        _connection.LimitFrames(ExpectsBareToken, _sasl is { IsOpen: false } ? _security.MaxFrameBytes : int.MaxValue);
 
     private void Compute(Action<Lane> compute, Action next)
     {
@@ -262,6 +268,4 @@ internal sealed class ClientLogin : IDisposable
     }
 
     private void Count(LoginOutcome outcome) => _connection.Loop.Counters.OnLogin(_connection.Listener.Name, outcome);
-
-    private void Log(string reason) => _logins.LogRefusal(_connection.Remote, _connection.Listener.Name, reason, Lane.Now);
 }

@@ -6,8 +6,8 @@ namespace Sluice.Server.Authentication;
 /// <summary>What is logged about logins and certificates: events 210 to 219.</summary>
 internal static partial class LoginLogMessages
 {
-    [LoggerMessage(210, LogLevel.Information, "Failed authentication with {Remote} on listener {Listener}. {Reason}")]
-    public static partial void LoginRefused(this ILogger log, EndPoint remote, string listener, string reason);
+    [LoggerMessage(210, LogLevel.Information, "Failed authentication with {Remote} on listener {Listener}{Client}. {Reason}")]
+    public static partial void LoginRefused(this ILogger log, EndPoint remote, string listener, string client, string? reason);
 
     [LoggerMessage(217, LogLevel.Information, "{Count} earlier failures of authentication were not logged.")]
     public static partial void FailuresLeftOut(this ILogger log, long count);

@@ -1,17 +1,10 @@
-using System.Net;
-using Microsoft.Extensions.Logging;
-using Sluice.Base;
-using Sluice.Server.Hosting;
-
 namespace Sluice.Server.Authentication;
 
 /// <summary>What listeners share for their logins. Those for controllers have their own, so that clients can't use it up.</summary>
-internal sealed record LoginServices(LoginLanes Lanes, PendingLogins Pending, ILogger Log)
+internal sealed record LoginServices(LoginLanes Lanes, PendingLogins Pending)
 {
     /// <summary>Enough for a client with four certificates that have RSA keys of 4,096 bits.</summary>
     private const int MaxUsualHandshakeBytes = 8 * 1024;
-
-    private readonly LogLimit _logLimit = new(lines: 20, periodMs: 10_000);
 
     /// <summary><c>sluice.login.timeout.ms</c>.</summary>
     public required long TimeoutMs { get; init; }
@@ -31,11 +24,4 @@ internal sealed record LoginServices(LoginLanes Lanes, PendingLogins Pending, IL
     /// </summary>
     public LoginLanes ChooseLanesForChain(int receivedBytes, bool isKnownAddress) =>
         receivedBytes > MaxUsualHandshakeBytes ? LargeChainLanes : isKnownAddress ? Lanes : NewAddressLanes;
-
-    public void LogRefusal(EndPoint remote, string listener, string reason, Instant now)
-    {
-        if (!_logLimit.TryTake(now, out long leftOut)) return;
-        if (leftOut > 0) Log.FailuresLeftOut(leftOut);
-        Log.LoginRefused(remote, listener, reason);
-    }
 }

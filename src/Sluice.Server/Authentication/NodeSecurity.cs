@@ -197,7 +197,7 @@ internal sealed class NodeSecurity
     {
         long maxBytes = new NetworkLimits(_settings.Network).MemoryBudget(_seams.MemoryBytes) / 4;
         var pending = new PendingLogins(descriptors / 2, _layers.Int(OwnSettings.LoginsPerAddress), maxBytes);
-        return new LoginServices(PlanLanes(name, lanes), pending, _seams.Loggers.Network)
+        return new LoginServices(PlanLanes(name, lanes), pending)
         {
             NewAddressLanes = PlanLanes($"{name}-new", lanes),
             LargeChainLanes = PlanLanes($"{name}-large", count: 1),

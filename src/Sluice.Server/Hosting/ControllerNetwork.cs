@@ -33,10 +33,10 @@ internal sealed class ControllerNetwork
         var limits = new NetworkLimits(settings.Network).WithResponsesUpTo(seams.Memory.Response);
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), seams.Memory.Overdraft);
         var connections = new ConnectionAdmission(descriptors);
-        var log = new NetworkLog(seams.Loggers.Network);
+        var log = new NetworkLog(seams.Loggers.Network, seams.Scheduler);
         var state = new LoopState(static _ => { }, maxPlainBytes: 0, maxWaitingFetchBytes: 0, seams.Scheduler.Time);
         ApiTable table = ControllerApis.Table(metadata, quotas);
-        var dispatcher = new RequestDispatcher(table, view, quotas, new HeapGuard(seams), state, seams.Log);
+        var dispatcher = new RequestDispatcher(table, view, quotas, new HeapGuard(seams), state);
         Loop = new ProcessorLoop("controller", limits, dispatcher, connections, memory, log) { ColdReader = new NoColdReads() };
         Loop.Start(seams.Scheduler, seams.Transport, new LaneSettings("", MailboxCapacity: 65_536), fault);
 

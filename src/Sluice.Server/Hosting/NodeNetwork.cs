@@ -31,7 +31,7 @@ internal sealed class NodeNetwork
         int forControllers = settings.IsController ? seams.Descriptors.ForControllers : 0;
         Connections = new ConnectionAdmission(seams.Descriptors.Connections - forControllers);
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), seams.Memory.Overdraft);
-        var log = new NetworkLog(seams.Loggers.Network);
+        var log = new NetworkLog(seams.Loggers.Network, seams.Scheduler);
         int workers = Math.Max(1, Math.Min(settings.Network.IoThreads, seams.LoopLimit));
         var loops = new ProcessorLoop[Math.Max(1, Math.Min(settings.Network.NetworkThreads, seams.LoopLimit))];
         int maxPlainBytes = (int)Math.Min(seams.Memory.PlainBatches / (workers + loops.Length), Array.MaxLength);
@@ -47,7 +47,7 @@ internal sealed class NodeNetwork
         for (int i = 0; i < loops.Length; i++)
         {
             var state = new LoopState(parts.RequestFlush, maxPlainBytes, seams.Memory.WaitingFetches / loops.Length, seams.Scheduler.Time);
-            var dispatcher = new RequestDispatcher(table, parts.View, Quotas, heap, state, seams.Log);
+            var dispatcher = new RequestDispatcher(table, parts.View, Quotas, heap, state);
             loops[i] = new ProcessorLoop($"processor-{i}", limits, dispatcher, Connections, memory, log)
             {
                 ColdReader = ColdReads,

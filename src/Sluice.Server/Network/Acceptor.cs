@@ -41,8 +41,7 @@ internal sealed class Acceptor : ILaneOwner
         _room = new WaitingRoom(guest => LeastLoadedLoop().Assign(guest.Socket, guest.Listener), guest =>
         {
             _counter.Remove(guest.Address);
-            Close(guest.Socket, guest.Listener, CloseReason.LoginFailed);
-            guest.Logins.LogRefusal(guest.Socket.Remote, guest.Listener.Name, "Too many connections have not logged in.", guest.Since);
+            Close(guest.Socket, guest.Listener, CloseReason.TooManyLogins, "Too many connections have not logged in.");
         });
         FollowSettings();
     }
@@ -103,7 +102,8 @@ internal sealed class Acceptor : ILaneOwner
             if (socket is null) return;
             CountConnection(listener, lane.Now);
             IPAddress address = (socket.Remote as IPEndPoint)?.Address ?? IPAddress.None;
-            if (!TryCount(address, listener.Binding)) Close(socket, listener.Binding, CloseReason.TooManyFromAddress);
+            if (!TryCount(address, listener.Binding))
+                Close(socket, listener.Binding, CloseReason.TooManyFromAddress, $"The limit of the address is {_limits.Of(address)}.");
             else if (AddressRates?.AddAndGetThrottleMs(address, lane.Now) is not (> 0 and int throttleMs))
                 _room.Enter(new WaitingGuest(socket, address, listener.Binding, lane.Now), lane);
             else CloseLater(lane, new ClosingConnection(this, socket, address, listener.Binding), throttleMs);
@@ -133,11 +133,11 @@ internal sealed class Acceptor : ILaneOwner
         else lane.Arm(connection, lane.Now.PlusMs(throttleMs));
     }
 
-    private void Close(IConnection socket, ListenerBinding binding, CloseReason reason)
+    private void Close(IConnection socket, ListenerBinding binding, CloseReason reason, string? detail = null)
     {
         EndPoint remote = socket.Remote;
         socket.Dispose();
-        _log.OnClosed(binding, remote, reason);
+        _log.OnClosed(binding, remote, new CloseCause(reason, detail));
     }
 
     /// <summary>Only the rate of their own listener limits brokers, so that clients can't keep them waiting.</summary>

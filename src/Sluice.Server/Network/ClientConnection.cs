@@ -54,6 +54,7 @@ internal sealed class ClientConnection
         Caller = new Caller(KafkaPrincipal.Anonymous, ClientAddress);
         _input = new FrameBuffer(loop.Buffers, loop.Limits.MaxFrameBytes(listener.Kind));
         _output = new OutputQueue(loop.Buffers);
+        Notes = new CloseNotes(this, _input);
         _deadline = new ConnectionDeadline(this, loop.Limits);
     }
 
@@ -64,6 +65,7 @@ internal sealed class ClientConnection
         AssignedLoop = moved.AssignedLoop;
         Caller = moved.Caller;
         Software = moved.Software;
+        ClientIds = moved.ClientIds;
         OnClosed = moved.OnClosed;
     }
 
@@ -105,6 +107,9 @@ internal sealed class ClientConnection
 
     /// <summary>Reads the client id of each request.</summary>
     internal ClientIdReader ClientIds { get; } = new();
+
+    /// <summary>Tells the log why the connection is closed.</summary>
+    internal CloseNotes Notes { get; }
 
     /// <summary>The quotas of the last request, or null if there was none with quotas yet.</summary>
     internal ClientQuota? Quota { get; set; }
@@ -268,6 +273,7 @@ internal sealed class ClientConnection
     internal void OnResponseReady(RequestContext context)
     {
         if (context.IsMuting) IsMuted = false;
+        context.ExplainClose();
         if (_closed)
         {
             context.DropResponse();
@@ -324,6 +330,7 @@ internal sealed class ClientConnection
     {
         if (_closed) return;
         _closed = true;
+        Notes.Explain(reason);
         Loop.Lane.Disarm(_deadline);
         if (_throttle is not null) Loop.Lane.Disarm(_throttle);
         _login?.Dispose();
@@ -337,7 +344,7 @@ internal sealed class ClientConnection
         }
 
         _contexts.Clear();
-        Loop.OnClosed(this, reason);
+        Loop.OnClosed(this);
 
         // Each connection may exceed the memory budget by one request, so it counts as open until its requests are released.
         _keepsPlace = _inProgressBytes > 0;
@@ -363,6 +370,7 @@ internal sealed class ClientConnection
 
     internal void CloseWhenSent(CloseReason reason, bool dropsInProgress)
     {
+        if (reason != CloseReason.PeerClosed) Notes.Explain(reason);
         _closeWhenSent ??= reason;
         _dropsInProgress |= dropsInProgress;
         Loop.FlushInThisStep(this);
@@ -391,7 +399,7 @@ internal sealed class ClientConnection
             if (state == FrameState.Invalid)
             {
                 if (IsLoggingIn) return !_login!.TryRefuseSize(size, _input);
-                CloseWhenSent(FrameHints.ReasonOf(size), dropsInProgress: false);
+                CloseWhenSent(Notes.ExplainSize(size), dropsInProgress: false);
                 return false;
             }
 
@@ -431,6 +439,7 @@ internal sealed class ClientConnection
     {
         var frame = _input.Take(size, out var holder);
         _deadline.OnFrameTaken();
+        if (_login is not { ExpectsBareToken: true }) Notes.OnRequest(frame.Span, readsClientId: IsLoggingIn);
         if (_login is not null && !_login.Admits(frame.Span))
         {
             holder.Release();

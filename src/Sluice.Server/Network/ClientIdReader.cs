@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using Sluice.Protocol.Wire;
 
@@ -15,6 +16,18 @@ internal sealed class ClientIdReader
     private const int MaxLength = 256;
 
     private string _last = "";
+
+    /// <summary>The client id that was read last.</summary>
+    public string Last => _last;
+
+    /// <summary>Reads the client id of a frame that may be cut or malformed. Without one, <see cref="Last"/> stays as it is.</summary>
+    public void ReadIfWhole(ReadOnlySpan<byte> frame)
+    {
+        const int Start = FrameBuffer.MinFrameBytes + sizeof(short);
+        if (frame.Length < Start) return;
+        int length = BinaryPrimitives.ReadInt16BigEndian(frame[FrameBuffer.MinFrameBytes..]);
+        if (length > 0 && length <= frame.Length - Start) _last = Encoding.UTF8.GetString(frame.Slice(Start, Math.Min(length, MaxLength)));
+    }
 
     /// <summary>Reads a client id, or an empty string if there is none.</summary>
     public string Read(ref WireReader reader)

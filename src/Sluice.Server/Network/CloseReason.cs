@@ -18,8 +18,17 @@ internal enum CloseReason
     /// <summary>The peer began with a PROXY protocol header. It may be a load balancer, which must be told not to send it.</summary>
     ProxyProtocol,
 
-    /// <summary>The request is malformed or unknown, or the listener doesn't serve it.</summary>
-    InvalidRequest,
+    /// <summary>The API of the request is unknown, or the listener doesn't serve it.</summary>
+    UnservedApi,
+
+    /// <summary>The node serves the API, but not in the version of the request.</summary>
+    UnservedVersion,
+
+    /// <summary>The bytes of the request don't match its schema.</summary>
+    MalformedRequest,
+
+    /// <summary>The request is not allowed, and its response has no way to say so.</summary>
+    RefusedRequest,
 
     /// <summary>
     /// A Produce request with acks=0 failed. It has no response, so closing the connection is the only way to tell the client.
@@ -41,6 +50,9 @@ internal enum CloseReason
     /// <summary>The node has too little memory for the request, or for its response.</summary>
     OutOfMemory,
 
+    /// <summary>Too many requests of this kind wait. The client connects again later.</summary>
+    TooManyWaiting,
+
     /// <summary>A file ended before the last byte that was to be sent.</summary>
     FileTooShort,
 
@@ -53,8 +65,17 @@ internal enum CloseReason
     /// <summary>The address opens more connections per second than its quota allows.</summary>
     TooManyPerSecond,
 
-    /// <summary>The TLS handshake or the login has failed, was too slow, or had to make room for others.</summary>
+    /// <summary>The TLS handshake has failed.</summary>
+    HandshakeFailed,
+
+    /// <summary>The login has failed.</summary>
     LoginFailed,
+
+    /// <summary>The TLS handshake and the login took longer than <c>sluice.login.timeout.ms</c>.</summary>
+    SlowLogin,
+
+    /// <summary>The connection had not logged in, and had to make room for others.</summary>
+    TooManyLogins,
 
     /// <summary>A request came after the end of the SASL session.</summary>
     SessionExpired,

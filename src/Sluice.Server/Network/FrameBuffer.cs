@@ -41,6 +41,10 @@ internal sealed class FrameBuffer(BufferPool pool, int maxFrameBytes)
     /// <summary>The bytes received of a large frame, or 0 if there is none.</summary>
     internal int LargeFilledBytes => _large is null ? 0 : _largeFilled;
 
+    /// <summary>What was received of the first frame behind its size. Bytes of further frames may follow.</summary>
+    internal ReadOnlySpan<byte> Head =>
+        _large is not null ? _large.Span[.._largeFilled] : _end - _start > SizeBytes ? _slab!.Span[(_start + SizeBytes).._end] : default;
+
     /// <summary>Sets the sizes that a login allows for the next frames. Bare SASL tokens have no header, and may be empty.</summary>
     internal void Limit(bool areBare, int maxBytes) => (_minBytes, _maxLoginBytes) = (areBare ? 0 : MinFrameBytes, maxBytes);
 

@@ -10,8 +10,8 @@ internal interface INetworkLog
     /// <summary>A connection was assigned to a loop.</summary>
     void OnOpened(ListenerBinding listener, EndPoint remote);
 
-    /// <summary>A connection was closed, or refused before it was assigned to a loop.</summary>
-    void OnClosed(ListenerBinding listener, EndPoint remote, CloseReason reason);
+    /// <summary>A connection is closed, or refused before it was assigned to a loop.</summary>
+    void OnClosed(ListenerBinding listener, EndPoint remote, CloseCause cause);
 
     /// <summary>An exception was not handled by the code that serves the connection.</summary>
     void OnFailed(ListenerBinding listener, EndPoint remote, Exception exception);

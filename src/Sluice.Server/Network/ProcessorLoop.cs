@@ -227,12 +227,11 @@ internal sealed class ProcessorLoop : ILaneOwner
         if (!_memoryTimer.IsArmed) Lane.Arm(_memoryTimer, Lane.Now.PlusMs(MemoryRetryMs));
     }
 
-    internal void OnClosed(ClientConnection connection, CloseReason reason)
+    internal void OnClosed(ClientConnection connection)
     {
         if (!_connections.Remove(connection)) return;
         Counters.OnClosed(connection.Listener.Name);
         Interlocked.Decrement(ref connection.AssignedLoop._connectionCount);
-        Log.OnClosed(connection.Listener, connection.Remote, reason);
     }
 
     /// <summary>Lets another loop continue a connection whose socket is not registered here any more.</summary>
@@ -336,7 +335,7 @@ internal sealed class ProcessorLoop : ILaneOwner
         foreach (ClientConnection connection in _waitingForMemory)
         {
             if (Memory.IsHalfFree) break;
-            connection.Close(CloseReason.SlowFrame);
+            connection.Close(CloseReason.HoldsBuffers);
         }
 
         _noMemorySince = Instant.Never;

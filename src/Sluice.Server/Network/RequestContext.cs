@@ -31,6 +31,7 @@ internal sealed class RequestContext : ILaneWork
     private Instant _startedAt;
     private NativeBuffer? _holder;
     private ILaneWork? _onClosed;
+    private string? _closeDetail;
 
     internal RequestContext(ClientConnection connection) => Connection = connection;
 
@@ -214,8 +215,10 @@ internal sealed class RequestContext : ILaneWork
     /// <summary>Completes a request that has no response (Produce with acks=0).</summary>
     public void CompleteWithoutResponse() => Complete(null, null);
 
-    /// <summary>Closes the connection after the responses to earlier requests were sent.</summary>
-    public void Close(CloseReason reason) => Complete(null, reason);
+    /// <summary>Closes the connection after the responses to earlier requests were sent. The log says why.</summary>
+    /// <param name="reason">Why it is closed.</param>
+    /// <param name="detail">See <see cref="CloseCause.Detail"/>.</param>
+    public void Close(CloseReason reason, string? detail = null) => Complete(null, reason, detail);
 
     /// <summary>Continues on the loop after another lane completed the request.</summary>
     void ILaneWork.Run(Lane lane)
@@ -264,6 +267,12 @@ internal sealed class RequestContext : ILaneWork
         _onClosed = null;
         stopWaiting.Run(lane);
         ReleaseFrame();
+    }
+
+    /// <summary>Tells the log if the request closes its connection. On the loop.</summary>
+    internal void ExplainClose()
+    {
+        if (ClosesFor is { } reason) Connection.Notes.Explain(reason, _closeDetail, new RequestHead(ApiKey, ApiVersion));
     }
 
     /// <summary>Counts the request and its errors. On the loop.</summary>
@@ -324,7 +333,7 @@ internal sealed class RequestContext : ILaneWork
         return frame;
     }
 
-    private void Complete(ResponseFrame? response, CloseReason? closesFor)
+    private void Complete(ResponseFrame? response, CloseReason? closesFor, string? closeDetail = null)
     {
         int before = Interlocked.CompareExchange(ref _state, Completed, Started);
         if (before != Started) response?.Dispose();
@@ -334,6 +343,7 @@ internal sealed class RequestContext : ILaneWork
         Held = null;
         Response = response;
         ClosesFor = closesFor;
+        _closeDetail = closeDetail;
         if (Loop.Lane.IsCurrent) OnCompleted();
         else PostToLoop();
     }

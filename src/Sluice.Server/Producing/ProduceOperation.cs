@@ -250,18 +250,9 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         if (_isWaiting) Context.Loop.Counters.OnProduceWaits(begins: false);
         _isWaiting = false;
         if (Acks != 0) Context.Respond(this);
-        else if (AnyRefused()) Context.Close(CloseReason.FailedWithoutAcks);
+        else if (DroppedRecords.Describe(this) is { } dropped) Context.Close(CloseReason.FailedWithoutAcks, dropped);
         else Context.CompleteWithoutResponse();
         Recycle();
-    }
-
-    private bool AnyRefused()
-    {
-        foreach (ref readonly ProducePartition slot in Slots)
-        {
-            if (slot.Error != ErrorCode.None) return true;
-        }
-        return false;
     }
 
     private void Recycle()

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Protocol;
@@ -12,8 +11,8 @@ namespace Sluice.Server.Requests;
 /// Reads the header of each request of a loop and calls the handler of its API. As in Kafka, the connection is closed without a response
 /// if the listener doesn't serve the API in that version, or if the request can't be read.
 /// </summary>
-internal sealed partial class RequestDispatcher(
-    ApiTable table, PublishedView view, QuotaMeters quotas, HeapGuard heap, LoopState loop, ILogger log) : IRequestDispatcher
+internal sealed class RequestDispatcher(
+    ApiTable table, PublishedView view, QuotaMeters quotas, HeapGuard heap, LoopState loop) : IRequestDispatcher
 {
     /// <summary>The state that handlers keep for the loop of this dispatcher.</summary>
     public LoopState Loop { get; } = loop;
@@ -32,29 +31,24 @@ internal sealed partial class RequestDispatcher(
             if (table.Find(key) is not { } entry
                 || !(entry.Serves(version) || key == (short)ApiKey.ApiVersions))
             {
-                context.Close(CloseReason.InvalidRequest);
+                RefuseUnserved(context, table.Find(key));
                 return;
             }
+            context.ClientId = context.Connection.ClientIds.Read(ref reader);
             if (!heap.Admits(context))
             {
                 context.Close(CloseReason.OutOfMemory);
                 return;
             }
-            context.ClientId = context.Connection.ClientIds.Read(ref reader);
             if (entry.Serves(version) && HeaderVersions.Request(entry.Key, version) >= 2) reader.SkipTags();
             BrokerView current = view.Current;
             if (current.Quotas.LimitsClients && HasQuotas(context) && !context.Connection.IsLoggingIn)
                 HandleWithQuota(context, current, entry, ref reader);
             else entry.Handler.Handle(context, current, Loop, ref reader);
         }
-        catch (WireFormatException)
+        catch (WireFormatException malformed)
         {
-            context.Close(CloseReason.InvalidRequest);
-        }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
-        {
-            RequestFailed(log, fault, context.ApiKey, context.ApiVersion);
-            if (context.IsOpen) context.Close(CloseReason.InternalError);
+            context.Close(CloseReason.MalformedRequest, malformed.Message);
         }
     }
 
@@ -62,6 +56,13 @@ internal sealed partial class RequestDispatcher(
     public void OnEndOfStep(Lane lane)
     {
         if (Loop.Appends.HasWork) Loop.Appends.AppendAll(lane);
+    }
+
+    private static void RefuseUnserved(RequestContext context, ApiEntry? entry)
+    {
+        context.Connection.ClientIds.ReadIfWhole(context.Frame.Span);
+        if (entry is null) context.Close(CloseReason.UnservedApi);
+        else context.Close(CloseReason.UnservedVersion, $"The client must use one from {entry.Lowest} to {entry.Highest}.");
     }
 
     /// <summary>Controllers never throttle what keeps the cluster together, only the requests that count as mutations.</summary>
@@ -87,7 +88,4 @@ internal sealed partial class RequestDispatcher(
         entry.Handler.Handle(context, current, Loop, ref reader);
         quota.AddTime((quotas.Now.Nanoseconds - start.Nanoseconds) / 1e9);
     }
-
-    [LoggerMessage(1, LogLevel.Error, "A {Api} request of version {Version} failed. Its connection is closed.")]
-    private static partial void RequestFailed(ILogger log, Exception fault, ApiKey api, short version);
 }

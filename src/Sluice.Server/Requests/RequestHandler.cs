@@ -42,7 +42,7 @@ internal abstract class RequestHandler<TRequest> : RequestHandler
         ErrorCode error = IsEnabled(view) ? view.AccessOf(context).Admit(GroupOf(request)) : ErrorCode.UnsupportedVersion;
         if (error == ErrorCode.None) Handle(context, view, request);
         else if (Refuse(request, error) is { } refusal) context.Respond(refusal);
-        else context.Close(CloseReason.InvalidRequest);
+        else context.Close(CloseReason.RefusedRequest, $"The error is {error.KafkaName()}.");
     }
 
     /// <summary>Serves the request.</summary>

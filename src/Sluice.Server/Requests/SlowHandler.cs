@@ -19,7 +19,7 @@ internal abstract class SlowHandler<TRequest>(BlockingPool? pool) : RequestHandl
         Access access = view.AccessOf(context);
         if (pool is null) context.Respond(Respond(view, access, request, maxBytes));
         else if (!new PooledSteps(context, pool, OneStep(view, access, request, maxBytes)).TryBegin())
-            context.Close(CloseReason.OutOfMemory); // too many wait, and the client connects again later
+            context.Close(CloseReason.TooManyWaiting);
     }
 
     private IEnumerable<IMessage?> OneStep(BrokerView view, Access access, TRequest request, int maxBytes)

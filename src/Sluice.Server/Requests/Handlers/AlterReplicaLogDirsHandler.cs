@@ -24,7 +24,7 @@ internal sealed class AlterReplicaLogDirsHandler(IReadOnlyList<LogDirectory> dir
         long heldBytes = context.HeldBytes;
         if (!waiting.TryHold(heldBytes))
         {
-            context.Close(CloseReason.OutOfMemory); // too many wait, and the client connects again later
+            context.Close(CloseReason.TooManyWaiting);
             return;
         }
         mover.Run(() =>

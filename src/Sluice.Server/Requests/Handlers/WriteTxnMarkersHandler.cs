@@ -25,7 +25,7 @@ internal sealed class WriteTxnMarkersHandler(TransactionCoordinator coordinator)
         if (context.Listener.Name != view.Settings.Listeners.InterBrokerName
             && view.TopicSettings.Layers.Boolean(OwnSettings.MarkersOfBrokersOnly))
         {
-            context.Close(CloseReason.InvalidRequest);
+            context.Close(CloseReason.RefusedRequest, $"{OwnSettings.MarkersOfBrokersOnly} allows it only on the listener of brokers.");
             return;
         }
         long count = request.Markers.Sum(static marker => marker.Topics.Sum(static topic => (long)topic.PartitionIndexes.Count));

@@ -34,7 +34,7 @@ public sealed class ThrottleTests : IRequestDispatcher, IColdReader
         var settings = new SettingReader(new ServerProperties());
         var limits = new NetworkLimits(NetworkSettings.Read(settings, new ListenerSettings([], [], [], "PLAINTEXT")));
         var quota = new ConnectionAdmission(descriptors: 100);
-        var log = new NetworkLog(new ListLogger());
+        var log = new NetworkLog(new ListLogger(), _scheduler);
         var loop = new ProcessorLoop("processor", limits, this, quota, new MemoryBudget(1 << 20), log) { ColdReader = this };
         loop.Start(_scheduler, transport, new LaneSettings("processor"), static (_, failure) => throw failure);
         var acceptor = new Acceptor([loop], quota, log, () => settings);
