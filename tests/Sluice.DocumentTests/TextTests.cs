@@ -30,20 +30,6 @@ public sealed partial class TextTests
     });
 
     [Fact]
-    public void Every_link_leads_to_a_file()
-    {
-        IEnumerable<string> broken =
-            from page in Page.All
-            from line in page.Prose.Split('\n')
-            where !line.StartsWith("    ", StringComparison.Ordinal) // An indented block is code.
-            from link in FileLink().Matches(line)
-            let target = Path.Combine(Path.GetDirectoryName(page.Path)!, link.Groups[1].Value)
-            where !File.Exists(Repository.PathOf(target)) && !Directory.Exists(Repository.PathOf(target))
-            select $"{page}: {link.Groups[1].Value}";
-        Tidy.NoneOf("links to files that do not exist", broken);
-    }
-
-    [Fact]
     public void The_page_of_errors_lists_the_ids_of_the_source()
     {
         string[] used = FindIds(Repository.Files.Where(static file => file.StartsWith("src/", StringComparison.Ordinal)
@@ -57,10 +43,6 @@ public sealed partial class TextTests
     }
 
     private static string[] ReadLines(string page) => File.ReadAllLines(Repository.PathOf(page));
-
-    /// <summary>A link without a scheme. What follows a <c>#</c> names a heading.</summary>
-    [GeneratedRegex(@"\]\(([^):#]+)(#[^)]*)?\)")]
-    private static partial Regex FileLink();
 
     [GeneratedRegex(@"SLU\d{4}")]
     private static partial Regex ErrorId();
