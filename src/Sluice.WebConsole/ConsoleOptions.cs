@@ -30,6 +30,9 @@ public sealed class ConsoleOptions
     /// <summary>A folder that is served instead of the embedded front end, for those who work on it.</summary>
     public string? FilesDirectory { get; set; } = Environment.GetEnvironmentVariable("SLUICE_CONSOLE_FILES");
 
+    /// <summary>False in a build without Node.js, which serves only the API.</summary>
+    public bool HasPages => FrontEnd.IsBuiltIn || !string.IsNullOrEmpty(FilesDirectory);
+
     public ILogger Log { get; set; } = NullLogger.Instance;
 
     public TimeProvider Time { get; set; } = TimeProvider.System;

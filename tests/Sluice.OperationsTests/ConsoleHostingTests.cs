@@ -46,7 +46,9 @@ public sealed class ConsoleHostingTests
         Assert.Contains("\nsluice_console_sockets 1\n", metrics, StringComparison.Ordinal);
 
         await AssertOwnProcessReadsAsync($"localhost:{port}", "orders");
+        bool lacksPages = (await browser.GetStringAsync("/")).Contains("has no console", StringComparison.Ordinal);
         Assert.Equal(0, node.Stop());
+        Assert.Equal(lacksPages, node.Output.Contains("Install Node.js", StringComparison.Ordinal));
         Assert.Matches("\"alice\" at 127.0.0.1 asked for .*orders", node.Output);
         Assert.DoesNotContain("sesame", node.Output, StringComparison.Ordinal);
     }

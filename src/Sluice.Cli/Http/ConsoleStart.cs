@@ -73,5 +73,7 @@ internal static class ConsoleStart
             string reach = usable == address ? "" : " on all interfaces";
             yield return $"  open  {usable}   the console{reach}{login}{(options.IsReadOnly ? ", read-only" : "")}";
         }
+        if (!options.HasPages)
+            yield return "  This build lacks the console's pages. Install Node.js 20.19 or later with npm, and build Sluice again.";
     }
 }

@@ -12,9 +12,11 @@ internal static class FrontEnd
         <!doctype html>
         <html lang="en"><title>Sluice</title><main>
         <h1>This build of Sluice has no console</h1>
-        <p>It was built without Node.js, or with <code>-p:SkipConsole=true</code>. Install Node.js and build it again.</p>
+        <p>It was built without Node.js, or with <code>-p:SkipConsole=true</code>. Install Node.js 20.19 or later, and build it again.</p>
         </main></html>
         """;
+
+    public static bool IsBuiltIn => typeof(FrontEnd).Assembly.GetManifestResourceInfo($"web{Index}.gz") is not null;
 
     public static async Task SendAsync(HttpContext context, string? directory)
     {
