@@ -22,11 +22,12 @@ internal sealed class ClientProcesses : IDisposable
         if (result.ExitCode != 0) throw new InvalidOperationException($"The Java clients can't be compiled: {result}");
     }
 
+    public int JavaHeapMiB { get; init; } = 256;
+
+    /// <summary>Starts a program. The caller may write to the input of those in Java.</summary>
     public Process Start(string name, bool isJava, string[] words, Action<string> onLine)
     {
-        Process process = isJava
-            ? SluiceProgram.Start("java", null, ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256M", "-cp", _classPath, .. words])
-            : SluiceProgram.Start(Environment.ProcessPath!, null, words);
+        Process process = isJava ? StartJava(words) : SluiceProgram.Start(Environment.ProcessPath!, null, words);
         _started.Enqueue(process);
         process.OutputDataReceived += (_, line) =>
         {
@@ -57,4 +58,12 @@ internal sealed class ClientProcesses : IDisposable
         Kill();
         _classes.Dispose();
     }
+
+    private Process StartJava(string[] words) => Process.Start(
+        new ProcessStartInfo("java", ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", $"-Xmx{JavaHeapMiB}M", "-cp", _classPath, .. words])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
 }

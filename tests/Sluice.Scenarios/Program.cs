@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using Sluice.IntegrationTests;
+using Sluice.Scenarios.Capacity;
 using Sluice.Scenarios.Clusters;
+using Sluice.Scenarios.Everyday;
 using Sluice.Scenarios.ExactlyOnce;
 using Sluice.Scenarios.Histories;
 using Sluice.Scenarios.Migration;
@@ -27,6 +29,8 @@ internal static class Program
         ["queue", .. var options] => QueueCampaign.RunAsync(options),
         ["mirror", .. var options] => MirrorCampaign.RunAsync(options),
         ["migrate", .. var options] => MigrationCampaign.RunAsync(options),
+        ["everyday", .. var options] => EverydayCampaign.RunAsync(options),
+        ["capacity", .. var options] => Task.FromResult(CapacityCampaign.Run(options)),
         ["Worker", var servers, var mode] => Worker.RunAsync(servers, Enum.Parse<ShareAcquireMode>(mode)),
         ["upgrade", var previous] => new RollingUpgrade(Path.GetFullPath(previous)).RunAsync(),
         ["Copier", var servers, var stage, var id] => SluiceCopier.RunAsync(servers, int.Parse(stage, CultureInfo.InvariantCulture), id),

@@ -34,6 +34,9 @@ internal sealed class Node : IDisposable
     /// <summary>Settings that the other nodes don't get.</summary>
     public string[] OwnSettings { get; set; } = [];
 
+    /// <summary>The limit of the heap. Without one, Apache Kafka gets 512 MiB, and Sluice what the machine has.</summary>
+    public int? HeapMiB { get; set; }
+
     public string DataDirectory => _directory["data"];
 
     /// <summary>Where clients reach the node, whatever happens to <see cref="Proxy"/>.</summary>
@@ -81,8 +84,11 @@ internal sealed class Node : IDisposable
     {
         _process?.Dispose();
         string script = $"exec \"$0\" kafka-server-start {SettingsFile} >> {LogFile} 2>&1";
-        _process = SluiceProgram.Start("sh", ("KAFKA_HEAP_OPTS", "-Xmx512M"), "-c", script, Program);
+        _process = SluiceProgram.Start("sh", ChooseHeap(), "-c", script, Program);
     }
+
+    /// <summary>Returns what the process uses, or null if it has ended. Needs Linux.</summary>
+    public ProcessUsage? ReadUsage() => IsRunning ? ProcessUsage.Read(_process!.Id) : null;
 
     /// <summary>Ends the process with SIGKILL.</summary>
     public void Kill()
@@ -124,6 +130,14 @@ internal sealed class Node : IDisposable
         _process = null;
         Proxy.Dispose();
         if (!KeepsFiles) _directory.Dispose();
+    }
+
+    /// <summary>A JVM without memory would go on with some of its threads, so it is told to end.</summary>
+    private (string Name, string Value) ChooseHeap()
+    {
+        if (HeapMiB is not { } limit) return ("KAFKA_HEAP_OPTS", "-Xmx512M");
+        if (IsApache) return ("KAFKA_HEAP_OPTS", $"-Xmx{limit}m -XX:+ExitOnOutOfMemoryError");
+        return ("DOTNET_GCHeapHardLimit", $"0x{(long)limit << 20:X}");
     }
 
     private void Signal(string name) => Shell.Run($"kill -{name} {_process!.Id}");
