@@ -6,8 +6,7 @@ public static unsafe class PathCalls
     private const int AtCurrentDirectory = -100;
     private const int AtNoFollow = 0x100;
     private const int AtEmptyPath = 0x1000;
-    private const uint BasicStats = 0x7ff;
-    private const int StatXBytes = 256;
+    private const int StatBytes = 144;
     private const int TypeMask = 0xF000;
     private const int TypeDirectory = 0x4000;
     private const int TypeLink = 0xA000;
@@ -15,6 +14,7 @@ public static unsafe class PathCalls
     private const short WriteLock = 1;
     private const long CacheStatNumber = 451;
 
+    private static readonly long StatNumber = Processor.IsX64 ? 262 : 79;
     private static readonly bool MayAskForPages = !IsFilteredBySystemd();
 
     /// <summary>Renames a file or directory. An existing target is replaced.</summary>
@@ -94,24 +94,25 @@ public static unsafe class PathCalls
         return result == 0 ? SysResult.Of((long)counts[0]) : SysResult.Failed();
     }
 
+    /// <summary>Uses <c>newfstatat</c>, which every program needs. The filters of some containers refuse the newer <c>statx</c>.</summary>
     private static Errno Stat(int directory, string path, int flags, out FileStat stat)
     {
-        byte* raw = stackalloc byte[StatXBytes];
+        byte* raw = stackalloc byte[StatBytes];
         stat = default;
-        while (Libc.StatX(directory, path, flags, BasicStats, raw) != 0)
+        while (Libc.FStatAt(StatNumber, directory, path, raw, flags) != 0)
         {
             Errno error = SysResult.LastError;
             if (error != Errno.EINTR) return error;
         }
 
-        // Offsets in struct statx on every processor: mode 28, inode 32, size 40, number of 512-byte blocks 48, time of the last change
-        // 112, device 136.
-        int type = *(ushort*)(raw + 28) & TypeMask;
-        long modifiedMs = (*(long*)(raw + 112) * 1000) + (*(uint*)(raw + 120) / 1_000_000);
-        stat = new FileStat(*(long*)(raw + 40), modifiedMs, type == TypeDirectory, *(long*)(raw + 48) * 512)
+        // Offsets in struct stat: device 0, inode 8, size 48, number of 512-byte blocks 64, time of the last change 88. The mode is at 24
+        // on x64, and at 16 on arm64.
+        int type = *(int*)(raw + (Processor.IsX64 ? 24 : 16)) & TypeMask;
+        long modifiedMs = (*(long*)(raw + 88) * 1000) + (*(long*)(raw + 96) / 1_000_000);
+        stat = new FileStat(*(long*)(raw + 48), modifiedMs, type == TypeDirectory, *(long*)(raw + 64) * 512)
         {
             IsLink = type == TypeLink,
-            FileId = new UInt128(*(ulong*)(raw + 136), *(ulong*)(raw + 32)),
+            FileId = new UInt128(*(ulong*)raw, *(ulong*)(raw + 8)),
         };
         return Errno.None;
     }
