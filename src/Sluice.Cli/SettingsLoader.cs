@@ -1,4 +1,5 @@
 using System.Collections;
+using Sluice.Cli.Hosting;
 using Sluice.Security;
 using Sluice.Server.Settings;
 
@@ -31,7 +32,7 @@ internal static class SettingsLoader
         Complete(file, flags);
         try
         {
-            BrokerSettings settings = BrokerSettings.Read(file, Environment.MachineName);
+            BrokerSettings settings = BrokerSettings.Read(file, FindMachineName(output));
             Print(settings.Warnings, output);
             return settings;
         }
@@ -41,6 +42,15 @@ internal static class SettingsLoader
             throw;
         }
     }
+
+    /// <summary>Returns the name that listeners without a host advertise. DNS is asked only when that is needed.</summary>
+    public static Lazy<string> FindMachineName(Output output) => new(() =>
+    {
+        if (MachineName.TryFind(out string name)) return name;
+        output.Warn($"DNS has not told the full name of this machine within {MachineName.PatienceMs} ms, so it is advertised as {name}. "
+            + "Set advertised.listeners if others know it by another name.");
+        return name;
+    });
 
     /// <summary>Applies the environment variables and then the flags to the settings of a file.</summary>
     public static void Merge(

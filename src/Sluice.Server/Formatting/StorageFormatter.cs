@@ -141,7 +141,8 @@ public sealed class StorageFormatter(
         string name = settings.Listeners.ControllerNames[0];
         ListenerEndpoint told = settings.Listeners.Advertised.FirstOrDefault(l => l.Name == name)
             ?? settings.Listeners.Listeners.First(l => l.Name == name);
-        return new InitialController(settings.NodeId, told.Host, told.Port, LogDirectoryIdentity.NewDirectoryId(random));
+        string host = told.IsWildcard ? settings.MachineName.Value : told.Host;
+        return new InitialController(settings.NodeId, host, told.Port, LogDirectoryIdentity.NewDirectoryId(random));
     }
 
     private void CheckKRaftVersion(FormatRequest request, BootstrapFeatures features)

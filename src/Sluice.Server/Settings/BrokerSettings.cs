@@ -13,8 +13,9 @@ public sealed class BrokerSettings
 {
     private readonly SettingReader _reader;
 
-    private BrokerSettings(ServerProperties properties, string machineName)
+    private BrokerSettings(ServerProperties properties, Lazy<string> machineName)
     {
+        MachineName = machineName;
         Properties = properties;
         ThrowIfForZooKeeper();
         if (properties.TryGet("broker.id", out string? brokerId))
@@ -108,10 +109,16 @@ public sealed class BrokerSettings
     /// <summary>The settings that somebody chose, although this version of Sluice does nothing with them.</summary>
     public IReadOnlyList<string> WithoutEffect { get; }
 
+    /// <summary>The name by which others reach a listener that has no host.</summary>
+    internal Lazy<string> MachineName { get; }
+
     /// <summary>Checks all settings. Throws a <see cref="SettingsException"/> that lists all problems.</summary>
     /// <param name="properties">What was written.</param>
     /// <param name="machineName">The name by which clients reach a listener that has no host.</param>
-    public static BrokerSettings Read(ServerProperties properties, string machineName) => new(properties, machineName);
+    public static BrokerSettings Read(ServerProperties properties, string machineName) => new(properties, new Lazy<string>(machineName));
+
+    /// <summary>Checks all settings, and asks for the name of the machine only if a listener needs it, because that takes DNS.</summary>
+    public static BrokerSettings Read(ServerProperties properties, Lazy<string> machineName) => new(properties, machineName);
 
     public int Int(string name) => _reader.Int(name);
 

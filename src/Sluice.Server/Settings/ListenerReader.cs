@@ -6,7 +6,7 @@ namespace Sluice.Server.Settings;
 /// <c>security.inter.broker.protocol</c>. The rules are Kafka's. All violations are reported, not only the first one. But if a listener
 /// cannot be used, the rules between listeners are not checked, because they would report consequences as further mistakes.
 /// </summary>
-internal sealed class ListenerReader(SettingReader settings, ProcessRoles roles, string machineName)
+internal sealed class ListenerReader(SettingReader settings, ProcessRoles roles, Lazy<string> machineName)
 {
     private const string Listeners = "listeners";
     private const string Advertised = "advertised.listeners";
@@ -156,9 +156,9 @@ internal sealed class ListenerReader(SettingReader settings, ProcessRoles roles,
     {
         bool areOpenedUsable = _areAllUsable;
         List<ListenerEndpoint> told = settings.IsSet(Advertised)
-            ? Parse(Advertised, settings.List(Advertised))
+            ? [.. Parse(Advertised, settings.List(Advertised)).Select(NameInsteadOfNothing)]
             : [.. opened.Where(l => !_controllers.Contains(l.Name)).Select(NameInsteadOfNothing)];
-        if (!settings.IsSet(Advertised)) told.AddRange(opened.Where(l => _controllers.Contains(l.Name)).Select(NameInsteadOfNothing));
+        if (!settings.IsSet(Advertised)) told.AddRange(opened.Where(l => _controllers.Contains(l.Name)).Select(NameInsteadOfAll));
         foreach (string name in told.Select(l => l.Name).Except(opened.Select(l => l.Name)))
         {
             if (areOpenedUsable) settings.Report(Advertised, $"{Advertised} names the listener {name}, which is not in {Listeners}");
@@ -210,7 +210,11 @@ internal sealed class ListenerReader(SettingReader settings, ProcessRoles roles,
     }
 
     private ListenerEndpoint NameInsteadOfNothing(ListenerEndpoint listener) =>
-        listener.Host.Length == 0 ? listener with { Host = machineName } : listener;
+        listener.Host.Length == 0 ? listener with { Host = machineName.Value } : listener;
+
+    /// <summary>As in Kafka, only a listener for controllers may have 0.0.0.0 without an advertised address.</summary>
+    private ListenerEndpoint NameInsteadOfAll(ListenerEndpoint listener) =>
+        NameInsteadOfNothing(listener.Host == "0.0.0.0" ? listener with { Host = "" } : listener);
 
     private static bool AreTwoFamilies(ListenerEndpoint left, ListenerEndpoint right) =>
         left.IsIpv6 != right.IsIpv6 && left.Host.Length > 0 && right.Host.Length > 0;

@@ -242,6 +242,20 @@ public sealed class BrokerSettingsTests
         Assert.Equal("", settings.Listeners.Listeners[0].Host);
     }
 
+    [Theory]
+    [InlineData("listeners=PLAINTEXT://:9092,CONTROLLER://0.0.0.0:9093")]
+    [InlineData("advertised.listeners=PLAINTEXT://:9092,CONTROLLER://:9093")]
+    public void The_name_of_the_machine_also_stands_in_where_Kafka_lets_it(string line) =>
+        Assert.Equal(["here:9092", "here:9093"], Read(line).Listeners.Advertised.Select(static told => told.Address));
+
+    [Fact]
+    public void DNS_is_not_asked_if_all_listeners_have_hosts()
+    {
+        var name = new Lazy<string>(static () => "here");
+        BrokerSettings.Read(Properties(Combined), name);
+        Assert.False(name.IsValueCreated);
+    }
+
     [Fact]
     public void The_legacy_name_of_the_node_id_still_works()
     {

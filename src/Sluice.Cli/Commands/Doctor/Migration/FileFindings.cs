@@ -54,7 +54,7 @@ internal static class FileFindings
         try
         {
             refusal = null;
-            return BrokerSettings.Read(properties, Environment.MachineName);
+            return BrokerSettings.Read(properties, SettingsLoader.FindMachineName(Output.Nowhere));
         }
         catch (SettingsException e)
         {
