@@ -15,6 +15,7 @@ internal static unsafe class SocketCalls
     private const int SoReuseAddress = 2;
     private const int SoSendBuffer = 7;
     private const int SoReceiveBuffer = 8;
+    private const int SoKeepAlive = 9;
     private const int ProtocolTcp = 6;
     private const int TcpNoDelay = 1;
     private const int ProtocolIpv6 = 41;
@@ -83,7 +84,10 @@ internal static unsafe class SocketCalls
 
     internal static Errno ReuseAddress(int descriptor) => SetOption(descriptor, SolSocket, SoReuseAddress, 1);
 
-    internal static Errno DualStack(int descriptor) => SetOption(descriptor, ProtocolIpv6, Ipv6Only, 0);
+    internal static Errno DualStack(int descriptor, bool isOn) => SetOption(descriptor, ProtocolIpv6, Ipv6Only, isOn ? 0 : 1);
+
+    /// <summary>Lets the system find out when a silent peer is gone. As in Kafka, its settings say how soon.</summary>
+    internal static Errno KeepAlive(int descriptor) => SetOption(descriptor, SolSocket, SoKeepAlive, 1);
 
     internal static Errno SendBuffer(int descriptor, int bytes) => SetOption(descriptor, SolSocket, SoSendBuffer, bytes);
 

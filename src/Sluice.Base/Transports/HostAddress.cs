@@ -3,22 +3,42 @@ using System.Net.Sockets;
 
 namespace Sluice.Base.Transports;
 
-/// <summary>Resolves the addresses of listeners, and chooses among the addresses of a host.</summary>
+/// <summary>Resolves the addresses of listeners, and orders the addresses of a host.</summary>
 internal static class HostAddress
 {
-    /// <summary>Returns the address to use, or null if there is none. If there are both kinds, IPv4 is used.</summary>
-    internal static IPAddress? Choose(IPAddress[] addresses) =>
-        Array.Find(addresses, static one => one.AddressFamily == AddressFamily.InterNetwork)
-            ?? Array.Find(addresses, static one => one.AddressFamily == AddressFamily.InterNetworkV6);
+    /// <summary>
+    /// Returns the addresses in the order in which to try them. IPv4 comes first, as in Java, so ACLs and quotas see a client of
+    /// <c>localhost</c> as 127.0.0.1. Then the families take turns, because often one of them doesn't work at all.
+    /// </summary>
+    internal static IPAddress[] Order(IEnumerable<IPAddress> addresses) =>
+    [
+        .. addresses.Distinct()
+            .GroupBy(static address => address.AddressFamily)
+            .SelectMany(static family => family.Index())
+            .OrderBy(static entry => (entry.Index, entry.Item.AddressFamily != AddressFamily.InterNetwork))
+            .Select(static entry => entry.Item),
+    ];
 
-    /// <summary>Resolves the address of a listener. That may take long, but only the start of a node needs it.</summary>
+    /// <summary>
+    /// Returns what a listener tries to bind, until one succeeds. As in Java, each way to say "all addresses" means both families, unless
+    /// another listener has the port in the other one. A name may take long to resolve, but only the start of a node needs this.
+    /// </summary>
     /// <exception cref="ListenException">The host name is unknown.</exception>
-    internal static IPEndPoint ResolveForListening(string host, int port)
+    internal static BindAddress[] ForListening(string host, int port, bool sharesPort)
+    {
+        IPEndPoint named = Resolve(host.Length == 0 ? "0.0.0.0" : host, port);
+        if (sharesPort) return [new BindAddress(named, IsDual: false)];
+        if (!named.Address.Equals(IPAddress.Any)) return [new BindAddress(named, IsDual: named.Address.Equals(IPAddress.IPv6Any))];
+        var both = new BindAddress(new IPEndPoint(IPAddress.IPv6Any, port), IsDual: true, host.Length > 0 ? named.Address : null);
+        return [both, new BindAddress(named, IsDual: false)]; // The second is for machines without IPv6.
+    }
+
+    private static IPEndPoint Resolve(string host, int port)
     {
         try
         {
-            IPAddress? address = IPAddress.TryParse(host, out IPAddress? literal) ? literal : Choose(Dns.GetHostAddresses(host));
-            if (address is not null && port is >= 0 and <= ushort.MaxValue) return new IPEndPoint(address, port);
+            IPAddress[] addresses = IPAddress.TryParse(host, out IPAddress? literal) ? [literal] : Order(Dns.GetHostAddresses(host));
+            if (addresses.Length > 0 && port is >= 0 and <= ushort.MaxValue) return new IPEndPoint(addresses[0], port);
         }
         catch (Exception failure) when (failure is SocketException or ArgumentException)
         {

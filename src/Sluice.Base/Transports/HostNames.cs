@@ -6,8 +6,8 @@ namespace Sluice.Base.Transports;
 
 /// <summary>
 /// Finds the addresses of hosts for lanes, which can't wait for DNS: while its servers are silent, the system gives up only after many
-/// seconds. So names are looked up in the background, and the caller waits only for a moment. If that isn't enough, it gets the address
-/// that was found before, or none, and a later attempt finds the new one. Any lane may use it.
+/// seconds. So names are looked up in the background, and the caller waits only for a moment. If that isn't enough, it gets the addresses
+/// that were found before, or none, and a later attempt finds the new ones. Any lane may use it.
 /// </summary>
 internal sealed class HostNames(Func<string, IPAddress[]> lookUp)
 {
@@ -30,30 +30,32 @@ internal sealed class HostNames(Func<string, IPAddress[]> lookUp)
     {
     }
 
-    /// <summary>Finds the address of a host. If it has both kinds, IPv4 is used. Returns false if none is known now.</summary>
+    /// <summary>Finds the first address of a host. Returns false if none is known now.</summary>
     internal bool TryResolve(string host, int port, [NotNullWhen(true)] out IPEndPoint? endPoint)
     {
         endPoint = null;
-        if (host.Length == 0 || port is < 0 or > ushort.MaxValue) return false;
-        IPAddress? address = IPAddress.TryParse(host, out IPAddress? literal) ? literal : Find(host);
-        if (address is not null) endPoint = new IPEndPoint(address, port);
+        if (port is >= 0 and <= ushort.MaxValue && FindAll(host) is [IPAddress first, ..]) endPoint = new IPEndPoint(first, port);
         return endPoint is not null;
     }
 
-    private IPAddress? Find(string host)
+    /// <summary>Returns the addresses of a host that are known now, in the order in which to try them.</summary>
+    internal IPAddress[] FindAll(string host) =>
+        host.Length == 0 ? [] : IPAddress.TryParse(host, out IPAddress? literal) ? [literal] : Find(host);
+
+    private IPAddress[] Find(string host)
     {
         Name? name;
         Task lookup;
         lock (_lock)
         {
             if (!_names.TryGetValue(host, out name)) _names.Add(host, name = Create());
-            if (name.IsPending || _pending >= MaxPending) return name.Address;
+            if (name.IsPending || _pending >= MaxPending) return name.Addresses;
             name.IsPending = true;
             _pending++;
             // A lookup can take long, so it gets a thread of its own.
             lookup = Task.Factory.StartNew(
                 () => LookUp(host, name), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-            if (_late > 0) return name.Address; // DNS is slow now, and the next caller must not lose time as well
+            if (_late > 0) return name.Addresses; // DNS is slow now, and the next caller must not lose time as well
         }
         bool isDone = lookup.Wait(PatienceMs);
         lock (_lock)
@@ -63,7 +65,7 @@ internal sealed class HostNames(Func<string, IPAddress[]> lookUp)
                 name.IsLate = true;
                 _late++;
             }
-            return name.Address;
+            return name.Addresses;
         }
     }
 
@@ -80,11 +82,11 @@ internal sealed class HostNames(Func<string, IPAddress[]> lookUp)
 
     private void LookUp(string host, Name name)
     {
-        IPAddress? found = null;
+        IPAddress[] found = [];
         bool isAnswered = true;
         try
         {
-            found = HostAddress.Choose(lookUp(host));
+            found = HostAddress.Order(lookUp(host));
         }
         catch (Exception failure) when (failure is SocketException or ArgumentException)
         {
@@ -92,7 +94,7 @@ internal sealed class HostNames(Func<string, IPAddress[]> lookUp)
         }
         lock (_lock)
         {
-            if (isAnswered) name.Address = found;
+            if (isAnswered) name.Addresses = found;
             if (name.IsLate) _late--;
             name.IsPending = name.IsLate = false;
             _pending--;
@@ -101,7 +103,7 @@ internal sealed class HostNames(Func<string, IPAddress[]> lookUp)
 
     private sealed class Name
     {
-        public IPAddress? Address { get; set; }
+        public IPAddress[] Addresses { get; set; } = [];
 
         public bool IsPending { get; set; }
 

@@ -8,10 +8,24 @@ public interface ITransport
     /// <summary>Creates the poller for a lane.</summary>
     IPoller CreatePoller();
 
-    /// <summary>Starts to listen. An empty host means all addresses, and port 0 any free port.</summary>
+    /// <summary>Starts to listen. An empty host or 0.0.0.0 means all addresses of both families, and port 0 any free port.</summary>
     /// <exception cref="ListenException">The address can't be used.</exception>
     IListener Listen(string host, int port, int backlog);
 
-    /// <summary>Starts to connect. The poller reports when the connection is established or has failed.</summary>
+    /// <summary>
+    /// Starts to listen, in the address's own family only if <paramref name="sharesPort"/> says that another listener has the same port.
+    /// </summary>
+    /// <exception cref="ListenException">The address can't be used.</exception>
+    IListener Listen(string host, int port, int backlog, bool sharesPort) => Listen(host, port, backlog);
+
+    /// <summary>
+    /// Returns the addresses of a host that are known now, in the order in which to try them, each as a host for <see cref="Connect"/>.
+    /// </summary>
+    IReadOnlyList<string> FindAddresses(string host) => [host];
+
+    /// <summary>
+    /// Starts to connect to the first address of the host. The poller reports when the connection is established or has failed.
+    /// <see cref="RacingConnection"/> tries all addresses.
+    /// </summary>
     IConnection Connect(string host, int port);
 }

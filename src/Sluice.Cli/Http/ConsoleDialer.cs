@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Sluice.Base.Transports;
 using Sluice.Server.Settings;
 
 namespace Sluice.Cli.Http;
@@ -12,8 +13,7 @@ internal sealed class ConsoleDialer(ListenerSettings listeners, IReadOnlyDiction
 {
     public const int MaxConnections = 256;
 
-    private const int SecondsBeforeKeepAlive = 60;
-
+    private readonly TcpDialer _tcp = new();
     private int _open;
 
     /// <summary>Returns the address that clients are told for a listener.</summary>
@@ -25,19 +25,16 @@ internal sealed class ConsoleDialer(ListenerSettings listeners, IReadOnlyDiction
 
     public async ValueTask<Stream> DialAsync(string host, int port, CancellationToken cancellation)
     {
-        var socket = new CountedSocket(this) { NoDelay = true };
         try
         {
-            if (Volatile.Read(ref _open) > MaxConnections)
+            if (Interlocked.Increment(ref _open) > MaxConnections)
                 throw new IOException($"The console in a node has at most {MaxConnections} connections. Use 'sluice console' for more.");
-            await socket.ConnectAsync(FindOwn(host, port) ?? (EndPoint)new DnsEndPoint(host, port), cancellation);
-            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, SecondsBeforeKeepAlive);
-            return new NetworkStream(socket, ownsSocket: true);
+            if (FindOwn(host, port) is { } own) (host, port) = (own.Address.ToString(), own.Port);
+            return new CountedStream(await _tcp.ConnectAsync(host, port, cancellation), this);
         }
         catch
         {
-            socket.Dispose();
+            Interlocked.Decrement(ref _open);
             throw;
         }
     }
@@ -48,20 +45,15 @@ internal sealed class ConsoleDialer(ListenerSettings listeners, IReadOnlyDiction
             .FirstOrDefault(one => one.Port == port && one.Host.Equals(host, StringComparison.OrdinalIgnoreCase));
         if (own is null) return null;
         IPEndPoint local = bound[own.Name];
+        bool isIpv6Only = local.Address.Equals(IPAddress.IPv6Any) && listeners.SharesPort(own.Name);
+        if (isIpv6Only) return new IPEndPoint(IPAddress.IPv6Loopback, local.Port);
         bool isWildcard = local.Address.Equals(IPAddress.Any) || local.Address.Equals(IPAddress.IPv6Any);
         return isWildcard ? new IPEndPoint(IPAddress.Loopback, local.Port) : local;
     }
 
-    private sealed class CountedSocket : Socket
+    private sealed class CountedStream(Socket socket, ConsoleDialer dialer) : NetworkStream(socket, ownsSocket: true)
     {
-        private ConsoleDialer? _owner;
-
-        public CountedSocket(ConsoleDialer owner)
-            : base(SocketType.Stream, ProtocolType.Tcp)
-        {
-            _owner = owner;
-            Interlocked.Increment(ref owner._open);
-        }
+        private ConsoleDialer? _owner = dialer;
 
         protected override void Dispose(bool disposing)
         {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Sluice.Base.Transports;
 using Sluice.Configuration;
 using Sluice.Logins;
 using Sluice.Telemetry;
@@ -26,6 +27,9 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
     public TracingOptions Tracing { get; init; } = new();
 
     public ClientSecurity Security { get; init; } = ClientSecurity.None;
+
+    /// <summary>What <see cref="Dial"/> uses, or null if the application has its own way.</summary>
+    public TcpDialer? Tcp { get; init; }
 
     public Action<Error>? OnConnectingFailed { get; init; }
 
@@ -53,12 +57,14 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
     /// <summary>Reads the settings of a client, and loads the certificates and credentials that they name.</summary>
     public static ClientRuntime Create(ClientConfig config, KafkaClientOptions options)
     {
+        var tcp = new TcpDialer();
         var runtime = new ClientRuntime(
             config.ToClientSettings(),
             options.TimeProvider,
             options.LoggerFactory ?? NullLoggerFactory.Instance,
-            options.Dial is { } dial ? new Dialer(dial) : TcpDialer.DialAsync)
+            options.Dial is { } dial ? new Dialer(dial) : tcp.DialAsync)
         {
+            Tcp = options.Dial is null ? tcp : null,
             Telemetry = options.Telemetry,
             Tracing = options.Tracing,
             OnConnectingFailed = options.OnConnectingFailed,

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Net;
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Sluice.Logins;
 using Sluice.Protocol.Messages;
@@ -63,7 +65,7 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
         for (int attempt = 1; ; attempt++)
         {
             TlsHandshake? tls = Security.Certificates is { } own ? new(own, address, Security.Credential is not null) : null;
-            Stream stream = await ConnectAsync(address, tls, cancellationToken).ConfigureAwait(false);
+            (Stream stream, EndPoint? remote) = await ConnectAsync(address, tls, cancellationToken).ConfigureAwait(false);
             var connection = new BrokerConnection(stream, address, runtime.Time)
             {
                 ReserveMemory = runtime.ReserveMemory,
@@ -85,6 +87,7 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
             }
             catch (Exception failure)
             {
+                if (versions is null) OnUnanswered(remote);
                 await connection.DisposeAsync().ConfigureAwait(false);
                 if (versions is not null || failure is not KafkaException lost || tls?.MayBeRefusal(lost) != true) throw;
                 if (attempt == SilentRefusals || TlsHandshake.IsAlert(lost)) throw tls.ToRefusal(lost);
@@ -93,16 +96,21 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
         }
     }
 
-    private async Task<Stream> ConnectAsync(BrokerAddress address, TlsHandshake? tls, CancellationToken cancellationToken)
+    private async Task<(Stream Stream, EndPoint? Remote)> ConnectAsync(
+        BrokerAddress address, TlsHandshake? tls, CancellationToken cancellationToken)
     {
         if (!address.IsPossible) throw ClientErrors.CannotConnect(address, new IOException("A broker told this, and it is no address."));
         using var limit = new CancellationTokenSource(runtime.Settings.ConnectTimeout, runtime.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         Stream? stream = null;
+        EndPoint? remote = null;
         try
         {
             stream = await runtime.Dial(address.Host, address.Port, either.Token).ConfigureAwait(false);
-            return tls is null ? stream : await tls.RunAsync(stream, either.Token).ConfigureAwait(false);
+            remote = runtime.Tcp is null ? null : (stream as NetworkStream)?.Socket.RemoteEndPoint;
+            Stream ready = tls is null ? stream : await tls.RunAsync(stream, either.Token).ConfigureAwait(false);
+            (EndPoint? answering, remote) = (remote, null);
+            return (ready, answering);
         }
         catch (OperationCanceledException late) when (!cancellationToken.IsCancellationRequested)
         {
@@ -118,6 +126,16 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
                 ? ClientErrors.CannotConnect(address, failure)
                 : ClientErrors.CannotConnectToAdvertised(address, failure);
         }
+        finally
+        {
+            OnUnanswered(remote); // It is only set if the handshake has failed.
+        }
+    }
+
+    /// <summary>If the host has other addresses, the next attempt begins with them.</summary>
+    private void OnUnanswered(EndPoint? remote)
+    {
+        if (remote is not null) runtime.Tcp?.OnUnanswered(remote);
     }
 
     public static ApiVersionsRequest CreateVersionsRequest() =>

@@ -43,10 +43,10 @@ internal sealed class BrokerProbes(MetadataServices services, Lane lane, Action<
     private void Connect(int broker, string host, int port, IPAddress? machine, int attempt)
     {
         if (services.Transport is not { } transport || attempt > MaxAttempts) return;
-        IConnection socket = transport.Connect(host, port);
+        IConnection socket = RacingConnection.Open(transport, lane, host, port);
 
         // Behind a proxy, or in a container, the advertised address can lead to another machine.
-        bool isSame = machine is null || (socket.Remote as IPEndPoint)?.Address.MapToIPv6().Equals(machine.MapToIPv6()) == true;
+        bool isSame = machine is null || RacingConnection.MayLeadTo(socket, machine);
         if (isSame) _ = new Probe(socket, lane, isRefused =>
         {
             if (isRefused) onEnded(broker);

@@ -28,6 +28,7 @@ internal sealed class FetchFailures(ILogger log, int leaderId)
         if (now < _leaderWarningAt) return;
         string reason = error is { } code ? $"it responds with {code.KafkaName()}"
             : connection.IsRefused ? "connections are refused"
+            : connection.Complaint is { } complaint ? $"it {complaint}"
             : "it can't be reached or does not respond";
         log.LeaderUnavailable(leaderId, connection.Host, connection.Port, reason);
         _leaderWarningAt = now.PlusMs(RepeatMs);

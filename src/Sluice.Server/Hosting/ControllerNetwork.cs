@@ -57,7 +57,10 @@ internal sealed class ControllerNetwork
         {
             if (!settings.Listeners.IsController(endpoint.Name)) continue;
             var binding = new ListenerBinding(
-                endpoint.Name, ListenerKind.Controller, endpoint.Host, endpoint.Port, security.Of(endpoint.Name));
+                endpoint.Name, ListenerKind.Controller, endpoint.Host, endpoint.Port, security.Of(endpoint.Name))
+            {
+                SharesPort = settings.Listeners.SharesPort(endpoint.Name),
+            };
             _endpoints[endpoint.Name] = _acceptor.Open(_seams.Transport, binding, settings.Network.ListenBacklog);
         }
     }

@@ -133,7 +133,10 @@ public sealed class Node : INode
             bool isForBrokers = haveBrokersTheirOwn && endpoint.Name == _settings.Listeners.InterBrokerName;
             ListenerKind kind = isForBrokers ? ListenerKind.InterBroker : ListenerKind.Client;
             _endpoints[endpoint.Name] = _parts.Network.Acceptor.Open(_seams.Transport,
-                new ListenerBinding(endpoint.Name, kind, endpoint.Host, endpoint.Port, _parts.Security.Of(endpoint.Name)),
+                new ListenerBinding(endpoint.Name, kind, endpoint.Host, endpoint.Port, _parts.Security.Of(endpoint.Name))
+                {
+                    SharesPort = _settings.Listeners.SharesPort(endpoint.Name),
+                },
                 _settings.Network.ListenBacklog);
         }
 

@@ -55,7 +55,7 @@ internal sealed class Acceptor : ILaneOwner
     /// <exception cref="ListenException">The address can't be bound.</exception>
     public IPEndPoint Open(ITransport transport, ListenerBinding binding, int backlog)
     {
-        IListener listener = transport.Listen(binding.Host, binding.Port, backlog);
+        IListener listener = transport.Listen(binding.Host, binding.Port, backlog, binding.SharesPort);
         _listeners.Add(new OpenListener(this, listener, binding) { Rate = { PerSecond = _limits.PerSecondOf(binding.Name) } });
         return listener.Local;
     }

@@ -45,6 +45,9 @@ internal sealed class PeerConnection(
     /// <summary>True if nobody listened there at the last attempt, because the process has ended or has not started yet.</summary>
     public bool IsRefused { get; private set; }
 
+    /// <summary>What was wrong with a response, if this node has closed the last connection because of that. Otherwise null.</summary>
+    public string? Complaint { get; private set; }
+
     /// <summary>True if the node has responded and let this one in since the connection was opened.</summary>
     public bool IsOpen => _versions.Count > 0 && _failures == 0;
 
@@ -112,7 +115,7 @@ internal sealed class PeerConnection(
 
     private void Connect()
     {
-        _socket = transport.Connect(host, port);
+        _socket = RacingConnection.Open(transport, lane, host, port, turn: Math.Max(0, _failures - 1));
         _login = settings.Security is { } security ? new PeerLogin(this, security, lane) : null;
         _socket = _login?.Protect(_socket, buffers) ?? _socket;
         _socket.Register(lane.Poller, this);
@@ -180,38 +183,40 @@ internal sealed class PeerConnection(
                 _input.ReleaseIfEmpty();
                 return;
             }
-            if (result.Status == IoStatus.Closed || !TryTakeFrames(socket, result.Bytes))
+            string? complaint = result.Status == IoStatus.Closed ? null : TakeFrames(socket, result.Bytes);
+            if (result.Status == IoStatus.Closed || complaint is not null)
             {
-                Fail();
+                Fail(complaint);
                 return;
             }
         }
     }
 
-    /// <summary>Handles the complete responses. Returns false if the peer sent something else.</summary>
-    private bool TryTakeFrames(IConnection socket, int received)
+    /// <summary>Handles the complete responses. Returns what is wrong if the peer sent something else, and else null.</summary>
+    private string? TakeFrames(IConnection socket, int received)
     {
         _input.OnReceived(received);
         while (ReferenceEquals(_socket, socket)) // a response can lead to the end of the connection
         {
             FrameState state = _input.Peek(out _, out int size);
             if (state == FrameState.Large) _input.BeginLarge(size);
-            if (state != FrameState.Complete) return state != FrameState.Invalid;
+            if (state == FrameState.Invalid) return $"announces a response of {size} bytes, so it may speak another protocol";
+            if (state != FrameState.Complete) return null;
             NativeSlice frame = _input.Take(size, out NativeBuffer holder);
             try
             {
                 TakeResponse(frame, holder);
             }
-            catch (WireFormatException)
+            catch (WireFormatException malformed)
             {
-                return false;
+                return $"sends a malformed response ({malformed.Message.TrimEnd('.')})";
             }
             finally
             {
                 holder.Release();
             }
         }
-        return true;
+        return null;
     }
 
     private void TakeResponse(NativeSlice frame, NativeBuffer holder)
@@ -271,7 +276,7 @@ internal sealed class PeerConnection(
     }
 
     /// <summary>Closes the connection and lets all requests fail. The next one connects again.</summary>
-    internal void Fail()
+    internal void Fail(string? complaint = null)
     {
         _login?.ReportFailure(_socket!.IsRefused);
         PeerRequest[] failed = [.. _sent.Select(static sent => sent.Request), .. _waiting];
@@ -280,7 +285,7 @@ internal sealed class PeerConnection(
         _waiting.Clear();
         if (_socket is not null) // A request that was late before the next attempt to connect must not delay that attempt.
         {
-            IsRefused = _socket.IsRefused;
+            (IsRefused, Complaint) = (_socket.IsRefused, complaint);
             _connectAt = lane.Now.PlusMs(Math.Min(MaxReconnectMs, (long)ReconnectMs << Math.Min(_failures++, 16)));
         }
         Disconnect();

@@ -76,7 +76,7 @@ internal sealed class RaftPeers(MetadataServices services, ITransport transport,
             ? Describe(refusal)
             : one.IsOpen ? "responds"
             : one.IsRefused ? "refuses connections"
-            : "cannot be reached";
+            : one.Complaint ?? "cannot be reached";
         return string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{one.Host}:{one.Port} {state}");
     }));
 

@@ -21,6 +21,10 @@ public sealed record ListenerSettings(
     /// <summary>True for a name in <c>controller.listener.names</c>.</summary>
     public bool IsController(string name) => ControllerNames.Contains(name);
 
+    /// <summary>True if another listener has the port of this one, which is allowed if one is for IPv4 and the other for IPv6.</summary>
+    public bool SharesPort(string name) =>
+        Listeners.Any(own => own.Name == name && own.Port != 0 && Listeners.Any(other => other.Name != name && other.Port == own.Port));
+
     /// <summary>
     /// Returns a remark to show behind a listener if clients are told another address, and else an empty text. A wrong
     /// <c>advertised.listeners</c> shows nowhere else on the node.

@@ -82,6 +82,7 @@ internal sealed class ApiCalls : IDisposable
     private async Task ChangeAsync(HttpContext context, Routes.Route route, Call call)
     {
         IPAddress? address = context.Connection.RemoteIpAddress;
+        if (address is { IsIPv4MappedToIPv6: true }) address = address.MapToIPv4();
         Problem? problem = null;
         try
         {

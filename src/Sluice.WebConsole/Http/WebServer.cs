@@ -24,6 +24,7 @@ public sealed class WebServer : IAsyncDisposable
     public WebServer(int maxConnections)
     {
         var transport = new SocketTransportOptions { IOQueueCount = 0, MaxReadBufferSize = 128 * 1024 };
+        transport.CreateBoundListenSocket = endPoint => Bind((IPEndPoint)endPoint);
         var sockets = new SocketTransportFactory(Options.Create(transport), NullLoggerFactory.Instance);
         _connections = new NewestConnections(sockets, maxConnections);
         var options = new KestrelServerOptions { AddServerHeader = false };
@@ -39,7 +40,8 @@ public sealed class WebServer : IAsyncDisposable
         [.. _listeners.Select(one => (one.Listener with { Port = one.Bound.IPEndPoint!.Port }).ToString())];
 
     /// <summary>The same, with IP addresses instead of names.</summary>
-    public IEnumerable<IPEndPoint> Endpoints => _listeners.Select(one => one.Bound.IPEndPoint!);
+    public IEnumerable<IPEndPoint> Endpoints => _listeners.Select(static one =>
+        one.Listener.Host == "0.0.0.0" ? new IPEndPoint(IPAddress.Any, one.Bound.IPEndPoint!.Port) : one.Bound.IPEndPoint!);
 
     /// <exception cref="IOException">A port cannot be opened.</exception>
     public async Task StartAsync(IEnumerable<WebListener> listeners, IHttpApplication<HttpContext> pages)
@@ -70,4 +72,7 @@ public sealed class WebServer : IAsyncDisposable
         _server.Dispose();
         _connections.Dispose();
     }
+
+    private Socket Bind(IPEndPoint endPoint) =>
+        ListeningSockets.Bind(endPoint, sharesPort: endPoint.Port != 0 && _listeners.Count(one => one.Listener.Port == endPoint.Port) > 1);
 }

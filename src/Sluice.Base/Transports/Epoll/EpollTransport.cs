@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
+using System.Net.Sockets;
 using Sluice.Base.Linux;
 
 namespace Sluice.Base.Transports.Epoll;
@@ -20,13 +22,22 @@ public sealed class EpollTransport(TransportSettings settings) : ITransport
     public IPoller CreatePoller() => new EpollPoller();
 
     /// <inheritdoc/>
-    public IListener Listen(string host, int port, int backlog)
+    public IListener Listen(string host, int port, int backlog) => Listen(host, port, backlog, sharesPort: false);
+
+    /// <inheritdoc/>
+    public IListener Listen(string host, int port, int backlog, bool sharesPort)
     {
-        if (host.Length == 0 && TryListen(new IPEndPoint(IPAddress.IPv6Any, port), backlog, out EpollListener? any, out _)) return any;
-        IPEndPoint endPoint = host.Length == 0 ? new IPEndPoint(IPAddress.Any, port) : HostAddress.ResolveForListening(host, port);
-        if (TryListen(endPoint, backlog, out EpollListener? listener, out Errno error)) return listener;
+        Errno error = Errno.None;
+        foreach (BindAddress address in HostAddress.ForListening(host, port, sharesPort))
+        {
+            if (TryListen(address, backlog, out EpollListener? listener, out error)) return listener;
+        }
+
         throw new ListenException(host, port, SysResult.Describe(error)) { IsPortTaken = error is Errno.EADDRINUSE or Errno.EACCES };
     }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> FindAddresses(string host) => Array.ConvertAll(_names.FindAll(host), static address => address.ToString());
 
     /// <inheritdoc/>
     public IConnection Connect(string host, int port)
@@ -35,7 +46,7 @@ public sealed class EpollTransport(TransportSettings settings) : ITransport
         SysResult created = SocketCalls.Create(remote.AddressFamily);
         if (!created.Ok) return EpollConnection.Failed(remote);
         int descriptor = (int)created.Value;
-        ApplyBuffers(descriptor);
+        ApplyOptions(descriptor);
         Errno error = SocketCalls.NoDelay(descriptor);
         if (error == Errno.None) error = SocketCalls.Connect(descriptor, remote);
         if (error == Errno.None) return new EpollConnection(descriptor, remote);
@@ -43,17 +54,18 @@ public sealed class EpollTransport(TransportSettings settings) : ITransport
         return EpollConnection.Failed(remote, error);
     }
 
-    private bool TryListen(
-        IPEndPoint endPoint, int backlog, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out EpollListener? listener, out Errno error)
+    private bool TryListen(BindAddress address, int backlog, [NotNullWhen(true)] out EpollListener? listener, out Errno error)
     {
+        IPEndPoint endPoint = address.EndPoint;
         listener = null;
         SysResult created = SocketCalls.Create(endPoint.AddressFamily);
         error = created.Error;
         if (!created.Ok) return false;
         int descriptor = (int)created.Value;
         error = SocketCalls.ReuseAddress(descriptor);
-        if (error == Errno.None && endPoint.Address.Equals(IPAddress.IPv6Any)) error = SocketCalls.DualStack(descriptor);
-        ApplyBuffers(descriptor);
+        if (error == Errno.None && endPoint.AddressFamily == AddressFamily.InterNetworkV6)
+            error = SocketCalls.DualStack(descriptor, address.IsDual);
+        ApplyOptions(descriptor); // Accepted sockets inherit them.
         if (error == Errno.None) error = SocketCalls.Bind(descriptor, endPoint);
         if (error == Errno.None) error = SocketCalls.Listen(descriptor, backlog);
         IPEndPoint local = endPoint;
@@ -64,13 +76,14 @@ public sealed class EpollTransport(TransportSettings settings) : ITransport
             return false;
         }
 
-        listener = new EpollListener(descriptor, local);
+        listener = new EpollListener(descriptor, address.Show(local));
         return true;
     }
 
-    // Errors are ignored, because the connection works with other sizes, too.
-    private void ApplyBuffers(int descriptor)
+    // Errors are ignored, because the connection works without these, too.
+    private void ApplyOptions(int descriptor)
     {
+        _ = SocketCalls.KeepAlive(descriptor);
         if (settings.SendBufferBytes > 0) _ = SocketCalls.SendBuffer(descriptor, settings.SendBufferBytes);
         if (settings.ReceiveBufferBytes > 0) _ = SocketCalls.ReceiveBuffer(descriptor, settings.ReceiveBufferBytes);
     }

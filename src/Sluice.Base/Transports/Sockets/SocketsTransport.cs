@@ -28,17 +28,26 @@ public sealed class SocketsTransport(TransportSettings settings) : ITransport
     public IPoller CreatePoller() => new QueuePoller(new object());
 
     /// <inheritdoc/>
-    public IListener Listen(string host, int port, int backlog)
+    public IListener Listen(string host, int port, int backlog) => Listen(host, port, backlog, sharesPort: false);
+
+    /// <inheritdoc/>
+    public IListener Listen(string host, int port, int backlog, bool sharesPort)
     {
-        if (host.Length == 0 && TryListen(new IPEndPoint(IPAddress.IPv6Any, port), backlog, out SocketsListener? any, out _)) return any;
-        IPEndPoint endPoint = host.Length == 0 ? new IPEndPoint(IPAddress.Any, port) : HostAddress.ResolveForListening(host, port);
-        if (TryListen(endPoint, backlog, out SocketsListener? listener, out SocketException? failure)) return listener;
-        bool isInUse = failure.SocketErrorCode == SocketError.AddressAlreadyInUse;
+        SocketException? failure = null;
+        foreach (BindAddress address in HostAddress.ForListening(host, port, sharesPort))
+        {
+            if (TryListen(address, backlog, out SocketsListener? listener, out failure)) return listener;
+        }
+
+        bool isInUse = failure!.SocketErrorCode == SocketError.AddressAlreadyInUse;
         throw new ListenException(host, port, isInUse ? "Address already in use" : failure.Message)
         {
             IsPortTaken = isInUse || failure.SocketErrorCode == SocketError.AccessDenied,
         };
     }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> FindAddresses(string host) => Array.ConvertAll(_names.FindAll(host), static address => address.ToString());
 
     /// <inheritdoc/>
     public IConnection Connect(string host, int port)
@@ -58,11 +67,12 @@ public sealed class SocketsTransport(TransportSettings settings) : ITransport
         }
     }
 
-    /// <summary>Prepares a socket, so that no call blocks and small messages are sent at once.</summary>
+    /// <summary>Prepares a socket, so that no call blocks, small messages are sent at once, and a peer that is gone is noticed.</summary>
     internal static void SetUp(Socket socket, TransportSettings settings)
     {
         socket.Blocking = false;
         socket.NoDelay = true;
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         ApplyBuffers(socket, settings);
     }
 
@@ -81,13 +91,14 @@ public sealed class SocketsTransport(TransportSettings settings) : ITransport
     }
 
     private bool TryListen(
-        IPEndPoint endPoint,
+        BindAddress address,
         int backlog,
         [NotNullWhen(true)] out SocketsListener? listener,
         [NotNullWhen(false)] out SocketException? failure)
     {
         listener = null;
         failure = null;
+        IPEndPoint endPoint = address.EndPoint;
         Socket? socket = null;
         try
         {
@@ -95,11 +106,11 @@ public sealed class SocketsTransport(TransportSettings settings) : ITransport
 
             // Without this, another process could take over the port on Windows.
             if (OperatingSystem.IsWindows()) socket.ExclusiveAddressUse = true;
-            if (endPoint.Address.Equals(IPAddress.IPv6Any)) socket.DualMode = true;
+            if (address.IsDual) socket.DualMode = true;
             ApplyBuffers(socket, settings);
             socket.Bind(endPoint);
             socket.Listen(backlog);
-            listener = new SocketsListener(socket, settings, SocketsAddress.Of(socket, local: true) ?? endPoint);
+            listener = new SocketsListener(socket, settings, address.Show(SocketsAddress.Of(socket, local: true) ?? endPoint));
             return true;
         }
         catch (SocketException e)

@@ -1,13 +1,20 @@
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.RegularExpressions;
+using Sluice.Base.Transports;
 
 namespace Sluice.Cli.Tools.Jmx;
 
 /// <summary>The Prometheus page of a node, which takes the place of JMX.</summary>
 internal sealed partial class MetricsPage : IDisposable
 {
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(10) };
+    private readonly HttpClient _http = new(new SocketsHttpHandler
+    {
+        UseProxy = false,
+        ConnectCallback = static (to, stop) => new TcpDialer().DialAsync(to.DnsEndPoint.Host, to.DnsEndPoint.Port, stop),
+    })
+    { Timeout = TimeSpan.FromSeconds(10) };
+
     private readonly Uri _address;
 
     /// <param name="address">The address of the page.</param>

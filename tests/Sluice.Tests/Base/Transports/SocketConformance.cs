@@ -13,14 +13,17 @@ public abstract class SocketConformance : TransportConformance
     protected abstract ITransport With(TransportSettings settings);
 
     [Theory]
-    [InlineData("127.0.0.1")]
-    [InlineData("::1")]
-    [InlineData("localhost")]
-    public void A_listener_without_a_host_accepts_IPv4_and_IPv6(string host)
+    [InlineData("", "127.0.0.1")]
+    [InlineData("", "::1")]
+    [InlineData("", "localhost")]
+    [InlineData("0.0.0.0", "127.0.0.1")]
+    [InlineData("0.0.0.0", "::1")]
+    public void A_listener_on_all_addresses_accepts_IPv4_and_IPv6(string all, string host)
     {
         if (host == "::1") Assert.SkipUnless(Socket.OSSupportsIPv6, "no IPv6 here");
         using IPoller poller = Transport.CreatePoller();
-        using IListener listener = Transport.Listen("", 0, 10);
+        using IListener listener = Transport.Listen(all, 0, 10);
+        if (all.Length > 0) Assert.Equal(IPAddress.Any, listener.Local.Address);
         listener.Register(poller, "listener");
         using IConnection client = Transport.Connect(host, listener.Local.Port);
         client.Register(poller, "client");
@@ -29,6 +32,52 @@ public abstract class SocketConformance : TransportConformance
         Assert.False(remote.Address.IsIPv4MappedToIPv6);
         Assert.True(IPAddress.IsLoopback(remote.Address));
         if (host != "::1") Assert.Equal(AddressFamily.InterNetwork, remote.AddressFamily);
+    }
+
+    [Theory]
+    [InlineData("0.0.0.0", "::1")]
+    [InlineData("0.0.0.0", "::")]
+    [InlineData("::", "127.0.0.1")]
+    public void Listeners_of_the_two_families_can_share_a_port(string first, string second)
+    {
+        Assert.SkipUnless(Socket.OSSupportsIPv6, "no IPv6 here");
+        using IListener one = Transport.Listen(first, 0, 10, sharesPort: true);
+        using IListener other = Transport.Listen(second, one.Local.Port, 10, sharesPort: true);
+        Assert.Equal(one.Local.Port, other.Local.Port);
+    }
+
+    [Fact]
+    public void Both_ends_of_a_connection_have_keep_alive()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux lists the timers of its sockets in a file");
+        using var pair = new TransportPair(Transport, Host);
+
+        foreach (IConnection end in (IConnection[])[pair.Client, pair.Server])
+        {
+            string ports = $"0100007F:{((IPEndPoint)end.Local).Port:X4} 0100007F:{((IPEndPoint)end.Remote).Port:X4}";
+            string? line = null; // The list can skip a socket while others come and go.
+            for (int i = 0; i < 1000 && line is null; i++)
+                line = File.ReadLines("/proc/net/tcp").FirstOrDefault(one => one.Contains(ports, StringComparison.Ordinal));
+            Assert.StartsWith("02:", line!.Split(' ', StringSplitOptions.RemoveEmptyEntries)[5], StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void Sending_nothing_tells_whether_a_connection_is_established_or_refused()
+    {
+        using IPoller poller = Transport.CreatePoller();
+        using IListener listener = Transport.Listen(Host, 0, 10);
+        Assert.Equal((IoStatus.Done, false), Attempt(listener.Local.Port));
+        Assert.Equal((IoStatus.Closed, true), Attempt(port: 1));
+
+        (IoStatus, bool) Attempt(int port)
+        {
+            using IConnection attempt = Transport.Connect(Host, port);
+            attempt.Register(poller, "attempt");
+            IoStatus status;
+            while ((status = attempt.Send([], more: false).Status) == IoStatus.WouldBlock) poller.Poll(new ReadyEvent[4], 10_000_000);
+            return (status, attempt.IsRefused);
+        }
     }
 
     [Fact]

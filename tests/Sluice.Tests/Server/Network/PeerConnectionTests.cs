@@ -8,6 +8,7 @@ using Sluice.Security.Sasl;
 using Sluice.Server.Authentication;
 using Sluice.Server.Network;
 using Sluice.Stepped;
+using Sluice.Tests.Base.Transports;
 using Xunit;
 
 namespace Sluice.Tests.Server.Network;
@@ -133,6 +134,63 @@ public sealed class PeerConnectionTests : ILaneOwner
         Assert.Equal(1 + 16, requests);
     }
 
+    [Theory]
+    [InlineData(0, "server", "unknown")]
+    [InlineData(500, NameWithAddresses.Silent, NameWithAddresses.Silent)]
+    public void The_first_request_reaches_the_last_address_of_a_name_if_the_others_are_dead(int expectedMs, string first, string second)
+    {
+        PeerConnection connection = ConnectToName(first, second, SteppedNode.HostName);
+        long begunMs = _node.NowMs;
+
+        Ask(connection, 0);
+        _node.RunUntil(() => _answers.Count == 1);
+
+        Assert.Equal(["0: 1 broker"], _answers);
+        Assert.InRange(_node.NowMs - begunMs, expectedMs, expectedMs + 100);
+    }
+
+    [Fact]
+    public void An_address_that_accepts_but_never_responds_loses_its_turn()
+    {
+        using IListener frozen = _node.Network.Host("server").Listen("server", SteppedNode.Port, backlog: 10);
+        PeerConnection connection = ConnectToName("server", SteppedNode.HostName);
+
+        for (int i = 0; i < 3; i++)
+        {
+            Ask(connection, i);
+            _node.RunUntil(() => _answers.Count > i);
+        }
+
+        Assert.Equal("2: 1 broker", _answers[^1]);
+    }
+
+    [Theory]
+    [InlineData("server", true)]
+    [InlineData(NameWithAddresses.Silent, false)]
+    public void A_process_counts_as_ended_only_if_no_address_of_its_name_may_still_answer(string second, bool isRefused)
+    {
+        PeerConnection connection = ConnectToName("server", second);
+
+        Ask(connection, 0);
+        _node.RunUntil(() => _answers.Count == 1);
+
+        Assert.Equal(isRefused, connection.IsRefused);
+    }
+
+    [Fact]
+    public void A_peer_that_speaks_another_protocol_is_described()
+    {
+        using IListener listener = _node.Network.Host("server").Listen("server", 7, backlog: 1);
+        PeerConnection connection = Connect(port: 7);
+        Ask(connection, 0);
+        _node.RunUntilIdle();
+
+        listener.Accept(out _)!.Send("HTTP/1.1 400"u8, more: false);
+        _node.RunUntil(() => _answers.Count == 1);
+
+        Assert.Contains("another protocol", connection.Complaint, StringComparison.Ordinal);
+    }
+
     void ILaneOwner.OnReady(Lane lane, in ReadyEvent ready) => ((PeerConnection)ready.Token).OnReady(ready.Readiness);
 
     bool ILaneOwner.EndOfStep(Lane lane) => false;
@@ -143,6 +201,14 @@ public sealed class PeerConnectionTests : ILaneOwner
         _node.Network.Host("server");
         var settings = new PeerSettings { ClientId = "peer", RequestTimeoutMs = timeoutMs, Security = security };
         return new PeerConnection(_node.Network.Host("peer"), _lane, host, port, settings, new BufferPool());
+    }
+
+    private PeerConnection ConnectToName(params string[] addresses)
+    {
+        _node.Network.Host("server");
+        var transport = new NameWithAddresses(_node.Network.Host("peer"), addresses);
+        var settings = new PeerSettings { ClientId = "peer", RequestTimeoutMs = 2000 };
+        return new PeerConnection(transport, _lane, "name", SteppedNode.Port, settings, new BufferPool());
     }
 
     private void Ask(PeerConnection connection, int number) => _lane.Post(_ => connection.Send(new PeerRequest<MetadataResponse>(
