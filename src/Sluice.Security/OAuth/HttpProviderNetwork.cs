@@ -1,3 +1,7 @@
+using System.Net;
+using System.Text;
+using Sluice.Base.Transports;
+
 namespace Sluice.Security.OAuth;
 
 /// <summary>Reaches providers with .NET's HTTP client. Requests are rare, so each has its own connection.</summary>
@@ -15,6 +19,7 @@ public sealed class HttpProviderNetwork : IProviderNetwork
             MaxAutomaticRedirections = 5,
             ConnectTimeout = TimeSpan.FromMilliseconds(request.ConnectTimeoutMs),
             UseProxy = !request.Url.IsLoopback && !request.IsForMetadataService,
+            ConnectCallback = static (to, stop) => new TcpDialer().DialAsync(to.DnsEndPoint.Host, to.DnsEndPoint.Port, stop),
         };
         string? refusal = null;
         if (request.Tls is { } tls) handler.SslOptions = tls.CreateOptions(request.Url.IdnHost, reason => refusal = reason);
@@ -25,7 +30,7 @@ public sealed class HttpProviderNetwork : IProviderNetwork
         message.Headers.Add("User-Agent", "Sluice");
         if (request.IsForMetadataService) message.Headers.Add("Metadata", "true");
         if (request.Authorization is not null) message.Headers.Add("Authorization", request.Authorization);
-        if (request.Form is not null) message.Content = new FormUrlEncodedContent(request.Form);
+        if (request.Form is { } form) message.Content = Encode(form, request.EncodedFields);
         try
         {
             using HttpResponseMessage response = client.Send(message);
@@ -49,4 +54,11 @@ public sealed class HttpProviderNetwork : IProviderNetwork
 
     /// <inheritdoc/>
     public void Pause(int durationMs) => Thread.Sleep(durationMs);
+
+    private static ByteArrayContent Encode(IReadOnlyDictionary<string, string> form, string? encodedFields)
+    {
+        IEnumerable<string> fields = form.Select(static field => $"{WebUtility.UrlEncode(field.Key)}={WebUtility.UrlEncode(field.Value)}");
+        string body = string.Join('&', encodedFields is null ? fields : fields.Append(encodedFields));
+        return new ByteArrayContent(Encoding.UTF8.GetBytes(body)) { Headers = { ContentType = new("application/x-www-form-urlencoded") } };
+    }
 }

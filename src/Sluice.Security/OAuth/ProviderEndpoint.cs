@@ -9,10 +9,6 @@ public sealed class ProviderEndpoint
     private const int DefaultTimeoutMs = 10_000;
     private const int HourMs = 3_600_000;
 
-    /// <summary>The errors of RFC 6749. Nothing else of a response is shown, because it may repeat the secrets of the request.</summary>
-    private static readonly string[] KnownErrors =
-        ["invalid_request", "invalid_client", "invalid_grant", "unauthorized_client", "unsupported_grant_type", "invalid_scope"];
-
     private readonly SecurityConfig _config;
     private readonly string _setting;
     private readonly Uri _url;
@@ -43,6 +39,9 @@ public sealed class ProviderEndpoint
     public bool IsFile => _url.IsFile;
 
     internal bool IsMetadataService { get; }
+
+    /// <inheritdoc cref="ProviderRequest.EncodedFields"/>
+    internal string? EncodedFields { get; set; }
 
     /// <summary>The pause after the first failure. Each further pause is twice as long.</summary>
     public int BackoffMs { get; }
@@ -80,19 +79,20 @@ public sealed class ProviderEndpoint
         try
         {
             if (IsFile) return _config.ReadFile(_url.LocalPath);
-            (int status, byte[] body) = _config.Providers.Send(new ProviderRequest
+            var request = new ProviderRequest
             {
                 Url = _url,
                 Form = form,
+                EncodedFields = EncodedFields,
                 IsForMetadataService = IsMetadataService,
                 Authorization = authorization,
                 Tls = _tls,
                 ConnectTimeoutMs = _connectTimeoutMs,
                 TimeoutMs = _connectTimeoutMs + _readTimeoutMs,
-            });
+            };
+            (int status, byte[] body) = _config.Providers.Send(request);
             if (status is 200 or 201) return body;
-            string error = JwtText.FindText(body, "error") is { } code && KnownErrors.Contains(code) ? $" ({code})" : "";
-            throw new SaslException($"{this} has answered with the status {status}{error}.")
+            throw new SaslException($"{this} has answered with the status {status}{ProviderRefusal.Describe(request, body)}.")
             {
                 IsTemporary = status is 408 or 429 or >= 500,
             };

@@ -10,6 +10,9 @@ public sealed class ProviderRequest
     /// <summary>The fields of a POST, or null for a GET.</summary>
     public IReadOnlyDictionary<string, string>? Form { get; init; }
 
+    /// <summary>Further fields of a POST, which are sent as they are written: <c>name=value&amp;name=value</c>. Or null.</summary>
+    public string? EncodedFields { get; init; }
+
     /// <summary>The value of the header with this name, or null.</summary>
     public string? Authorization { get; init; }
 

@@ -48,6 +48,7 @@ internal sealed class ProviderTokens
             string secret = settings.Text(SecretSetting) ?? settings.Option("clientSecret") ?? throw Missing(SecretSetting);
             if (settings.IsTrue("sasl.oauthbearer.header.urlencode"))
                 (id, secret) = (WebUtility.UrlEncode(id), WebUtility.UrlEncode(secret));
+            else SendScopeAsWritten();
             _authorization = $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id}:{secret}"))}";
         }
     }
@@ -61,6 +62,17 @@ internal sealed class ProviderTokens
         string token = (JwtText.FindText(body, "access_token") ?? JwtText.FindText(body, "id_token"))?.Trim()
             ?? throw new SaslException($"The response of {_endpoint} has no access_token. Check the URL.");
         return new BearerToken(token, JwtText.FindEndMs(token) ?? (nowMs + JwtText.FindSecondsAsMs(body, "expires_in")));
+    }
+
+    /// <summary>
+    /// Java and librdkafka don't encode the scope. So users encode it themselves, and add fields for which there is no setting, such as the
+    /// audience that Auth0 wants. A scope without such characters means the same either way.
+    /// </summary>
+    private void SendScopeAsWritten()
+    {
+        if (!_form.TryGetValue("scope", out string? scope) || !scope.AsSpan().ContainsAny('%', '&', '+')) return;
+        _form.Remove("scope");
+        _endpoint.EncodedFields = $"scope={scope}";
     }
 
     private Dictionary<string, string> CreateForm() => _assertion is var (field, source) ? new(_form) { [field] = source.Create() } : _form;

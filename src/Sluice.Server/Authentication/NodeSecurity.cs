@@ -1,6 +1,5 @@
 using System.Text;
 using Sluice.Base;
-using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
@@ -21,8 +20,8 @@ namespace Sluice.Server.Authentication;
 /// </summary>
 internal sealed class NodeSecurity
 {
-    /// <summary>What fits into one slab. Kafka's default is eight times as much, but only unusual Kerberos tickets come near.</summary>
-    private const int DefaultFrameBytes = BufferPool.SlabBytes - sizeof(int);
+    /// <summary>Kafka's default. OAuth tokens and Kerberos tickets grow with the groups of their user.</summary>
+    private const int DefaultFrameBytes = 512 * 1024;
 
     private readonly BrokerSettings _settings;
     private readonly NodeSeams _seams;

@@ -45,7 +45,10 @@ internal sealed partial class SigningKeys : LaneTimer
             throw new SecurityConfigException(UrlSetting, e.Message);
         }
         if (_keys.Length == 0)
-            throw new SecurityConfigException(UrlSetting, $"{_endpoint} has no key for signatures: EC, or RSA with at least 2048 bits.");
+        {
+            throw new SecurityConfigException(
+                UrlSetting, $"{_endpoint} has no key for signatures: EC, RSA with at least 2048 bits, or on Linux Ed25519 or Ed448.");
+        }
     }
 
     public void RefreshOn(Lane lane)

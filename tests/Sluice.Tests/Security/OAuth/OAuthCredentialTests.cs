@@ -73,17 +73,33 @@ public sealed class OAuthCredentialTests
     }
 
     [Theory]
-    [InlineData(401, """{"error":"invalid_client","error_description":"MARKED"}""", "401 (invalid_client)")]
-    [InlineData(400, """{"error":"MARKED"}""", "400.")]
+    [InlineData(401, """{"error":"invalid_client","error_description":"AADSTS7000222: Expired.\r\nMore"}""",
+        "401 (invalid_client): \"AADSTS7000222: Expired. More\".")]
+    [InlineData(401, """{"error":"invalid_client","error_description":"Not a+MARKED/secret."}""", "\"Not ***************.\"")]
+    [InlineData(401, """{"error":"access_denied","error_description":"Not a%2BMARKED%2F..."}""", "401 (\"access_denied\"): \"Not ***")]
+    [InlineData(401, """{"errorCode":"E1","errorSummary":"Basic YXBwOmErTUFSS0VEL3NlY3JldA=="}""", "(\"E1\"): \"Basic ********")]
+    [InlineData(400, """{"error":"a+MARKED"}""", "400 (\"********\").")]
+    [InlineData(400, "<html>MARKED", "400.")]
     [InlineData(200, """["MARKED"]""", "no access_token")]
     [InlineData(200, """{"access_token":"MARKED\u0001a=b"}""", "characters")]
-    public void A_refusal_is_not_repeated_and_shows_no_secret(int status, string body, string expected)
+    public void A_refusal_is_not_repeated_and_shows_its_reason_but_no_secret(int status, string body, string expected)
     {
         _provider.Response = (status, body);
-        SaslException failure = Assert.Throws<SaslException>(() => FirstMessage(Create()));
+        SaslException failure = Assert.Throws<SaslException>(
+            () => FirstMessage(Create("client.credentials.client.secret=a+MARKED/secret")));
         Assert.Contains(expected, failure.Message);
         Assert.DoesNotContain("MARKED", failure.ToString());
         Assert.Single(_provider.Requests);
+    }
+
+    [Theory]
+    [InlineData(false, null, "scope=read%20write&audience=kafka")]
+    [InlineData(true, "read%20write&audience=kafka", null)]
+    public void A_scope_is_encoded_only_if_the_settings_say_so(bool encodes, string? toEncode, string? asWritten)
+    {
+        FirstMessage(Create("scope=read%20write&audience=kafka", $"header.urlencode={encodes}"));
+        ProviderRequest request = Assert.Single(_provider.Requests);
+        Assert.Equal((toEncode, asWritten), (request.Form!.GetValueOrDefault("scope"), request.EncodedFields));
     }
 
     [Theory]

@@ -1,6 +1,8 @@
+using System.Text.Json.Nodes;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
+using Sluice.Security.OAuth;
 using Sluice.Security.Sasl;
 using Xunit;
 
@@ -141,9 +143,25 @@ public sealed class SaslListenerTests
     }
 
     [Fact]
+    public void An_OAuth_token_may_be_nearly_as_large_as_Kafkas_limit_for_a_login()
+    {
+        SteppedNode node = SecureNode.Start(
+            ("sasl.enabled.mechanisms", "PLAIN,OAUTHBEARER"), ("sluice.sasl.oauthbearer.allow.unsecured", "true"));
+        var claims = new JsonObject { ["sub"] = "alice", ["exp"] = (node.NowMs / 1000) + 600, ["groups"] = new string('g', 380_000) };
+        SteppedClient client = node.ConnectTls(SecureNode.SaslSslPort);
+        client.ChooseMechanism("OAUTHBEARER");
+
+        SaslAuthenticateResponse response = client.Authenticate(
+            BearerMessage.Format(JwtText.Encode(new JsonObject { ["alg"] = "none" }, claims) + ".", []));
+
+        Assert.Equal((0, 0), (response.ErrorCode, response.AuthBytes.Length));
+        client.CreateTopic("t");
+    }
+
+    [Fact]
     public void A_token_that_is_too_large_is_refused_with_the_reason_when_all_of_it_has_arrived()
     {
-        SteppedNode node = SecureNode.Start();
+        SteppedNode node = SecureNode.Start(("sasl.server.max.receive.size", "65536"));
         SteppedClient client = node.ConnectTls(SecureNode.SaslSslPort);
         client.ChooseMechanism("PLAIN");
         byte[] frame = client.Frame(ApiKey.SaslAuthenticate, 2, new SaslAuthenticateRequest { AuthBytes = new byte[200_000] });

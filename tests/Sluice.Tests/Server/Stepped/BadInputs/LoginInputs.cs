@@ -18,7 +18,7 @@ internal static class LoginInputs
     [
         Sasl("Metadata before the login", bench => ExpectIgnored(bench, ApiKey.Metadata, 12, new MetadataRequest())),
         Sasl("Produce before the login", ProduceIsIgnored),
-        Sasl("a frame of 64 KiB before the login", bench => ExpectIgnored(bench, [0, 1, 0, 0])),
+        Sasl("a frame above 512 KiB before the login", bench => ExpectIgnored(bench, [0, 8, 0, 1])),
         Sasl("a mechanism that is not enabled", UnknownMechanism),
         Sasl("a token before the handshake", bench => ExpectIgnored(bench, ApiKey.SaslAuthenticate, 2, new SaslAuthenticateRequest())),
         Sasl("ApiVersions twice before the login", bench => bench.ExpectResponse(),
