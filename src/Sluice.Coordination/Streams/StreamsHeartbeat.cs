@@ -178,15 +178,25 @@ internal sealed class StreamsHeartbeat(
         if (response.EndpointInformationEpoch != request.EndpointInformationEpoch)
             response.PartitionsByUserEndpoint = UserEndpoints.List(applied, _topology, Layout);
 
-        // A member that has missed a response reports its tasks, and gets its assignment again if they are the wrong ones.
         TaskSet assigned = member.Current.Assigned;
-        if (request.MemberEpoch == 0 || !assigned.HasSameTasks(_before.Assigned) || _owned?.HasSameTasks(assigned) == false)
+        if (_owned is not null) member.DisagreesSince = _owned.HasSameTasks(assigned) ? null : member.DisagreesSince ?? decision.Now;
+        if (request.MemberEpoch == 0 || !assigned.HasSameTasks(_before.Assigned) || HasMissedAssignment(member))
+        {
             (response.ActiveTasks, response.StandbyTasks, response.WarmupTasks) = (List(TaskRole.Active), List(TaskRole.Standby), []);
+            member.DisagreesSince = null;
+        }
         decision.Respond(to, new StreamsHeartbeatResult(response, Layout.MissingTopics));
 
         List<StreamsGroupHeartbeatResponseTaskIds> List(TaskRole role) => assigned.Write(
             role, static (id, partitions, _) => new StreamsGroupHeartbeatResponseTaskIds { SubtopologyId = id, Partitions = partitions });
     }
+
+    /// <summary>
+    /// Members take tasks in a response for a new assignment, and one that reports other tasks may just be on its way. So an unchanged
+    /// assignment is repeated only if the member's epoch proves that a response was lost, or after a whole heartbeat interval.
+    /// </summary>
+    private bool HasMissedAssignment(StreamsMember member) => member.DisagreesSince is { } since
+        && (request.MemberEpoch != _before.Epoch || decision.Now.MsSince(since) >= _settings.HeartbeatIntervalMs);
 
     private void Report(StreamsStatus status, string detail) => _statuses.Add(new() { StatusCode = (sbyte)status, StatusDetail = detail });
 }

@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Messages;
@@ -19,6 +20,9 @@ internal sealed class StreamsMember(string id, Action<string, Decision> remove)
 
     /// <summary>What the member should have, or null if no target assignment was computed since it joined.</summary>
     public TaskSet? Target { get; set; }
+
+    /// <summary>Since when the member says that it has other tasks than it was told, or null if it doesn't.</summary>
+    public Instant? DisagreesSince { get; set; }
 
     /// <summary>Fires if the member sends no heartbeats.</summary>
     public ShardTimer SessionTimer { get; } = new(decision => remove(RemovalReasons.Silent, decision));

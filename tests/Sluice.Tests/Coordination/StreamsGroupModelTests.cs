@@ -33,7 +33,7 @@ public sealed class StreamsGroupModelTests
 
         _fixture.WriteError = ErrorCode.None;
         StreamsThread.SetTopics(_fixture, 5);
-        for (int round = 0; round < 2; round++)
+        for (int round = 0; round < 4; round++)
         {
             StreamsThread.Settle(threads);
             _fixture.Advance(3_000);
