@@ -69,7 +69,7 @@ public sealed class SettingsTests
         Assert.Equal("1048588", (string?)Find(all, Name)["value"]);
         Assert.False((bool)Find(all, "listeners")["canChange"]!);
         Assert.True((bool)Find(all, "delegation.token.secret.key")["isSecret"]!);
-        Assert.Contains("no effect", (string?)Find(all, "num.io.threads")["meaning"]);
+        Assert.Contains("no effect", (string?)Find(all, "num.network.threads")["meaning"]);
         Assert.DoesNotContain("hidden-key", all.ToJsonString());
 
         await console.SendAsync("PUT", "settings", new { name = Name, value = "6000" });

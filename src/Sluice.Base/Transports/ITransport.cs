@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+
 namespace Sluice.Base.Transports;
 
 /// <summary>
@@ -28,4 +31,17 @@ public interface ITransport
     /// <see cref="RacingConnection"/> tries all addresses.
     /// </summary>
     IConnection Connect(string host, int port);
+
+    /// <summary>Returns the addresses of a host, or none if it is unknown. This can block for many seconds.</summary>
+    IPAddress[] LookUp(string host)
+    {
+        try
+        {
+            return Dns.GetHostAddresses(host);
+        }
+        catch (Exception failure) when (failure is SocketException or ArgumentException)
+        {
+            return [];
+        }
+    }
 }

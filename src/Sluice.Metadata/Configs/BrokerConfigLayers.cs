@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Sluice.Metadata.Images;
+using Sluice.Protocol.Messages;
 
 namespace Sluice.Metadata.Configs;
 
@@ -57,6 +58,17 @@ public sealed class BrokerConfigLayers : TypedSettings
     public BrokerConfigLayers With(ImmutableSortedDictionary<string, string> replaced, bool ofAllNodes) => ofAllNodes
         ? new BrokerConfigLayers(Configs, NodeId, _static, _dynamic, replaced)
         : new BrokerConfigLayers(Configs, NodeId, _static, replaced, _dynamicDefault);
+
+    /// <summary>The settings as they would be after these changes of the node's own. The value null removes a setting.</summary>
+    public BrokerConfigLayers WithOwn(IEnumerable<ConfigRecord> changes) => With(
+        changes.Aggregate(
+            Configs.Of(ConfigResource.Broker(NodeId)),
+            static (all, change) => change.Value is null ? all.Remove(change.Name) : all.SetItem(change.Name, change.Value)),
+        ofAllNodes: false);
+
+    /// <summary>The settings of the file, and those that were set at run time for this very node and are chosen by name.</summary>
+    public BrokerConfigLayers WithOnlyOwn(Func<string, bool> isChosen) =>
+        new(Configs, NodeId, _static, _dynamic.RemoveRange(_dynamic.Keys.Where(name => !isChosen(name))), _dynamicDefault.Clear());
 
     /// <summary>
     /// True if a value has a placeholder of <c>config.providers</c>. In the metadata it has no effect. To replace it would let clients read

@@ -101,7 +101,10 @@ public static class SettingConstraints
         else if (settings.Long("log.cleaner.dedupe.buffer.size") / cleaners <= CleanerThreadBytes)
             yield return new("log.cleaner.dedupe.buffer.size", "log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.");
         IReadOnlyList<string> directories = settings.List(settings.IsSet("log.dirs") ? "log.dirs" : "log.dir");
-        string[] foreign = [.. settings.List("cordoned.log.dirs").Except(["*", .. directories])];
+        IReadOnlyList<string> cordoned = settings.List("cordoned.log.dirs");
+        if (cordoned.Count > 1 && cordoned.Contains("*"))
+            yield return new("cordoned.log.dirs", "When cordoned.log.dirs is set to *, it must not contain other values");
+        string[] foreign = [.. cordoned.Except(["*", .. directories])];
         if (foreign.Length > 0)
             yield return new("cordoned.log.dirs",
                 $"cordoned.log.dirs names directories that are not in log.dirs: {string.Join(", ", foreign)}");

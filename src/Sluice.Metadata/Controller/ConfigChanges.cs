@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Sluice.Metadata.Configs;
-using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
@@ -12,10 +11,11 @@ namespace Sluice.Metadata.Controller;
 /// Decides on IncrementalAlterConfigs and on the older AlterConfigs, which replaces all settings of a resource. A resource that is refused
 /// does not affect the others of a request. Log levels are not in the metadata: the broker that is asked changes its own.
 /// </summary>
-internal static class ConfigChanges
+/// <param name="view">The state before the request.</param>
+/// <param name="isDirect">True if the request has come to a controller without the checks of a broker.</param>
+internal sealed class ConfigChanges(ControllerView view, bool isDirect)
 {
     private const string MinInSyncReplicas = "min.insync.replicas";
-    private const string Cordoned = "cordoned.log.dirs";
 
     /// <summary>
     /// The most settings of one resource. Brokers accept names that Kafka doesn't know, and whoever describes a broker gets all of them.
@@ -25,7 +25,7 @@ internal static class ConfigChanges
     /// <summary>The most resources of one request, as for topics. Nothing else is decided meanwhile.</summary>
     private const int MaxResources = 10_000;
 
-    public static ControllerResult<IncrementalAlterConfigsResponse> Decide(ControllerView view, IncrementalAlterConfigsRequest request)
+    public ControllerResult<IncrementalAlterConfigsResponse> Decide(IncrementalAlterConfigsRequest request)
     {
         var response = new IncrementalAlterConfigsResponse { Responses = [] };
         List<MetadataRecord> records = [];
@@ -35,7 +35,7 @@ internal static class ConfigChanges
         foreach (IncrementalAlterConfigsRequestResource resource in request.Resources)
         {
             ApiError error = CheckNumber(request.Resources.Count, times[(resource.ResourceType, resource.ResourceName)]);
-            if (!error.IsFailure) error = Change(view, resource, room, records);
+            if (!error.IsFailure) error = Change(resource, room, records);
             response.Responses.Add(new()
             {
                 ErrorCode = (short)error.Code,
@@ -47,7 +47,7 @@ internal static class ConfigChanges
         return new(request.ValidateOnly ? [] : records, response);
     }
 
-    public static ControllerResult<AlterConfigsResponse> Decide(ControllerView view, AlterConfigsRequest request)
+    public ControllerResult<AlterConfigsResponse> Decide(AlterConfigsRequest request)
     {
         var response = new AlterConfigsResponse { Responses = [] };
         List<MetadataRecord> records = [];
@@ -57,7 +57,7 @@ internal static class ConfigChanges
         foreach (AlterConfigsRequestResource resource in request.Resources)
         {
             ApiError error = CheckNumber(request.Resources.Count, times[(resource.ResourceType, resource.ResourceName)]);
-            if (!error.IsFailure) error = Replace(view, resource, room, records);
+            if (!error.IsFailure) error = Replace(resource, room, records);
             response.Responses.Add(new()
             {
                 ErrorCode = (short)error.Code,
@@ -74,12 +74,12 @@ internal static class ConfigChanges
         : times > 1 ? new(ErrorCode.InvalidRequest, "Each resource must appear at most once.")
         : ApiError.None;
 
-    private static ApiError Change(
-        ControllerView view, IncrementalAlterConfigsRequestResource request, MetricsSubscriptionLimit room, List<MetadataRecord> into)
+    private ApiError Change(
+        IncrementalAlterConfigsRequestResource request, MetricsSubscriptionLimit room, List<MetadataRecord> into)
     {
         var resource = new ConfigResource((ConfigResourceType)request.ResourceType, request.ResourceName);
         if (ConfigChangeValidation.CheckForm(RequestedChange.AllOf(request)) is { IsFailure: true } malformed) return malformed;
-        if (CheckResource(view, resource) is { IsFailure: true } refused) return refused;
+        if (CheckResource(resource) is { IsFailure: true } refused) return refused;
         ImmutableSortedDictionary<string, string> before = view.Image.Configs.Of(resource);
         SortedDictionary<string, string?> changes = new(StringComparer.Ordinal);
         foreach (IncrementalAlterConfigsRequestConfig config in request.Configs)
@@ -88,23 +88,23 @@ internal static class ConfigChanges
             if (error.IsFailure) return error;
             changes.Add(config.Name, value);
         }
-        return Accept(view, resource, before, changes, room, into);
+        return Accept(resource, before, changes, room, into);
     }
 
-    private static ApiError Replace(
-        ControllerView view, AlterConfigsRequestResource request, MetricsSubscriptionLimit room, List<MetadataRecord> into)
+    private ApiError Replace(
+        AlterConfigsRequestResource request, MetricsSubscriptionLimit room, List<MetadataRecord> into)
     {
         var resource = new ConfigResource((ConfigResourceType)request.ResourceType, request.ResourceName);
         if (ConfigChangeValidation.CheckForm(RequestedChange.AllOf(request)) is { IsFailure: true } malformed) return malformed;
-        if (CheckResource(view, resource) is { IsFailure: true } refused) return refused;
+        if (CheckResource(resource) is { IsFailure: true } refused) return refused;
         ImmutableSortedDictionary<string, string> before = view.Image.Configs.Of(resource);
         SortedDictionary<string, string?> changes = new(StringComparer.Ordinal);
         foreach (AlterConfigsRequestConfig config in request.Configs) changes[config.Name] = config.Value;
         foreach (string name in before.Keys) changes.TryAdd(name, null);
-        return Accept(view, resource, before, changes, room, into);
+        return Accept(resource, before, changes, room, into);
     }
 
-    private static ApiError CheckResource(ControllerView view, ConfigResource resource)
+    private ApiError CheckResource(ConfigResource resource)
     {
         switch (resource.Type)
         {
@@ -118,9 +118,8 @@ internal static class ConfigChanges
                 if (resource.Name.Length == 0) return ApiError.None;
                 if (!resource.TryGetNodeId(out int nodeId) || resource != ConfigResource.Broker(nodeId))
                     return new(ErrorCode.InvalidRequest, $"Node id must be an integer, but it is: {resource.Name}");
-                return view.Image.Cluster.Broker(nodeId) is null
-                    ? new(ErrorCode.InvalidRequest, $"No broker with id {nodeId} found.")
-                    : ApiError.None;
+                if (nodeId < 0) return new(ErrorCode.InvalidRequest, "Invalid negative broker ID.");
+                return IsNode(nodeId) ? ApiError.None : new(ErrorCode.BrokerIdNotRegistered, $"No node with id {nodeId} found.");
             case ConfigResourceType.Group:
                 return resource.Name.Length == 0
                     ? new(ErrorCode.InvalidRequest, "Default group resources are not allowed.")
@@ -133,6 +132,9 @@ internal static class ConfigChanges
                 return new(ErrorCode.InvalidRequest, $"Unknown resource type {(sbyte)resource.Type}");
         }
     }
+
+    private bool IsNode(int id) =>
+        id == view.Settings.NodeId || view.Image.Cluster.Broker(id) is not null || view.Image.Cluster.Controllers.ContainsKey(id);
 
     private static ApiError Apply(
         ConfigResource resource, ImmutableSortedDictionary<string, string> before, string name, ConfigOperation operation, string? value,
@@ -194,8 +196,8 @@ internal static class ConfigChanges
         _ => SettingScope.ClientMetrics,
     };
 
-    private static ApiError Accept(
-        ControllerView view, ConfigResource resource, ImmutableSortedDictionary<string, string> before,
+    private ApiError Accept(
+        ConfigResource resource, ImmutableSortedDictionary<string, string> before,
         SortedDictionary<string, string?> changes, MetricsSubscriptionLimit room, List<MetadataRecord> into)
     {
         if (changes.Count == 0) return ApiError.None;
@@ -210,8 +212,8 @@ internal static class ConfigChanges
             return new(ErrorCode.InvalidConfig, $"A resource can have at most {MaxSettings} settings.");
         if (resource.Type == ConfigResourceType.ClientMetrics && room.Take(before, after) is { IsFailure: true } full) return full;
         ApiError error = resource.Type == ConfigResourceType.Broker
-            ? CheckBroker(view, resource, after.ToImmutable(), changes)
-            : CheckOther(view, resource, after.ToImmutable(), changes);
+            ? CheckBroker(resource, after.ToImmutable(), changes)
+            : CheckOther(resource, after.ToImmutable(), changes);
         if (error.IsFailure) return error;
         // A broker reads its key stores again whenever its settings are written, so they are written even if they are unchanged.
         bool always = resource.Type == ConfigResourceType.Broker;
@@ -221,20 +223,22 @@ internal static class ConfigChanges
         return ApiError.None;
     }
 
-    private static ApiError CheckOther(
-        ControllerView view, ConfigResource resource, ImmutableSortedDictionary<string, string> after,
+    private ApiError CheckOther(
+        ConfigResource resource, ImmutableSortedDictionary<string, string> after,
         SortedDictionary<string, string?> changes) => resource.Type == ConfigResourceType.Topic
         ? ConfigChangeValidation.CheckTopic(resource.Name, after, changes.Values.All(value => value is null), view.Layers)
         : ConfigChangeValidation.Check(Scope(resource.Type), after, view.Layers);
 
-    private static ApiError CheckBroker(
-        ControllerView view, ConfigResource resource, ImmutableSortedDictionary<string, string> after,
+    private ApiError CheckBroker(
+        ConfigResource resource, ImmutableSortedDictionary<string, string> after,
         SortedDictionary<string, string?> changes)
     {
         int? nodeId = resource.TryGetNodeId(out int id) ? id : null;
+        ImmutableSortedDictionary<string, string> before = view.Image.Configs.Of(resource);
+        ApiError tooOld = CordonChanges.CheckVersion(view, before, changes);
+        if (isDirect && CordonChanges.CheckDirect(before, changes) is { IsFailure: true } added) return tooOld.IsFailure ? tooOld : added;
         if (ConfigChangeValidation.CheckBroker(nodeId, changes, after, view.Layers) is { IsFailure: true } refused) return refused;
-        if (changes.GetValueOrDefault(Cordoned) is { Length: > 0 } && !MetadataVersions.HasCordonedDirectories(view.MetadataVersion))
-            return new(ErrorCode.InvalidConfig, $"The setting {Cordoned} requires metadata.version 4.3-IV0 or newer.");
+        if (tooOld.IsFailure) return tooOld;
         if (!view.EligibleLeaderReplicas || !changes.TryGetValue(MinInSyncReplicas, out string? minIsr)) return ApiError.None;
         if (nodeId is not null)
             return new(ErrorCode.InvalidConfig, $"Broker-level {MinInSyncReplicas} cannot be altered while ELR is enabled.");

@@ -11,11 +11,13 @@ public sealed class ConfigDecisions
 
     internal ConfigDecisions(Controller controller) => _controller = controller;
 
-    public ControllerResult<IncrementalAlterConfigsResponse> Alter(IncrementalAlterConfigsRequest request) =>
-        ConfigChanges.Decide(_controller.View, request);
+    /// <summary>Decides on IncrementalAlterConfigs. <paramref name="isDirect"/> is true if no broker has checked the request.</summary>
+    public ControllerResult<IncrementalAlterConfigsResponse> Alter(IncrementalAlterConfigsRequest request, bool isDirect = false) =>
+        new ConfigChanges(_controller.View, isDirect).Decide(request);
 
     /// <summary>Decides on AlterConfigs, the older API, which replaces all settings of a resource.</summary>
-    public ControllerResult<AlterConfigsResponse> Replace(AlterConfigsRequest request) => ConfigChanges.Decide(_controller.View, request);
+    public ControllerResult<AlterConfigsResponse> Replace(AlterConfigsRequest request, bool isDirect = false) =>
+        new ConfigChanges(_controller.View, isDirect).Decide(request);
 
     public ControllerResult<AlterClientQuotasResponse> AlterQuotas(AlterClientQuotasRequest request) =>
         QuotaChanges.Decide(_controller.View, request);

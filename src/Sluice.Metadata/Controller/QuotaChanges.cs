@@ -1,6 +1,7 @@
 using System.Net;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
+using Sluice.Metadata.Quotas;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -68,13 +69,9 @@ internal static class QuotaChanges
         }
         if (!parts.Exists(part => part.EntityType == QuotaEntity.Ip)) return null;
         if (parts.Count > 1) return "Invalid quota entity combination, IP entity should not be combined with User or ClientId";
-        return parts[0].EntityName is { } name && !IsAddressOrHost(name) ? $"{name} is not a valid IP or resolvable host." : null;
+        if (parts[0].EntityName is not { } name || IPAddress.TryParse(name, out _) || QuotaHosts.IsHostName(name)) return null;
+        return QuotaHosts.DescribeUnknown(name);
     }
-
-    /// <summary>Returns true if this can be an address or the name of a host. It doesn't ask whether a host of that name exists.</summary>
-    private static bool IsAddressOrHost(string name) =>
-        IPAddress.TryParse(name, out _)
-        || (Uri.CheckHostName(name) == UriHostNameType.Dns && !name[(name.LastIndexOf('.') + 1)..].All(char.IsAsciiDigit));
 
     private static string? CheckValue(AlterClientQuotasRequestOp op, bool isIp)
     {

@@ -22,6 +22,7 @@ public sealed class QuotaRules
     private readonly Dictionary<(string? User, string? ClientId), double>[] _ofClients = [[], [], [], []];
 
     private readonly Dictionary<IPAddress, double> _ofAddresses = [];
+    private readonly Dictionary<string, double> _ofHosts = [];
     private readonly double _ofOtherAddresses = double.PositiveInfinity;
 
     /// <summary>Identifies these rules without keeping them alive, because they can take megabytes.</summary>
@@ -40,6 +41,7 @@ public sealed class QuotaRules
                 else if (!values.TryGetValue("connection_creation_rate", out double rate)) continue;
                 else if (name is null) _ofOtherAddresses = rate;
                 else if (IPAddress.TryParse(name, out IPAddress? address)) _ofAddresses[Plain(address)] = rate;
+                else _ofHosts[name] = rate;
             }
             if (user is { Length: 0 } && clientId is { Length: 0 }) continue;
             for (int kind = 0; kind < Keys.Length; kind++)
@@ -50,6 +52,9 @@ public sealed class QuotaRules
             }
         }
     }
+
+    /// <summary>The names of the hosts that have a connection quota.</summary>
+    public IEnumerable<string> Hosts => _ofHosts.Keys;
 
     /// <summary>True if there is any quota for users or client ids.</summary>
     public bool LimitsClients { get; }
@@ -75,8 +80,17 @@ public sealed class QuotaRules
         return null;
     }
 
-    /// <summary>Returns how many connections per second an address may open, or infinity.</summary>
-    public double ConnectionsPerSecond(IPAddress address) => _ofAddresses.GetValueOrDefault(Plain(address), _ofOtherAddresses);
+    /// <summary>
+    /// Returns how many connections per second an address may open, or infinity. Its own quota comes before that of one of its
+    /// <paramref name="names"/>.
+    /// </summary>
+    public double ConnectionsPerSecond(IPAddress address, IEnumerable<string>? names = null)
+    {
+        if (_ofAddresses.TryGetValue(Plain(address), out double rate)) return rate;
+        foreach (string name in names ?? [])
+            if (_ofHosts.TryGetValue(name, out rate)) return rate;
+        return _ofOtherAddresses;
+    }
 
     /// <summary>A listener for IPv6 sees IPv4 addresses in another form.</summary>
     private static IPAddress Plain(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;

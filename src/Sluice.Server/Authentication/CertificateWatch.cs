@@ -39,11 +39,7 @@ internal sealed class CertificateWatch(IReadOnlyDictionary<string, ListenerTls> 
 
         void CheckConcerned(Lane lane)
         {
-            BrokerConfigLayers now = _settings;
-            BrokerConfigLayers after = now.With(
-                changes.Aggregate(now.Configs.Of(ConfigResource.Broker(now.NodeId)),
-                    static (all, change) => change.Value is null ? all.Remove(change.Name) : all.SetItem(change.Name, change.Value)),
-                ofAllNodes: false);
+            BrokerConfigLayers after = _settings.WithOwn(changes);
             string? problem = concerned.Select(listener => listener.Check(after)).FirstOrDefault(static found => found is not null);
             caller.Post(_ => onChecked(problem));
         }

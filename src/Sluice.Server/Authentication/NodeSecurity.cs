@@ -33,6 +33,7 @@ internal sealed class NodeSecurity
     private readonly List<(string Name, LoginLanes Owner)> _wantedLanes = [];
     private readonly List<Lane> _lanes = [];
     private readonly List<SettingProblem> _problems = [];
+    private Action<Lane, Exception>? _fault; // null unless lanes may be created
     private LoginServices? _ofClients;
     private LoginServices? _ofControllers;
     private Func<ListenerConfig, SecurityImage> _usersOf = static _ => SecurityImage.Empty;
@@ -60,7 +61,7 @@ internal sealed class NodeSecurity
             ToControllers = LoadPeer(config, "sasl.mechanism.controller.protocol", "login-to-controllers");
         }
 
-        if (_tls.Count > 0) Certificates = new CertificateWatch(_tls, _layers);
+        if (_tls.Count > 0) Certificates = new CertificateWatch(_tls.ToDictionary(), _layers);
         if (_problems.Count > 0) throw new SettingsException([.. _problems.Distinct()]);
     }
 
@@ -84,22 +85,55 @@ internal sealed class NodeSecurity
         SecurityImage stored = _ofControllers is null ? SecurityImage.Empty : metadata.ReadStoredUsers();
         _usersOf = listener => (metadata.HasCaughtUp || !_settings.Listeners.IsController(listener.Name))
             && metadata.Image is { Features.MetadataVersion: >= 0 } image ? image.Security : stored;
-        foreach ((string name, LoginLanes owner) in _wantedLanes) owner.Add(CreateLane(name, owner));
+        _fault = fault;
+        CreateWantedLanes();
         _oauth.Start(name => CreateLane(name, PassiveLaneOwner.Instance));
         if (Certificates is null) return;
         Certificates.Start(CreateLane("certificates", PassiveLaneOwner.Instance), _layers.Long(OwnSettings.TlsReloadIntervalMs));
         metadata.AddPublisher(Certificates);
+    }
 
-        Lane CreateLane(string name, ILaneOwner owner)
-        {
-            _lanes.Add(_seams.Scheduler.Create(new LaneSettings(name, MailboxCapacity: 16, Yields: true), owner, transport: null, fault));
-            return _lanes[^1];
-        }
+    /// <summary>Loads what a listener needs that is added at run time, or returns null for PLAINTEXT. Only one lane may call it.</summary>
+    /// <exception cref="SettingsException">Settings, or the files that they name, can't be used.</exception>
+    public ListenerSecurity? Add(ListenerEndpoint listener, TypedSettings settings)
+    {
+        if (listener.Protocol == SecurityProtocol.Plaintext) return null;
+        var config = new ListenerConfig(listener.Name, listener.Protocol, settings, _seams);
+        _problems.Clear();
+        _tls.Remove(listener.Name);
+        if (config.UsesSasl && config.EnabledMechanisms.Contains("OAUTHBEARER"))
+            Report(config, new(ListenerConfig.Enabled, "A listener with OAUTHBEARER must be in the node's file."));
+        else LoadListener(config, connects: false);
+        if (_problems.Count > 0) throw new SettingsException([.. _problems.Distinct()]);
+        CreateWantedLanes();
+        return _listeners[listener.Name];
     }
 
     public void Stop()
     {
-        foreach (Lane lane in _lanes) _seams.Scheduler.Stop(lane);
+        lock (_lanes)
+        {
+            _fault = null;
+            foreach (Lane lane in _lanes) _seams.Scheduler.Stop(lane);
+        }
+    }
+
+    private void CreateWantedLanes()
+    {
+        lock (_lanes)
+        {
+            while (_fault is not null && _wantedLanes is [(string name, LoginLanes owner), ..])
+            {
+                owner.Add(CreateLane(name, owner));
+                _wantedLanes.RemoveAt(0);
+            }
+        }
+    }
+
+    private Lane CreateLane(string name, ILaneOwner owner)
+    {
+        _lanes.Add(_seams.Scheduler.Create(new LaneSettings(name, MailboxCapacity: 16, Yields: true), owner, transport: null, _fault!));
+        return _lanes[^1];
     }
 
     private void LoadListener(ListenerConfig config, bool connects)

@@ -13,9 +13,11 @@ internal sealed class BlockingPool
     /// <summary>The most work that <see cref="TryRunPatiently"/> lets wait.</summary>
     private const int QueueLimit = 256;
 
-    private readonly Worker[] _workers;
+    private readonly Func<int, Worker?> _createWorker;
     private readonly Queue<IPoolWork> _patient = []; // also the lock for both queues
     private readonly Queue<IPoolWork> _batches = [];
+    private volatile Worker[] _workers;
+    private volatile int _inUse; // the first so many workers get work
     private int _patientWorkers;
     private uint _turns; // of the two queues
     private int _next;
@@ -29,10 +31,20 @@ internal sealed class BlockingPool
             Lane lane = scheduler.Create(new LaneSettings($"pool-{i}"), PassiveLaneOwner.Instance, transport: null, fault);
             _workers[i] = new Worker(lane, maxPlainBytes);
         }
+        _inUse = workers;
+        _createWorker = i => scheduler.TryCreate($"pool-{i}", fault) is { } added ? new Worker(added, maxPlainBytes) : null;
     }
 
     /// <summary>Requests that wait for a worker, or for their next step.</summary>
     public WaitingRequests Requests { get; }
+
+    /// <summary>Lets so many workers do the work from now on. Returns false if there are no threads for all. For one lane only.</summary>
+    public bool TryResize(int workers)
+    {
+        while (_workers.Length < workers && _createWorker(_workers.Length) is { } added) _workers = [.. _workers, added];
+        _inUse = Math.Clamp(workers, 1, _workers.Length);
+        return _inUse >= workers;
+    }
 
     /// <summary>
     /// Gives work to a worker, however much waits already. Each connection may have only one such request. Can be called from any lane.
@@ -64,14 +76,19 @@ internal sealed class BlockingPool
         {
             if (queue.Count >= limit) return false;
             queue.Enqueue(work);
-            if (_patientWorkers >= Math.Max(1, _workers.Length / 2)) return true;
+            if (_patientWorkers >= Math.Max(1, _inUse / 2)) return true;
             _patientWorkers++;
         }
         PostPatient();
         return true;
     }
 
-    private Worker NextWorker() => _workers[(uint)Interlocked.Increment(ref _next) % (uint)_workers.Length];
+    private Worker NextWorker()
+    {
+        // The number is read first, because it grows after the array.
+        uint index = (uint)Interlocked.Increment(ref _next) % (uint)_inUse;
+        return _workers[index];
+    }
 
     private void PostPatient()
     {

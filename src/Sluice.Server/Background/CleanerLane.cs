@@ -78,6 +78,7 @@ internal sealed partial class CleanerLane
     {
         if (_compaction is { } compaction)
             return (long)Math.Min(compaction.IoBytes / Settings.BytesPerMs, int.MaxValue) - Lane.Now.MsSince(_begun);
+        if (!_cleaner.IsInUse(this)) return MaxPauseMs;
         return _restingSince is { } since ? Settings.BackoffMs - Lane.Now.MsSince(since) : 0;
     }
 

@@ -14,15 +14,19 @@ internal sealed class LogCleaner
     private readonly Lock _gate = new();
     private readonly HashSet<Partition> _taken = []; // being compacted, or set aside
     private readonly HashSet<Partition> _setAside = [];
-    private readonly CleanerLane[] _lanes = [];
+    private readonly Func<int, Lane?> _createLane;
+    private volatile CleanerLane[] _lanes = [];
+    private volatile int _laneCount;
     private Instant? _measuredAt;
     private double _maxDirtyRatio;
 
     public LogCleaner(IScheduler scheduler, CleanerServices services, Action<Lane, Exception> fault)
     {
         Services = services;
+        _createLane = i => scheduler.TryCreate($"cleaner-{i}", fault);
         if (!services.Settings().Boolean("log.cleaner.enable")) return;
-        _lanes = new CleanerLane[CleanerSettings.LanesOf(services.Settings())];
+        _laneCount = CleanerSettings.LanesOf(services.Settings());
+        _lanes = new CleanerLane[_laneCount];
         for (int i = 0; i < _lanes.Length; i++)
         {
             Lane lane = scheduler.Create(new LaneSettings($"cleaner-{i}"), PassiveLaneOwner.Instance, transport: null, fault);
@@ -32,7 +36,25 @@ internal sealed class LogCleaner
 
     public CleanerServices Services { get; }
 
-    public int LaneCount => _lanes.Length;
+    /// <summary>How many lanes compact. Further ones only finish the log that they have.</summary>
+    public int LaneCount => _laneCount;
+
+    public bool IsInUse(CleanerLane lane) => Array.IndexOf(_lanes, lane) < _laneCount;
+
+    /// <summary>Follows <c>log.cleaner.threads</c> after the start. Returns false if threads are lacking. On the replica lane.</summary>
+    public bool TryResize()
+    {
+        if (_lanes.Length == 0) return true; // compaction is off
+        int wanted = CleanerSettings.LanesOf(Services.Settings());
+        while (_lanes.Length < wanted && _createLane(_lanes.Length) is { } lane)
+        {
+            var added = new CleanerLane(this, lane);
+            _lanes = [.. _lanes, added];
+            lane.Post(_ => added.Start());
+        }
+        _laneCount = Math.Min(wanted, _lanes.Length);
+        return _laneCount == wanted;
+    }
 
     /// <summary>Starts to compact, because the node is running. Can be called from any lane.</summary>
     public void Start()

@@ -32,6 +32,9 @@ internal sealed class ControllerTurn
     /// <summary>Who has sent the request, and what they may do. It is not set for the requests that this node makes for itself.</summary>
     public Access Access { get; set; }
 
+    /// <summary>True if a client has sent the request to a listener for controllers, so that no broker has checked it.</summary>
+    public bool IsDirect { get; set; }
+
     /// <summary>
     /// Counts created and deleted partitions, and returns false if the client has used up its quota. Null without a quota.
     /// </summary>

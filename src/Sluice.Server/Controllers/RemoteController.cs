@@ -16,8 +16,6 @@ namespace Sluice.Server.Controllers;
 /// </summary>
 internal sealed class RemoteController
 {
-    private const int RequestTimeoutMs = 30_000; // as controller.socket.timeout.ms
-
     /// <summary>The pause before a request looks for the active controller again.</summary>
     private const int RetryMs = 50;
 
@@ -52,13 +50,13 @@ internal sealed class RemoteController
         _clientSettings = new PeerSettings
         {
             ClientId = string.Create(System.Globalization.CultureInfo.InvariantCulture, $"broker-{services.Settings.NodeId}"),
-            RequestTimeoutMs = RequestTimeoutMs,
+            RequestTimeoutMs = Math.Max(1, services.Settings.Int("controller.socket.timeout.ms")),
             Security = services.Security,
             MaxResponseBytes = int.MaxValue - sizeof(int), // clients can ask for long responses, and one that is refused is asked for again
         };
 
         // If a heartbeat is lost on the way, there must be time for another one before the session ends.
-        int timeoutMs = Math.Clamp(services.Settings.Cluster.SessionTimeoutMs / 2, 1, RequestTimeoutMs);
+        int timeoutMs = Math.Clamp(services.Settings.Cluster.SessionTimeoutMs / 2, 1, _clientSettings.RequestTimeoutMs);
         _ownSettings = _clientSettings with { RequestTimeoutMs = timeoutMs };
     }
 

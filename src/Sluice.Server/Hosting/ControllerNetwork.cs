@@ -1,7 +1,6 @@
 using System.Net;
 using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
-using Sluice.Metadata.Configs;
 using Sluice.Server.Authentication;
 using Sluice.Server.Network;
 using Sluice.Server.Quorum;
@@ -39,10 +38,7 @@ internal sealed class ControllerNetwork
         var dispatcher = new RequestDispatcher(table, view, quotas, new HeapGuard(seams), state);
         Loop = new ProcessorLoop("controller", limits, dispatcher, connections, memory, log) { ColdReader = new NoColdReads() };
         Loop.Start(seams.Scheduler, seams.Transport, new LaneSettings("", MailboxCapacity: 65_536), fault);
-
-        // Only the limits in the file count. Otherwise one change could cut off the quorum, and nobody could undo it.
-        BrokerConfigLayers atStart = view.Current.TopicSettings.Layers;
-        _acceptor = new Acceptor([Loop], connections, log, () => atStart);
+        _acceptor = new Acceptor([Loop], connections, log, new ControllerLimits(view).Read, view.Current.LimitedHosts);
     }
 
     /// <summary>The address of each listener, with its actual port.</summary>

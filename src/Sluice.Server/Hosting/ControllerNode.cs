@@ -39,7 +39,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         _settings = settings;
         _directories = directories;
         _security = new NodeSecurity(settings, seams, directories.ClusterId);
-        _view = new PublishedView(BrokerView.AtStart(settings, seams.Loggers, directories.ClusterId));
+        _view = new PublishedView(BrokerView.AtStart(settings, seams, directories.ClusterId, OnFault));
         Metadata = NodeMetadata.Open(settings, seams, directories, _security, clientResponses: null, OnFault);
         Metadata.AddPublisher(this);
         _network = new ControllerNetwork(
@@ -81,6 +81,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
     public void Start(Action onRunning, Action<Exception> onFailed)
     {
         _seams.Log.NodeStarting(_settings.NodeId, _directories.ClusterId, string.Join(", ", _directories.All.Select(d => d.Path)));
+        if (_settings.WithoutEffect.Count > 0) _seams.Log.SettingsWithoutEffect(string.Join(", ", _settings.WithoutEffect));
         _onRunning = onRunning;
         _onFailed = onFailed;
         Metadata.Start();

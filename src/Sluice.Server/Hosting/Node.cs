@@ -29,6 +29,7 @@ public sealed class Node : INode
     private readonly BrokerSettings _settings;
     private readonly LogDirectories _directories;
     private readonly NodeParts _parts;
+    private readonly SettingsFollower _follower;
     private readonly Dictionary<string, IPEndPoint> _endpoints = [];
     private Action? _onRunning;
     private Action<Exception>? _onFailed;
@@ -48,6 +49,7 @@ public sealed class Node : INode
             OnLogsOpen = OnLogsOpen,
             OnImageApplied = OnImageApplied,
         });
+        _follower = new SettingsFollower(settings, seams, _parts, OnLaneFailed);
         Telemetry = new NodeTelemetry(_parts.View, _parts.Metadata, _parts.Network.Loops, seams.Scheduler.Time, () => _state)
         {
             Broker = (_parts, directories.Data),
@@ -119,11 +121,15 @@ public sealed class Node : INode
     }
 
     /// <inheritdoc/>
-    public void Stop(Action onStopped) => new NodeStop(_seams, _settings, _directories, _parts, SetState).Start(() =>
+    public void Stop(Action onStopped)
     {
-        _seams.Log.NodeStopped(_settings.NodeId);
-        onStopped();
-    });
+        _follower.Stop();
+        new NodeStop(_seams, _settings, _directories, _parts, SetState).Start(() =>
+        {
+            _seams.Log.NodeStopped(_settings.NodeId);
+            onStopped();
+        });
+    }
 
     private void Listen()
     {
@@ -149,6 +155,7 @@ public sealed class Node : INode
     private void OnImageApplied(MetadataImage image)
     {
         if (_state == NodeState.Recovery && _areLogsOpen && image.Cluster.IsAlive(_settings.NodeId)) Run(image);
+        if (_state == NodeState.Running) _follower.Follow();
     }
 
     private void OnLogsOpen(LoadedReplicas found)

@@ -56,9 +56,9 @@ internal sealed class NodeNetwork
             loops[i].Start(seams.Scheduler, seams.Transport, lane, fault);
         }
         Loops = loops;
-        Acceptor = new Acceptor(loops, Connections, log, () => parts.View.Current.TopicSettings.Layers)
+        Acceptor = new Acceptor(loops, Connections, log, () => parts.View.Current.TopicSettings.Layers, parts.View.Current.LimitedHosts)
         {
-            AddressRates = new AddressRates(settings.Quotas, () => parts.View.Current.Quotas),
+            AddressRates = new AddressRates(settings.Quotas, address => parts.View.Current.ConnectionsPerSecond(address)),
         };
     }
 

@@ -31,7 +31,7 @@ internal sealed class NodeParts
     {
         Security = new NodeSecurity(settings, seams, directories.ClusterId);
         View = new PublishedView(
-            BrokerView.AtStart(settings, seams.Loggers, directories.ClusterId) with { Certificates = Security.Certificates });
+            BrokerView.AtStart(settings, seams, directories.ClusterId, events.OnLaneFailed) with { Certificates = Security.Certificates });
         foreach (LogDirectory directory in directories.Data)
         {
             _flushers.Add(directory, new LogFlusher(seams.Scheduler, directory, RequestFlush, events.OnLaneFailed));

@@ -65,8 +65,7 @@ internal static class NodeReplicas
             Log = seams.Loggers.Logs,
             Directories = directories.Data,
             AreDirectoriesComplete = directories.IsComplete,
-            RecoveryLanesPerDirectory =
-                (int)Math.Clamp(seams.Memory.RecoveryLanes / settings.Disk.LogDirs.Count, 1, settings.Disk.RecoveryThreadsPerDir),
+            MaxRecoveryLanesPerDirectory = (int)Math.Clamp(seams.Memory.RecoveryLanes / settings.Disk.LogDirs.Count, 1, int.MaxValue),
             Partitions = parts.Partitions,
             Fetchers = parts.Fetchers,
             View = parts.View,

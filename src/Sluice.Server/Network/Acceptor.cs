@@ -26,21 +26,25 @@ internal sealed class Acceptor : ILaneOwner
     private readonly ConnectionAdmission _counter;
     private readonly INetworkLog _log;
     private readonly Func<TypedSettings> _settings;
+    private readonly LimitedHosts? _hosts;
     private readonly ConnectionRate _rate = new();
     private readonly List<OpenListener> _listeners = [];
     private readonly HashSet<ClosingConnection> _closing = [];
     private readonly WaitingRoom _room;
     private ConnectionLimits _limits;
 
-    public Acceptor(IReadOnlyList<ProcessorLoop> loops, ConnectionAdmission counter, INetworkLog log, Func<TypedSettings> settings)
+    public Acceptor(
+        IReadOnlyList<ProcessorLoop> loops, ConnectionAdmission counter, INetworkLog log, Func<TypedSettings> settings,
+        LimitedHosts? hosts = null)
     {
+        _hosts = hosts;
         _loops = loops;
         _settings = settings;
         _counter = counter;
         _log = log;
         _room = new WaitingRoom(guest => LeastLoadedLoop().Assign(guest.Socket, guest.Listener), guest =>
         {
-            _counter.Remove(guest.Address);
+            _counter.Remove(guest.Address, guest.Listener.Name);
             Close(guest.Socket, guest.Listener, CloseReason.TooManyLogins, "Too many connections have not logged in.");
         });
         FollowSettings();
@@ -56,7 +60,7 @@ internal sealed class Acceptor : ILaneOwner
     public IPEndPoint Open(ITransport transport, ListenerBinding binding, int backlog)
     {
         IListener listener = transport.Listen(binding.Host, binding.Port, backlog, binding.SharesPort);
-        _listeners.Add(new OpenListener(this, listener, binding) { Rate = { PerSecond = _limits.PerSecondOf(binding.Name) } });
+        _listeners.Add(new OpenListener(this, listener, binding));
         return listener.Local;
     }
 
@@ -66,6 +70,23 @@ internal sealed class Acceptor : ILaneOwner
         Lane lane = scheduler.Create(new LaneSettings(name, Yields: true), this, transport, fault);
         foreach (OpenListener listener in _listeners) lane.Post(listener);
         return lane;
+    }
+
+    /// <summary>Accepts the connections of one more listener. On the lane.</summary>
+    public void Add(IListener socket, ListenerBinding binding, Lane lane)
+    {
+        _listeners.Add(new OpenListener(this, socket, binding));
+        _listeners[^1].Run(lane);
+    }
+
+    /// <summary>Closes a listener and its connections. On the lane.</summary>
+    public void Remove(string name)
+    {
+        OpenListener listener = _listeners.First(one => one.Binding.Name == name);
+        _listeners.Remove(listener);
+        listener.Socket.Dispose();
+        while (listener.Binding.Security is not null && _room.TryCloseOldest()) continue;
+        foreach (ProcessorLoop loop in _loops) loop.Lane.Post(_ => loop.CloseAllOf(listener.Binding));
     }
 
     /// <summary>Closes the listeners. Must run on the lane, or after the lane was stopped.</summary>
@@ -90,7 +111,7 @@ internal sealed class Acceptor : ILaneOwner
         {
             bool isFull = _counter.IsFull(_limits, listener.Binding.Kind, out bool outOfDescriptors);
             if (isFull && _room.TryCloseOldest()) continue;
-            if (isFull || !IsWithinRate(listener, lane.Now))
+            if (isFull || _counter.CountOf(listener.Binding.Name) >= listener.MaxConnections || !IsWithinRate(listener, lane.Now))
             {
                 Pause(lane, listener, isFull && outOfDescriptors);
                 return;
@@ -113,14 +134,15 @@ internal sealed class Acceptor : ILaneOwner
     }
 
     private bool TryCount(IPAddress address, ListenerBinding listener) =>
-        _counter.TryAdd(_limits, address) || (_room.TryCloseOldestOf((address, listener.Name)) && _counter.TryAdd(_limits, address));
+        _counter.TryAdd(_limits, address, listener.Name)
+        || (_room.TryCloseOldestOf((address, listener.Name)) && _counter.TryAdd(_limits, address, listener.Name));
 
     [MemberNotNull(nameof(_limits))]
     private void FollowSettings()
     {
-        _limits = new ConnectionLimits(_settings());
+        _limits = new ConnectionLimits(_settings(), _hosts);
         _rate.PerSecond = _limits.PerSecond;
-        foreach (OpenListener listener in _listeners) listener.Rate.PerSecond = _limits.PerSecondOf(listener.Binding.Name);
+        foreach (OpenListener listener in _listeners) listener.Follow(_limits);
     }
 
     /// <summary>
@@ -178,6 +200,7 @@ internal sealed class Acceptor : ILaneOwner
             Socket = socket;
             Binding = binding;
             RetryTimer = new ListenerRetry(this);
+            Follow(acceptor._limits);
         }
 
         internal IListener Socket { get; }
@@ -188,7 +211,12 @@ internal sealed class Acceptor : ILaneOwner
 
         internal ConnectionRate Rate { get; } = new();
 
+        internal int MaxConnections { get; private set; }
+
         internal bool IsPaused { get; set; }
+
+        internal void Follow(ConnectionLimits limits) =>
+            (MaxConnections, Rate.PerSecond) = (limits.TotalOf(Binding.Name), limits.PerSecondOf(Binding.Name));
 
         public void Run(Lane lane)
         {
@@ -210,7 +238,7 @@ internal sealed class Acceptor : ILaneOwner
         public override void Fire(Lane lane)
         {
             if (!acceptor._closing.Remove(this)) return;
-            acceptor._counter.Remove(address);
+            acceptor._counter.Remove(address, binding.Name);
             acceptor.Close(socket, binding, CloseReason.TooManyPerSecond);
         }
     }

@@ -8,7 +8,7 @@ namespace Sluice.Server.Network;
 /// <summary>
 /// Limits how many connections per second each address may open (<c>connection_creation_rate</c>, KIP-612). Owned by the acceptor's lane.
 /// </summary>
-internal sealed class AddressRates(QuotaSettings settings, Func<QuotaRules> rules)
+internal sealed class AddressRates(QuotaSettings settings, Func<IPAddress, double> limitOf)
 {
     /// <summary>Idle addresses are forgotten when there are this many, or twice as many as were active the last time.</summary>
     private const int FirstCleanup = 1024;
@@ -19,7 +19,7 @@ internal sealed class AddressRates(QuotaSettings settings, Func<QuotaRules> rule
     /// <summary>Counts a new connection. If the address has opened too many, returns how long it must wait, and doesn't count it.</summary>
     public int AddAndGetThrottleMs(IPAddress address, Instant now)
     {
-        double limit = rules().ConnectionsPerSecond(address);
+        double limit = limitOf(address);
         if (double.IsPositiveInfinity(limit)) return 0;
         if (!_rates.TryGetValue(address, out SampledRate? rate))
         {

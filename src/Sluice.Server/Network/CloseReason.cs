@@ -80,6 +80,6 @@ internal enum CloseReason
     /// <summary>A request came after the end of the SASL session.</summary>
     SessionExpired,
 
-    /// <summary>The node stops.</summary>
+    /// <summary>The node stops, or the listener was removed.</summary>
     Stopping,
 }

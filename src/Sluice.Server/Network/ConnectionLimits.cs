@@ -1,6 +1,5 @@
 using System.Net;
 using Sluice.Metadata.Configs;
-using Sluice.Server.Settings;
 
 namespace Sluice.Server.Network;
 
@@ -10,16 +9,19 @@ internal sealed class ConnectionLimits
     private const string Overrides = "max.connections.per.ip.overrides";
 
     private readonly Dictionary<IPAddress, int> _ofAddresses = [];
+    private readonly Dictionary<string, int> _ofHosts = [];
+    private readonly LimitedHosts? _known;
 
-    public ConnectionLimits(TypedSettings settings)
+    public ConnectionLimits(TypedSettings settings, LimitedHosts? known = null)
     {
-        Settings = settings;
+        (Settings, _known) = (settings, known);
         Total = settings.Int("max.connections");
         PerAddress = settings.Int("max.connections.per.ip");
         PerSecond = settings.Int("max.connection.creation.rate");
         foreach ((string host, int limit) in ReadOverrides(settings))
         {
             if (IPAddress.TryParse(host, out IPAddress? address)) _ofAddresses[address] = limit;
+            else if (host.Length > 0) _ofHosts[host] = limit;
         }
     }
 
@@ -37,25 +39,26 @@ internal sealed class ConnectionLimits
     /// </summary>
     public int PerSecond { get; }
 
-    /// <summary>Adds a warning for each override that is ignored, because it does not name an address.</summary>
-    public static void CheckOverrides(SettingReader settings)
-    {
-        foreach ((string host, _) in ReadOverrides(settings))
-        {
-            if (!IPAddress.TryParse(host, out _))
-                settings.Warn(Overrides, $"{Overrides}: {host} is not an IP address. Its limit is ignored.");
-        }
-    }
+    /// <summary>The names of the hosts that have a limit of their own.</summary>
+    public IEnumerable<string> Hosts => _ofHosts.Keys;
 
     /// <summary>Returns how many connections an address may have.</summary>
-    public int Of(IPAddress address) => _ofAddresses.GetValueOrDefault(address, PerAddress);
-
-    /// <summary>Returns a listener's own <c>max.connection.creation.rate</c>. Such settings name the listener in lower case.</summary>
-    public int PerSecondOf(string listener)
+    public int Of(IPAddress address)
     {
-        string name = $"listener.name.{listener.ToLowerInvariant()}.max.connection.creation.rate";
-        return (int?)Settings.FindSet(name)?.Number ?? int.MaxValue;
+        if (_ofAddresses.TryGetValue(address, out int limit)) return limit;
+        foreach (string name in _known?.NamesOf(address) ?? [])
+            if (_ofHosts.TryGetValue(name, out limit)) return limit;
+        return PerAddress;
     }
+
+    /// <summary>Returns a listener's own <c>max.connections</c>.</summary>
+    public int TotalOf(string listener) => OfListener(listener, "max.connections");
+
+    /// <summary>Returns a listener's own <c>max.connection.creation.rate</c>.</summary>
+    public int PerSecondOf(string listener) => OfListener(listener, "max.connection.creation.rate");
+
+    private int OfListener(string listener, string name) =>
+        (int?)Settings.FindSet(ListenerPrefix.Of(listener) + name)?.Number ?? int.MaxValue;
 
     private static IEnumerable<(string Host, int Limit)> ReadOverrides(TypedSettings settings)
     {

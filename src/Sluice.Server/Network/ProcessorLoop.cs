@@ -121,6 +121,13 @@ internal sealed class ProcessorLoop : ILaneOwner
         Buffers.Trim(0);
     }
 
+    /// <summary>Closes the connections of a listener that was removed. On the lane.</summary>
+    public void CloseAllOf(ListenerBinding listener)
+    {
+        foreach (ClientConnection connection in _connections.Where(one => ReferenceEquals(one.Listener, listener)).ToArray())
+            connection.Close(CloseReason.Stopping);
+    }
+
     void ILaneOwner.OnReady(Lane lane, in ReadyEvent ready)
     {
         if (ready.Token is PeerConnection peer)
@@ -247,7 +254,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     }
 
     /// <summary>Lets another connection take the place of a closed one.</summary>
-    internal void ReleasePlace(ClientConnection closed) => _counter.Remove(closed.ClientAddress);
+    internal void ReleasePlace(ClientConnection closed) => _counter.Remove(closed.ClientAddress, closed.Listener.Name);
 
     private void Open(IConnection socket, ListenerBinding listener)
     {

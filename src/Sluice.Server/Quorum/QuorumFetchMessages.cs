@@ -16,11 +16,12 @@ internal static class QuorumFetchMessages
     /// Creates the request. If it fails, <paramref name="onReply"/> gets an error, so that the raft node fetches again soon.
     /// </summary>
     public static PeerRequest CreateRequest(
-        RaftMessage.Fetch fetch, string clusterId, ILogger log, QuorumAddresses addresses, Action<RaftMessage.Reply> onReply)
+        RaftMessage.Fetch fetch, string clusterId, int maxBytes, ILogger log, QuorumAddresses addresses,
+        Action<RaftMessage.Reply> onReply)
     {
         var unreachable = new RaftMessage.FetchReply(fetch.Epoch, RaftError.BrokerNotAvailable, QuorumState.NoLeader);
         return new PeerRequest<FetchResponse>(
-            ApiKey.Fetch, _ => Create(fetch, clusterId, MetadataBatchWriter.MaxBatchBytes),
+            ApiKey.Fetch, _ => Create(fetch, clusterId, Math.Min(maxBytes, MetadataBatchWriter.MaxBatchBytes)),
             response => onReply(ReadSafely(response)
                 ?? (response is { ErrorCode: not 0 } ? unreachable with { Error = (RaftError)response.ErrorCode } : unreachable)));
 

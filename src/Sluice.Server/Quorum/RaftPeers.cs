@@ -18,6 +18,8 @@ internal sealed class RaftPeers(MetadataServices services, ITransport transport,
     private readonly Dictionary<(int Id, bool IsFetch), PeerConnection> _connections = [];
     private readonly Dictionary<(string Host, int Port), RaftError> _refusals = []; // of addresses that are not those of the quorum
     private readonly IReadOnlyList<VoterEndpoint> _own = VoterRecords.EndpointsOf(services.Settings.Listeners);
+    private readonly int _fetchBytes = services.Settings.Int("controller.quorum.fetch.max.bytes");
+    private readonly int _snapshotBytes = services.Settings.Int("controller.quorum.fetch.snapshot.max.bytes");
     private readonly PeerSettings _settings = new()
     {
         ClientId = string.Create(System.Globalization.CultureInfo.InvariantCulture, $"raft-client-{services.Settings.NodeId}"),
@@ -48,7 +50,7 @@ internal sealed class RaftPeers(MetadataServices services, ITransport transport,
             RaftMessage.Vote vote => VoteMessages.CreateRequest(vote, cluster, addresses, onReply),
             RaftMessage.BeginEpoch begin => QuorumEpochMessages.CreateRequest(begin, cluster, onReply),
             RaftMessage.EndEpoch end => QuorumEpochMessages.CreateRequest(end, cluster, _own, onReply),
-            RaftMessage.Fetch fetch => QuorumFetchMessages.CreateRequest(fetch, cluster, services.Log, addresses, reply =>
+            RaftMessage.Fetch fetch => QuorumFetchMessages.CreateRequest(fetch, cluster, _fetchBytes, services.Log, addresses, reply =>
             {
                 if (reply.Error == RaftError.BrokerNotAvailable && connection.IsRefused) onEnded();
                 OnFetched(connection, reply.Error);
@@ -66,7 +68,7 @@ internal sealed class RaftPeers(MetadataServices services, ITransport transport,
     public void FetchSnapshot(RaftMessage.FetchSnapshot message, int leader, Action<SnapshotPiece?> onPiece)
     {
         if (Find(leader, isFetch: true, addresses.Find(leader)) is not { } connection) onPiece(null);
-        else connection.Send(SnapshotMessages.CreateRequest(message, services.ClusterId, onPiece));
+        else connection.Send(SnapshotMessages.CreateRequest(message, services.ClusterId, _snapshotBytes, onPiece));
     }
 
     /// <summary>Says what is known about the addresses that were tried, for the operator.</summary>

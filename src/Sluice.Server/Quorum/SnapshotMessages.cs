@@ -10,9 +10,10 @@ namespace Sluice.Server.Quorum;
 internal static class SnapshotMessages
 {
     /// <summary>Creates the request. <paramref name="onPiece"/> gets null if there is no such piece.</summary>
-    public static PeerRequest CreateRequest(RaftMessage.FetchSnapshot fetch, string clusterId, Action<SnapshotPiece?> onPiece) =>
+    public static PeerRequest CreateRequest(
+        RaftMessage.FetchSnapshot fetch, string clusterId, int maxBytes, Action<SnapshotPiece?> onPiece) =>
         new PeerRequest<FetchSnapshotResponse>(
-            ApiKey.FetchSnapshot, _ => Create(fetch, clusterId, MetadataBatchWriter.MaxBatchBytes),
+            ApiKey.FetchSnapshot, _ => Create(fetch, clusterId, Math.Min(maxBytes, MetadataBatchWriter.MaxBatchBytes)),
             response => onPiece(response is null ? null : Read(response, fetch.SnapshotId)));
 
     private static FetchSnapshotRequest Create(RaftMessage.FetchSnapshot fetch, string clusterId, int maxBytes) => new()

@@ -53,6 +53,7 @@ internal sealed class BrokerLifecycle
     private Instant _registerBy;
     private ErrorCode _refusal;
     private long _lastEpoch = -1; // of the last registration, also if it has ended since
+    private List<Uuid> _sentCordoned = [];
     private bool _isReplaced;
     private bool _isRequestPending;
     private bool _areLogsOpen;
@@ -90,6 +91,8 @@ internal sealed class BrokerLifecycle
 
     private bool IsStopWaiting => _onWaitOver is not null || _onMayStop is not null;
 
+    private bool HasCordonChanged => !_sentCordoned.SequenceEqual(FindCordoned());
+
     /// <summary>Returns true if the image has the registration of this process. Can be called from any lane.</summary>
     public bool IsRegisteredIn(MetadataImage image) => image.Cluster.Broker(_settings.NodeId)?.IncarnationId == IncarnationId;
 
@@ -109,6 +112,12 @@ internal sealed class BrokerLifecycle
     {
         _areLogsOpen = true;
         SendNext(lane);
+    });
+
+    /// <summary>Tells the controller at once if other directories are cordoned now. Can be called from any lane.</summary>
+    public void OnSettingsChanged() => _metadata.Lane.Post(lane =>
+    {
+        if (BrokerEpoch >= 0 && HasCordonChanged) SendNext(lane);
     });
 
     /// <summary>
@@ -165,6 +174,7 @@ internal sealed class BrokerLifecycle
         if (_mayStop) return;
         if (_onMayStop is null && _lastEpoch < 0 && lane.Now >= _registerBy) throw NotRegistered();
         if (_isRequestPending) return;
+        _sentCordoned = FindCordoned();
         MetadataImage image = _metadata.Image;
         if (image.Features.MetadataVersion < 0 || IsReplaced(image) || IsReasonUnknown(image))
         {
@@ -209,14 +219,15 @@ internal sealed class BrokerLifecycle
             && image.Cluster.Broker(_settings.NodeId) is { Directories.IsEmpty: true });
 
     /// <summary>
-    /// Returns the ids of the cordoned directories. If all data directories are cordoned, the metadata directory is included,
-    /// so that the controller places no replicas on this broker.
+    /// Returns the ids of the cordoned directories. If all data directories that work are cordoned, the metadata directory is
+    /// included, so that the controller places no replicas on this broker.
     /// </summary>
     private List<Uuid> FindCordoned()
     {
         TypedSettings settings = _settingsInForce();
         LogDirectory[] cordoned = [.. _dataDirectories.Where(directory => CordonedDirectories.Contains(settings, directory))];
-        return [.. (cordoned.Length == _dataDirectories.Length ? _directories : cordoned).Select(static directory => directory.Id)];
+        bool areAll = cordoned.Length > 0 && _dataDirectories.Except(cordoned).All(static directory => directory.IsOffline);
+        return [.. (areAll ? _directories : cordoned).Select(static directory => directory.Id)];
     }
 
     private void SendLater(Lane lane)
@@ -224,7 +235,7 @@ internal sealed class BrokerLifecycle
         _isRequestPending = false;
         if (_mayStop) return;
         int pauseMs = _refusal != ErrorCode.None ? RetryMs
-            : _isFenced || IsStopWaiting ? FastHeartbeatMs
+            : _isFenced || IsStopWaiting || HasCordonChanged ? FastHeartbeatMs
             : _settings.Cluster.HeartbeatIntervalMs;
         lane.Arm(_timer, lane.Now.PlusMs(pauseMs));
     }
@@ -307,7 +318,9 @@ internal sealed class BrokerLifecycle
             WantFence = !owner._areLogsOpen || owner.IsReportingLoss,
             WantShutDown = owner._onMayStop is not null,
             OfflineLogDirs = [.. owner._directories.Where(static directory => directory.IsOffline).Select(static one => one.Id)],
-            CordonedLogDirs = owner.FindCordoned(),
+            CordonedLogDirs = MetadataVersions.HasCordonedDirectories(owner._metadata.Image.Features.MetadataVersion)
+                ? owner._sentCordoned
+                : null,
         };
 
         protected override ControllerResult<BrokerHeartbeatResponse> Decide(ControllerTurn turn, BrokerHeartbeatRequest request) =>

@@ -10,14 +10,18 @@ namespace Sluice.Server.Replicas;
 /// </summary>
 internal static class CordonedDirectories
 {
+    public const string Setting = "cordoned.log.dirs";
+
     private const string All = "*";
 
-    public static bool Contains(TypedSettings settings, LogDirectory directory)
+    public static bool Contains(TypedSettings settings, LogDirectory directory) => Contains(settings, directory.Path);
+
+    public static bool Contains(TypedSettings settings, string directory)
     {
-        foreach (string path in settings.List("cordoned.log.dirs"))
+        foreach (string path in settings.List(Setting))
         {
             // No directory has a null character in its path, and .NET throws an exception for such a path.
-            if (path == All || (!path.Contains('\0') && DiskSettings.FullPath(path) == directory.Path)) return true;
+            if (path == All || (!path.Contains('\0') && DiskSettings.FullPath(path) == directory)) return true;
         }
         return false;
     }

@@ -7,6 +7,7 @@ using Sluice.Server.Background;
 using Sluice.Server.Partitions;
 using Sluice.Server.Quorum;
 using Sluice.Server.Requests;
+using Sluice.Server.Settings;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Replicas;
@@ -78,7 +79,9 @@ internal sealed class ReplicaDriver : IMetadataPublisher
     private void ReportIgnoredSettings()
     {
         BrokerConfigLayers layers = _settings.Layers;
-        string ignored = string.Join(", ", layers.IgnoredNames.Union(layers.DynamicNames.Where(SettingsReadAtStart.Contains)));
+        IEnumerable<string> ofFile = layers.DynamicNames.Where(
+            name => SettingsReadAtStart.Contains(name) && !ListenerChanges.IsOfAddedListener(_services.View.Current.Settings, name));
+        string ignored = string.Join(", ", layers.IgnoredNames.Union(ofFile));
         if (ignored.Length > 0) _services.Log.SettingsIgnored(ignored);
     }
 

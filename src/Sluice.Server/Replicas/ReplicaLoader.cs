@@ -2,6 +2,7 @@ using Sluice.Base.Lanes;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
 using Sluice.Server.Background;
+using Sluice.Server.Settings;
 using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
@@ -37,7 +38,7 @@ internal sealed class ReplicaLoader(
         foreach (LogDirectory directory in services.Directories)
         {
             if (directory.IsOffline) continue;
-            var lanes = new Lane[services.RecoveryLanesPerDirectory];
+            var lanes = new Lane[Math.Min(DiskSettings.RecoveryThreadsOf(settings.Layers), services.MaxRecoveryLanesPerDirectory)];
             for (int i = 0; i < lanes.Length; i++)
             {
                 var lane = new LaneSettings($"recovery-{directory.Path}-{i}");

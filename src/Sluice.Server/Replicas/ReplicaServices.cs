@@ -24,8 +24,8 @@ internal sealed record ReplicaServices
     /// <summary>True if every directory of <c>log.dirs</c> could be opened.</summary>
     public required bool AreDirectoriesComplete { get; init; }
 
-    /// <summary><c>num.recovery.threads.per.data.dir</c>.</summary>
-    public required int RecoveryLanesPerDirectory { get; init; }
+    /// <summary>The most lanes that the memory allows, whatever <c>num.recovery.threads.per.data.dir</c> says.</summary>
+    public required int MaxRecoveryLanesPerDirectory { get; init; }
 
     /// <summary>What the partitions need.</summary>
     public required PartitionServices Partitions { get; init; }

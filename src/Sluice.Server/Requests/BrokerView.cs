@@ -1,3 +1,5 @@
+using System.Net;
+using Sluice.Base.Lanes;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
@@ -39,6 +41,12 @@ internal sealed record BrokerView
     /// <summary>Checks changes of key stores and trust stores. It is null unless the node is a broker with TLS.</summary>
     public CertificateWatch? Certificates { get; init; }
 
+    /// <summary>Looks up names of hosts without blocking the caller.</summary>
+    public required HostLookups Lookups { get; init; }
+
+    /// <summary>The addresses of the hosts that have limits for connections. They can change at any time.</summary>
+    public required LimitedHosts LimitedHosts { get; init; }
+
     /// <summary>The cluster's metadata.</summary>
     public required MetadataImage Image { get; init; }
 
@@ -61,22 +69,29 @@ internal sealed record BrokerView
     public Access AccessOf(RequestContext context, Caller caller, ApiKey api) =>
         Authorizer is null ? new Access(caller) : Authorizer.AccessOf(context, caller, api, Image);
 
+    /// <summary>Returns how many connections per second an address may open, or infinity.</summary>
+    public double ConnectionsPerSecond(IPAddress address) => Quotas.ConnectionsPerSecond(address, LimitedHosts.NamesOf(address));
+
     /// <summary>Returns the name of a topic, or null if the metadata doesn't have it.</summary>
     public string? FindTopicName(Uuid id) => Image.Topics.Find(id)?.Name;
 
     /// <summary>What the node knows before it has read the metadata.</summary>
-    public static BrokerView AtStart(BrokerSettings settings, NodeLoggers loggers, string clusterId)
+    public static BrokerView AtStart(BrokerSettings settings, NodeSeams seams, string clusterId, Action<Lane, Exception> fault)
     {
         Dictionary<string, string> fromFile = settings.Properties.ToDictionary();
         if (fromFile.TryGetValue("listeners", out string? listeners)) fromFile.TryAdd("advertised.listeners", listeners);
+        var layers = new BrokerConfigLayers(ConfigsImage.Empty, settings.NodeId, fromFile);
+        var lookups = new HostLookups(seams.Scheduler, seams.Transport, fault);
         return new BrokerView
         {
             Settings = settings,
             ClusterId = clusterId,
-            Loggers = loggers,
-            Authorizer = settings.Authorization is { } checks ? new NodeAuthorizer(checks, loggers.Authorizer) : null,
+            Loggers = seams.Loggers,
+            Lookups = lookups,
+            LimitedHosts = new LimitedHosts(lookups, layers, seams.Loggers.Network),
+            Authorizer = settings.Authorization is { } checks ? new NodeAuthorizer(checks, seams.Loggers.Authorizer) : null,
             Image = MetadataImage.Empty,
-            TopicSettings = new TopicLogSettings(new BrokerConfigLayers(ConfigsImage.Empty, settings.NodeId, fromFile)),
+            TopicSettings = new TopicLogSettings(layers),
             Topics = HostedTopics.Empty,
         };
     }

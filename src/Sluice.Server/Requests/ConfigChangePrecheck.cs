@@ -36,16 +36,16 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
     /// <param name="changesOf">The changed settings of a resource.</param>
     /// <param name="decide">What a controller with the metadata and the file of this broker would decide.</param>
     /// <param name="refuse">Creates the result for a refused resource.</param>
-    /// <param name="submit">Gets the results for the refused resources.</param>
+    /// <param name="submit">Gets the results for the refused resources, and what the response should wait for.</param>
     public void TakeRefused<TResource, TResult>(
         RequestContext context, List<TResource> resources, Func<TResource, (sbyte Type, string Name)> nameOf,
         Func<TResource, IReadOnlyList<RequestedChange>> changesOf,
         Func<Controller, TResource, (ApiError Error, IReadOnlyList<MetadataRecord> Records)> decide,
-        Func<TResource, ErrorCode, string?, TResult> refuse, Action<List<TResult>> submit)
+        Func<TResource, ErrorCode, string?, TResult> refuse, Action<List<TResult>, AwaitedEffect?> submit)
     {
         if (context.Listener.Kind == ListenerKind.Controller)
         {
-            submit([]);
+            submit([], null);
             return;
         }
         List<TResult> results = [];
@@ -54,7 +54,7 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
         foreach (TResource resource in resources)
             CollectionsMarshal.GetValueRefOrAddDefault(times, nameOf(resource), out _)++;
         bool hasDecidedOwn = false;
-        (TResource Resource, IReadOnlyList<MetadataRecord> Records)? own = null;
+        (TResource Resource, OwnSettingsChange Change)? own = null;
         foreach (TResource resource in resources)
         {
             (sbyte type, string name) = nameOf(resource);
@@ -69,7 +69,9 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
                 // This broker has many names, such as 1 and 01, and each decision takes a while.
                 (error, IReadOnlyList<MetadataRecord> records) = hasDecidedOwn ? (Repeated, []) : decide(CreateController(), resource);
                 hasDecidedOwn = true;
-                if (!error.IsFailure) own = (resource, records);
+                var change = new OwnSettingsChange(view, records);
+                if (!error.IsFailure) error = change.CheckListeners();
+                if (!error.IsFailure) own = (resource, change);
             }
             if (!error.IsFailure) continue;
             results.Add(refuse(resource, error.Code, error.Text));
@@ -78,14 +80,14 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
         resources.RemoveAll(resource => refused.Contains(nameOf(resource)));
         if (own is not { } accepted || view.Certificates is not { } certificates)
         {
-            submit(results);
+            submit(results, own?.Change.Effect);
             return;
         }
-        certificates.Check([.. accepted.Records.Select(static one => one.Message).OfType<ConfigRecord>()], context.Loop.Lane, problem =>
+        certificates.Check(accepted.Change.Records, context.Loop.Lane, problem =>
         {
             if (problem is not null && resources.Remove(accepted.Resource))
                 results.Add(refuse(accepted.Resource, ErrorCode.InvalidRequest, new ApiError(ErrorCode.InvalidRequest, problem).Text));
-            context.CloseIfFails(submit, results);
+            context.CloseIfFails(all => submit(all, problem is null ? accepted.Change.Effect : null), results);
         });
     }
 

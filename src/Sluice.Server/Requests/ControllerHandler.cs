@@ -43,8 +43,12 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
     protected override void Handle(RequestContext context, BrokerView view, TRequest request) =>
         Submit(context, view, request, TakeDenied(view.AccessOf(context), request));
 
-    /// <summary>Sends the request to the controller. <paramref name="complete"/> may add to the response before it is sent.</summary>
-    protected void Submit(RequestContext context, BrokerView view, TRequest request, Action<TResponse>? complete)
+    /// <summary>
+    /// Sends the request to the controller. <paramref name="complete"/> may add to the response before it is sent. A broker holds the
+    /// response for a moment until its metadata shows <paramref name="effect"/>.
+    /// </summary>
+    protected void Submit(
+        RequestContext context, BrokerView view, TRequest request, Action<TResponse>? complete, AwaitedEffect? effect = null)
     {
         int timeoutMs = TimeoutMs(request);
         var work = new Work(driver, this, context, view.AccessOf(context), request, context.ReceivedAt.PlusMs(timeoutMs), complete)
@@ -53,6 +57,7 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
             HeldBytes = context.ApiKey is ApiKey.BrokerHeartbeat or ApiKey.BrokerRegistration or ApiKey.AlterPartition
                 ? 0
                 : context.HeldBytes,
+            Effect = effect,
         };
         // A timeout of 0 is checked here, because the clock of the metadata lane may be behind the one of this loop.
         if (timeoutMs <= 0 || !driver.TrySubmit(work)) work.OnRefused(ErrorCode.RequestTimedOut, context.Loop.Lane);
@@ -96,6 +101,8 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
     {
         private readonly MutationCharge? _mutations = context.Quota?.BeginMutations(context.ApiKey, context.ApiVersion);
 
+        public AwaitedEffect? Effect { get; init; }
+
         /// <summary>Only brokers hide from clients that another node has become the controller.</summary>
         private bool IsForwarding => context.Listener.Kind != ListenerKind.Controller;
 
@@ -109,11 +116,18 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
             }
         }
 
-        public override ControllerResult<TResponse> Decide(ControllerTurn turn) => turn.Now >= deadline
-            ? new([], handler.Refuse(request, ErrorCode.RequestTimedOut))
-            : handler.Decide(turn, access, request, context.ApiVersion, _mutations, ref complete);
+        public override ControllerResult<TResponse> Decide(ControllerTurn turn)
+        {
+            if (turn.Now >= deadline) return new([], handler.Refuse(request, ErrorCode.RequestTimedOut));
+            turn.IsDirect = !IsForwarding;
+            return handler.Decide(turn, access, request, context.ApiVersion, _mutations, ref complete);
+        }
 
-        public override void OnResponse(TResponse response, Lane lane) => Send(() => response);
+        public override void OnResponse(TResponse response, Lane lane)
+        {
+            if (Effect is null) Send(() => response);
+            else Effect.Await(driver, lane, () => Send(() => response));
+        }
 
         public override void OnRefused(ErrorCode error, Lane lane) => Send(() => handler.Refuse(request, error));
 

@@ -24,5 +24,6 @@ internal sealed class PublishedView(BrokerView initial)
             Topics = topics,
             Quotas = ReferenceEquals(before.Image.ClientQuotas, image.ClientQuotas) ? before.Quotas : new QuotaRules(image.ClientQuotas),
         };
+        before.LimitedHosts.Follow(topicSettings.Layers, _current.Quotas);
     }
 }

@@ -1,6 +1,5 @@
 using Sluice.Metadata.Configs;
 using Sluice.Security.Sasl;
-using Sluice.Server.Network;
 using Sluice.Storage.Remote;
 
 namespace Sluice.Server.Settings;
@@ -26,7 +25,6 @@ public sealed class BrokerSettings
         Roles = ReadRoles();
         Listeners = new ListenerReader(_reader, Roles, machineName).Read();
         Network = NetworkSettings.Read(_reader, Listeners);
-        ConnectionLimits.CheckOverrides(_reader);
         Fetch = FetchSettings.Read(_reader);
         Quotas = QuotaSettings.Read(_reader);
         Disk = DiskSettings.Read(_reader);

@@ -1,3 +1,5 @@
+using Sluice.Metadata.Configs;
+
 namespace Sluice.Server.Settings;
 
 /// <summary>Where the logs are, and how often a node checks and flushes them. The rest are settings of topics.</summary>
@@ -20,9 +22,6 @@ public sealed record DiskSettings
 
     /// <summary><see cref="LogDirs"/>, followed by the metadata directory if it is a different one.</summary>
     public IReadOnlyList<string> AllDirs => LogDirs.Contains(MetadataLogDir) ? LogDirs : [.. LogDirs, MetadataLogDir];
-
-    /// <summary><c>num.recovery.threads.per.data.dir</c>.</summary>
-    public required int RecoveryThreadsPerDir { get; init; }
 
     /// <summary><c>log.retention.check.interval.ms</c>.</summary>
     public required long RetentionCheckIntervalMs { get; init; }
@@ -54,6 +53,10 @@ public sealed record DiskSettings
     /// <summary><c>sluice.log.disk</c>: <see cref="OwnSettings.Linux"/> or <see cref="OwnSettings.Portable"/>.</summary>
     public required string Disk { get; init; }
 
+    /// <summary>How many logs of a directory a start opens at the same time. By then the node knows what was set at run time.</summary>
+    internal static int RecoveryThreadsOf(TypedSettings settings) =>
+        Math.Clamp(settings.Int("num.recovery.threads.per.data.dir"), 1, MaxRecoveryThreads);
+
     internal static DiskSettings Read(SettingReader settings)
     {
         string name = settings.IsSet("log.dirs") ? "log.dirs" : "log.dir";
@@ -63,7 +66,6 @@ public sealed record DiskSettings
         {
             LogDirs = dirs,
             MetadataLogDir = string.IsNullOrEmpty(metadata) ? dirs[0] : Absolute(settings, "metadata.log.dir", metadata),
-            RecoveryThreadsPerDir = Math.Min(MaxRecoveryThreads, settings.Int("num.recovery.threads.per.data.dir")),
             RetentionCheckIntervalMs = settings.Long("log.retention.check.interval.ms"),
             InitialTaskDelayMs = settings.Long("log.initial.task.delay.ms"),
             FlushSchedulerIntervalMs = settings.Long("log.flush.scheduler.interval.ms") is > 0 and long ms ? ms : long.MaxValue,

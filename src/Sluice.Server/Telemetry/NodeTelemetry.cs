@@ -135,7 +135,7 @@ public sealed class NodeTelemetry
         {
             Traffic = traffic,
             ThrottledBytesPerSecond = parts.Partitions.ThrottledBytesPerSecond,
-            Disk = new DiskReading(directories, flushes.Sum(), _flushes.Increase(flushes, now)),
+            Disk = new DiskReading(directories, flushes.Sum(), _flushes.Increase(flushes, now)).WithCordonsOf(parts.View.Current),
             Verifications = (verifications.Sum(), _verifications.Increase(verifications, now)),
             Cleaner = parts.Cleaner.Read(now),
             Tiering = parts.Tiering?.Attempts,

@@ -8,15 +8,39 @@ internal sealed class RemoteLanes
 {
     private const int MaxLanes = 256;
 
-    private readonly Lane[] _lanes;
+    private readonly Func<int, Lane?> _createLane;
+    private readonly List<Lane> _lanes;
     private readonly Stack<Lane> _idle;
     private readonly Queue<Action> _waiting = []; // also the lock
+    private int _maxBusy;
+    private bool _isStopped;
 
     public RemoteLanes(IScheduler scheduler, string name, int count, Action<Lane, Exception> fault)
     {
         _lanes = [.. Enumerable.Range(0, Math.Min(count, MaxLanes))
             .Select(i => scheduler.Create(new LaneSettings($"{name}-{i}"), PassiveLaneOwner.Instance, transport: null, fault))];
         _idle = new Stack<Lane>(_lanes);
+        _maxBusy = _lanes.Count;
+        _createLane = i => scheduler.TryCreate($"{name}-{i}", fault);
+    }
+
+    private int Busy => _lanes.Count - _idle.Count;
+
+    /// <summary>Lets so many lanes work at the same time from now on. Returns false if there are no threads for all.</summary>
+    public bool TryResize(int count)
+    {
+        lock (_waiting)
+        {
+            if (_isStopped) return true;
+            _maxBusy = Math.Clamp(count, 1, MaxLanes);
+            while (_lanes.Count < _maxBusy && _createLane(_lanes.Count) is { } added)
+            {
+                _lanes.Add(added);
+                _idle.Push(added);
+            }
+            for (int i = 0; i < _waiting.Count && Busy < _maxBusy && _idle.TryPop(out Lane? lane); i++) lane.Post(RunNext);
+            return _lanes.Count >= _maxBusy;
+        }
     }
 
     /// <summary>Queues work without a limit. The caller must have one, such as one job for each partition.</summary>
@@ -25,12 +49,12 @@ internal sealed class RemoteLanes
     /// <summary>Returns false if the queue is full.</summary>
     public bool TryRun(Action work, int maxWaiting)
     {
-        Lane? lane;
+        Lane? lane = null;
         lock (_waiting)
         {
             if (_waiting.Count >= maxWaiting) return false;
             _waiting.Enqueue(work);
-            _idle.TryPop(out lane);
+            if (Busy < _maxBusy) _idle.TryPop(out lane);
         }
 
         lane?.Post(RunNext);
@@ -38,14 +62,18 @@ internal sealed class RemoteLanes
     }
 
     /// <summary>Drops the queued work. It does not wait for calls that are under way.</summary>
-    public void Stop(IScheduler scheduler) => Array.ForEach(_lanes, scheduler.Stop);
+    public void Stop(IScheduler scheduler)
+    {
+        lock (_waiting) _isStopped = true;
+        _lanes.ForEach(scheduler.Stop);
+    }
 
     private void RunNext(Lane lane)
     {
-        Action? work;
+        Action? work = null;
         lock (_waiting)
         {
-            if (!_waiting.TryDequeue(out work)) _idle.Push(lane);
+            if (Busy > _maxBusy || !_waiting.TryDequeue(out work)) _idle.Push(lane);
         }
 
         if (work is null) return;

@@ -42,10 +42,24 @@ internal static class SettingsPage
             [Security](../security.md) describes the settings of the authorizer, such as `super.users`.
             """);
         page.AddTable([.. Headings, "Change with"], byEffect[true].Select(static one => Describe(one, DescribeChange(one))));
+        page.Add("### Settings that only the file changes");
+        page.Add("""
+            Apache Kafka accepts these at run time, and so does Sluice, but it logs that they have no effect there. A setting of the type
+            class can only name Kafka's own classes, whose work Sluice does itself, so there is nothing to change.
+            """);
+        AddReasons(page, byEffect[true].Where(static one => one.UpdateMode != SettingUpdateMode.ReadOnly), SettingsReadAtStart.FindReason);
         page.Add("### Settings without effect");
         page.Add("A node accepts these, so that a file of Apache Kafka works. It names those that you have changed when it starts.");
-        page.Add(string.Join('\n', byEffect[false].Select(static one => $"* {Code(one.Name)}")));
+        AddReasons(page, byEffect[false], SettingsWithoutEffect.FindReason);
     }
+
+    private static void AddReasons(Markdown page, IEnumerable<SettingDefinition> settings, Func<string, string?> findReason) =>
+        page.AddTable(
+            ["Settings", "Why"],
+            from setting in settings
+            group Code(setting.Name) by findReason(setting.Name) into same
+            where same.Key is not null
+            select new string?[] { string.Join(", ", same), same.Key });
 
     private static void AddInheriting(Markdown page, SettingScope scope, string flag)
     {

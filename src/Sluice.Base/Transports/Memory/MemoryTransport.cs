@@ -58,6 +58,12 @@ public sealed class MemoryTransport : ITransport
         }
     }
 
+    /// <inheritdoc/>
+    public IPAddress[] LookUp(string host)
+    {
+        lock (_network.Gate) return _network.Find(this, host) is { } found ? [found.Address] : [];
+    }
+
     /// <summary>Closes all listeners and connections of the host, as the system does when a process has ended.</summary>
     public void CloseAll()
     {

@@ -17,7 +17,7 @@ internal sealed class AlterConfigsHandler(MetadataDriver driver)
     public override ApiKey Key => ApiKey.AlterConfigs;
 
     protected override ControllerResult<AlterConfigsResponse> Decide(ControllerTurn turn, AlterConfigsRequest request, short version) =>
-        turn.Controller.Configs.Replace(request);
+        turn.Controller.Configs.Replace(request, turn.IsDirect);
 
     protected override void Handle(RequestContext context, BrokerView view, AlterConfigsRequest request)
     {
@@ -34,8 +34,11 @@ internal sealed class AlterConfigsHandler(MetadataDriver driver)
                 return (new ApiError((ErrorCode)result.ErrorCode, result.ErrorMessage), decided.Records);
             },
             Result,
-            refused => Submit(context, view, request, addDenied + (response => response.Responses =
-                order.Sort([.. response.Responses, .. refused], static one => (one.ResourceType, one.ResourceName)))));
+            (refused, effect) => Submit(
+                context, view, request,
+                addDenied + (response => response.Responses =
+                    order.Sort([.. response.Responses, .. refused], static one => (one.ResourceType, one.ResourceName))),
+                request.ValidateOnly ? null : effect));
     }
 
     protected override AlterConfigsResponse Refuse(AlterConfigsRequest request, ErrorCode error) =>

@@ -1,3 +1,4 @@
+using Sluice.Metadata.Features;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -30,18 +31,14 @@ internal sealed class DescribeLogDirsHandler(IReadOnlyList<LogDirectory> directo
 
     private DescribeLogDirsResponseResult Describe(LogDirectory directory, BrokerView view, NamedPartitions? wanted)
     {
-        var result = new DescribeLogDirsResponseResult
-        {
-            LogDir = directory.Path,
-            TotalBytes = -1,
-            UsableBytes = -1,
-            IsCordoned = CordonedDirectories.Contains(view.TopicSettings.Layers, directory),
-        };
+        var result = new DescribeLogDirsResponseResult { LogDir = directory.Path, TotalBytes = -1, UsableBytes = -1 };
         if (directory.IsOffline)
         {
             result.ErrorCode = (short)ErrorCode.KafkaStorageError;
             return result;
         }
+        result.IsCordoned = MetadataVersions.HasCordonedDirectories(view.Image.Features.MetadataVersion)
+            && CordonedDirectories.Contains(view.TopicSettings.Layers, directory);
         if (spaces[directory].Last is { } space) (result.TotalBytes, result.UsableBytes) = (space.TotalBytes, space.UsableBytes);
         foreach (HostedTopic topic in wanted?.Topics.Select(name => view.Topics.Find(name)).OfType<HostedTopic>() ?? view.Topics.Topics)
         {

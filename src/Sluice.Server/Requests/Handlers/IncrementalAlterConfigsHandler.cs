@@ -18,7 +18,7 @@ internal sealed class IncrementalAlterConfigsHandler(MetadataDriver driver)
 
     protected override ControllerResult<IncrementalAlterConfigsResponse> Decide(ControllerTurn turn,
         IncrementalAlterConfigsRequest request, short version) =>
-        turn.Controller.Configs.Alter(request);
+        turn.Controller.Configs.Alter(request, turn.IsDirect);
 
     protected override void Handle(RequestContext context, BrokerView view, IncrementalAlterConfigsRequest request)
     {
@@ -37,8 +37,11 @@ internal sealed class IncrementalAlterConfigsHandler(MetadataDriver driver)
                 return (new ApiError((ErrorCode)result.ErrorCode, result.ErrorMessage), decided.Records);
             },
             Result,
-            refused => Submit(context, view, request, addDenied + (response => response.Responses =
-                order.Sort([.. response.Responses, .. refused, .. loggers], static one => (one.ResourceType, one.ResourceName)))));
+            (refused, effect) => Submit(
+                context, view, request,
+                addDenied + (response => response.Responses =
+                    order.Sort([.. response.Responses, .. refused, .. loggers], static one => (one.ResourceType, one.ResourceName))),
+                request.ValidateOnly ? null : effect));
     }
 
     protected override IncrementalAlterConfigsResponse Refuse(IncrementalAlterConfigsRequest request, ErrorCode error) =>

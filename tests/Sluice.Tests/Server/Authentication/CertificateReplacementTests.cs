@@ -1,8 +1,10 @@
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Sluice.Base.Transports.Tls;
 using Sluice.Protocol.Errors;
 using Sluice.Security.Tls;
+using Sluice.Server.Authentication;
 using Sluice.Storage.Checkpoints;
 using Xunit;
 
@@ -79,6 +81,68 @@ public sealed class CertificateReplacementTests
         Assert.False(_node.Node!.View.TopicSettings.Layers.IsSet(Location));
         AssertShown(SteppedTls.OfNodes);
     }
+
+    [Fact]
+    [TakesEffect("ssl.keystore.type", "ssl.keystore.location", "ssl.keystore.password", "ssl.key.password")]
+    public void A_key_store_of_another_type_replaces_the_first()
+    {
+        AtomicFile.Write(_node.Disk, "/keys/second", _next.ToPkcs12("secret"));
+
+        Assert.Equal(ErrorCode.None, Alter(
+            ("keystore.type", "PKCS12"), ("keystore.location", "/keys/second"), ("keystore.password", "secret"),
+            ("key.password", "secret")));
+
+        AssertShown(_next);
+    }
+
+    [Fact]
+    [TakesEffect("ssl.keystore.key", "ssl.keystore.certificate.chain", "ssl.truststore.certificates")]
+    public void Stores_in_settings_are_replaced()
+    {
+        SteppedNode node = SecureNode.Start(("ssl.client.auth", "required"));
+        var other = new DevelopmentCertificates(SteppedTls.Start);
+        Assert.False(node.ConnectTls(own: SteppedTls.IssueNode(by: other)).IsServed());
+
+        Assert.Equal(ErrorCode.None, node.Connect().AlterBroker(
+            1, [.. other.ToSettings(_next).Select(static one => ($"listener.name.ssl.{one.Key}", (string?)one.Value))]));
+
+        IssuedCertificate own = SteppedTls.IssueNode(by: other);
+        using TlsConnection tls = SteppedTls.Encrypt(node.OpenSocket(SecureNode.SslPort), SecureNode.ContextOf(own));
+        Assert.True(node.Connect(tls).IsServed());
+        Assert.Equal(X509Certificate2.CreateFromPem(_next.CertificatePem).Thumbprint, tls.RemoteCertificate!.Thumbprint);
+    }
+
+    [Theory]
+    [InlineData("ssl.enabled.protocols", "TLSv1.3")]
+    [InlineData("ssl.cipher.suites", "TLS_AES_128_GCM_SHA256")]
+    [TakesEffect]
+    public void A_listener_stops_to_speak_an_old_version(string name, string value)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Other systems choose the cipher suites themselves.");
+        Assert.True(IsOldClientServed());
+        Assert.Equal(ErrorCode.None, _client.AlterBroker(1, ($"listener.name.plaintext.{name}", value)));
+        Assert.False(IsOldClientServed());
+
+        bool IsOldClientServed() => _node.Connect(SteppedTls.Encrypt(_node.OpenSocket(), version: SslProtocols.Tls12)).IsServed();
+    }
+
+    /// <summary>A listener loads its stores again only if a setting has changed that they were loaded from.</summary>
+    [Theory]
+    [InlineData("ssl.protocol", "TLSv1.2")]
+    [InlineData("ssl.endpoint.identification.algorithm", "")]
+    [TakesEffect]
+    public void The_next_connections_to_other_brokers_have_the_new_settings(string name, string value)
+    {
+        ListenerTls tls = _node.Node!.Telemetry.Broker!.Value.Parts.Security.Of("PLAINTEXT")!.Tls!;
+        TlsClientSettings before = tls.Client;
+
+        Assert.Equal(ErrorCode.None, _client.AlterBroker(1, ($"listener.name.plaintext.{name}", value)));
+
+        Assert.NotSame(before, tls.Client);
+    }
+
+    private ErrorCode Alter(params (string Name, string Value)[] settings) =>
+        _client.AlterBroker(1, [.. settings.Select(static one => ($"listener.name.plaintext.ssl.{one.Name}", (string?)one.Value))]);
 
     private void Write(string path, IssuedCertificate certificate) =>
         AtomicFile.Write(_node.Disk, path, Encoding.ASCII.GetBytes($"{certificate.KeyPem}\n{certificate.CertificatePem}"));

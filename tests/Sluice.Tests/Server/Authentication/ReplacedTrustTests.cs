@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Sluice.Protocol.Errors;
 using Sluice.Security.Tls;
@@ -43,10 +44,34 @@ public sealed class ReplacedTrustTests
         bool Trusts(DevelopmentCertificates authority) => node.ConnectTls(own: SteppedTls.IssueNode(by: authority)).IsServed();
     }
 
+    [Fact]
+    [TakesEffect("ssl.truststore.type", "ssl.truststore.location", "ssl.truststore.password", "sluice.ssl.crl.location")]
+    public void A_trust_store_of_another_type_replaces_the_first_and_a_revocation_list_must_exist()
+    {
+        const string prefix = "listener.name.ssl.";
+        var next = new DevelopmentCertificates(SteppedTls.Start);
+        var node = new SteppedNode(1, SteppedOptions.With(
+        [
+            .. SecureNode.Settings(("ssl.client.auth", "required"), ("ssl.truststore.location", "/first"))
+                .Where(static one => one.Name != "ssl.truststore.certificates"),
+        ]));
+        AtomicFile.Write(node.Disk, "/first", Encoding.ASCII.GetBytes(SteppedTls.Authority.AuthorityPem));
+        AtomicFile.Write(node.Disk, "/second", X509Certificate2.CreateFromPem(next.AuthorityPem).Export(X509ContentType.Pkcs12, "secret"));
+        node.Start();
+
+        Assert.Equal(ErrorCode.None, node.Connect().AlterBroker(
+            1, (prefix + "ssl.truststore.type", "PKCS12"), (prefix + "ssl.truststore.location", "/second"),
+            (prefix + "ssl.truststore.password", "secret")));
+
+        Assert.True(node.ConnectTls(own: SteppedTls.IssueNode(by: next)).IsServed());
+        Assert.Equal(ErrorCode.InvalidRequest, node.Connect().AlterBroker(1, (prefix + "sluice.ssl.crl.location", "/missing")));
+    }
+
     [Theory]
     [InlineData("required", "none", false)]
     [InlineData("required", "requested", false)]
     [InlineData("none", "none", true)]
+    [TakesEffect("ssl.client.auth")]
     public void Client_authentication_never_gets_weaker_than_in_the_file_of_the_node(string inFile, string later, bool isOpen)
     {
         SteppedNode node = SecureNode.Start(("listener.name.ssl.ssl.client.auth", inFile));

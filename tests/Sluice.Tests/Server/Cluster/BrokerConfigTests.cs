@@ -20,6 +20,7 @@ public sealed class BrokerConfigTests
     [InlineData("max.connections.per.ip", "0")]
     [InlineData("log.cleaner.dedupe.buffer.size", "1")]
     [InlineData("cordoned.log.dirs", "/elsewhere")]
+    [InlineData("cordoned.log.dirs", "*,/data")]
     public void The_broker_refuses_what_contradicts_its_file(string name, string value)
     {
         Assert.Equal(ErrorCode.InvalidRequest, Change(_broker.Connect(), name, value));
@@ -28,12 +29,14 @@ public sealed class BrokerConfigTests
     }
 
     /// <summary>The controller's own port takes settings that it can't judge.</summary>
-    [Fact]
-    public void A_cordoned_directory_that_cannot_exist_does_no_harm()
+    [Theory]
+    [InlineData("cordoned.log.dirs", "/no\0where", ErrorCode.InvalidConfig)]
+    [InlineData("listeners", "no listener", ErrorCode.None)]
+    public void A_value_that_the_broker_would_refuse_does_no_harm(string name, string value, ErrorCode expected)
     {
         SteppedClient controller = _cluster.Leader!.Connect(port: SteppedMember.ControllerPort);
 
-        Assert.Equal(ErrorCode.None, Change(controller, "cordoned.log.dirs", "/no\0where"));
+        Assert.Equal(expected, Change(controller, name, value));
         _cluster.RunUntil(() => _broker.Failure is not null, maxMs: 10_000);
 
         Assert.Null(_broker.Failure);

@@ -20,6 +20,8 @@ public sealed class ReplicationThrottleTests
     [Theory]
     [InlineData("leader")]
     [InlineData("follower")]
+    [TakesEffect("leader.replication.throttled.replicas", "follower.replication.throttled.replicas")]
+    [TakesEffect("leader.replication.throttled.rate", "follower.replication.throttled.rate")]
     public void A_new_replica_is_copied_at_the_throttled_rate(string side)
     {
         (int leader, int added) = CreateFilledTopic(Topic);

@@ -113,6 +113,7 @@ public sealed class ReturnTests
     }
 
     [Fact]
+    [TakesEffect("unclean.leader.election.enable")]
     public void An_unclean_election_lets_all_replicas_have_the_same_records()
     {
         Leader().Connect().AlterTopic(Topic, ("unclean.leader.election.enable", "true"));

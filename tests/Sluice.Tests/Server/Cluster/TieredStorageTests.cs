@@ -105,6 +105,7 @@ public sealed class TieredStorageTests : TieredCluster
     }
 
     [Fact]
+    [TakesEffect("remote.storage.enable", "remote.log.copy.disable", "remote.log.delete.on.disable")]
     public void Tiering_can_be_paused_and_ended_and_begun_again()
     {
         Start(1, "a");
@@ -136,6 +137,7 @@ public sealed class TieredStorageTests : TieredCluster
     }
 
     [Fact]
+    [TakesEffect("remote.log.manager.copy.max.bytes.per.second", "remote.log.manager.fetch.max.bytes.per.second")]
     public void Quotas_limit_the_bytes_that_are_copied_and_read()
     {
         Start(1);

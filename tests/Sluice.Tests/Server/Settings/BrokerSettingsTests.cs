@@ -170,7 +170,7 @@ public sealed class BrokerSettingsTests
         BrokerSettings settings = Read("max.connections.per.ip.overrides=127.0.0.1:5, host:6 ,[::1]:7", "max.connections.per.ip=9");
         var limits = new ConnectionLimits(new SettingReader(settings.Properties));
         Assert.Equal([5, 7, 9], new[] { IPAddress.Loopback, IPAddress.IPv6Loopback, IPAddress.Any }.Select(limits.Of));
-        Assert.Contains("host is not an IP address", Assert.Single(settings.Warnings).Message, StringComparison.Ordinal);
+        Assert.Equal("host", Assert.Single(limits.Hosts));
     }
 
     [Fact]

@@ -55,8 +55,9 @@ public sealed partial class SettingsWithoutEffectTests
         properties.Set("group.initial.rebalance.delay.ms", "0", "sluice up");
         properties.Set("listener.name.plaintext.max.connections", "5", "server.properties:3");
         properties.Set("listener.name.plaintext.max.connection.creation.rate", "5", "server.properties:4");
+        properties.Set("listener.name.plaintext.num.network.threads", "5", "server.properties:6");
         properties.Set("log.retention.ms", "5", "server.properties:5");
-        Assert.Equal(["listener.name.plaintext.max.connections", "metrics.num.samples"], SettingsWithoutEffect.In(properties));
+        Assert.Equal(["listener.name.plaintext.num.network.threads", "metrics.num.samples"], SettingsWithoutEffect.In(properties));
     }
 
     private static HashSet<string> NamesInCode()

@@ -9,6 +9,7 @@ namespace Sluice.Tests.Server.Stepped;
 public sealed class ChangedSettingsTests
 {
     [Fact]
+    [TakesEffect("max.connections", "max.connections.per.ip")]
     public void Limits_for_connections_can_be_changed()
     {
         SteppedNode node = SteppedNode.Running();
@@ -89,8 +90,8 @@ public sealed class ChangedSettingsTests
     }
 
     [Theory]
-    [InlineData("num.io.threads", "9")]
-    [InlineData("log.cleaner.threads", "2")]
+    [InlineData("num.network.threads", "4")]
+    [InlineData("config.providers", "file")]
     public void A_warning_names_a_setting_that_only_the_file_can_change(string name, string value)
     {
         SteppedNode node = SteppedNode.Running();

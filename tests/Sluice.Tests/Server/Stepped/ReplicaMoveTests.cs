@@ -77,6 +77,7 @@ public sealed class ReplicaMoveTests : IDiskFaults
     }
 
     [Fact]
+    [TakesEffect("replica.alter.log.dirs.io.max.bytes.per.second")]
     public void DescribeLogDirs_shows_how_far_a_move_is()
     {
         Limit(1);

@@ -68,6 +68,8 @@ internal static class MetadataFindings
         if (value is not null && value.Split("${").Skip(1).Any(static rest => rest.Split('}') is [var inner, _, ..] && inner.Contains(':')))
             return Finding.Problem(check, $"{name} has a placeholder, which Sluice replaces only in server.properties.", MoveToFile);
         if (PluginFindings.Judge(name, value ?? "", definition.Check(value) is not null) is { } plugin) return plugin;
+        if (name == "listeners")
+            return Finding.Problem(check, $"{name} was set at run time, but Sluice advertises only those of its file.", MoveToFile);
         if (SettingsReadAtStart.Contains(name))
         {
             // Another number of threads does no harm, but clients would miss a listener or a login.

@@ -260,6 +260,7 @@ public sealed class LogCleanerTests
     [Theory]
     [InlineData("log.cleaner.backoff.ms", "86400000", "50")]
     [InlineData("log.cleaner.io.max.bytes.per.second", "1", "1000000")]
+    [TakesEffect("log.cleaner.backoff.ms", "log.cleaner.io.max.bytes.per.second")]
     public void The_cleaner_follows_its_new_settings_at_once(string name, string before, string after)
     {
         SteppedNode node = SteppedNode.Running(options: SteppedOptions.With(

@@ -24,6 +24,7 @@ public sealed class QuotaRequestTests
     }
 
     [Fact]
+    [TakesEffect("producer_byte_rate")]
     public void A_producer_that_sends_too_much_waits_before_its_next_request()
     {
         Limit("client-id", "app", "producer_byte_rate", BytesPerSecond);
@@ -60,6 +61,7 @@ public sealed class QuotaRequestTests
     }
 
     [Fact]
+    [TakesEffect("consumer_byte_rate")]
     public void A_throttled_consumer_gets_an_empty_response_and_later_all_records()
     {
         for (int i = 0; i < 10; i++) Produce(_client, 4_000);
@@ -111,6 +113,7 @@ public sealed class QuotaRequestTests
     }
 
     [Fact]
+    [TakesEffect("request_percentage")]
     public void Requests_that_took_too_much_time_throttle_the_next_for_at_most_a_window()
     {
         Limit("client-id", "app", "request_percentage", 10);
@@ -124,6 +127,7 @@ public sealed class QuotaRequestTests
     }
 
     [Fact]
+    [TakesEffect("controller_mutation_rate")]
     public void A_client_that_creates_too_many_partitions_is_refused()
     {
         Limit("client-id", "app", "controller_mutation_rate", 1);
@@ -155,6 +159,7 @@ public sealed class QuotaRequestTests
     }
 
     [Fact]
+    [TakesEffect("connection_creation_rate")]
     public void Connections_beyond_the_rate_of_an_address_are_closed_after_a_while()
     {
         Limit("ip", null, "connection_creation_rate", 1);

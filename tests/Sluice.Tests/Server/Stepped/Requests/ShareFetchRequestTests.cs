@@ -226,6 +226,7 @@ public sealed class ShareFetchRequestTests
     [InlineData("earliest", "0-6#1")]
     [InlineData("by_duration:PT1M", "6-6#1")]
     [InlineData("by_duration:PT0.5S", "")]
+    [TakesEffect("share.auto.offset.reset")]
     public void A_group_chooses_where_it_begins(string reset, string expected)
     {
         _node.RunFor(61_000);
@@ -286,6 +287,7 @@ public sealed class ShareFetchRequestTests
     }
 
     [Fact]
+    [TakesEffect("share.isolation.level")]
     public void Deleted_and_aborted_records_are_passed_over()
     {
         _admin.AlterGroup("g", ("share.isolation.level", "read_committed"));
@@ -344,6 +346,36 @@ public sealed class ShareFetchRequestTests
         var request = new ShareFetchRequest { Topics = [new() { TopicId = _topic, Partitions = [new() { PartitionIndex = 9 }] }] };
         Assert.Equal("ShareSessionLimitReached", stranger.Fetch(request));
         Assert.Equal("0-4#1", Join().Fetch());
+    }
+
+    [Fact]
+    [TakesEffect("share.delivery.count.limit", "share.renew.acknowledge.enable")]
+    public void A_partition_that_is_being_read_follows_the_rules_of_its_group()
+    {
+        Member member = Join();
+        Assert.Equal("0-4#1", member.Fetch());
+        Assert.Equal(ErrorCode.None, member.Acknowledge(0, 4, Renew));
+
+        _admin.AlterGroup("g", ("share.delivery.count.limit", "2"), ("share.renew.acknowledge.enable", "false"));
+
+        Assert.NotEqual(ErrorCode.None, member.Acknowledge(0, 4, Renew));
+        Assert.Equal(ErrorCode.None, member.Acknowledge(0, 4, Release));
+        Assert.EndsWith("#2", member.Fetch(), StringComparison.Ordinal);
+        Assert.Equal(ErrorCode.None, member.Acknowledge(0, 0, Release));
+        Assert.DoesNotContain("#3", member.Fetch(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [TakesEffect("share.record.lock.duration.ms", "share.partition.max.record.locks")]
+    public void A_group_chooses_how_many_records_are_locked_and_for_how_long()
+    {
+        for (int i = 0; i < 3; i++) _admin.Produce("t", 0, Batches.Of([.. Enumerable.Repeat("x", 95)]));
+        _admin.AlterGroup("g", ("share.record.lock.duration.ms", "15000"), ("share.partition.max.record.locks", "100"));
+
+        Assert.Equal("0-99#1", Join().Fetch());
+        Assert.Equal("", Join().Fetch());
+        _node.RunFor(15_000);
+        Assert.Equal("0-99#2", Join().Fetch());
     }
 
     [Fact]

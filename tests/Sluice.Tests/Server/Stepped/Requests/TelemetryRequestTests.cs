@@ -54,6 +54,7 @@ public sealed class TelemetryRequestTests
     }
 
     [Fact]
+    [TakesEffect("interval.ms", "match", "metrics")]
     public void A_client_has_all_subscriptions_that_match_it()
     {
         Subscribe("mine", ("metrics", "b,a"), ("interval.ms", "500"), ("match", "client_id=a.*,client_software_name=unknown"));

@@ -1,0 +1,49 @@
+using Sluice.Base.Lanes;
+using Sluice.Metadata.Configs;
+using Sluice.Metadata.Images;
+using Sluice.Server.Settings;
+
+namespace Sluice.Server.Hosting;
+
+/// <summary>
+/// Applies the changes of broker settings for which the node must do something. Most parts read the current value whenever they need it.
+/// Owned by the replica lane.
+/// </summary>
+internal sealed class SettingsFollower(BrokerSettings file, NodeSeams seams, NodeParts parts, Action<Lane, Exception> fault)
+{
+    private readonly DynamicListeners _listeners = new(file, seams, parts, fault);
+    private object _own = ConfigsImage.Empty.Of(ConfigResource.Broker(file.NodeId));
+    private object _ofAll = ConfigsImage.Empty.Of(ConfigResource.ClusterDefault);
+
+    /// <summary>Must be called for each image while the node serves clients.</summary>
+    public void Follow()
+    {
+        BrokerConfigLayers settings = parts.View.Current.TopicSettings.Layers;
+        object own = settings.Configs.Of(ConfigResource.Broker(file.NodeId));
+        object ofAll = settings.Configs.Of(ConfigResource.ClusterDefault);
+        if (own != _own)
+        {
+            parts.Lifecycle.OnSettingsChanged();
+            _listeners.OnSettingsChanged();
+        }
+        if (own != _own || ofAll != _ofAll) ResizeLanes(settings);
+        (_own, _ofAll) = (own, ofAll);
+    }
+
+    /// <inheritdoc cref="DynamicListeners.Stop"/>
+    public void Stop() => _listeners.Stop();
+
+    private void ResizeLanes(BrokerConfigLayers settings)
+    {
+        Resize("num.io.threads", count => parts.Network.Pool.TryResize(Math.Min(count, seams.LoopLimit)));
+        Resize("log.cleaner.threads", _ => parts.Cleaner.TryResize());
+        if (parts.Tiering is not { } tiering) return;
+        Resize("remote.log.manager.copier.thread.pool.size", tiering.Copiers.TryResize);
+        Resize("remote.log.reader.threads", tiering.Readers.TryResize);
+
+        void Resize(string setting, Func<int, bool> tryResize)
+        {
+            if (!tryResize(settings.Int(setting))) seams.Log.TooFewThreads(setting);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+using Microsoft.Extensions.Logging;
+using Sluice.Server.Settings;
+
+namespace Sluice.Server.Hosting;
+
+/// <summary>What is logged about settings that change while the node runs: events 340 to 349.</summary>
+internal static partial class SettingsLogMessages
+{
+    [LoggerMessage(340, LogLevel.Warning,
+        "{Count} of the hosts that have a connection quota or are in max.connections.per.ip.overrides are unknown, such as {Host}. "
+        + "Their limits apply when DNS knows them.")]
+    public static partial void HostsUnknown(this ILogger log, int count, string host);
+
+    [LoggerMessage(341, LogLevel.Error, "The node can't follow the listeners that were set at run time: {Reason}")]
+    public static partial void ListenersNotChanged(this ILogger log, string reason);
+
+    [LoggerMessage(342, LogLevel.Information, "No longer listening on {Listener}.")]
+    public static partial void ListenerClosed(this ILogger log, ListenerEndpoint listener);
+
+    [LoggerMessage(343, LogLevel.Warning,
+        "The listener {Listener} keeps its address, although another one was set at run time. To move it, change the file and restart.")]
+    public static partial void ListenerNotMoved(this ILogger log, ListenerEndpoint listener);
+
+    [LoggerMessage(344, LogLevel.Warning,
+        "The system allows no further thread, so the node has fewer than {Setting} says. Raise its limit (ulimit -u, or pids).")]
+    public static partial void TooFewThreads(this ILogger log, string setting);
+}
