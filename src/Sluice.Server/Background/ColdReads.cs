@@ -1,4 +1,6 @@
+using Microsoft.Extensions.Logging;
 using Sluice.Base.Lanes;
+using Sluice.Server.Fetching;
 using Sluice.Server.Network;
 using Sluice.Storage.Logs;
 
@@ -16,11 +18,15 @@ internal sealed class ColdReads : IColdReader
     private readonly Dictionary<LogDirectory, Readers> _readers = [];
     private readonly Readers _first;
 
-    public ColdReads(IScheduler scheduler, IReadOnlyList<LogDirectory> directories, Action<Lane, Exception> fault)
+    public ColdReads(IScheduler scheduler, IReadOnlyList<LogDirectory> directories, Action<Lane, Exception> fault, ILogger log)
     {
+        Stalls = new StalledReads(log);
         foreach (LogDirectory directory in directories) _readers.Add(directory, new Readers(scheduler, directory, fault));
         _first = _readers[directories[0]];
     }
+
+    /// <inheritdoc/>
+    public StalledReads Stalls { get; }
 
     /// <inheritdoc/>
     public void Read(IColdRead read)

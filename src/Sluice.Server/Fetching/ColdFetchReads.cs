@@ -6,19 +6,19 @@ namespace Sluice.Server.Fetching;
 
 /// <summary>
 /// Reads everything that a fetch needs but that is not in the page cache, on lanes that may wait for a disk. The fetch continues when all
-/// reads are done. No file is kept open for them.
+/// reads are done.
 /// </summary>
 internal sealed class ColdFetchReads(FetchOperation fetch, Lane lane) : ILaneWork
 {
-    private readonly List<ColdBytes> _reads = [];
+    private readonly List<ColdFetchRead> _reads = [];
     private int _left;
 
-    public void Add(ColdBytes bytes) => _reads.Add(bytes);
+    public void Add(ColdBytes bytes, bool keeps) => _reads.Add(new ColdFetchRead(this, bytes, keeps));
 
     public void Start(IColdReader reader)
     {
         _left = _reads.Count;
-        foreach (ColdBytes bytes in _reads) reader.Read(new ColdFetchRead(this, bytes));
+        foreach (ColdFetchRead read in _reads) reader.Read(read);
     }
 
     /// <summary>Lets the fetch continue, on its loop.</summary>
@@ -29,13 +29,13 @@ internal sealed class ColdFetchReads(FetchOperation fetch, Lane lane) : ILaneWor
         if (Interlocked.Decrement(ref _left) == 0) lane.Post(this);
     }
 
-    private sealed class ColdFetchRead(ColdFetchReads all, ColdBytes bytes) : IColdRead
+    private sealed class ColdFetchRead(ColdFetchReads all, ColdBytes bytes, bool keeps) : IColdRead
     {
         public LogDirectory? Directory => bytes.Directory;
 
         public void Run(Span<byte> scratch)
         {
-            bytes.Read(scratch);
+            bytes.Read(scratch, keeps);
             all.OnOneRead();
         }
 

@@ -32,24 +32,36 @@ internal sealed partial class FetchOperation
 
     private void RespondOrWait(bool mayWait)
     {
+        FetchProgress read;
         while (true)
         {
-            FetchProgress read = FetchReader.Read(this);
-            if (read.IsCold && TryReadCold()) return;
+            read = FetchReader.Read(this);
+            if (read.IsCold)
+            {
+                ReadCold();
+                return;
+            }
+            ForgetLoads();
             if (!Parameters.IsConsumer && !_isReported) ReportFollower();
             if (read.NeedsStore && TryWaitForStore(read)) return;
-            if (!mayWait || read.NeedsStore || read.MustRespond || read.Bytes >= Parameters.MinBytes || !pool.MayWait(Count)) break;
+            if (read.IsBlocked && TryPause(read)) return;
+            if (!mayWait || !IsTooLittle(read) || !pool.MayWait(Count)) break;
             foreach (ref FetchPartition target in Targets) target.ReleaseRecords();
             if (!TryWait(Parameters.MinBytes - read.Bytes)) continue;
             Context.ReleaseFrame(); // a large request would hold memory for minutes; its content is in Targets
             return;
         }
         Context.Loop.Lane.Disarm(this);
+        if (read.NeedsStore || read.IsBlocked) FailStalled(read);
         if (!Parameters.IsConsumer) CountForReplicationThrottle();
         if (IsThrottled()) LeaveOutRecords();
         else ChooseIncluded();
         Respond();
     }
+
+    /// <summary>False also if records were left out, because it is not new records that such a fetch lacks.</summary>
+    private bool IsTooLittle(FetchProgress read) =>
+        read is { NeedsStore: false, IsBlocked: false, MustRespond: false } && read.Bytes < Parameters.MinBytes;
 
     /// <summary>
     /// Begins to load records from tiered storage. Returns true if the fetch waits for them. It does so only if it has nothing else to
@@ -60,7 +72,7 @@ internal sealed partial class FetchOperation
         Lane lane = Context.Loop.Lane;
         var reads = Context.Loop.RemoteReads;
         Instant due = Context.ReceivedAt.PlusMs(reads?.FetchWaitMs ?? Parameters.MaxWaitMs);
-        bool waits = read is { Bytes: 0, MustRespond: false } && lane.Now < due && pool.MayWait(Count);
+        bool waits = read.IsEmpty && lane.Now < due && pool.MayWait(Count);
         if (waits)
         {
             // If a log has grown meanwhile, the timer lets the fetch read again at once.
@@ -109,7 +121,6 @@ internal sealed partial class FetchOperation
             Context.Loop.Counters.OnFetchWaits(begins: false);
         }
         _wait = null;
-        _coldReadCount = 0;
         foreach (ref FetchPartition target in Targets)
         {
             if (target.Waiter is not { } waiter) continue;

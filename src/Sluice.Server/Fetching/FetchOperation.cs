@@ -20,14 +20,9 @@ internal sealed partial class FetchOperation(FetchPool pool) : LaneTimer
 
     public const short FirstVersionWithTopicIds = 13;
 
-    /// <summary>An index, a file, a batch header and the records behind it may have to be read one after the other.</summary>
-    private const int MaxColdReads = 8;
-
     private readonly ConnectionClosed _connectionClosed = new();
     private FetchPartition[] _targets = new FetchPartition[1];
     private MissingBytesCounter? _wait;
-    private ColdFetchReads? _coldReads;
-    private int _coldReadCount;
     private bool _isReported; // the leaders know how far the follower is
     private PublishedView _view = null!;
     private FetchSessionCache _sessions = null!;
@@ -115,15 +110,6 @@ internal sealed partial class FetchOperation(FetchPool pool) : LaneTimer
         ReadAndRespond(mayWait: Parameters.MaxWaitMs > 0 && Count > 0);
     }
 
-    /// <summary>The bytes that were missing in the page cache were read. Ignores reads that the fetch doesn't wait for any more.</summary>
-    public void OnColdBytesRead(ColdFetchReads reads)
-    {
-        if (!ReferenceEquals(_coldReads, reads)) return;
-        _coldReads = null;
-        ReadAndRespond(
-            mayWait: Parameters.MaxWaitMs > 0 && Context.Loop.Lane.Now < Context.ReceivedAt.PlusMs(Parameters.MaxWaitMs));
-    }
-
     private void RemoveRepeated()
     {
         int count = RepeatedPartitions.Remove(Targets);
@@ -183,25 +169,6 @@ internal sealed partial class FetchOperation(FetchPool pool) : LaneTimer
         wake.PostAll();
     }
 
-    /// <summary>
-    /// Reads what is missing in the page cache on another lane. Returns false if that happened too often, which means that the machine has
-    /// too little memory to keep it. Then the response leaves the partition out, and the client tries again.
-    /// </summary>
-    private bool TryReadCold()
-    {
-        if (++_coldReadCount > MaxColdReads) return false;
-        Lane lane = Context.Loop.Lane;
-        lane.Disarm(this);
-        _coldReads = new ColdFetchReads(this, lane);
-        foreach (ref FetchPartition target in Targets)
-        {
-            if (target.Cold is { } cold) _coldReads.Add(cold);
-            target.ReleaseRecords();
-        }
-        _coldReads.Start(Context.Loop.ColdReader);
-        return true;
-    }
-
     private void Respond()
     {
         RequestContext context = Context;
@@ -249,13 +216,14 @@ internal sealed partial class FetchOperation(FetchPool pool) : LaneTimer
 
     private void Recycle()
     {
+        ForgetLoads();
         foreach (ref FetchPartition target in Targets)
         {
             target.ReleaseRecords();
             target = default;
         }
         Count = 0;
-        _coldReadCount = 0;
+        _pauseCount = 0;
         _isReported = false;
         Context = null!;
         Session = null;

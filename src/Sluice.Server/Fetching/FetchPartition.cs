@@ -66,6 +66,12 @@ internal struct FetchPartition
     /// <summary>What must be read into the page cache before the partition can be read, or null if nothing is missing.</summary>
     public ColdBytes? Cold;
 
+    /// <summary>What was loaded for the next read, or null. It must be released.</summary>
+    public ColdBytes? Loaded;
+
+    /// <summary>Why the last read has got none of the records that the log has, or null.</summary>
+    public ReadObstacle? Obstacle;
+
     /// <summary>The offset that must be loaded from tiered storage before the partition can be read, or null.</summary>
     public long? RemoteOffset;
 

@@ -20,13 +20,14 @@ internal static class FetchReader
         long bytes = 0;
         bool isCold = false;
         bool needsStore = false;
+        bool isBlocked = false;
         bool mustRespond = false;
         bool canWait = false;
         long nowMs = fetch.Context.Loop.Lane.NowMs;
         FetchParameters parameters = fetch.Parameters;
         foreach (ref FetchPartition target in fetch.Targets)
         {
-            target.RemoteOffset = null;
+            (target.Cold, target.RemoteOffset, target.Obstacle) = (null, null, null);
             if (target.Partition is not { } partition)
             {
                 mustRespond |= !target.IsUnknown;
@@ -42,15 +43,19 @@ internal static class FetchReader
                 : partition.UseLogAsLeader(target.CurrentLeaderEpoch, ref read, static (log, leader, ref r) => r.Run(log, leader));
             target = read.Target;
             if (error != ErrorCode.None) target.Fail(error);
-            if (target.Error != ErrorCode.None || target.Diverging.Epoch >= 0 || target.NearerReplica >= 0) mustRespond = true;
-            mustRespond |= !parameters.IsConsumer && target.Entry is { } entry && entry.SentLogStartOffset != target.LogStartOffset;
-            mustRespond |= read.HasMoreSegments;
+            mustRespond |= HasNews(target, parameters.IsConsumer) || read.HasMoreSegments;
+            if (target.Cold is not null) isBlocked |= !fetch.MayLoad(ref target, isFirst: bytes == 0 && !isCold);
             isCold |= target.Cold is not null;
             needsStore |= target.RemoteOffset is not null;
             bytes += target.Records?.Length ?? target.Cold?.Length ?? 0;
         }
-        return new FetchProgress(bytes, mustRespond || !canWait, isCold, needsStore);
+        return new FetchProgress(bytes, mustRespond || !canWait, isCold, needsStore, isBlocked);
     }
+
+    /// <summary>True if the client must learn something about the partition at once.</summary>
+    private static bool HasNews(in FetchPartition target, bool isConsumer) =>
+        target.Error != ErrorCode.None || target.Diverging.Epoch >= 0 || target.NearerReplica >= 0
+        || (!isConsumer && target.Entry is { } entry && entry.SentLogStartOffset != target.LogStartOffset);
 
     /// <summary>
     /// True if a follower gets no records now, because throttled replicas are copied too fast (KIP-73). Followers that are in sync always
@@ -102,7 +107,7 @@ internal static class FetchReader
                 if (_parameters.ReadCommitted) Target.Aborted = [];
                 return;
             }
-            LogRead read = log.ReadCached(Target.FetchOffset, maxBytes, wholeFirstBatch, upper, nowMs);
+            LogRead read = log.ReadCached(Target.FetchOffset, maxBytes, wholeFirstBatch, upper, nowMs, Target.Loaded);
             if (read.Error != ErrorCode.None)
             {
                 Target.Fail(read.Error);
@@ -111,6 +116,7 @@ internal static class FetchReader
             Target.Records = read.Region;
             Target.Cold = read.Cold;
             Target.RemoteOffset = read.RemoteOffset;
+            if (read.RemoteOffset is not null) Target.Obstacle = ReadObstacle.Store;
             HasMoreSegments = _parameters.MinBytes > 1 && read.Region is not null && log.FindSegmentEnd(Target.FetchOffset) < upper;
             if (!_parameters.ReadCommitted) return;
             Target.Aborted = [];

@@ -36,7 +36,7 @@ internal sealed class NodeNetwork
         var loops = new ProcessorLoop[Math.Max(1, Math.Min(settings.Network.NetworkThreads, seams.LoopLimit))];
         int maxPlainBytes = (int)Math.Min(seams.Memory.PlainBatches / (workers + loops.Length), Array.MaxLength);
         Pool = new BlockingPool(seams.Scheduler, workers, maxPlainBytes, seams.Memory.PoolRequests, fault);
-        ColdReads = new ColdReads(seams.Scheduler, directories, fault);
+        ColdReads = new ColdReads(seams.Scheduler, directories, fault, seams.Log);
         FetchSessions = new FetchSessionCache(settings.Fetch.SessionCacheSlots, seams.Random, seams.Memory.FetchSessions);
         if (settings.HasClientTelemetry)
             ClientTelemetry = new ClientTelemetry(settings.Int("telemetry.max.bytes"), seams.Scheduler.Time, seams.Random);

@@ -1,3 +1,5 @@
+using Sluice.Server.Fetching;
+
 namespace Sluice.Server.Network;
 
 /// <summary>
@@ -5,6 +7,9 @@ namespace Sluice.Server.Network;
 /// </summary>
 internal interface IColdReader
 {
+    /// <summary>Learns of the reads that did not get their records.</summary>
+    StalledReads Stalls { get; }
+
     /// <summary>Takes a read. It will either be run or dropped, once.</summary>
     void Read(IColdRead read);
 }

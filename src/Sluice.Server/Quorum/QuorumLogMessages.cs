@@ -45,4 +45,8 @@ internal static partial class QuorumLogMessages
         + "address for the listener {Listener}. Add that listener to advertised.listeners of each controller, and name all controllers "
         + "in controller.quorum.bootstrap.servers.")]
     public static partial void ControllerNotAdvertised(this ILogger log, int nodeId, string listener);
+
+    [LoggerMessage(281, LogLevel.Error, "The metadata log is damaged at offset {Offset}, so nodes that fetch from there get nothing. "
+        + "Stop this node, so that another controller becomes active.")]
+    public static partial void MetadataNotDelivered(this ILogger log, long offset);
 }

@@ -26,6 +26,7 @@ internal sealed class RaftDriver
     private long _lastCaller;
     private bool _isStepping;
     private bool _flushWanted;
+    private bool _hasReportedDamage;
 
     /// <param name="log">The metadata log.</param>
     /// <param name="node">The raft node.</param>
@@ -196,6 +197,11 @@ internal sealed class RaftDriver
     {
         if (!_callers.Remove(caller, out RaftCaller? waiting)) return;
         byte[] records = reply is RaftMessage.FetchReply fetch ? _log.ReadBatches(fetch.ReadFrom, fetch.ReadTo, waiting.MaxBytes) : [];
+        if (records.Length == 0 && reply is RaftMessage.FetchReply empty && empty.ReadFrom < empty.ReadTo && !_hasReportedDamage)
+        {
+            _hasReportedDamage = true;
+            _logger.MetadataNotDelivered(empty.ReadFrom);
+        }
         waiting.Respond(reply, records, FindLeader(reply.LeaderId, waiting.Listener));
     }
 

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Coordination.Sharing;
 using Sluice.Protocol.Records;
@@ -18,13 +17,8 @@ internal sealed class ShareLogReader(Partition partition, ProcessorLoop loop, Sh
     /// <summary>The log makes sure that so many bytes are in the page cache. A response has no more of a partition, or one batch.</summary>
     private const int MaxBytes = 1 << 20;
 
-    /// <summary>After so many reads from the disk in a row, the machine can't keep the bytes, and further ones come with pauses.</summary>
-    private const int MaxColdReads = 8;
-    private const int ColdPauseMs = 100;
-
+    private readonly ShareLoads _loads = new(partition, loop, line);
     private bool _readsCommitted;
-    private int _coldReads;
-    private Instant _nextColdRead;
 
     /// <summary>The offset behind the last record that the group may read, at the time of <see cref="Look"/>.</summary>
     public long End { get; private set; }
@@ -56,6 +50,7 @@ internal sealed class ShareLogReader(Partition partition, ProcessorLoop loop, Sh
 
         // The start of the log can move at any time. The next look sees that.
         if (read.Region is not { } region) return read.Error == ErrorCode.OffsetOutOfRange ? ErrorCode.None : read.Error;
+        _loads.Forget();
         try
         {
             if (read.Error == ErrorCode.None)
@@ -121,30 +116,19 @@ internal sealed class ShareLogReader(Partition partition, ProcessorLoop loop, Sh
 
     private Reading Read(long offset, int maxBytes, bool wholeFirstBatch)
     {
-        var read = new Reading(offset, End, maxBytes, wholeFirstBatch, loop.Lane.NowMs) { Aborted = _readsCommitted ? [] : null };
+        var read = new Reading(offset, End, maxBytes, wholeFirstBatch, loop.Lane.NowMs, _loads.Loaded)
+        {
+            Aborted = _readsCommitted ? [] : null,
+        };
         ErrorCode error = partition.UseLogAsLeader(-1, ref read, static (log, _, ref r) => r.Run(log));
         if (error != ErrorCode.None) read.Error = error;
-        if (read.RemoteOffset is { } remote) LoadRemote(remote);
-        if (read.Cold is null) _coldReads = 0;
-        else if (loop.Lane.Now >= _nextColdRead)
-        {
-            _nextColdRead = Instant.Never;
-            loop.ColdReader.Read(new ColdRead(this, read.Cold));
-        }
+        else if (read.RemoteOffset is { } remote) read.Error = _loads.LoadRemote(remote);
+        else if (read.Cold is { } cold) read.Error = _loads.Load(cold, offset);
         return read;
     }
 
-    /// <summary>The load is posted, so that the fetch is already waiting when the load ends and wakes it.</summary>
-    private void LoadRemote(long offset) => loop.Lane.Post(lane => loop.RemoteReads?.Load(partition, offset, lane));
-
-    private void OnColdBytesRead() => loop.Lane.Post(lane =>
-    {
-        _nextColdRead = lane.Now.PlusMs(++_coldReads < MaxColdReads ? 0 : ColdPauseMs);
-        line.Wake();
-    });
-
     /// <summary>Finds the bytes while the lock of the partition is held.</summary>
-    private struct Reading(long offset, long end, int maxBytes, bool wholeFirstBatch, long nowMs)
+    private struct Reading(long offset, long end, int maxBytes, bool wholeFirstBatch, long nowMs, ColdBytes? loaded)
     {
         public ErrorCode Error;
         public FileRegion? Region;
@@ -155,26 +139,11 @@ internal sealed class ShareLogReader(Partition partition, ProcessorLoop loop, Sh
 
         public void Run(PartitionLog log)
         {
-            LogRead read = log.ReadCached(offset, maxBytes, wholeFirstBatch, end, nowMs);
+            LogRead read = log.ReadCached(offset, maxBytes, wholeFirstBatch, end, nowMs, loaded);
             (Error, Region, Cold, RemoteOffset) = (read.Error, read.Region, read.Cold, read.RemoteOffset);
             if (Region is null) return;
             HasMoreSegments = log.FindSegmentEnd(offset) < end;
             if (Aborted is not null && !log.TryCollectAborted(offset, read, Aborted)) Error = ErrorCode.KafkaStorageError;
-        }
-    }
-
-    private sealed class ColdRead(ShareLogReader reader, ColdBytes bytes) : IColdRead
-    {
-        public LogDirectory? Directory => bytes.Directory;
-
-        public void Run(Span<byte> scratch)
-        {
-            bytes.Read(scratch);
-            reader.OnColdBytesRead();
-        }
-
-        public void Drop()
-        {
         }
     }
 }

@@ -64,11 +64,18 @@ internal sealed class IndexEntries : IEvictableIndex
 
     /// <summary>
     /// Brings the entries of a sealed segment into memory, so that <see cref="Load"/> does not wait for the disk. From any lane, without
-    /// the partition's lock.
+    /// the partition's lock. Returns them for <see cref="Install"/>.
     /// </summary>
-    public void Preload()
+    public byte[] Preload()
     {
         byte[] bytes = ReadFile();
+        Install(bytes);
+        return bytes;
+    }
+
+    /// <summary>Takes the content of the file, unless the entries are in memory.</summary>
+    public void Install(byte[] bytes)
+    {
         if (Interlocked.CompareExchange(ref _bytes, bytes, null) is null) _budget.Charge(_charge, bytes.Length, _pinned);
     }
 

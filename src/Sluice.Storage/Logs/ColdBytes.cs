@@ -1,66 +1,100 @@
 using Sluice.Base.Buffers;
 using Sluice.Storage.Disks;
-using Sluice.Storage.Indexes;
 using Sluice.Storage.Segments;
 
 namespace Sluice.Storage.Logs;
 
 /// <summary>
 /// A part of a segment that could not be read without waiting for the disk: it is not in the page cache, its file is not open, or its index
-/// is not loaded. Or it is damaged, and nobody knows yet where whole batches go on. A lane that may wait reads it; then the first read is
-/// tried again. Immutable, and keeps nothing open.
+/// is not loaded. Or it is damaged, and nobody knows yet where whole batches go on. A lane that may wait loads it; then the reader passes
+/// it to its next attempt.
 /// </summary>
+/// <remarks>
+/// The loads of one reader form a chain, and no attempt asks for anything that the chain has loaded, whatever the system has evicted since.
+/// So each attempt gets further than the one before.
+/// </remarks>
 public sealed class ColdBytes
 {
     /// <summary>The least that is read at once, because the bytes behind are usually wanted next.</summary>
     private const int MinBytes = 256 << 10;
 
-    private readonly LeasedFile _log;
-    private readonly IndexEntries? _index;
-    private readonly LogSegment? _damaged;
-    private readonly (int Before, int Behind) _around;
+    /// <summary>The file, two headers and the records. More loads are needed only where the index has few entries.</summary>
+    private const int UsualLoads = 4;
+
+    private static readonly object Released = new();
+
+    private readonly LogSegment _segment;
+    private readonly ColdBytes? _earlier;
+    private readonly long _logVersion;
+    private readonly bool _needsIndex;
+    private readonly (int Before, int Behind)? _aroundDamage;
     private readonly long _position;
     private readonly long _end;
+    private object? _kept;
+    private bool _isLoaded;
 
-    internal ColdBytes(LogDirectory directory, LogSegment segment, long position, int length, bool needsIndex)
+    /// <summary>The file of a segment, and its index if that is not in memory.</summary>
+    internal ColdBytes(LogState state, LogSegment segment, ColdBytes? earlier)
     {
-        Directory = directory;
-        Length = length;
-        _log = segment.Log;
-        _index = needsIndex ? segment.Offsets.Entries : null;
-        _position = position;
-        _end = needsIndex ? position : Math.Min(segment.SizeBytes, position + Math.Max(length, MinBytes));
+        Directory = state.Directory;
+        Attempt = (earlier?.Attempt ?? 0) + 1;
+        _segment = segment;
+        _earlier = earlier;
+        _logVersion = state.Version;
+        _needsIndex = !segment.Offsets.Entries.IsAtHand;
     }
 
-    /// <summary>The damaged bytes at a position. Call it under the partition's lock.</summary>
-    internal ColdBytes(LogDirectory directory, LogSegment segment, int damagedAt)
+    /// <summary>The bytes that were missing, and behind them up to <paramref name="wantedBytes"/> in all.</summary>
+    internal ColdBytes(LogState state, LogSegment segment, ColdBytes? earlier, (long Position, int Length) missing, int wantedBytes)
+        : this(state, segment, earlier)
     {
-        Directory = directory;
-        _log = segment.Log;
-        _damaged = segment;
-        _position = damagedAt;
-        _around = segment.Around(damagedAt);
+        // Long searches load twice as much each time, so that they cross the largest segment in few attempts.
+        long leastBytes = Math.Max(missing.Length, (long)MinBytes << Math.Clamp(Attempt - UsualLoads, 0, 12));
+        Length = (int)Math.Clamp(segment.SizeBytes - missing.Position, 0, wantedBytes);
+        _position = missing.Position;
+        _end = Math.Min(segment.SizeBytes, _position + Math.Max(leastBytes, wantedBytes));
+    }
+
+    /// <summary>The damaged bytes at a position.</summary>
+    internal ColdBytes(LogState state, LogSegment segment, ColdBytes? earlier, int damagedAt)
+        : this(state, segment, earlier)
+    {
+        _position = _end = damagedAt;
+        _aroundDamage = segment.Around(damagedAt);
     }
 
     /// <summary>The directory whose disk must be read.</summary>
     public LogDirectory Directory { get; }
 
-    /// <summary>The number of bytes that were asked for, as far as it is known.</summary>
+    /// <summary>The number of bytes that the reader will get, as far as it is known.</summary>
     public int Length { get; }
 
-    /// <summary>
-    /// Reads the bytes so that they are in the page cache. Waits for the disk: do not call it on a processor loop or under a lock. Does
-    /// nothing if too many files are in use; the fetch then waits, or leaves the partition out, and its client tries again.
-    /// </summary>
-    public void Read(Span<byte> scratch)
+    /// <summary>The number of this load in its chain, from 1 on.</summary>
+    public int Attempt { get; }
+
+    /// <summary>True if the chain is longer than reads need while nothing is taken from them.</summary>
+    public bool IsUnusual => Attempt > UsualLoads;
+
+    /// <summary>True if nothing was loaded, because responses keep as many files open as the node may use for logs.</summary>
+    public bool WasRefused { get; private set; }
+
+    /// <summary>Loads the bytes. Waits for the disk: do not call it on a processor loop or under a lock.</summary>
+    /// <param name="scratch">Memory for the reads.</param>
+    /// <param name="keeps">
+    /// True to keep the file open and the index in memory until <see cref="Release"/>. Otherwise other loads may push them out.
+    /// </param>
+    public void Read(Span<byte> scratch, bool keeps = false)
     {
         try
         {
-            _index?.Preload();
-            using FileLease? file = _log.TryAcquireForResponse();
+            byte[]? index = _needsIndex ? _segment.Offsets.Entries.Preload() : null;
+            using FileLease? file = _segment.Log.TryAcquireForResponse();
+            WasRefused = file is null;
             if (file is null) return;
-            if (_damaged is null) ReadThrough(file, _position, _end, scratch);
-            else _damaged.Damage.Find(file, (int)_position, _around);
+            if (_aroundDamage is { } around) _segment.Damage.Find(file, (int)_position, around);
+            else ReadThrough(file, _position, _end, scratch);
+            _isLoaded = true;
+            if (keeps) Keep(file, index);
         }
         catch (OutOfMemoryException)
         {
@@ -69,6 +103,34 @@ public sealed class ColdBytes
         catch (DiskException e)
         {
             Failed(Directory, e);
+        }
+    }
+
+    /// <summary>Gives back what the loads of the chain keep. A load that still runs will keep nothing.</summary>
+    public void Release()
+    {
+        for (ColdBytes? load = this; load is not null; load = load._earlier)
+            (Interlocked.Exchange(ref load._kept, Released) as Kept)?.File.Dispose();
+    }
+
+    /// <summary>Returns true if the chain has loaded these bytes.</summary>
+    internal bool Covers(LogSegment segment, long position, long length)
+    {
+        for (ColdBytes? load = this; load is not null; load = load._earlier)
+        {
+            if (load._isLoaded && load._segment == segment && position >= load._position && position + length <= load._end) return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Puts the index of a segment back into memory, if the chain has kept it and the log was not truncated since.</summary>
+    internal void RestoreIndex(LogState state, LogSegment segment)
+    {
+        for (ColdBytes? load = this; load is not null; load = load._earlier)
+        {
+            if (load._segment == segment && load._logVersion == state.Version && load._kept is Kept { Index: { } index })
+                segment.Offsets.Entries.Install(index);
         }
     }
 
@@ -83,6 +145,13 @@ public sealed class ColdBytes
         {
             Failed((region.File as FileLease)?.Directory, e);
         }
+    }
+
+    private void Keep(FileLease file, byte[]? index)
+    {
+        var kept = new Kept(file, index);
+        file.Share();
+        if (Interlocked.CompareExchange(ref _kept, kept, null) is not null) file.Dispose();
     }
 
     private static void ReadThrough(IFileSource file, long from, long to, Span<byte> scratch)
@@ -100,4 +169,6 @@ public sealed class ColdBytes
     {
         if (failure.Failure != DiskFailure.NotFound) directory?.TakeOffline(failure);
     }
+
+    private sealed record Kept(FileLease File, byte[]? Index);
 }

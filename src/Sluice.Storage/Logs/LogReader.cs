@@ -13,7 +13,7 @@ namespace Sluice.Storage.Logs;
 /// </summary>
 internal sealed class LogReader(LogState state)
 {
-    /// <summary>The most that is read into memory at once.</summary>
+    /// <summary>The most records that are loaded before a response begins. The others are loaded while it is sent.</summary>
     private const int MaxColdBytes = 1 << 20;
 
     private readonly PageCacheReader _guard = new();
@@ -25,8 +25,8 @@ internal sealed class LogReader(LogState state)
     public LogRead Read(long offset, int maxBytes, bool wholeFirstBatch, long upperOffset) =>
         Read(new ReadLimits(offset, maxBytes, wholeFirstBatch, upperOffset), mayWait: true, nowMs: 0);
 
-    public LogRead ReadCached(long offset, int maxBytes, bool wholeFirstBatch, long upperOffset, long nowMs) =>
-        Read(new ReadLimits(offset, maxBytes, wholeFirstBatch, upperOffset), mayWait: false, nowMs);
+    public LogRead ReadCached(long offset, int maxBytes, bool wholeFirstBatch, long upperOffset, long nowMs, ColdBytes? loaded) =>
+        Read(new ReadLimits(offset, maxBytes, wholeFirstBatch, upperOffset, loaded), mayWait: false, nowMs);
 
     private LogRead Read(in ReadLimits limits, bool mayWait, long nowMs)
     {
@@ -110,11 +110,12 @@ internal sealed class LogReader(LogState state)
     /// </summary>
     private bool TryReadCached(LogSegment segment, int index, in ReadLimits limits, long nowMs, out LogRead read)
     {
-        bool isAtHand = segment.Offsets.Entries.IsAtHand;
-        var lease = isAtHand ? segment.Log.TryAcquireOpen() : null;
+        ColdBytes? loaded = limits.Loaded;
+        loaded?.RestoreIndex(state, segment);
+        var lease = segment.Offsets.Entries.IsAtHand ? segment.Log.TryAcquireOpen() : null;
         if (lease is null)
         {
-            read = new LogRead(new ColdBytes(state.Directory, segment, 0, 0, needsIndex: !isAtHand));
+            read = new LogRead(new ColdBytes(state, segment, loaded));
             return true;
         }
 
@@ -122,13 +123,13 @@ internal sealed class LogReader(LogState state)
         try
         {
             read = default;
-            _guard.Begin(segment, lease, nowMs);
+            _guard.Begin(segment, lease, nowMs, loaded);
             bool isHere = TryLocate(segment, _guard, index, limits, out long position, out int length);
             int cached = _guard.ColdAt < 0 && length > 0 ? _guard.CachedBytes(position, length) : 0;
             if (_guard.ColdAt >= 0)
             {
                 int wanted = Math.Clamp(limits.MaxBytes, 0, MaxColdBytes);
-                read = new LogRead(new ColdBytes(state.Directory, segment, _guard.ColdAt, wanted, needsIndex: false));
+                read = new LogRead(new ColdBytes(state, segment, loaded, (_guard.ColdAt, _guard.ColdLength), wanted));
                 return true;
             }
 
@@ -137,7 +138,7 @@ internal sealed class LogReader(LogState state)
                 if (position < 0) return false;
                 read = segment.Damage.Knows((int)position)
                     ? new LogRead(ErrorCode.CorruptMessage)
-                    : new LogRead(new ColdBytes(state.Directory, segment, (int)position));
+                    : new LogRead(new ColdBytes(state, segment, loaded, (int)position));
                 return true;
             }
 
@@ -209,5 +210,5 @@ internal sealed class LogReader(LogState state)
         return position;
     }
 
-    private readonly record struct ReadLimits(long Offset, int MaxBytes, bool WholeFirstBatch, long UpperOffset);
+    private readonly record struct ReadLimits(long Offset, int MaxBytes, bool WholeFirstBatch, long UpperOffset, ColdBytes? Loaded = null);
 }

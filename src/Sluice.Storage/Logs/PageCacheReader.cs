@@ -7,7 +7,9 @@ namespace Sluice.Storage.Logs;
 /// Reads a segment only where this cannot wait for the disk. Bytes that were appended recently count as cached. For others the system is
 /// asked about 1 MiB at once, and the answer is trusted for a second: so a consumer of cached records costs one system call per MiB, and
 /// one at the end of the log costs none. Where a read would have to wait, its position is kept, and nothing more is read before the next
-/// <see cref="Begin"/>: what is missing is not damaged, so there is nothing to look for elsewhere. Owned by the partition lock.
+/// <see cref="Begin"/>: what is missing is not damaged, so there is nothing to look for elsewhere. Bytes that were just
+/// loaded for this reader are read even if the system has evicted them again: a rare wait is better than a reader that never gets them.
+/// Owned by the partition lock.
 /// </summary>
 internal sealed class PageCacheReader : IFileSource
 {
@@ -16,6 +18,8 @@ internal sealed class PageCacheReader : IFileSource
 
     private LogSegment _segment = null!;
     private FileLease _file = null!;
+    private ColdBytes? _loaded;
+    private bool _isEvicted; // the last bytes may be read only because they were loaded
     private LogSegment? _warmSegment;
     private long _warmFrom;
     private long _warmTo;
@@ -26,15 +30,19 @@ internal sealed class PageCacheReader : IFileSource
     /// <summary>The position at which a read would have had to wait, or −1.</summary>
     public long ColdAt { get; private set; } = -1;
 
+    /// <summary>How many bytes from <see cref="ColdAt"/> on must be loaded, so that the same read succeeds.</summary>
+    public int ColdLength { get; private set; }
+
     /// <inheritdoc/>
     public int Descriptor => _file.Descriptor;
 
     /// <summary>Begins to read another segment.</summary>
-    public void Begin(LogSegment segment, FileLease file, long nowMs)
+    public void Begin(LogSegment segment, FileLease file, long nowMs, ColdBytes? loaded)
     {
         _segment = segment;
         _file = file;
         _nowMs = nowMs;
+        _loaded = loaded;
         _recentFrom = segment.RecentFrom(nowMs);
         ColdAt = -1;
     }
@@ -44,7 +52,8 @@ internal sealed class PageCacheReader : IFileSource
     /// </summary>
     public int CachedBytes(long position, int length)
     {
-        if (!MayRead(position, Math.Min(length, WindowBytes))) return 0;
+        _isEvicted = false;
+        if (!MayRead(position, Math.Min(length, WindowBytes)) || _isEvicted) return 0;
         if (position >= _recentFrom) return length;
         long known = IsTrusted(position) ? _warmTo - position : 0;
         return (int)Math.Min(length, Math.Max(known, WindowBytes));
@@ -74,7 +83,9 @@ internal sealed class PageCacheReader : IFileSource
         }
 
         if (needed < window && _file.IsCached(position, needed)) return true;
-        ColdAt = position;
+        _isEvicted = _loaded is not null && _loaded.Covers(_segment, position, needed);
+        if (_isEvicted) return true;
+        (ColdAt, ColdLength) = (position, (int)needed);
         return false;
     }
 

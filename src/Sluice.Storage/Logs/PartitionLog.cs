@@ -180,10 +180,10 @@ public sealed class PartitionLog : IDisposable
 
     /// <summary>
     /// The same for a caller who must not wait for the disk: when something is not in memory the result says what
-    /// (<see cref="LogRead.Cold"/>). Bring it there on another lane, outside of the lock, and ask again.
+    /// (<see cref="LogRead.Cold"/>). Bring it there on another lane, outside of the lock, and pass it as <paramref name="loaded"/>.
     /// </summary>
-    public LogRead ReadCached(long offset, int maxBytes, bool wholeFirstBatch, long upperOffset, long nowMs) =>
-        _reader.ReadCached(offset, maxBytes, wholeFirstBatch, upperOffset, nowMs);
+    public LogRead ReadCached(long offset, int maxBytes, bool wholeFirstBatch, long upperOffset, long nowMs, ColdBytes? loaded = null) =>
+        _reader.ReadCached(offset, maxBytes, wholeFirstBatch, upperOffset, nowMs, loaded);
 
     /// <summary>
     /// Adds the aborted transactions that overlap [<paramref name="fromOffset"/>, <paramref name="upperOffset"/>). Returns false if the

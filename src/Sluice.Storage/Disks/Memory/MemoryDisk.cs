@@ -228,10 +228,18 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
         }
     }
 
-    /// <summary>Empties the page cache. Reading brings pages back one by one, each as a <see cref="DiskOperationKind.ColdRead"/>.</summary>
+    /// <summary>
+    /// Empties the page cache. A <see cref="DiskOperationKind.ColdRead"/> brings back only its own pages: there is no read-ahead.
+    /// </summary>
     public void DropCaches()
     {
-        lock (Gate) DropCaches(_root);
+        lock (Gate) DropCaches(_root, drops: null);
+    }
+
+    /// <summary>Takes each page out of the page cache for which <paramref name="drops"/> returns true.</summary>
+    public void EvictPages(Func<bool> drops)
+    {
+        lock (Gate) DropCaches(_root, drops);
     }
 
     /// <summary>Makes everything durable, as the command <c>sync</c> does.</summary>
@@ -309,12 +317,12 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
         }
     }
 
-    private static void DropCaches(MemoryDirectory directory)
+    private static void DropCaches(MemoryDirectory directory, Func<bool>? drops)
     {
         foreach ((_, MemoryNode node) in directory.Sorted())
         {
-            if (node is MemoryFile file) file.DropCache();
-            else DropCaches((MemoryDirectory)node);
+            if (node is MemoryFile file) file.DropCache(drops);
+            else DropCaches((MemoryDirectory)node, drops);
         }
     }
 

@@ -30,8 +30,10 @@ internal sealed class MemoryDiskFile(MemoryDisk disk, MemoryFile file, string pa
         {
             Live("read");
             DiskOperationKind kind = file.IsCached(position, into.Length) ? DiskOperationKind.Read : DiskOperationKind.ColdRead;
-            disk.Begin(kind, "read", path, position, into.Length);
-            file.Cache(position, into.Length);
+            DiskFault fault = disk.Ask(kind, path, position, into.Length);
+            if (fault.Failure is DiskFailure failure) throw MemoryDisk.Failed("read", path, failure);
+            if (fault.Evicts) file.Evict(position, into.Length);
+            else file.Cache(position, into.Length);
             return file.Read(position, into);
         }
     }

@@ -32,11 +32,17 @@ internal sealed class MemoryFile : MemoryNode
 
     internal int Read(long position, Span<byte> into) => _bytes.Read(position, into);
 
-    /// <summary>Marks all pages as not cached.</summary>
-    internal void DropCache()
+    /// <summary>Marks pages as not cached: all, or those for which <paramref name="drops"/> returns true.</summary>
+    internal void DropCache(Func<bool>? drops)
     {
-        _coldPages = new bool[(Length + PageBytes - 1) / PageBytes];
-        Array.Fill(_coldPages, true);
+        foreach (ref bool isCold in AllPages()) isCold |= drops?.Invoke() ?? true;
+    }
+
+    /// <summary>Marks some pages as not cached.</summary>
+    internal void Evict(long position, long length)
+    {
+        AllPages();
+        Pages(position, Math.Min(length, Length - position)).Fill(true);
     }
 
     internal bool IsCached(long position, long length) => !Pages(position, length).Contains(true);
@@ -134,6 +140,12 @@ internal sealed class MemoryFile : MemoryNode
         }
 
         return image;
+    }
+
+    private Span<bool> AllPages()
+    {
+        Array.Resize(ref _coldPages, (int)((Length + PageBytes - 1) / PageBytes));
+        return _coldPages;
     }
 
     private Span<bool> Pages(long position, long length)

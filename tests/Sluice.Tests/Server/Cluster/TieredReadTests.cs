@@ -69,6 +69,20 @@ public sealed class TieredReadTests : TieredCluster
     }
 
     [Fact]
+    public void A_consumer_gets_an_error_when_the_store_has_not_delivered_for_seconds_and_the_records_when_it_does()
+    {
+        Start(1, "a");
+        Leader!.Process!.Held = static lane => lane.StartsWith("remote-", StringComparison.Ordinal);
+
+        ErrorCode[] errors = [.. Enumerable.Range(0, 15).Select(_ => (ErrorCode)Client.Fetch("t", 0, 0).ErrorCode)];
+
+        Assert.Equal((ErrorCode.None, ErrorCode.KafkaStorageError), (errors[5], errors[^1]));
+        Assert.Single(Nodes.Log.Lines, static line => line.Contains("t-0 at offset 0 can't be delivered", StringComparison.Ordinal));
+        Leader.Process.Held = null;
+        Assert.Equal("a", Read());
+    }
+
+    [Fact]
     public void A_store_that_stalls_delays_only_the_records_that_are_in_it()
     {
         Start(1, "a");

@@ -53,11 +53,11 @@ public sealed class SlowConsumerTests
         }
 
         Assert.InRange(files.OpenCount, LogFiles, LogFiles + 1);
-        for (int i = 0; i < Partitions; i++)
+        foreach (SteppedClient consumer in consumers)
         {
-            consumers[i].IsReading = true;
-            consumers[i].Receive<FetchResponse>(ApiKey.Fetch, SteppedRequests.FetchVersion);
-            Assert.Equal(2, consumers[i].ReadAll("t", i).Count);
+            consumer.IsReading = true;
+            consumer.Receive<FetchResponse>(ApiKey.Fetch, SteppedRequests.FetchVersion);
         }
+        for (int i = 0; i < Partitions; i++) Assert.Equal(2, consumers[i].ReadAll("t", i).Count);
     }
 }

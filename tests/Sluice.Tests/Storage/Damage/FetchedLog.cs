@@ -7,11 +7,12 @@ internal static class FetchedLog
 {
     public static LogRead Fetch(this PartitionLog log, long offset, long? upperOffset = null)
     {
-        while (true)
+        for (ColdBytes? loaded = null; ;)
         {
-            LogRead read = log.ReadCached(offset, 1, wholeFirstBatch: true, upperOffset ?? log.LogEndOffset, nowMs: 0);
+            LogRead read = log.ReadCached(offset, 1, wholeFirstBatch: true, upperOffset ?? log.LogEndOffset, nowMs: 0, loaded);
             if (read.Cold is not { } cold) return read;
             cold.Read(new byte[64 << 10]);
+            loaded = cold;
         }
     }
 

@@ -53,6 +53,20 @@ public sealed class ShareFetchRequestTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_batch_that_is_only_on_the_disk_is_delivered_although_it_exceeds_the_limit(bool evictsAtOnce)
+    {
+        _admin.Produce("t", 0, Batches.Of(new string('x', 990_000)));
+        SetStart(5);
+        _node.RunFor(120_000);
+        _node.Disk.DropCaches();
+        if (evictsAtOnce) _node.Disk.Faults = new NoPageCache();
+
+        Assert.Equal("5-5#1", Join().Fetch(new() { MaxRecords = 1, MaxBytes = 256 << 10, MaxWaitMs = 500 }));
+    }
+
+    [Theory]
     [InlineData(2, ErrorCode.None)]
     [InlineData(1, ErrorCode.InvalidRequest)]
     public void The_acknowledgements_of_a_partition_that_is_named_twice_count_as_one_list(long second, ErrorCode expected)
