@@ -31,6 +31,10 @@ internal static partial class ClientLog
     [LoggerMessage(13, LogLevel.Warning, "{Partition} is fetched again after attempt {Attempt}. The broker refused it: {Error}.")]
     public static partial void FetchingAgain(this ILogger log, TopicPartition partition, int attempt, string error);
 
+    [LoggerMessage(25, LogLevel.Warning, "{Partition} has offsets from {Offset} on, but {Count} fetches in a row have got no records. "
+        + "Unless compaction has removed them all, the broker can't read them: look at its log and its tiered storage.")]
+    public static partial void NothingDelivered(this ILogger log, TopicPartition partition, long offset, int count);
+
     [LoggerMessage(14, LogLevel.Warning, "{Partition} has no offset {Offset}. The consumer goes on where auto.offset.reset says.")]
     public static partial void PositionWasReset(this ILogger log, TopicPartition partition, long offset);
 

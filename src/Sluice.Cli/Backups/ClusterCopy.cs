@@ -12,6 +12,7 @@ namespace Sluice.Cli.Backups;
 internal sealed class ClusterCopy(IAdminClient admin, MetadataCopy metadata, LogCopies logs, BackupFolder folder)
 {
     private const int MaxFailures = 120;
+    private const int FailuresUntilWarning = 4; // leaders change in ordinary use
     private const int MinCuts = 10;
     private const int MaxSamples = 512;
 
@@ -19,7 +20,9 @@ internal sealed class ClusterCopy(IAdminClient admin, MetadataCopy metadata, Log
     private static readonly TimeSpan MaxSampling = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
-    public async Task<Manifest> RunAsync(string clusterId)
+    /// <param name="clusterId">The id of the cluster.</param>
+    /// <param name="warn">Tells the user what the backup waits for.</param>
+    public async Task<Manifest> RunAsync(string clusterId, Action<string> warn)
     {
         var cutting = new Stopwatch();
         for (int failures = 0, cuts = 0; ;)
@@ -45,6 +48,7 @@ internal sealed class ClusterCopy(IAdminClient admin, MetadataCopy metadata, Log
                 failures += e is KafkaTimeoutException ? MaxFailures / 2 : 1;
                 if (failures >= MaxFailures)
                     throw new CommandFailedException($"No backup was made.\n{e.Message}\nLook at 'sluice cluster health'.");
+                if (failures >= FailuresUntilWarning && int.IsPow2(failures)) warn($"The backup is waiting, and tries again.\n{e.Message}");
                 await Task.Delay(RetryDelay);
             }
         }

@@ -132,7 +132,7 @@ internal sealed class MirrorSide(KafkaClient client, string name)
         try
         {
             var committed = new FetchedBatches(fetched, offset);
-            return committed.End > offset || offset >= fetched.LastStableOffset ? committed : throw Unavailable(partition);
+            return committed.End > offset || offset >= fetched.LastStableOffset ? committed : throw Undelivered(partition, offset);
         }
         catch (CommandFailedException damaged)
         {
@@ -195,6 +195,9 @@ internal sealed class MirrorSide(KafkaClient client, string name)
     }
 
     public ClusterChangedException Unavailable(TopicPartition partition) => new($"{partition} is not available on the {name}.");
+
+    public ClusterChangedException Undelivered(TopicPartition partition, long offset) =>
+        new($"The {name} delivers no records of {partition} at offset {offset}. Look at the log of its leader, and at its tiered storage.");
 
     public NodeLink LinkToLeader(TopicPartition partition) =>
         Link(Brokers.FirstOrDefault(broker => broker.Id == Find(partition)?.Leader) ?? throw Unavailable(partition));

@@ -37,6 +37,7 @@ internal sealed class RecordCopy(MirrorContext context, List<MirroredPartition> 
         // Only the first partition with records is sure to get a large batch, so those that were served go to the back.
         int waitMs = (int)Math.Clamp(context.Options.Interval.TotalMilliseconds, 1, MaxWaitMs);
         var fetched = await context.Source.FetchAsync([.. logs.OrderBy(static log => log.ServedAt).Select(Locate)], waitMs);
+        if (fetched.Values.All(static partition => partition.Records is not { Length: > 0 })) ReportUndelivered(fetched);
         List<Load> loads = [];
         foreach (MirroredPartition log in logs)
         {
@@ -55,6 +56,13 @@ internal sealed class RecordCopy(MirrorContext context, List<MirroredPartition> 
                 if (await context.Report.TryAsync(() => WriteAsync([.. some], some.Key.KeepsGaps))) return;
                 foreach (Load load in some) load.Log.MarkUnverified();
             }));
+    }
+
+    /// <summary>Call it if no partition has got records. Then it is not the limit of the response that has left one out.</summary>
+    private void ReportUndelivered(Dictionary<TopicPartition, FetchResponsePartition> fetched)
+    {
+        if (logs.Find(log => fetched[log.Partition].LastStableOffset > log.FetchOffset) is { } behind)
+            context.Report.OnRetry(context.Source.Undelivered(behind.Partition, behind.FetchOffset).Message);
     }
 
     private List<PartitionWrite>? Pack(MirroredPartition log, FetchResponsePartition fetched)

@@ -31,7 +31,7 @@ internal sealed class AdminClient : IAdminClient
         _partitions = new PartitionAdmin(calls, requests);
         _replicas = new ReplicaAdmin(calls, requests);
         _directories = new LogDirectoryAdmin(calls, requests);
-        _batches = new BatchAdmin(calls, requests);
+        _batches = new BatchAdmin(calls, requests, this);
         _configs = new ConfigAdmin(calls, requests);
         _quotas = new QuotaAdmin(calls, requests);
         _groups = new GroupAdmin(calls, requests);

@@ -69,6 +69,13 @@ internal static class AdminErrors
     public static Error NoResponse(BrokerNode broker) => new(
         ErrorCode.RequestTimedOut, "SLU4011", $"Broker {broker.Id} at {broker.Address} has not responded.", IsRetriable: true);
 
+    public static Error NotDelivered(TopicPartitionOffset position, int broker) => new(
+        ErrorCode.KafkaStorageError,
+        "SLU4021",
+        $"Broker {broker} does not deliver the records of {position.TopicPartition} from offset {position.Offset.Value} on. Its disk or "
+            + "its tiered storage may be slow or broken. Look at its log, and try again.",
+        IsRetriable: true);
+
     public static KafkaException TooFewPartitions(string topic, int count, int wanted) => new(new Error(
         ErrorCode.InvalidPartitions,
         "SLU4006",

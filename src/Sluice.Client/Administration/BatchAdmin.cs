@@ -8,13 +8,18 @@ using Sluice.Protocol.Wire;
 namespace Sluice.Administration;
 
 /// <summary>Looks into the logs of replicas, whether they lead or follow.</summary>
-internal sealed class BatchAdmin(AdminCalls calls, AdminRequests requests)
+internal sealed class BatchAdmin(AdminCalls calls, AdminRequests requests, IAdminClient admin)
 {
     /// <summary>The id of a replica that is not one, but may read from all of them.</summary>
     private const int DebuggingReplica = -2;
 
     /// <summary>In later versions of Fetch, a leader may name a follower instead of sending records (KIP-392).</summary>
     private const short LastVersionOfLeaders = 10;
+
+    /// <summary>A broker waits half a second for tiered storage, and then responds without records.</summary>
+    private const int MaxEmptyResponses = 4;
+
+    private readonly LogGaps _gaps = new(admin);
 
     public Task<IReadOnlyList<AdminResult<TopicPartition, ReplicaBatches>>> DescribeBatchesAsync(
         int broker, IEnumerable<TopicPartitionOffset> positions, int maxBytes, CancellationToken cancellationToken)
@@ -48,7 +53,14 @@ internal sealed class BatchAdmin(AdminCalls calls, AdminRequests requests)
         request.ReplicaId = -1;
         request.IsolationLevel = (sbyte)IsolationLevel.ReadCommitted;
         string action = $"read {position.TopicPartition}";
-        return (await calls.RunAsync(FetchAsync, cancellationToken).ConfigureAwait(false)).EnsureSuccess();
+        for (int attempt = 1; attempt <= MaxEmptyResponses; attempt++)
+        {
+            StoredBatches part = (await calls.RunAsync(FetchAsync, cancellationToken).ConfigureAwait(false)).EnsureSuccess();
+            if (part.SizeBytes > 0 || part.NextOffset <= position.Offset.Value) return part;
+            part.Dispose(); // it has no batches that would need the memory
+            if (attempt == 2 && await _gaps.IsCompactedAwayAsync(position, cancellationToken).ConfigureAwait(false)) return part;
+        }
+        throw AdminErrors.NotDelivered(position, leader).ToException();
 
         async Task<AdminResult<int, StoredBatches>> FetchAsync(CancellationToken token)
         {
@@ -58,7 +70,9 @@ internal sealed class BatchAdmin(AdminCalls calls, AdminRequests requests)
             using (frame)
             {
                 FetchResult result = ReadResult(frame, version, action);
-                Error? error = AdminErrors.OfBroker(action, (short)result.Error);
+                Error? error = result.Error == ErrorCode.KafkaStorageError
+                    ? AdminErrors.NotDelivered(position, leader)
+                    : AdminErrors.OfBroker(action, (short)result.Error);
                 return new(leader, error is null ? KeepCommitted(frame, result, position.Offset) : null, error);
             }
         }
@@ -89,7 +103,7 @@ internal sealed class BatchAdmin(AdminCalls calls, AdminRequests requests)
         var aborted = new AbortedTransactions(result.AbortedTransactions ?? []);
         List<ReadOnlyMemory<byte>> batches = [];
         ReadOnlyMemory<byte> rest = result.Records;
-        long next = Math.Max(offset, result.LastStableOffset); // Without any batch, compaction has left nothing up to there.
+        long next = Math.Max(offset, result.LastStableOffset); // Without any batch, the caller must check that this is a gap.
         while (RecordBatchView.TryRead(rest.Span, out RecordBatchView batch))
         {
             if (!aborted.Skips(in batch) && batch.Header.RecordCount > 0) batches.Add(rest[..batch.Bytes.Length]);

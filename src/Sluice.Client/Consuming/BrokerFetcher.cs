@@ -12,6 +12,7 @@ internal sealed class BrokerFetcher(
     ConsumerSettings settings, ClientRuntime runtime, ClusterMetadata metadata, BrokerConnections connections, Assignment assignment)
 {
     private const int MagicAt = 16; // in batches of every format
+    private const int UsualEmptyResponses = 10; // tiered storage may take seconds
 
     /// <summary>Larger responses would be garbage for the oldest generation. The rest of the memory is for the other fields.</summary>
     private const int PooledRecordBytes = ResponseFrame.MaxPooledBytes - (256 << 10);
@@ -22,6 +23,7 @@ internal sealed class BrokerFetcher(
     private readonly ILogger _log = runtime.CreateLogger("Sluice.Consumer");
     private volatile bool _isBusy;
     private int _failures;
+    private int _emptyResponses; // in a row, while a partition has more to read
     private TimeSpan _notBefore;
 
     public bool IsBusy => _isBusy;
@@ -72,6 +74,7 @@ internal sealed class BrokerFetcher(
             _failures = failures;
             if (failures == 0) OnResults(fetches, results, frame);
             else LogFailure(address, error.KafkaName());
+            if (failures == 0 && throttleTimeMs == 0) LogStall(fetches, results);
         }
 #pragma warning disable CA1031 // The application gets what it must know.
         catch (Exception failure)
@@ -97,6 +100,16 @@ internal sealed class BrokerFetcher(
     private void LogFailure(BrokerAddress address, string reason)
     {
         if (_failures > 1 && int.IsPow2(_failures)) _log.FetchingFailed(address, _failures, reason);
+    }
+
+    /// <summary>The position stays where it is, but to the application that looks like a quiet topic.</summary>
+    private void LogStall(List<PlannedFetch> fetches, List<FetchResult> results)
+    {
+        bool isEmpty = results.TrueForAll(static result => result.Records.IsEmpty && result.Error == ErrorCode.None);
+        int behind = isEmpty ? fetches.FindIndex(static fetch => fetch.Offset < fetch.Partition.ReadableEnd) : -1;
+        _emptyResponses = behind < 0 ? 0 : _emptyResponses + 1;
+        if (_emptyResponses > UsualEmptyResponses && int.IsPow2(_emptyResponses))
+            _log.NothingDelivered(fetches[behind].Partition.Id, fetches[behind].Offset, _emptyResponses);
     }
 
     private RequestFrame Write(List<PlannedFetch> fetches, int maxBytes, short version)

@@ -22,6 +22,9 @@ internal sealed class BackwardReader(TopicLogs logs, BatchSearch search, OffsetR
 
     public bool HasRead => _wanted > 0;
 
+    /// <summary>True if <see cref="ReadAsync"/> has failed because the broker does not deliver the next records.</summary>
+    public bool IsUnreadable { get; private set; }
+
     public Message? Take() => _found.TryDequeue(out Message? next) ? next : null;
 
     /// <summary>Reads at least one offset, and finds at most so many messages. Call it only when there is nothing to take.</summary>
@@ -64,7 +67,7 @@ internal sealed class BackwardReader(TopicLogs logs, BatchSearch search, OffsetR
         _step = Math.Max(1, (long)(_step * Math.Min(8, 0.75 * _fetchBytes / (usedBytes + 1))));
     }
 
-    /// <summary>Returns null if the offset was deleted. The range then begins later.</summary>
+    /// <summary>Returns null if another step must be tried: the offset was deleted, or only the later ones can be read.</summary>
     private async Task<StoredBatches?> FetchAsync(long from)
     {
         try
@@ -79,6 +82,20 @@ internal sealed class BackwardReader(TopicLogs logs, BatchSearch search, OffsetR
             if (start <= from) throw Shortened();
             OnLogStart(start);
             return null;
+        }
+        catch (KafkaException failure) when (failure.Error.Code == ErrorCode.KafkaStorageError)
+        {
+            // Tiered storage that fails must not hide the newer records on the broker's own disk.
+            long local = await logs.FindLocalStartAsync(_unread.Partition);
+            if (local > from && local < _unread.End)
+            {
+                logs.Notes.Add($"Partition {_unread.Partition} could not be read before the offset {local}. {failure.Error.Reason}");
+                _step = _unread.End - local;
+                return null;
+            }
+            IsUnreadable = true;
+            throw new ProblemException(
+                503, $"Partition {_unread.Partition} could not be read before the offset {_unread.End}. {failure.Error.Reason}");
         }
     }
 

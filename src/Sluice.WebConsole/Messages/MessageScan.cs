@@ -6,6 +6,11 @@ namespace Sluice.WebConsole.Messages;
 /// </summary>
 internal sealed class MessageScan(TopicLogs logs, BatchSearch search)
 {
+    /// <summary>Each partition that can't be read takes seconds.</summary>
+    private const int MaxFailures = 3;
+
+    private readonly List<ProblemException> _failures = [];
+
     /// <summary>
     /// True to return all that was found when the budget is spent, although partitions that were not read may have newer messages.
     /// </summary>
@@ -20,22 +25,47 @@ internal sealed class MessageScan(TopicLogs logs, BatchSearch search)
 
         // Of many partitions, most add little to a page. Copying a whole page of each would spend the budget before the first message.
         int share = SkipsUnread ? limit : Math.Min(limit, 2 + (3 * limit / Math.Max(1, readers.Length)));
-        while (messages.Count < limit && turns.TryDequeue(out BackwardReader? reader, out _))
+        while (messages.Count < limit && _failures.Count < MaxFailures && turns.TryDequeue(out BackwardReader? reader, out _))
         {
             if (reader.Take() is { } message) messages.Add(message);
-            else if (!hasRead || !search.Budget.IsSpent) await reader.ReadAsync(reader.HasRead ? limit - messages.Count : share);
+            else if (!hasRead || !search.Budget.IsSpent)
+            {
+                if (!await TryReadAsync(reader, reader.HasRead ? limit - messages.Count : share)) continue;
+            }
             else if (SkipsUnread) continue;
             else break;
             hasRead = true;
             if (reader.Rest.Count > 0) turns.Enqueue(reader, Rank(reader));
         }
 
+        if (!hasRead && _failures.Count > 0) throw _failures[0];
+        logs.Notes.AddRange(_failures.Select(static failure => failure.Message));
+        return CreatePage(ranges, readers, messages);
+    }
+
+    /// <summary>A partition that can't be read hides no others. Its offsets stay in the cursor, and don't count as scanned.</summary>
+    private async Task<bool> TryReadAsync(BackwardReader reader, int wanted)
+    {
+        try
+        {
+            await reader.ReadAsync(wanted);
+            return true;
+        }
+        catch (ProblemException failure) when (reader.IsUnreadable)
+        {
+            _failures.Add(failure);
+            return false;
+        }
+    }
+
+    private MessagePage CreatePage(OffsetRange[] ranges, BackwardReader[] readers, List<Message> messages)
+    {
         OffsetRange[] rest = [.. readers.Select(static one => one.Rest).Where(static one => one.Count > 0)];
         long remaining = rest.Sum(static one => one.Count);
         long deleted = readers.Sum(static one => one.Deleted);
         long scanned = ranges.Sum(static one => one.Count) - remaining - deleted;
         string? cursor = remaining > 0 ? Cursor.Write(logs.Id, rest) : null;
-        return new MessagePage(messages, cursor, scanned, remaining, deleted, search.Budget.Bytes) { Notes = logs.Notes };
+        return new MessagePage(messages, cursor, scanned, remaining, deleted, search.Budget.Bytes) { Notes = [.. logs.Notes.Distinct()] };
     }
 
     /// <summary>The complement reverses the order and, unlike the negation, can't overflow.</summary>

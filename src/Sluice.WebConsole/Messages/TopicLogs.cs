@@ -76,6 +76,19 @@ internal sealed class TopicLogs(IAdminClient admin, TopicDescription topic, Canc
         (await admin.ListOffsetsAsync(partitions.Select(id => new TopicPartition(topic.Name, id)), at, level, cancellation))
         .ToDictionary(static one => one.Item.Partition, static one => one.EnsureSuccess());
 
+    /// <summary>Returns the first offset that is not only in tiered storage, or −1 if the broker can't tell it.</summary>
+    public async Task<long> FindLocalStartAsync(int partition)
+    {
+        try
+        {
+            return (await FindAsync([partition], OffsetSpec.EarliestLocal))[partition].Offset;
+        }
+        catch (KafkaException)
+        {
+            return -1;
+        }
+    }
+
     public Task<StoredBatches> ReadAsync(int partition, long offset, int maxBytes)
     {
         int leader = FindPartition(partition).Leader

@@ -65,6 +65,20 @@ public sealed class MessagePagingTests
     }
 
     [Fact]
+    public async Task A_partition_that_can_not_be_read_gets_a_note_and_stays_in_the_cursor()
+    {
+        await using TestConsole console = await StartAsync(2);
+        await console.WriteAsync(Numbers(6, 2));
+        console.Cluster.Faults.On(ApiKey.Fetch).Times(1).FailWith(ErrorCode.KafkaStorageError);
+
+        MessagePage page = await console.ReadPageAsync();
+
+        Assert.Equal(("5 3 1", 3, 3), (page.Messages.JoinValues(), page.Scanned, page.Remaining));
+        Assert.StartsWith("Partition 0 could not be read", Assert.Single(page.Notes), StringComparison.Ordinal);
+        Assert.Equal("4 2 0", (await console.ReadAllAsync(cursor: page.Cursor)).JoinValues());
+    }
+
+    [Fact]
     public async Task A_cursor_outlives_a_change_of_the_leader()
     {
         await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("t", 1, 3).Brokers = 3);

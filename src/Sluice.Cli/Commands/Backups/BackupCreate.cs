@@ -58,7 +58,7 @@ internal sealed class BackupCreate : FriendlyCommand
             throw new CommandFailedException($"The backup {previous.Name} is from the future. Correct the clock, or delete that file.");
         var logs = new LogCopies(client, folder, run.Get(_full) ? null : previous);
         var metadata = new MetadataCopy(client.Admin, controllers ?? client, clusterId, directory);
-        Manifest manifest = await new ClusterCopy(client.Admin, metadata, logs, folder).RunAsync(clusterId);
+        Manifest manifest = await new ClusterCopy(client.Admin, metadata, logs, folder).RunAsync(clusterId, run.Warn);
         new RestorePlan(folder, manifest, []).CreateMetadata(keepsOldRecords: false); // It throws if a restore would.
         folder.Write(manifest);
         run.Say($"Created the backup {manifest.Name} with {HumanText.FormatSize(manifest.Chunks.Sum(static chunk => chunk.Bytes))}. "

@@ -173,6 +173,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
         await using IConsumer<byte[]?, byte[]?> consumer = client.CreateConsumer(null, group?.CreateOptions());
         if (group is not null) consumer.Subscribe(run.Get(_topics));
         else consumer.Assign([.. plan.FindUnread()]);
-        await new Reading(consumer, plan, printer, group, run).RunAsync(new TopicWatch(client.Admin, topics));
+        var reading = new Reading(consumer, plan, printer, group, run, new StallWatch(client.Admin, consumer));
+        await reading.RunAsync(new TopicWatch(client.Admin, topics));
     }
 }

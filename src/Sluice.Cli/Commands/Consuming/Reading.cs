@@ -12,13 +12,15 @@ namespace Sluice.Cli.Commands.Consuming;
 /// <param name="printer">Writes the records.</param>
 /// <param name="group">Commits for the group, or null.</param>
 /// <param name="run">Has the terminal.</param>
+/// <param name="stalls">Watches the positions of the consumer.</param>
 internal sealed class Reading(
-    IConsumer<byte[]?, byte[]?> consumer, ReadingPlan plan, RecordPrinter printer, GroupProgress? group, CommandRun run)
+    IConsumer<byte[]?, byte[]?> consumer, ReadingPlan plan, RecordPrinter printer, GroupProgress? group, CommandRun run, StallWatch stalls)
 {
     private const int TicksPerCommit = 20;
     private const int TicksUntilNote = 100;
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan StallPause = TimeSpan.FromSeconds(3);
 
     private readonly RecordEnds _ends = new(printer.Output);
     private bool _hasUnwritten; // the consumer has returned records that have not gone out
@@ -29,6 +31,7 @@ internal sealed class Reading(
         using var end = CancellationTokenSource.CreateLinkedTokenSource(run.Terminal.ListenForStop());
         Task watching = WatchAsync(end);
         Task guarding = plan.Ends is null ? Task.CompletedTask : topics.RunAsync(end);
+        Task checking = CheckStallsAsync(end);
         string? failure;
         try
         {
@@ -42,7 +45,7 @@ internal sealed class Reading(
         finally
         {
             await end.CancelAsync();
-            await Task.WhenAll(watching, guarding).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(watching, guarding, checking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
             // Commits name their topic, so those for a deleted one would let the group skip records of a new one with its name.
             bool isTopicGone = guarding.Exception?.InnerException is CommandFailedException { Code: ExitCode.NotFound };
@@ -50,6 +53,23 @@ internal sealed class Reading(
         }
         if (failure is not null) throw new CommandFailedException(failure) { Code = ExitCode.PartlyDone };
         if (guarding.IsFaulted) await guarding;
+        if (checking.IsFaulted) await checking;
+    }
+
+    private async Task CheckStallsAsync(CancellationTokenSource end)
+    {
+        try
+        {
+            while (true)
+            {
+                await Task.Delay(StallPause, end.Token);
+                await stalls.CheckAsync(plan.IsBeyondEnd, end.Token);
+            }
+        }
+        finally
+        {
+            await end.CancelAsync();
+        }
     }
 
     private async Task ReadAsync(CancellationToken stop)
@@ -114,7 +134,7 @@ internal sealed class Reading(
         try
         {
             IReadOnlySet<TopicPartition> partitions = consumer.Assignment;
-            return partitions.Count > 0 && partitions.All(partition => plan.IsBeyondEnd(partition, consumer.GetPosition(partition)));
+            return partitions.Count > 0 && partitions.All(partition => plan.IsBeyondEnd(partition, stalls.FindReached(partition)));
         }
         catch (InvalidOperationException)
         {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Sluice.Cli.Commands.Consuming;
 using Sluice.Cli.Commands.Lookups;
 
 namespace Sluice.Cli.Commands.DeadLetters;
@@ -53,12 +54,13 @@ internal sealed record DeadLetterTopic(TopicDescription Description, IReadOnlyLi
         };
         config.Set("fetch.max.wait.ms", "20"); // A fetch at the end of a partition delays the first one of the next.
         await using var consumer = client.CreateConsumer<byte[]?, byte[]?>(config);
+        var stalls = new StallWatch(client.Admin, consumer);
         foreach (FoundPosition one in Partitions.Where(static one => one.Offset < one.End))
         {
             consumer.Assign(new TopicPartitionOffset(Name, one.Partition.Partition, one.Offset));
 
             // The last offsets may be markers of transactions, or compacted away. Then only the position shows the end.
-            for (int ticks = 0; consumer.GetPosition(one.Partition).Value < one.End;)
+            for (int ticks = 0; stalls.FindReached(one.Partition) < one.End;)
             {
                 if (await consumer.ConsumeOneAsync(Tick, stop) is { } record)
                 {
@@ -67,6 +69,7 @@ internal sealed record DeadLetterTopic(TopicDescription Description, IReadOnlyLi
                 else if (++ticks % TicksPerCheck == 0)
                 {
                     await CheckAsync(client.Admin).WaitAsync(stop);
+                    await stalls.CheckAsync(static (_, _) => false, stop);
                 }
             }
         }

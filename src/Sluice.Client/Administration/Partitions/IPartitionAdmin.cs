@@ -36,7 +36,8 @@ public interface IPartitionAdmin
 
     /// <summary>
     /// Reads committed batches with a single request, for tools that look at a few places of a log. Unlike a consumer, it doesn't wait for
-    /// records, read ahead or decompress. It doesn't ask again if the partition has an error.
+    /// records, read ahead or decompress. It doesn't ask again if the partition has an error. If the broker has records but sends none,
+    /// it asks a few more times, and then fails with <see cref="ErrorCode.KafkaStorageError"/>.
     /// </summary>
     /// <param name="leader">The broker that leads the partition.</param>
     /// <param name="position">Where to begin.</param>
