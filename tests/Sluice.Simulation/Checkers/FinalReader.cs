@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Protocol.Messages;
 using Sluice.Simulation.Runs;
 using Sluice.Simulation.Workloads;
@@ -11,8 +12,7 @@ namespace Sluice.Simulation.Checkers;
 /// </summary>
 internal sealed class FinalReader(World world)
 {
-    private const int MostEmptyReads = 10;
-
+    private readonly Prng _random = world.Stream("final-reader");
     private readonly Dictionary<long, int> _sequences = [];
     private readonly Dictionary<int, long> _newest = []; // the offset of the newest record of each key
 
@@ -34,7 +34,6 @@ internal sealed class FinalReader(World world)
         FetchResponsePartition told = Fetch(client, topic, partition, offset: 0, out long start);
         model.ShowStart(start, "at the end");
         long next = start;
-        int emptyReads = 0;
         while (true)
         {
             told = Fetch(client, topic, partition, next, out start);
@@ -51,12 +50,9 @@ internal sealed class FinalReader(World world)
             world.Records.Read(model.Name, next, told.Records, topic.Plan.IsCompact);
             if (world.Records.NextOffset == next)
             {
-                // While few files may be open, the last response can keep the only one for a moment.
-                if (next >= told.HighWatermark || emptyReads++ == MostEmptyReads) break;
-                world.Node.RunFor(100);
-                continue;
+                FetchProgressCheck.CheckEmpty(model, next, told.HighWatermark);
+                break;
             }
-            emptyReads = 0;
             foreach (FoundRecord record in world.Records.Found)
             {
                 if (record.Offset < next) continue;
@@ -73,9 +69,11 @@ internal sealed class FinalReader(World world)
         if (world.Node.Node!.View.Topics.Find(topic.Name)?[partition]?.Log?.CleanerOffset > 0) world.Tally.Count(Counter.CompactedLogs);
     }
 
-    private static FetchResponsePartition Fetch(SteppedClient client, TopicModel topic, int partition, long offset, out long start)
+    private FetchResponsePartition Fetch(SteppedClient client, TopicModel topic, int partition, long offset, out long start)
     {
-        FetchResponsePartition told = client.Fetch(topic.Name, partition, offset);
+        FetchRequest fetch = SteppedRequests.FetchOf(topic.Name, (partition, offset));
+        fetch.Topics[0].Partitions[0].PartitionMaxBytes = Sizes.DrawLimit(_random);
+        FetchResponsePartition told = client.Fetch(fetch).Responses[0].Partitions[0];
         start = told.LogStartOffset;
         if ((ErrorCode)told.ErrorCode != ErrorCode.OffsetOutOfRange) return told;
         const long earliest = -2;

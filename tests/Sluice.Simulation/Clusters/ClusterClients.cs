@@ -32,7 +32,10 @@ internal sealed class ClusterClients
     {
         _world = world;
         _producers = [.. partitions.SelectMany((partition, i) => Enumerable.Range(0, 2).Select(j =>
-            new ClusterProducer(world, $"producer-{i}-{j}", (2 * i) + j + 1, partition, plan.HasLargeRecords)))];
+            new ClusterProducer(world, $"producer-{i}-{j}", (2 * i) + j + 1, partition, plan.HasLargeRecords)
+            {
+                BeginsLarge = plan.HasLargeBatches && j == 0,
+            }))];
         _consumers = [.. partitions.Select((partition, i) => new ClusterConsumer(world, $"consumer-{i}", partition))];
         _committers = [.. Enumerable.Range(0, 2).Select(i => new ClusterCommitter(world, $"group-{i}", partitions[0]))];
         _groups = new ClusterGroups(world, plan.Members, ClusterPlan.Topic, topicId);

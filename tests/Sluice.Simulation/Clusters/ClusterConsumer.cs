@@ -54,6 +54,8 @@ internal sealed class ClusterConsumer(ClusterWorld world, string name, ClusterPa
         // A broker that leads again in a later epoch refuses this. Otherwise the consumer could go from there to a leader in between.
         request.Topics[0].Partitions[0].CurrentLeaderEpoch = LeaderEpoch;
         request.MaxWaitMs = World.Random.NextInt(500);
+        if (World.Random.NextInt(2) == 0) request.MaxBytes = Sizes.DrawLimit(World.Random);
+        else request.Topics[0].Partitions[0].PartitionMaxBytes = Sizes.DrawLimit(World.Random);
         Ask<FetchResponse>(leader, ApiKey.Fetch, SteppedRequests.FetchVersion, request, response =>
         {
             if (response.ThrottleTimeMs > 0) World.Tally.Count(Counter.ThrottledResponses);
@@ -81,6 +83,9 @@ internal sealed class ClusterConsumer(ClusterWorld world, string name, ClusterPa
             throw new ViolationException(
                 "lost-write", $"{Name}: {Partition.Model.Name} on {Leader!.Id} answers {error} at {_next}, which was committed before");
         }
+
+        // Tiered storage may be slow.
+        if (!FetchProgressCheck.HasNews(told) && !World.IsTiered) FetchProgressCheck.CheckEmpty(Partition.Model, _next, told.HighWatermark);
         World.Records.Read(Partition.Model.Name, _next, told.Records, Partition.Model.IsCompact);
         foreach (FoundRecord record in World.Records.Found)
         {

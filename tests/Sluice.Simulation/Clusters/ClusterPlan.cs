@@ -32,6 +32,7 @@ internal sealed class ClusterPlan
         HasWildClocks = random.NextInt(4) == 0;
         HasLargeRecords = random.NextInt(16) == 0;
         BytesPerSecond = !HasLargeRecords && random.NextInt(8) == 0 ? 2000 + random.NextInt(8000) : 0;
+        HasLargeBatches = !HasLargeRecords && BytesPerSecond == 0 && random.NextInt(8) == 0;
         _controllers = !isOneNode && random.NextInt(Losses == LossRule.AnythingOnOne ? 4 : 9) < 3 ? 3 : 0;
         _brokers = isOneNode ? 1 : 3 + random.NextInt(3);
         IsDynamic = random.NextInt(2) == 0;
@@ -73,6 +74,9 @@ internal sealed class ClusterPlan
     /// <summary>True if some records take all the memory that a broker has for requests.</summary>
     public bool HasLargeRecords { get; }
 
+    /// <summary>True if producers begin with a batch that may fill most of a segment.</summary>
+    public bool HasLargeBatches { get; }
+
     /// <summary>The quota of each client, and of replicas that catch up; 0 if there is none.</summary>
     public int BytesPerSecond { get; }
 
@@ -108,7 +112,8 @@ internal sealed class ClusterPlan
         ("broker.heartbeat.interval.ms", Text(100 + random.NextInt(400))),
         ("replica.lag.time.max.ms", Text(600 + random.NextInt(10_000))),
         ("leader.imbalance.check.interval.seconds", Text(1 + random.NextInt(60))),
-        ("replica.fetch.max.bytes", Text(random.NextInt(2) == 0 ? 1 + random.NextInt(2000) : 1024 * 1024)),
+        ("replica.fetch.max.bytes", Text(Sizes.DrawLimit(random))),
+        ("replica.fetch.response.max.bytes", Text(random.NextInt(4) == 0 ? Sizes.DrawLimit(random) : Sizes.MostBytes)),
         ("log.segment.delete.delay.ms", Text(random.NextInt(5000))),
         ("log.segment.bytes", Text(1024 * 1024)),
         ("log.cleaner.backoff.ms", Text(20 + random.NextInt(1000))),
@@ -128,7 +133,7 @@ internal sealed class ClusterPlan
 
     private ClusterOptions DrawOptions(Prng random)
     {
-        bool isNarrow = !HasLargeRecords && random.NextInt(6) == 0;
+        bool isNarrow = !HasLargeRecords && !HasLargeBatches && random.NextInt(6) == 0;
         var network = new MemoryNetworkSettings(CanSendFile: random.NextInt(2) == 0);
         if (isNarrow)
             network = network with { PipeBytes = 4096, Chunks = random.Stream("chunks"), MaxChunkBytes = 16 << random.NextInt(6) };

@@ -29,6 +29,9 @@ internal sealed class ClusterProducer(ClusterWorld world, string name, int write
     private byte[] _batch = [];
     private bool _isEnding;
 
+    /// <summary>True if the first batch may fill most of a segment.</summary>
+    public bool BeginsLarge { get; init; }
+
     /// <summary>True if everything is acknowledged, and nothing more follows.</summary>
     public bool IsDone { get; private set; }
 
@@ -65,7 +68,8 @@ internal sealed class ClusterProducer(ClusterWorld world, string name, int write
         {
             _ids[i] = Values.Id(writer, _written++);
             bool isLarge = hasLargeRecords && i == 0 && World.Random.NextInt(15) == 0;
-            byte[] value = Values.Make(_ids[i], World.Random.NextInt(isLarge ? LargestRequestBytes - 2000 : 100));
+            int fill = World.Random.NextInt(isLarge ? LargestRequestBytes - 2000 : 100);
+            byte[] value = Values.Make(_ids[i], BeginsLarge && _written == 1 ? Sizes.Draw(World.Random, 64 << 10, 900_000) : fill);
             if (!Partition.Model.IsCompact) builder.Append(World.Cluster.NowMs, key: null, value);
             else if (!Values.IsDeletion(_ids[i])) builder.Append(World.Cluster.NowMs, KeyOf(_ids[i]), value);
             else builder.Append(World.Cluster.NowMs, KeyOf(_ids[i]), value: null, new RecordHeader("value", value));

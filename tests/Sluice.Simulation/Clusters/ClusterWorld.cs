@@ -20,7 +20,10 @@ internal sealed record ClusterWorld(SteppedCluster Cluster, Prng Random, Trace T
     /// <summary>Makes the disk of each member fail.</summary>
     public DiskFaultPlan[] Disks { get; } = [.. Cluster.Members.Select(one =>
     {
-        var plan = new DiskFaultPlan(Random.Stream($"disk-{one.Id}"), Tally, forbidsUseUnderLocks: true);
+        var plan = new DiskFaultPlan(Random.Stream($"disk-{one.Id}"), Tally, forbidsUseUnderLocks: true)
+        {
+            EvictsOneIn = DiskFaultPlan.DrawEviction(Random.Stream($"memory-{one.Id}")),
+        };
         one.Disk.Faults = plan;
         return plan;
     })];

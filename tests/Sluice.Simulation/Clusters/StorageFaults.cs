@@ -15,7 +15,7 @@ internal sealed class StorageFaults(ClusterWorld world, Prng random, LossGuard g
 
     private static readonly DiskOperationKind[] Operations = Enum.GetValues<DiskOperationKind>();
 
-    public IEnumerable<Action<SteppedMember>> Kinds => [BreakDisk, FillDisk, EmptyPageCache, LoseFiles];
+    public IEnumerable<Action<SteppedMember>> Kinds => [BreakDisk, FillDisk, EvictPages, LoseFiles];
 
     /// <summary>No further operation fails.</summary>
     public void StopFailing()
@@ -57,11 +57,7 @@ internal sealed class StorageFaults(ClusterWorld world, Prng random, LossGuard g
         world.Disks[one.Id - 1].Fill(path);
     }
 
-    /// <summary>Only while the node is off: a running one rightly assumes that what it has just written is still in memory.</summary>
-    private static void EmptyPageCache(SteppedMember one)
-    {
-        if (one.Process is null) one.Disk.DropCaches();
-    }
+    private void EvictPages(SteppedMember one) => world.Disks[one.Id - 1].Evict(one.Disk, isRunning: one.Process is not null);
 
     /// <summary>Ends a broker, and takes something from its disk. A controller can't get a new disk: it would forget its votes.</summary>
     public void LoseFiles(SteppedMember _)

@@ -28,7 +28,7 @@ internal sealed class DiskFaultPlan(Prng random, Tally tally, bool forbidsUseUnd
 
     /// <summary>
     /// The first disk operation of a thread that held a leaf lock, with its stack trace; null if there was none. Reading is allowed,
-    /// because a fetch reads under the lock what it knows to be in memory.
+    /// because a fetch reads under the lock what it knows to be in memory. It can't know what a running machine evicts meanwhile.
     /// </summary>
     public string? UseUnderLock { get; private set; }
 
@@ -40,6 +40,21 @@ internal sealed class DiskFaultPlan(Prng random, Tally tally, bool forbidsUseUnd
 
     /// <summary>A flush failed since <see cref="Repair"/>. What the page cache holds can't be trusted until the machine restarts.</summary>
     public bool HasFailedFlush { get; private set; }
+
+    /// <summary>One in so many reads leaves nothing in the page cache; 0 none.</summary>
+    public int EvictsOneIn { get; init; }
+
+    /// <summary>Draws <see cref="EvictsOneIn"/>: half of the machines are short of memory, and some of them keep nothing.</summary>
+    public static int DrawEviction(Prng random) => random.NextInt(2) == 0 ? 0 : 1 << random.NextInt(5);
+
+    /// <summary>Takes random pages out of the page cache, or all. From a running node only if its machine is short of memory.</summary>
+    public void Evict(MemoryDisk disk, bool isRunning)
+    {
+        if (isRunning && EvictsOneIn == 0) return;
+        int oneIn = 1 << random.NextInt(3);
+        tally.Count(FaultKind.Eviction);
+        disk.EvictPages(() => random.NextInt(oneIn) == 0);
+    }
 
     /// <summary>Stops the machine before one of the next operations.</summary>
     public void StopAfter(int operations, Func<MemoryDisk> takeImage) => (_operationsLeft, _takeImage) = (operations, takeImage);
@@ -83,7 +98,14 @@ internal sealed class DiskFaultPlan(Prng random, Tally tally, bool forbidsUseUnd
 
     public DiskFault Before(in DiskOperation operation)
     {
-        bool isForbidden = forbidsUseUnderLocks && operation.Kind != DiskOperationKind.Read && LeafLock.IsAnyHeldByCurrentThread;
+        bool mayEvict = EvictsOneIn > 0 && operation.Kind is DiskOperationKind.Read or DiskOperationKind.ColdRead;
+        DiskFault fault = Decide(operation, isAllowedUnderLock: mayEvict || operation.Kind == DiskOperationKind.Read);
+        return mayEvict && random.NextInt(EvictsOneIn) == 0 ? fault with { Evicts = true } : fault;
+    }
+
+    private DiskFault Decide(in DiskOperation operation, bool isAllowedUnderLock)
+    {
+        bool isForbidden = forbidsUseUnderLocks && !isAllowedUnderLock && LeafLock.IsAnyHeldByCurrentThread;
         if (isForbidden) UseUnderLock ??= $"{operation.Kind} of {operation.Path}\n{Environment.StackTrace}";
         if (_takeImage is not null && Image is null && --_operationsLeft <= 0) Image = _takeImage();
         bool isFull = _fullPath is not null && operation.Path.StartsWith(_fullPath, StringComparison.Ordinal)

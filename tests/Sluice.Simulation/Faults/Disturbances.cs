@@ -70,6 +70,8 @@ internal sealed class Disturbances(World world, DiskFaultPlan plan)
     /// <summary>All threads run again.</summary>
     public void ReleaseThreads() => world.Node.Scheduler.Held = null;
 
+    public void EvictPages() => plan.Evict(world.Node.Disk, isRunning: true);
+
     public void StallDisk() => plan.Stall(1 + _random.NextInt(5));
 
     /// <summary>The next operations of some kind fail in one directory.</summary>

@@ -6,6 +6,8 @@ namespace Sluice.Simulation.Faults;
 /// <summary>Draws, turn by turn, what goes wrong while the node runs.</summary>
 internal sealed class FaultInjector(World world, Machine machine, Disturbances disturbances)
 {
+    private const int TurnsPerEviction = 100;
+
     private readonly Prng _random = world.Stream("faults");
 
     public void Turn()
@@ -17,6 +19,7 @@ internal sealed class FaultInjector(World world, Machine machine, Disturbances d
         if (IsDue(rates.Pause)) disturbances.Pause();
         if (IsDue(rates.SlowThreads)) disturbances.HoldThreads();
         if (IsDue(rates.Stall)) disturbances.StallDisk();
+        if (IsDue(TurnsPerEviction)) disturbances.EvictPages();
         if (IsDue(rates.DiskError)) disturbances.BreakDisk();
         if (IsDue(rates.FullDisk)) disturbances.FillDisk();
         if (IsDue(rates.Stop))

@@ -23,4 +23,5 @@ internal enum FaultKind
     ConnectionStorm,
     CutLink,
     SlowLink,
+    Eviction,
 }

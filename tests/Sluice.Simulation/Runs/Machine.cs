@@ -131,6 +131,7 @@ internal sealed class Machine(World world, DiskFaultPlan plan, Disturbances dist
             world.Tally.Phase = LifePhase.Starting;
             world.IsDamaged = false;
             world.MayLackLeader = false;
+            plan.Evict(Node.Disk, isRunning: false);
             _transitions.AreOn = attempt < mostDisturbed;
             if (_transitions.AreOn)
             {

@@ -28,7 +28,10 @@ internal sealed class Simulation : IDisposable
     {
         var tally = new Tally();
         SimulationOptions options = SimulationOptions.Draw(new Prng(seed, "options"), hardFaults);
-        var plan = new DiskFaultPlan(new Prng(seed, "disk"), tally, hardFaults.HasFlag(HardFaults.NoDiskUnderLocks));
+        var plan = new DiskFaultPlan(new Prng(seed, "disk"), tally, hardFaults.HasFlag(HardFaults.NoDiskUnderLocks))
+        {
+            EvictsOneIn = options.EvictsOneIn,
+        };
         var node = new SteppedNode(seed, new SteppedOptions
         {
             Properties = options.Properties,
@@ -36,7 +39,7 @@ internal sealed class Simulation : IDisposable
             LogFiles = options.LogFiles,
             MemoryBytes = options.MemoryBytes,
             CutsStreams = options.CutsStreams,
-            MaxChunkBytes = Math.Max(options.MaxChunkBytes, options.MostFill / LargestValueInChunks),
+            MaxChunkBytes = Math.Max(options.MaxChunkBytes, options.LargestValueBytes / LargestValueInChunks),
             Faults = plan,
             InterleaveOneIn = options.InterleaveOneIn,
             ForbidsDiskUnderLocks = false, // the plan checks it, because the node may catch the exception of a failed assertion

@@ -1,4 +1,6 @@
 using Sluice.Base;
+using Sluice.Simulation.Faults;
+using Sluice.Simulation.Workloads;
 using Sluice.Stepped;
 
 namespace Sluice.Simulation.Runs;
@@ -51,6 +53,14 @@ internal sealed record SimulationOptions
     /// <summary>The most bytes of one value, besides its id.</summary>
     public required int MostFill { get; init; }
 
+    /// <summary>The size of one value that is far larger than the others; 0 if there is none. It is rare, because it takes long.</summary>
+    public required int LargeFill { get; init; }
+
+    public int LargestValueBytes => Math.Max(MostFill, LargeFill);
+
+    /// <inheritdoc cref="DiskFaultPlan.EvictsOneIn"/>
+    public required int EvictsOneIn { get; init; }
+
     public required FaultRates Faults { get; init; }
 
     /// <summary>One in so many starts loses power at some disk operation; 0 none.</summary>
@@ -70,25 +80,29 @@ internal sealed record SimulationOptions
     public static SimulationOptions Draw(Prng random, HardFaults hardFaults)
     {
         bool flushBeforeAck = Coin(random, 2);
+        int largeFill = Coin(random, 16) ? Sizes.Draw(random, 64 << 10, Coin(random, 8) ? Sizes.MostBytes : 900_000) : 0;
+        bool fitsSmallSegments = largeFill <= 900_000;
         return new SimulationOptions
         {
             FlushBeforeAck = flushBeforeAck,
-            Properties = DrawProperties(random, flushBeforeAck),
+            Properties = [.. DrawProperties(random, flushBeforeAck), ("message.max.bytes", $"{2 * Sizes.MostBytes}")],
             Loops = 1 + random.NextInt(3),
             CutsStreams = Coin(random, 2),
             MaxChunkBytes = 1 << (3 + random.NextInt(12)),
             Turns = 200 + random.NextInt(1000),
-            Topics = [.. Enumerable.Range(0, 1 + random.NextInt(3)).Select(i => DrawTopic(random, i))],
+            Topics = [.. Enumerable.Range(0, 1 + random.NextInt(3)).Select(i => DrawTopic(random, i, fitsSmallSegments))],
             IdempotentProducers = random.NextInt(3) + 1,
             PlainProducers = random.NextInt(3),
             Consumers = 1 + random.NextInt(3),
             HasTopicAdmin = Coin(random, 2),
-            HasConfigAdmin = Coin(random, 3),
+            HasConfigAdmin = Coin(random, 3) && fitsSmallSegments,
             HasRecordsDeleter = Coin(random, 3),
             HasOffsetsReader = Coin(random, 2),
             HasMetadataReader = Coin(random, 2),
             MostRecords = 1 + random.NextInt(6),
             MostFill = 1 << random.NextInt(Coin(random, 8) ? 17 : 10),
+            LargeFill = largeFill,
+            EvictsOneIn = DiskFaultPlan.DrawEviction(random),
             Faults = DrawFaults(random, hardFaults),
             CutInRecovery = Coin(random, 2) ? 1 + random.NextInt(4) : 0,
             InterleaveOneIn = Coin(random, 2) && hardFaults.HasFlag(HardFaults.Interleaving) ? 1 << random.NextInt(9) : 0,
@@ -98,7 +112,7 @@ internal sealed record SimulationOptions
             HasDirectoryAdmin = Coin(random, 2),
             // A real node has at least 16. With one, a read that needs two segments could never end.
             LogFiles = Coin(random, 2) ? 2 + random.NextInt(8) : 512,
-            MemoryBytes = Coin(random, 3) ? 64L << 20 : 16L << 30,
+            MemoryBytes = Coin(random, 3) && fitsSmallSegments ? 64L << 20 : 16L << 30,
         };
     }
 
@@ -153,7 +167,7 @@ internal sealed record SimulationOptions
         return properties;
     }
 
-    private static TopicPlan DrawTopic(Prng random, int number)
+    private static TopicPlan DrawTopic(Prng random, int number, bool fitsSmallSegments)
     {
         bool hasRetention = Coin(random, 4);
         bool appendTime = Coin(random, 4);
@@ -175,7 +189,7 @@ internal sealed record SimulationOptions
         }
         if (Coin(random, 2)) configs.Add(("segment.index.bytes", $"{12 * (2 + random.NextInt(10))}"));
         if (Coin(random, 3)) configs.Add(("segment.ms", $"{20 + random.NextInt(5000)}"));
-        if (Coin(random, 3)) configs.Add(("segment.bytes", "1048576"));
+        if (Coin(random, 3) && fitsSmallSegments) configs.Add(("segment.bytes", "1048576"));
         if (Coin(random, 4)) configs.Add(("flush.messages", $"{1 + random.NextInt(20)}"));
         if (Coin(random, 4)) configs.Add(("flush.ms", $"{1 + random.NextInt(2000)}"));
         if (Coin(random, 4)) configs.Add(("compression.type", Pick(random, "uncompressed", "gzip", "snappy", "lz4", "zstd")));

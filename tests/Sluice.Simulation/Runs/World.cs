@@ -48,6 +48,9 @@ internal sealed class World(ulong seed, SimulationOptions options, SteppedNode n
     /// <summary>Power cuts so far that may have lost records.</summary>
     public int Losses { get; set; }
 
+    /// <summary>A writer has made the value of <see cref="SimulationOptions.LargeFill"/>.</summary>
+    public bool HasLargeValue { get; set; }
+
     /// <summary>The producer ids that the node has given out.</summary>
     public HashSet<long> ProducerIds { get; } = [];
 

@@ -33,7 +33,10 @@ internal sealed class ClusterShares
                 IsCompact = plan.IsCompact,
                 MayRepeat = cluster.HasWildClocks,
             }))];
-        _producers = [.. partitions.Select((one, i) => new ClusterProducer(world, $"feeder-{i}", 200 + i, one, hasLargeRecords: false))];
+        _producers = [.. partitions.Select((one, i) => new ClusterProducer(world, $"feeder-{i}", 200 + i, one, hasLargeRecords: false)
+        {
+            BeginsLarge = cluster.HasLargeBatches,
+        })];
         _deleters = plan.DeletesRecords ? [new ClusterDeleter(world, "queue-deleter", partitions[0])] : [];
         _groups = [.. plan.Groups.Select(id => new SimulatedShareGroup(
             id, topicId, plan, [.. partitions.Select(one => new DeliveryModel(id, one.Model, plan, world.Tally))]))];

@@ -7,6 +7,7 @@ using Sluice.Server.Partitions;
 using Sluice.Simulation.Checkers;
 using Sluice.Simulation.Clusters;
 using Sluice.Simulation.Runs;
+using Sluice.Simulation.Workloads;
 using Sluice.Stepped;
 
 namespace Sluice.Simulation.Shares;
@@ -95,7 +96,7 @@ internal sealed class ShareFetcher(ClusterWorld world, SimulatedShareGroup group
             ShareSessionEpoch = _epoch,
             MaxWaitMs = World.Random.NextInt(150),
             MinBytes = World.Random.NextInt(8) == 0 ? 500 : 1,
-            MaxBytes = 64 << World.Random.NextInt(10),
+            MaxBytes = Sizes.DrawLimit(World.Random),
             MaxRecords = 1 + World.Random.NextInt(30),
             BatchSize = 1 + World.Random.NextInt(30),
             ShareAcquireMode = (sbyte)World.Random.NextInt(2),

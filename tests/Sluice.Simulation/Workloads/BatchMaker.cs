@@ -20,7 +20,9 @@ internal sealed class BatchMaker(World world, Prng random)
 
     public SentBatch Next(long producerId = -1, short producerEpoch = -1, int baseSequence = -1)
     {
-        int count = 1 + random.NextInt(world.Options.MostRecords);
+        bool isLarge = world is { HasLargeValue: false, Options.LargeFill: > 0 } && random.NextInt(4) == 0;
+        world.HasLargeValue |= isLarge;
+        int count = isLarge ? 1 : 1 + random.NextInt(world.Options.MostRecords);
         long[] ids = new long[count];
         long[] timestamps = new long[count];
         world.Builder.Reset(new RecordBatchSettings
@@ -28,13 +30,13 @@ internal sealed class BatchMaker(World world, Prng random)
             ProducerId = producerId,
             ProducerEpoch = producerEpoch,
             BaseSequence = baseSequence,
-            Codec = _compresses ? (CompressionType)random.NextInt(KnowsZstd ? 5 : 4) : CompressionType.None,
+            Codec = _compresses && !isLarge ? (CompressionType)random.NextInt(KnowsZstd ? 5 : 4) : CompressionType.None,
         });
         for (int i = 0; i < count; i++)
         {
             ids[i] = Values.Id(_writer, _written++);
             timestamps[i] = world.Node.NowMs + (_jumpsAbout ? random.NextInt(2 * JitterMs) - JitterMs : 0);
-            byte[] value = Values.Make(ids[i], random.NextInt(world.Options.MostFill));
+            byte[] value = Values.Make(ids[i], isLarge ? world.Options.LargeFill : random.NextInt(world.Options.MostFill));
             world.Builder.Append(timestamps[i], _hasKeys ? BitConverter.GetBytes(Values.Key(ids[i])) : null, value);
         }
         return new SentBatch(world.Builder.Build(), ids, timestamps, world.Node.Life) { BaseSequence = baseSequence };

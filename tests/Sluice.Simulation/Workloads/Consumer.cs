@@ -9,12 +9,13 @@ namespace Sluice.Simulation.Workloads;
 
 /// <summary>
 /// Reads all partitions from their beginning, one random fetch at a time, with fetch sessions (KIP-227) or without, by topic name or id.
-/// Checks that no record is skipped, repeated, or visible too early.
+/// Checks that no record is skipped, repeated, withheld, or visible too early.
 /// </summary>
 internal sealed class Consumer : ClientProcess
 {
     private const short FirstSessionVersion = 7;
     private const short FirstIdVersion = 13;
+    private const int FewestRealLogFiles = 16;
 
     private readonly short _version;
     private readonly bool _usesSessions;
@@ -89,7 +90,7 @@ internal sealed class Consumer : ClientProcess
         {
             MaxWaitMs = Random.NextInt(2) == 0 ? 0 : Random.NextInt(500),
             MinBytes = Random.NextInt(3) == 0 ? 1 + Random.NextInt(2000) : 1,
-            MaxBytes = 1 << (6 + Random.NextInt(17)),
+            MaxBytes = Sizes.DrawLimit(Random),
             SessionId = _sessionId,
             SessionEpoch = _usesSessions ? _sessionEpoch : -1,
             IsolationLevel = (sbyte)Random.NextInt(2),
@@ -103,7 +104,7 @@ internal sealed class Consumer : ClientProcess
             {
                 Partition = position.Target.Partition,
                 FetchOffset = position.Next,
-                PartitionMaxBytes = 1 << (6 + Random.NextInt(17)),
+                PartitionMaxBytes = Sizes.DrawLimit(Random),
             });
             request.Topics.Add(topic);
         }
@@ -127,6 +128,7 @@ internal sealed class Consumer : ClientProcess
             _sessionEpoch = _sessionId == 0 ? 0 : _sessionEpoch + 1;
             if (_sessionId == 0) EndSession();
         }
+        bool isEmpty = !response.Responses.SelectMany(static topic => topic.Partitions).Any(FetchProgressCheck.HasNews);
         foreach (FetchResponseTopic topic in response.Responses)
         {
             foreach (FetchResponsePartition told in topic.Partitions)
@@ -137,7 +139,9 @@ internal sealed class Consumer : ClientProcess
                 {
                     throw Unexpected($"records of {topic.Topic}{topic.TopicId}-{told.PartitionIndex}, which was not asked for");
                 }
-                if (position.Target.IsCurrent) Take(position, told);
+                if (!position.Target.IsCurrent) continue;
+                if (isEmpty) FetchProgressCheck.CheckEmpty(position.Target.Model, position.Next, told.LastStableOffset);
+                Take(position, told);
             }
         }
     }
@@ -156,7 +160,7 @@ internal sealed class Consumer : ClientProcess
                 return;
             default:
                 position.ToldSession = -1;
-                ProduceErrors.Check(World, this, position.Target, (ErrorCode)told.ErrorCode);
+                if (!LacksFiles(told)) ProduceErrors.Check(World, this, position.Target, (ErrorCode)told.ErrorCode);
                 return;
         }
         CheckIsFlushed(position.Target, told.HighWatermark);
@@ -182,6 +186,11 @@ internal sealed class Consumer : ClientProcess
         }
         position.Next = Math.Max(position.Next, World.Records.NextOffset);
     }
+
+    /// <summary>A node with fewer files than any real one may run out of them. It must have logged that.</summary>
+    private bool LacksFiles(FetchResponsePartition told) =>
+        told.ErrorCode == (short)ErrorCode.KafkaStorageError && World.Options.LogFiles < FewestRealLogFiles
+        && World.Node.Log.Lines.Any(static line => line.Contains("ulimit", StringComparison.Ordinal));
 
     /// <summary>A node that flushes before it acknowledges must not show records either that a power loss could take.</summary>
     private void CheckIsFlushed(ProduceTarget target, long highWatermark)
