@@ -18,7 +18,8 @@ internal sealed partial class CleanerLane
         foreach (Partition partition in candidates)
         {
             partition.RunAsWriter(
-                Lane, (log, nowMs) => log.MeasureDirtiness(nowMs, expiryNowMs), dirtiness => OnMeasured(partition, dirtiness));
+                Lane, (log, nowMs) => log.MeasureDirtiness(nowMs, expiryNowMs, !partition.AreAllInSync),
+                dirtiness => OnMeasured(partition, dirtiness));
         }
 
         OnMeasured(null, default);

@@ -21,6 +21,10 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
     private readonly BoundedBuffer _output = new(int.MaxValue);
     private readonly RecordBatchBuilder _builder = new(new RecordBatchSettings());
     private readonly List<bool> _stays = [];
+    private readonly HashSet<long> _producersWithDataLeft = [];
+    private long _tombstonesMs = Leftovers.Never;
+    private long _markersMs = Leftovers.Never;
+    private bool _awaitsProducers;
 
     /// <summary>
     /// The batch that takes the place of the last one, after <see cref="BatchOutcome.Rewritten"/>. Valid until the next call.
@@ -36,6 +40,11 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
     /// </summary>
     public HashSet<long> OpenInSnapshots { get; } = [];
 
+    /// <summary>What the batches so far keep only for a while.</summary>
+    public Leftovers Leftovers => new(newest.LastOffset + 1, _tombstonesMs, _markersMs, _deleteRetentionMs, _awaitsProducers);
+
+    private long NewHorizonMs => plan.NowMs + Math.Min(_deleteRetentionMs, long.MaxValue - plan.NowMs);
+
     /// <summary>Decides what stays of a batch.</summary>
     /// <param name="bytes">The batch, whose checksum is right.</param>
     /// <param name="mustStay">Leaves at least a header, because the batch holds the last offsets of its segment.</param>
@@ -43,20 +52,17 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
     {
         RecordBatchView batch = Read(bytes);
         bool isRecent = IsRecentOfProducer(batch.Header);
-        if (batch.Header.IsControl && batch.Header.RecordCount > 0)
-        {
-            bool isNeeded = OpenInSnapshots.Remove(batch.Header.ProducerId) || isRecent;
-            if (!IsEmptyTransaction(in batch) || isNeeded) return BatchOutcome.Kept;
-            if (!batch.Header.HasDeleteHorizon) return Rewrite(in batch, setHorizon: true);
-            if (plan.KeepsMarkers || plan.ExpiryNowMs < batch.Header.BaseTimestamp) return BatchOutcome.Kept;
-            return mustStay ? Empty(in batch, keepsProducer: false) : BatchOutcome.Dropped;
-        }
+        if (batch.Header.IsControl && batch.Header.RecordCount > 0) return FilterControl(in batch, isRecent, mustStay);
 
         bool isAborted = _transactions.IsAborted(batch.Header);
         bool hasTombstone = false;
         int left = isAborted || batch.Header.RecordCount == 0 ? 0 : Choose(in batch, out hasTombstone);
+        if (batch.Header.IsTransactional && (left > 0 || isRecent)) _producersWithDataLeft.Add(batch.Header.ProducerId);
+        _awaitsProducers |= left == 0 && isRecent;
         if (left == 0) return isRecent || mustStay ? Empty(in batch, isRecent) : BatchOutcome.Dropped;
-        bool setHorizon = hasTombstone && !batch.Header.HasDeleteHorizon;
+
+        bool setHorizon = hasTombstone && NeedsHorizon(batch.Header);
+        if (hasTombstone) _tombstonesMs = Math.Min(_tombstonesMs, setHorizon ? NewHorizonMs : batch.Header.BaseTimestamp);
         return left == batch.Header.RecordCount && !setHorizon ? BatchOutcome.Kept : Rewrite(in batch, setHorizon);
     }
 
@@ -107,13 +113,34 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
             : header.IsControl && header.ProducerEpoch == producer.Epoch;
     }
 
-    /// <summary>Returns true for the marker of a transaction whose data is gone. Other control batches never are.</summary>
-    private bool IsEmptyTransaction(in RecordBatchView batch)
+    /// <summary>The time of a marker begins in the round that removes the last data of its transaction.</summary>
+    private BatchOutcome FilterControl(in RecordBatchView batch, bool isRecent, bool mustStay)
+    {
+        RecordBatchHeader header = batch.Header;
+        bool isInSnapshot = OpenInSnapshots.Remove(header.ProducerId);
+        if (!IsMarker(in batch)) return BatchOutcome.Kept;
+        bool hadData = !_transactions.EndsWithoutData(header);
+        if (_producersWithDataLeft.Remove(header.ProducerId)) return BatchOutcome.Kept;
+        _awaitsProducers |= isRecent;
+        if (isRecent) return BatchOutcome.Kept;
+
+        bool setHorizon = NeedsHorizon(header);
+        bool hasExpired = !setHorizon && plan.ExpiryNowMs >= header.BaseTimestamp;
+        if (hasExpired && isInSnapshot) return BatchOutcome.Kept; // only a round with new segments or retention ends the snapshot
+        if (hasExpired && !hadData && !plan.KeepsMarkers) return mustStay ? Empty(in batch, keepsProducer: false) : BatchOutcome.Dropped;
+        _markersMs = Math.Min(_markersMs, setHorizon ? NewHorizonMs : header.BaseTimestamp);
+        return setHorizon ? Rewrite(in batch, setHorizon) : BatchOutcome.Kept;
+    }
+
+    private bool NeedsHorizon(in RecordBatchHeader header) =>
+        !header.HasDeleteHorizon || (plan.LowersHorizons && header.BaseTimestamp > NewHorizonMs);
+
+    /// <summary>Returns true if a control batch ends a transaction.</summary>
+    private bool IsMarker(in RecordBatchView batch)
     {
         RecordReader records = Open(in batch, _plain, meter);
         return records.Read() && ControlRecord.TryReadKey(records.Key, out ControlRecordType type)
-            && type is ControlRecordType.Abort or ControlRecordType.Commit
-            && _transactions.EndsWithoutData(batch.Header);
+            && type is ControlRecordType.Abort or ControlRecordType.Commit;
     }
 
     /// <summary>Notes for each record whether it stays, and returns how many do.</summary>
@@ -149,7 +176,7 @@ internal sealed class BatchFilter(CompactionPlan plan, NewestOffsets newest, IoM
     {
         RecordBatchHeader header = batch.Header;
         long? horizonMs = header.HasDeleteHorizon ? header.BaseTimestamp : null;
-        if (setHorizon) horizonMs = plan.NowMs + Math.Min(_deleteRetentionMs, long.MaxValue - plan.NowMs);
+        if (setHorizon) horizonMs = NewHorizonMs;
         _builder.Reset(new RecordBatchSettings
         {
             BaseOffset = header.BaseOffset,

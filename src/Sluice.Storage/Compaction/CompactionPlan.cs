@@ -49,6 +49,18 @@ internal sealed class CompactionPlan
     /// </summary>
     public bool KeepsMarkers { get; private init; }
 
+    /// <summary>
+    /// False if the round only removes leftovers. If it also took the dirty segments, it would leave new tombstones, each round would lead
+    /// to another, and <c>min.cleanable.dirty.ratio</c> would limit nothing.
+    /// </summary>
+    public bool ReadsKeys { get; private init; }
+
+    /// <summary>
+    /// True if horizons that are further away than <c>delete.retention.ms</c> are set anew. Not every round does that, because the clock
+    /// may be behind.
+    /// </summary>
+    public bool LowersHorizons { get; private init; }
+
     /// <summary>All aborted transactions of the log, sorted by their first offset.</summary>
     public AbortedTxn[] Aborted { get; }
 
@@ -71,11 +83,22 @@ internal sealed class CompactionPlan
     public static CompactionPlan? Create(LogState state, long nowMs, long expiryNowMs, bool keepsMarkers)
     {
         SegmentToCompact[] measures = CompactionSurvey.Segments(state, expiryNowMs);
-        LogDirtiness dirtiness = CompactionSurvey.Measure(state, measures, nowMs, expiryNowMs);
-        if (dirtiness.DirtyBytes == 0) return null;
+        LogDirtiness dirtiness = CompactionSurvey.Measure(state, measures, nowMs, expiryNowMs, keepsMarkers);
+        if (dirtiness is { DirtyBytes: 0, HasExpired: false }) return null;
+
+        // A round that has not ended may have set horizons in dirty segments.
+        Leftovers left = LeftoversFile.Find(state);
+        bool readsKeys = dirtiness.DirtyBytes > 0
+            && (!dirtiness.HasExpired || left == Leftovers.Unknown || dirtiness.IsDirtyEnough(state.Settings.MinCleanableDirtyRatio));
+        long end = readsKeys ? dirtiness.EndOffset : dirtiness.FirstDirtyOffset;
         int count = 0;
-        while (measures[count].EndOffset <= dirtiness.EndOffset && count < measures.Length - 1) count++;
-        return new CompactionPlan(state, measures[..count], dirtiness.FirstDirtyOffset, nowMs, expiryNowMs) { KeepsMarkers = keepsMarkers };
+        while (count < measures.Length - 1 && measures[count].BaseOffset < end) count++;
+        return new CompactionPlan(state, measures[..count], dirtiness.FirstDirtyOffset, nowMs, expiryNowMs)
+        {
+            KeepsMarkers = keepsMarkers,
+            ReadsKeys = readsKeys,
+            LowersHorizons = left.OutlastRetention(state.Settings),
+        };
     }
 
     /// <summary>Opens the log file of a segment. Returns null if retention has deleted it since.</summary>

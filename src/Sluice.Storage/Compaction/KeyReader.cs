@@ -15,7 +15,8 @@ internal sealed class KeyReader(CompactionPlan plan, NewestOffsets newest, IoMet
     public IEnumerable<CompactionStep> Run()
     {
         newest.Allocate();
-        for (int i = 0; i < plan.Segments.Length; i++)
+        if (!plan.ReadsKeys) newest.LastOffset = plan.FirstDirtyOffset - 1;
+        for (int i = 0; plan.ReadsKeys && i < plan.Segments.Length; i++)
         {
             if (plan.Measures[i].EndOffset <= plan.FirstDirtyOffset) continue;
             using FileLease? file = plan.OpenUnlessDeleted(i);

@@ -24,7 +24,8 @@ public sealed class LogCompaction : IDisposable
     {
         _plan = plan;
         var hash = new KeyHash(plan.State.Directory.Random.Next(), plan.State.Directory.Random.Next());
-        _newest = new NewestOffsets(limits, plan.FirstDirtyOffset, plan.Measures[^1].EndOffset, hash);
+        long keysEnd = plan.ReadsKeys ? plan.Measures[^1].EndOffset : plan.FirstDirtyOffset;
+        _newest = new NewestOffsets(limits, plan.FirstDirtyOffset, keysEnd, hash);
         _keys = new KeyReader(plan, _newest, _meter);
         _rewriter = new SegmentRewriter(plan, _newest, limits.BufferBytes, _meter);
         _work = Run().GetEnumerator();
@@ -125,9 +126,9 @@ public sealed class LogCompaction : IDisposable
     private IEnumerable<CompactionStep> Run()
     {
         foreach (CompactionStep step in _keys.Run()) yield return step;
-        if (EndOffset <= _plan.FirstDirtyOffset) yield return CompactionStep.Abandoned; // all dirty segments are gone
+        if (_plan.ReadsKeys && EndOffset <= _plan.FirstDirtyOffset) yield return CompactionStep.Abandoned; // all dirty segments are gone
+        LeftoversFile.Forget(_plan.State);
         foreach (CompactionStep step in _rewriter.Run()) yield return step;
-        using var held = _plan.State.Lock.EnterScope();
-        _plan.State.CleanerOffset = EndOffset;
+        LeftoversFile.Save(_plan.State, _rewriter.Leftovers);
     }
 }

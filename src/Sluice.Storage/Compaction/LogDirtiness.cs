@@ -12,11 +12,16 @@ public readonly record struct LogDirtiness(long FirstDirtyOffset, long EndOffset
     public double Ratio => DirtyBytes == 0 ? 0 : (double)DirtyBytes / (CleanBytes + DirtyBytes);
 
     /// <summary>Of several logs, the one with the largest value is compacted first.</summary>
-    public double Urgency => IsOverdue ? 1 + Ratio : Ratio;
+    public double Urgency => IsOverdue || HasExpired ? 1 + Ratio : Ratio;
 
     /// <summary>True if segments below the active one only wait for a flush of the log.</summary>
     public bool NeedsFlush { get; init; }
 
+    /// <summary>True if the <see cref="Leftovers"/> in the compacted segments are due, and all these segments can be rewritten.</summary>
+    public bool HasExpired { get; init; }
+
     /// <summary>True if the log should be compacted now.</summary>
-    public bool IsDue(double minRatio) => DirtyBytes > 0 && (IsOverdue || Ratio > minRatio);
+    public bool IsDue(double minRatio) => HasExpired || IsDirtyEnough(minRatio);
+
+    internal bool IsDirtyEnough(double minRatio) => DirtyBytes > 0 && (IsOverdue || Ratio > minRatio);
 }

@@ -19,6 +19,9 @@ internal sealed class SegmentRewriter(CompactionPlan plan, NewestOffsets newest,
     /// <summary>The segments that the last one written is to replace.</summary>
     public LogSegment[] ToReplace { get; private set; } = [];
 
+    /// <summary>What the segments that were read so far keep only for a while.</summary>
+    public Leftovers Leftovers => _filter.Leftovers;
+
     /// <summary>Hands over the segment that is complete.</summary>
     public CleanedSegment? Take()
     {

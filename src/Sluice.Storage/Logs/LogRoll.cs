@@ -1,3 +1,4 @@
+using Sluice.Storage.Disks;
 using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
 
@@ -10,6 +11,27 @@ namespace Sluice.Storage.Logs;
 /// </summary>
 internal static class LogRoll
 {
+    /// <summary>
+    /// Ends an active segment whose time is over although no record arrives, so that compaction reaches it. A segment always gets the whole
+    /// time from its creation on, because its records may have old timestamps.
+    /// </summary>
+    public static void RollIfAged(LogState state, long nowMs)
+    {
+        LogSegment active = state.Segments.Active;
+        long latestStartMs = nowMs - state.Settings.MaxSegmentMs;
+        if (active.SizeBytes == 0 || active.CreatedMs >= latestStartMs || state.Directory.IndexBudget.IsExceeded) return;
+        if (Math.Min(active.FirstTimestampMs(), active.ModifiedMs) >= latestStartMs) return;
+        if (state.Directory.Disk.Space(state.Directory.Path).IsScarce) return;
+        try
+        {
+            Roll(state, state.LogEndOffset, nowMs);
+        }
+        catch (DiskException e)
+        {
+            state.Directory.TakeOffline(e);
+        }
+    }
+
     public static void Roll(LogState state, long baseOffset, long nowMs)
     {
         LogSegment active = state.Segments.Active;

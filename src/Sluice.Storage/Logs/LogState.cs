@@ -1,5 +1,6 @@
 using Sluice.Base.Lanes;
 using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Compaction;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Epochs;
 using Sluice.Storage.Moves;
@@ -83,6 +84,9 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
 
     /// <summary>The log was compacted up to this offset.</summary>
     public long CleanerOffset { get; set; }
+
+    /// <summary>What compaction has left for later, or null if <see cref="LeftoversFile"/> was not read yet.</summary>
+    public Leftovers? Leftovers { get; set; }
 
     /// <summary>Counts truncations and moves to other directories. What was prepared before one no longer fits to the log.</summary>
     public long Version { get; set; }

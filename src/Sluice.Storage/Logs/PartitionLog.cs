@@ -276,15 +276,16 @@ public sealed class PartitionLog : IDisposable
     public List<long> FindMissingSegments() => LogRetention.FindMissingSegments(_state);
 
     /// <summary>
-    /// Writer: measures how much of the log can be compacted; nothing while it is being moved. The times are those of
-    /// <see cref="BeginCompaction"/>.
+    /// Writer: measures how much of the log can be compacted; nothing while it is being moved. First ends the active segment if it is older
+    /// than <c>segment.ms</c> or <c>max.compaction.lag.ms</c>. The parameters are those of <see cref="BeginCompaction"/>.
     /// </summary>
-    public LogDirtiness MeasureDirtiness(long nowMs, long expiryNowMs)
+    public LogDirtiness MeasureDirtiness(long nowMs, long expiryNowMs, bool keepsMarkers = false)
     {
         if (!CanBeCompacted) return default;
         try
         {
-            return CompactionSurvey.Measure(_state, CompactionSurvey.Segments(_state, expiryNowMs), nowMs, expiryNowMs);
+            LogRoll.RollIfAged(_state, nowMs);
+            return CompactionSurvey.Measure(_state, CompactionSurvey.Segments(_state, expiryNowMs), nowMs, expiryNowMs, keepsMarkers);
         }
         catch (DiskException e)
         {

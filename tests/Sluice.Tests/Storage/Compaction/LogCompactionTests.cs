@@ -125,9 +125,9 @@ public sealed class LogCompactionTests
             using (log.Log.Lock.EnterScope()) log.Log.ExpireProducers(KeyedLog.Now + Day);
         }
 
-        Assert.Equal([false, true], Compacted(KeyedLog.Now)); // the data has just gone
-        Assert.Equal([true, true], Compacted(KeyedLog.Now + 1));
-        Assert.Equal([], Compacted(KeyedLog.Now + 1 + Day));
+        Assert.Equal([true, true], Compacted(KeyedLog.Now)); // the data has just gone
+        Assert.Equal([true, true], Compacted(KeyedLog.Now + Day - 1));
+        Assert.Equal([], Compacted(KeyedLog.Now + Day));
 
         // For each marker: does it have a delete horizon?
         bool[] Compacted(long nowMs)
