@@ -89,7 +89,7 @@ public sealed class ShareStateShard(IShareStateHost host, int updatesPerSnapshot
         int batches = change.Batches.Count is 0 or > MaxBatches ? change.Batches.Count : state.After(change).Batches.Count;
         if (batches > MaxBatches) return ShareStateResult.Failure(ErrorCode.InvalidRequest, "The share partition has too many ranges.");
         if (batches > state.Batches.Count && host.MemoryUse >= 1) return NoMemory;
-        Store(key, stored, change, decision);
+        Store(key, stored, change with { LeaderEpoch = state.LeaderEpoch }, decision); // only a read brings a new leader
         return ShareStateResult.Done;
     }
 

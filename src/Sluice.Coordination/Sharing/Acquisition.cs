@@ -11,6 +11,13 @@ namespace Sluice.Coordination.Sharing;
 public sealed class Acquisition(string member, int maxRecords, bool isStrict, Instant now)
 {
     private readonly List<StateBatch> _ranges = [];
+    private long _bundleStart = -1;
+
+    /// <summary>
+    /// The request's <c>BatchSize</c>. Records that are delivered for the first time form bundles, and a batch of the log begins a new one
+    /// if the last one has so many offsets. Below 1, or if the fetch is strict, they are all one bundle.
+    /// </summary>
+    public int BundleSize { get; init; }
 
     /// <summary>The acquired offsets, in their order.</summary>
     public IReadOnlyList<StateBatch> Ranges => _ranges;
@@ -30,10 +37,20 @@ public sealed class Acquisition(string member, int maxRecords, bool isStrict, In
     /// <summary>How many more offsets of the current batch may be acquired.</summary>
     internal int Room => (isStrict ? maxRecords : int.MaxValue) - Count;
 
-    internal void Add(long first, long last, short deliveries)
+    internal bool IsStrict => isStrict;
+
+    /// <summary>Returns true if records that have no bundle yet begin one at this offset.</summary>
+    internal bool TryBeginBundle(long offset)
+    {
+        if (_bundleStart >= 0 && (isStrict || BundleSize < 1 || offset - _bundleStart < BundleSize)) return false;
+        _bundleStart = offset;
+        return true;
+    }
+
+    internal void Add(long first, long last, short deliveries, bool beginsBundle)
     {
         Count += (int)(last - first + 1);
-        if (_ranges is [.., var before] && before.LastOffset + 1 == first && before.DeliveryCount == deliveries)
+        if (!beginsBundle && _ranges is [.., var before] && before.LastOffset + 1 == first && before.DeliveryCount == deliveries)
             _ranges[^1] = before with { LastOffset = last };
         else
             _ranges.Add(new StateBatch(first, last, DeliveryState.Acquired, deliveries));

@@ -14,6 +14,14 @@ internal record struct DeliveryRange(long First, long Last, DeliveryState State 
     /// <summary>How many records were delivered together, before they had failed so often that they are divided.</summary>
     public int DeliveredTogether { get; set; }
 
+    /// <summary>
+    /// True if the records belong to a bundle: they were first delivered together. As in Kafka, a bundle is one range in responses, and
+    /// comes again as a whole. Bundles are not stored, so records get new ones after the state was read.
+    /// </summary>
+    public bool IsBundled { get; set; }
+
+    public bool BeginsBundle { get; set; }
+
     /// <summary>True if the next write must have this range.</summary>
     public bool IsChanged { get; set; }
 
@@ -26,8 +34,10 @@ internal record struct DeliveryRange(long First, long Last, DeliveryState State 
         ? new StateBatch(First, Last, DeliveryState.Available, (short)(Deliveries - 1))
         : new StateBatch(First, Last, State, Deliveries);
 
+    /// <summary>Returns true if this range can be joined to the one before it.</summary>
     public readonly bool IsLike(in DeliveryRange other) =>
-        State == other.State && Deliveries == other.Deliveries && LockEnd == other.LockEnd && Member == other.Member;
+        State == other.State && Deliveries == other.Deliveries && LockEnd == other.LockEnd && Member == other.Member
+        && (IsDone || (!BeginsBundle && IsBundled == other.IsBundled));
 
     /// <summary>Sets a state in which no member holds the records.</summary>
     public void Settle(DeliveryState state) => (State, Member, LockEnd, IsChanged) = (state, null, default, true);

@@ -57,7 +57,7 @@ internal sealed class DeliveryWindow(long start)
     {
         int index = IndexOf(offset);
         if (index == _ranges.Count || _ranges[index].First == offset) return index;
-        _ranges.Insert(index + 1, _ranges[index] with { First = offset });
+        _ranges.Insert(index + 1, _ranges[index] with { First = offset, BeginsBundle = false });
         Ranges[index].Last = offset - 1;
         return index + 1;
     }

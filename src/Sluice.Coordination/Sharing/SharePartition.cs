@@ -76,11 +76,12 @@ public sealed class SharePartition
             long end = Math.Min(Math.Min(found.Last, bound), Math.Min(fetch.Bound ?? bound, next + fetch.Room - 1));
             if (end < next) return false;
             ref DeliveryRange range = ref _window.Cut(next, end)[0];
+            if (!range.IsBundled) (range.IsBundled, range.BeginsBundle) = (true, fetch.TryBeginBundle(next));
             (range.State, range.Member, range.LockEnd) = (DeliveryState.Acquired, fetch.Member, fetch.Now.PlusMs(Rules.LockMs));
-            fetch.Add(next, end, ++range.Deliveries);
+            fetch.Add(next, end, ++range.Deliveries, range.BeginsBundle);
             first = end + 1;
         }
-        return fetch.WantsBatch && bound == last;
+        return bound == last && (fetch.WantsBatch || IsInBundle(fetch, last + 1));
     }
 
     /// <summary>
@@ -169,6 +170,11 @@ public sealed class SharePartition
         foreach (ref DeliveryRange range in _window.Ranges) range.IsChanged = true;
         HasChanges = true;
     }
+
+    /// <summary>Returns true if the fetch has taken a part of a bundle again, and the rest begins at this offset.</summary>
+    private bool IsInBundle(Acquisition fetch, long offset) =>
+        !fetch.IsStrict && fetch.Ranges is [.., var taken] && taken.LastOffset + 1 == offset
+        && _window.From(offset) is [{ State: DeliveryState.Available, IsBundled: true, BeginsBundle: false }, ..];
 
     /// <summary>Each further failure halves the number, and a record gets its last chance alone.</summary>
     private int SuspectsAtOnce(in DeliveryRange range) => range.Deliveries >= Rules.DeliveryLimit - 1

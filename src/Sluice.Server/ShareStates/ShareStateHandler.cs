@@ -28,6 +28,9 @@ internal abstract class ShareStateHandler<TRequest, TResponse>(ShareCoordinator 
 
     protected abstract IEnumerable<StateRequest> FromRequest(TRequest request);
 
+    /// <summary>Kafka carries out nothing of such a request, and responds without results. Initializing has no such rule.</summary>
+    protected virtual bool HasTopicWithoutPartitions(TRequest request) => false;
+
     protected abstract TResponse ToResponse(ILookup<Uuid, (int Index, ShareStateResult Result)> topics);
 
     protected abstract IEnumerable<(Uuid, int, ShareStateResult)> FromResponse(TResponse response);
@@ -35,7 +38,8 @@ internal abstract class ShareStateHandler<TRequest, TResponse>(ShareCoordinator 
     protected override void Handle(RequestContext context, BrokerView view, TRequest request)
     {
         context.Quota = null; // The broker asks for all its clients.
-        List<StateRequest> items = [.. FromRequest(request).Where(static one => one.Key.Group.Length > 0)];
+        List<StateRequest> items =
+            HasTopicWithoutPartitions(request) ? [] : [.. FromRequest(request).Where(static one => one.Key.Group.Length > 0)];
         ProcessorLoop loop = context.Loop;
         Instant start = context.ReceivedAt;
         HashSet<PartitionKey> named = [];

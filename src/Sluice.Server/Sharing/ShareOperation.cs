@@ -139,7 +139,8 @@ internal sealed class ShareOperation(ShareLoop loop, RequestContext context, Sha
             ShareResult result = _response.Include(key);
             ErrorCode error = ranges is null ? ErrorCode.InvalidRequest : session.Group.Resolve(view, access, key, out _);
             if (error != ErrorCode.None || ranges!.Count == 0) result.OnAcknowledged(error);
-            else if (session.Group.Find(key) is not { } host) result.OnAcknowledged(ErrorCode.InvalidRecordState);
+            else if (session.Group.Find(key) is not { } host)
+                result.OnAcknowledged(session.Has(key) ? ErrorCode.InvalidRecordState : ErrorCode.UnknownTopicOrPartition);
             else if (host.Acknowledge(session.Member, ranges, result, this)) _unstored++;
         }
         _unstored--;
@@ -196,7 +197,10 @@ internal sealed class ShareOperation(ShareLoop loop, RequestContext context, Sha
             int index = (turn + i) % session.Partitions.Count;
             ShareSessionPartition partition = session.Partitions[index];
             if (partition.Host is not { } host || !host.HasAvailable()) continue;
-            var taken = new Acquisition(session.Member, fetch.MaxRecords - records, isStrict, loop.Lane.Now);
+            var taken = new Acquisition(session.Member, fetch.MaxRecords - records, isStrict, loop.Lane.Now)
+            {
+                BundleSize = fetch.BatchSize,
+            };
             partition.Error = host.Acquire(taken, maxBytes - bytes, wholeFirstBatch: bytes == 0, out var region);
             if (region is null) continue;
             ShareResult result = _response.Include(partition.Key);

@@ -54,6 +54,8 @@ internal sealed class ShareSession(ServedShareGroup group, string member)
         return true;
     }
 
+    public bool Has(PartitionKey key) => _byKey.ContainsKey(key);
+
     public void Clear() => Remove(Partitions.Select(static partition => partition.Key));
 
     /// <summary>

@@ -63,7 +63,7 @@ internal sealed class SharePartitionModel(int seed)
     private void Fetch(string member)
     {
         (int wanted, bool isStrict) = (_random.Next(1, 20), _random.Next(2) == 0);
-        var fetch = new Acquisition(member, wanted, isStrict, _now);
+        var fetch = new Acquisition(member, wanted, isStrict, _now) { BundleSize = seed % 20 };
         while (_partition.FindAvailable() is { } first and < Size)
         {
             long last = first | (BatchSize - 1);
@@ -71,7 +71,8 @@ internal sealed class SharePartitionModel(int seed)
             else if (!_partition.Acquire(fetch, first, last)) break;
         }
         _partition.EndAcquisition();
-        Check(fetch.Count < wanted + (isStrict ? 1 : BatchSize), "the number of records");
+        Check(!isStrict || fetch.Count <= wanted, "the number of records");
+        (int taken, long batch) = (0, -1);
         Check(fetch.Count > 0 || FindAvailable() >= Math.Min(Size, Start + Rules.MaxLocks), "that nothing is delivered");
         foreach (StateBatch range in fetch.Ranges)
         {
@@ -79,6 +80,9 @@ internal sealed class SharePartitionModel(int seed)
             {
                 Check(offset == FindAvailable() && offset < Start + Rules.MaxLocks + (2 * BatchSize), "the delivered offset");
                 Check(range.DeliveryCount == _records[offset].Deliveries + 1, "the delivery count");
+                bool isWanted = taken++ < wanted || offset / BatchSize == batch;
+                Check(isWanted || (range.DeliveryCount > 1 && offset == (batch + 1) * BatchSize), "a batch beyond those that were wanted");
+                batch = offset / BatchSize;
                 Check(range.DeliveryCount < Rules.DeliveryLimit || fetch.Count == 1, "the last delivery");
                 _records[offset] = new Entry(IsDone: false, range.DeliveryCount, member, _now.PlusMs(Rules.LockMs));
             }

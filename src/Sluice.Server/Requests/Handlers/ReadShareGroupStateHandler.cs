@@ -33,6 +33,9 @@ internal sealed class ReadShareGroupStateHandler(ShareCoordinator coordinator)
             LeaderEpoch = one.LeaderEpoch,
         });
 
+    protected override bool HasTopicWithoutPartitions(ReadShareGroupStateRequest request) =>
+        request.Topics.Exists(static topic => topic.Partitions.Count == 0);
+
     protected override ReadShareGroupStateResponse ToResponse(ILookup<Uuid, (int Index, ShareStateResult Result)> topics) => new()
     {
         Results = [.. topics.Select(static topic => new ReadShareGroupStateResponseResult

@@ -29,6 +29,9 @@ internal sealed class ReadShareGroupStateSummaryHandler(ShareCoordinator coordin
         from one in topic.Partitions
         select new StateRequest(Key, new(request.GroupId, topic.TopicId, one.Partition), ShareState.None);
 
+    protected override bool HasTopicWithoutPartitions(ReadShareGroupStateSummaryRequest request) =>
+        request.Topics.Exists(static topic => topic.Partitions.Count == 0);
+
     protected override ReadShareGroupStateSummaryResponse ToResponse(ILookup<Uuid, (int Index, ShareStateResult Result)> topics) => new()
     {
         Results = [.. topics.Select(static topic => new ReadShareGroupStateSummaryResponseResult

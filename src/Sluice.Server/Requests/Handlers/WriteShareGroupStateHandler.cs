@@ -48,6 +48,9 @@ internal sealed class WriteShareGroupStateHandler(ShareCoordinator coordinator)
                 new StateBatch(batch.FirstOffset, batch.LastOffset, (DeliveryState)batch.DeliveryState, batch.DeliveryCount)),
         });
 
+    protected override bool HasTopicWithoutPartitions(WriteShareGroupStateRequest request) =>
+        request.Topics.Exists(static topic => topic.Partitions.Count == 0);
+
     protected override WriteShareGroupStateResponse ToResponse(ILookup<Uuid, (int Index, ShareStateResult Result)> topics) => new()
     {
         Results = [.. topics.Select(static topic => new WriteShareGroupStateResponseResult

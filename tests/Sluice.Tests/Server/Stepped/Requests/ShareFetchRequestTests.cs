@@ -411,6 +411,23 @@ public sealed class ShareFetchRequestTests
         Assert.Equal("", Join().Fetch());
     }
 
+    [Theory]
+    [InlineData(1, "0-2#1 3-4#1", "0-2#2")]
+    [InlineData(3, "0-2#1 3-4#1", "0-2#2")]
+    [InlineData(4, "0-4#1", "0-4#2")]
+    public void The_batch_size_divides_the_ranges_and_each_comes_again_as_a_whole(int batchSize, string first, string again)
+    {
+        Member member = Join();
+
+        Assert.Equal(first, member.Fetch(new() { MaxRecords = 500, BatchSize = batchSize }));
+        Assert.Equal(ErrorCode.None, member.Acknowledge(0, 4, Release));
+        Assert.Equal(again, member.Fetch(new() { MaxRecords = 1, BatchSize = 1 }));
+    }
+
+    [Fact]
+    public void A_strict_fetch_ignores_the_batch_size() =>
+        Assert.Equal("0-3#1", Join().Fetch(new() { MaxRecords = 4, BatchSize = 1, ShareAcquireMode = 1 }));
+
     private Member Join() => new(_node.Connect(), $"m{_members++}", _topic);
 
     private static ShareAcknowledgeRequestPartition Batch(long first, long last, List<sbyte> types) =>
