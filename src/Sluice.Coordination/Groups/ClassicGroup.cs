@@ -117,11 +117,11 @@ public sealed class ClassicGroup(string id, GroupShard shard) : Group(id)
     /// <inheritdoc/>
     public override ErrorCode CheckFetch(string? memberId, int memberEpoch) => ErrorCode.None;
 
-    /// <summary>Only a stable group can tell: the members of others may join with new subscriptions.</summary>
+    /// <summary>During a rebalance, a member that lacks the last protocol counts as subscribed to every topic.</summary>
     public override Predicate<string> ReadSubscriptions() => State switch
     {
         ClassicGroupState.Empty => static _ => false,
-        ClassicGroupState.Stable when _protocolType == ConsumerProtocol.Type => new SubscribedTopics(this).Contains,
+        _ when Protocol is not null && _protocolType == ConsumerProtocol.Type => new SubscribedTopics(this).Contains,
         _ => static _ => true,
     };
 

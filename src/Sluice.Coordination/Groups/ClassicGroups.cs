@@ -7,9 +7,6 @@ namespace Sluice.Coordination.Groups;
 /// <summary>The rules of classic groups, whose members assign the partitions among themselves.</summary>
 public sealed class ClassicGroups
 {
-    /// <summary>From this version on, SyncGroup must name the protocol that the member has in mind (KIP-559).</summary>
-    private const short FirstSyncVersionWithProtocol = 5;
-
     /// <summary>From this version on, LeaveGroup has a list of members (KIP-345).</summary>
     private const short FirstLeaveVersionWithMembers = 3;
 
@@ -36,7 +33,7 @@ public sealed class ClassicGroups
 
     public void Sync(PendingRequest<SyncGroupResponse> to, SyncGroupRequest request, Decision decision)
     {
-        if (FindConsumerGroup(request.GroupId) is { } consumerGroup && HasProtocol(to.Version, request))
+        if (FindConsumerGroup(request.GroupId) is { } consumerGroup && GroupRequests.Check(request, to.Version) == ErrorCode.None)
         {
             _shard.Consumer.ClassicMembers.Sync(consumerGroup, to, request, decision);
             return;
@@ -108,22 +105,24 @@ public sealed class ClassicGroups
     }
 
     /// <summary>
-    /// Creates a group from the members of a consumer group, which go on with the partitions that they have, and lets them join again. The
-    /// caller writes the records that delete the consumer group before.
+    /// Creates a group from the members of a consumer group, which go on with the partitions that they have. The caller writes the records
+    /// that delete the consumer group before.
     /// </summary>
     /// <param name="groupId">The id of the group.</param>
     /// <param name="generation">The generation that the members know.</param>
-    /// <param name="protocol">A protocol that all members support, or null if there are none.</param>
+    /// <param name="protocol">A protocol that all members support.</param>
     /// <param name="members">The members; the first one becomes the leader.</param>
+    /// <param name="mustRebalance">True if the members must join again.</param>
     /// <param name="decision">Collects the record.</param>
-    internal void Create(string groupId, int generation, string? protocol, IReadOnlyList<ClassicMember> members, Decision decision)
+    internal void Create(
+        string groupId, int generation, string protocol, IReadOnlyList<ClassicMember> members, bool mustRebalance, Decision decision)
     {
         decision.Write(ClassicGroupRecords.Create(groupId, new GroupMetadataValue
         {
             ProtocolType = ConsumerProtocol.Type,
             Generation = generation,
             Protocol = protocol,
-            Leader = members.Count > 0 ? members[0].Id : null,
+            Leader = members[0].Id,
             CurrentStateTimestamp = decision.NowMs,
             Members = [.. members.Select(member => ClassicGroupRecords.WriteMember(member, protocol, member.Assignment))],
         }));
@@ -137,7 +136,7 @@ public sealed class ClassicGroups
                 member.HasSynced = true;
                 group.StartSession(member, decision.Now, given.LatestSessionEnd);
             }
-            if (members.Count > 0) Rebalances.Begin(group, null, "it has become a classic group", decision);
+            if (mustRebalance) Rebalances.Begin(group, null, "it has become a classic group", decision);
         });
     }
 
@@ -193,10 +192,6 @@ public sealed class ClassicGroups
         }
         return assigned >= topics.Sum(topic => cluster.FindTopic(topic)?.PartitionCount ?? 0);
     }
-
-    /// <summary>From version 5 on, the protocol is not optional.</summary>
-    private static bool HasProtocol(short version, SyncGroupRequest request) =>
-        version < FirstSyncVersionWithProtocol || (request.ProtocolType is not null && request.ProtocolName is not null);
 
     private static ErrorCode CheckLeave(
         ClassicGroup? group, LeaveGroupRequestMember identity, HashSet<ClassicMember> leaving, HashSet<string> pending)
@@ -275,7 +270,7 @@ public sealed class ClassicGroups
     private ErrorCode CheckSync(short version, SyncGroupRequest request, out ClassicGroup? group, out ClassicMember? member)
     {
         (group, member) = (null, null);
-        if (!HasProtocol(version, request)) return ErrorCode.InconsistentGroupProtocol;
+        if (GroupRequests.Check(request, version) is var mistake && mistake != ErrorCode.None) return mistake;
         ErrorCode error = FindMember(
             request.GroupId, request.MemberId, request.GroupInstanceId, request.GenerationId, out group, out member);
         if (error != ErrorCode.None) return error;

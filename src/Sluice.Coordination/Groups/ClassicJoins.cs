@@ -18,12 +18,9 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
     /// <summary>Keeps member ids short enough for every message, whatever the client calls itself.</summary>
     private const int MaxMemberIdPrefix = 10_000;
 
-    /// <summary>Clients have a few protocols. They are compared with those of the other members.</summary>
-    private const int MaxProtocols = 100;
-
     public void Join(PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
     {
-        ErrorCode error = CheckRequest(request, decision);
+        ErrorCode error = GroupRequests.Check(request, decision.Cluster.SettingsOf(request.GroupId));
         if (error != ErrorCode.None)
         {
             Refuse(to, request.MemberId, error, decision);
@@ -40,7 +37,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         }
         else if (found is { IsEmpty: false } or { Type: GroupType.Share })
         {
-            Refuse(to, request.MemberId, ErrorCode.InconsistentGroupProtocol, decision);
+            Refuse(to, "", ErrorCode.InconsistentGroupProtocol, decision);
         }
         else if (request.MemberId.Length > 0)
         {
@@ -67,18 +64,6 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
     /// <summary>Returns how long the others wait for the member in a rebalance. Version 0 has only a session timeout.</summary>
     public static int RebalanceTimeoutOf(JoinGroupRequest request) =>
         request.RebalanceTimeoutMs < 0 ? request.SessionTimeoutMs : request.RebalanceTimeoutMs;
-
-    private static ErrorCode CheckRequest(JoinGroupRequest request, Decision decision)
-    {
-        if (request.GroupId.Length == 0) return ErrorCode.InvalidGroupId;
-        int metadataBytes = request.Protocols.Sum(static protocol => protocol.Metadata.Length);
-        GroupSettings settings = decision.Cluster.SettingsOf(request.GroupId);
-        if (request.Protocols.Count > MaxProtocols || metadataBytes > settings.MaxMemberMetadataBytes)
-            return ErrorCode.InconsistentGroupProtocol;
-        return request.SessionTimeoutMs < settings.MinSessionTimeoutMs || request.SessionTimeoutMs > settings.MaxSessionTimeoutMs
-            ? ErrorCode.InvalidSessionTimeout
-            : ErrorCode.None;
-    }
 
     private static void Refuse(PendingRequest<JoinGroupResponse> to, string memberId, ErrorCode error, Decision decision) =>
         decision.Respond(to, JoinResponses.Refuse(to, memberId, error));

@@ -12,23 +12,13 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Co
 {
     public void Join(ConsumerGroup group, PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
     {
-        GroupSettings settings = decision.Cluster.SettingsOf(group.Id);
         string memberId = request.MemberId.Length > 0 ? request.MemberId : ConsumerMember.CreateId(decision.Random);
         MemberLookup lookup = request.MemberId.Length > 0 && request.GroupInstanceId is not null
             ? MemberLookup.FindKnown(group, memberId, request.GroupInstanceId) // Only a new process may take the place of another.
             : MemberLookup.JoiningClassic(group, memberId, request.GroupInstanceId);
         ConsumerMember? known = lookup.Member ?? lookup.Replaced;
         ConsumerGroupMemberMetadataValue metadata = Describe(request, to);
-        ErrorCode error =
-            lookup.Error is { } unknown ? unknown.Code
-            : known is null && group.Members.Count >= settings.ConsumerMaxSize ? ErrorCode.GroupMaxSizeReached
-            : settings.MigrationPolicy == GroupMigrationPolicy.Disabled && known is not { IsClassic: true }
-                ? ErrorCode.InconsistentGroupProtocol
-            : request.ProtocolType != ConsumerProtocol.Type || !ClassicProtocols.FitTo(group, known, request.Protocols)
-                ? ErrorCode.InconsistentGroupProtocol
-            : request.MemberId.Length == 0 && request.GroupInstanceId is null && to.Version >= ClassicJoins.FirstVersionWithRequiredId
-                ? ErrorCode.MemberIdRequired
-            : ErrorCode.None;
+        ErrorCode error = Admit(group, memberId, lookup, request, to.Version, decision);
         ConsumerProtocolSubscription? subscription = error == ErrorCode.None ? MemberMetadata.Subscribe(metadata) : null;
         if (error == ErrorCode.None)
         {
@@ -39,11 +29,11 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Co
         }
         if (error != ErrorCode.None)
         {
-            decision.Respond(to, JoinResponses.Refuse(to, error == ErrorCode.MemberIdRequired ? memberId : request.MemberId, error));
+            decision.Respond(to, JoinResponses.Refuse(to, error == ErrorCode.MemberIdRequired ? memberId : "", error));
             return;
         }
 
-        if (lookup.Replaced is { } replaced && groups.TryDowngrade(group, replaced, to, request, decision)) return;
+        if (lookup.Replaced is { } replaced && TryDowngrade(group, replaced, memberId, metadata, to, decision)) return;
         var update = new MemberUpdate
         {
             Shard = shard,
@@ -79,7 +69,8 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Co
 
         // A member joins again at once, so it is told to only if a newer assignment is there. But it may have joined while this was a
         // classic group, which perhaps chose another protocol.
-        if (error == ErrorCode.None && IsBehind(member!, isSameProtocol ? group.AssignmentEpoch : group.Epoch))
+        if (error == ErrorCode.None && (isSameProtocol || Supports(member!, request.ProtocolName))
+            && IsBehind(member!, isSameProtocol ? group.AssignmentEpoch : group.Epoch))
         {
             timers.ExpectAnswer(member!, decision.Now);
             error = ErrorCode.RebalanceInProgress;
@@ -147,7 +138,8 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Co
                 ? holder.Id
                 : identity.MemberId;
             MemberLookup lookup = MemberLookup.FindKnown(group, memberId, identity.GroupInstanceId);
-            ErrorCode error = lookup.Error?.Code ?? (leaving.Add(lookup.Member!) ? ErrorCode.None : ErrorCode.UnknownMemberId);
+            ErrorCode error = lookup.Error?.Code ?? ErrorCode.None;
+            if (lookup.Member is { } member) leaving.Add(member);
             responses.Add(new LeaveGroupResponseMember
             {
                 MemberId = identity.MemberId,
@@ -157,6 +149,40 @@ internal sealed class ClassicMembers(GroupShard shard, ConsumerGroups groups, Co
         }
         if (leaving.Count > 0) groups.Remove(group, leaving, RemovalReasons.Left, decision);
         return responses;
+    }
+
+    private static ErrorCode Admit(
+        ConsumerGroup group, string memberId, MemberLookup lookup, JoinGroupRequest request, short version, Decision decision)
+    {
+        GroupSettings settings = decision.Cluster.SettingsOf(group.Id);
+        if (settings.MigrationPolicy == GroupMigrationPolicy.Disabled && (lookup.Member ?? lookup.Replaced) is not { IsClassic: true })
+            return ErrorCode.InconsistentGroupProtocol;
+        if (!group.HasRoomFor(memberId, request.GroupInstanceId, settings)) return ErrorCode.GroupMaxSizeReached;
+        if (request.ProtocolType != ConsumerProtocol.Type || !FitTo(group, request.Protocols)) return ErrorCode.InconsistentGroupProtocol;
+        return request is { MemberId: "", GroupInstanceId: null } && version >= ClassicJoins.FirstVersionWithRequiredId
+            ? ErrorCode.MemberIdRequired
+            : lookup.Error?.Code ?? ErrorCode.None;
+    }
+
+    /// <summary>All members that use JoinGroup must have a protocol in common, so that the group can always become a classic one.</summary>
+    private static bool FitTo(ConsumerGroup group, List<JoinGroupRequestProtocol> protocols)
+    {
+        ConsumerMember[] classic = [.. group.Members.Where(static member => member.IsClassic)];
+        return protocols.Exists(protocol => Array.TrueForAll(classic, member => Supports(member, protocol.Name)));
+    }
+
+    private static bool Supports(ConsumerMember member, string? protocol) =>
+        member.Metadata.ClassicMemberMetadata!.SupportedProtocols.Exists(supported => supported.Name == protocol);
+
+    /// <summary>If the last member with heartbeats has started again with JoinGroup, all go on as a classic group.</summary>
+    private bool TryDowngrade(
+        ConsumerGroup group, ConsumerMember replaced, string memberId, ConsumerGroupMemberMetadataValue metadata,
+        PendingRequest<JoinGroupResponse> to, Decision decision)
+    {
+        if (replaced.IsClassic || !GroupConversion.IsDowngradeDue(group, [replaced], decision.Cluster.SettingsOf(group.Id))) return false;
+        decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, replaced.Id, RemovalReasons.Replaced));
+        decision.Respond(to, new Downgrade(group, shard.Classic, decision).Replacing(replaced, memberId, metadata));
+        return true;
     }
 
     private static ConsumerGroupMemberMetadataValue Describe(JoinGroupRequest request, PendingRequest to) => new()

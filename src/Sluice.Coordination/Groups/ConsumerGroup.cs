@@ -92,6 +92,11 @@ internal sealed class ConsumerGroup(string id) : Group(id)
 
     public ConsumerMember? FindStatic(string instanceId) => _staticMembers.GetValueOrDefault(instanceId);
 
+    /// <summary>Returns false if the group is full, and has neither this member nor one whose place it may take.</summary>
+    public bool HasRoomFor(string memberId, string? instanceId, GroupSettings settings) =>
+        _members.Count < settings.ConsumerMaxSize || _members.ContainsKey(memberId)
+        || (instanceId is not null && _staticMembers.ContainsKey(instanceId));
+
     public void Add(ConsumerMember member)
     {
         _members.Add(member.Id, member);
@@ -164,7 +169,7 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         if (!member.IsClassic && committer.Version < FirstCommitVersion && !committer.IsTransactional) return ErrorCode.UnsupportedVersion;
 
         // With an older epoch a member may still commit for the partitions that it has had since then.
-        return committer.Generation >= 0 && committer.Generation <= member.Current.Epoch ? ErrorCode.None : WrongEpoch(member);
+        return committer.Generation <= member.Current.Epoch ? ErrorCode.None : WrongEpoch(member);
     }
 
     public override Func<TopicInfo, int, ErrorCode>? PartitionCheckFor(Committer committer) =>

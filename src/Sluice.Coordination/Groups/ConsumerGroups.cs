@@ -49,7 +49,7 @@ public sealed class ConsumerGroups
         bool isEmptyThen = members.Count == group.Members.Count;
         if (!isEmptyThen && GroupConversion.IsDowngradeDue(group, members, decision.Cluster.SettingsOf(group.Id)))
         {
-            GroupConversion.Downgrade(group, members, _shard.Classic, decision);
+            new Downgrade(group, _shard.Classic, decision).Without(members);
             return;
         }
         foreach (ConsumerMember member in members) ConsumerGroupRecords.DeleteMember(group.Id, member.Id, decision);
@@ -64,20 +64,6 @@ public sealed class ConsumerGroups
         if (!isEmptyThen) decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, members.First().Id, "was removed"));
         long reserved = isEmptyThen ? 0 : group.ReservedBytes + members.Sum(GroupMemory.OfPartitions);
         decision.Then(() => group.SetReservedBytes(_shard, reserved));
-    }
-
-    /// <summary>
-    /// A static member of the group has started again with JoinGroup. If all others use that too, they go on as a classic group, which the
-    /// member joins.
-    /// </summary>
-    internal bool TryDowngrade(
-        ConsumerGroup group, ConsumerMember replaced, PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision)
-    {
-        if (replaced.IsClassic || !GroupConversion.IsDowngradeDue(group, [replaced], decision.Cluster.SettingsOf(group.Id))) return false;
-        decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, replaced.Id, RemovalReasons.Replaced));
-        GroupConversion.Downgrade(group, [replaced], _shard.Classic, decision);
-        decision.Then(() => _shard.Classic.Join(to, request, decision));
-        return true;
     }
 
     internal ConsumerGroup? Find(string id) => _shard.TryFind(id, out Group? group) ? group as ConsumerGroup : null;
@@ -105,7 +91,8 @@ public sealed class ConsumerGroups
         _shard.TryFind(request.GroupId, out Group? found);
         group = found as ConsumerGroup;
         if (group is not null) return null;
-        if (found is null && request.MemberEpoch != 0)
+        if (found is null && request.MemberEpoch < 0) return GroupAdministration.NotFound(request.GroupId, found, "consumer");
+        if (found is null && request.MemberEpoch > 0)
             return new ApiError(ErrorCode.GroupIdNotFound, $"Consumer group {request.GroupId} not found.");
         if (request.MemberEpoch == 0 && found is null or { IsEmpty: true, Type: GroupType.Classic })
         {
@@ -167,13 +154,13 @@ public sealed class ConsumerGroups
             ? PartitionSet.Create(topics, static topic => topic.TopicId, static topic => topic.Partitions)
             : null;
         MemberLookup lookup = MemberLookup.Find(group, memberId, request, owned);
-        if (lookup.Error is { } error) return error;
-        if (lookup is { Member: null, Replaced: null } && group.Members.Count >= settings.ConsumerMaxSize)
+        if (!group.HasRoomFor(memberId, request.InstanceId, settings))
         {
             return new ApiError(
                 ErrorCode.GroupMaxSizeReached,
                 $"The consumer group has reached its maximum capacity of {settings.ConsumerMaxSize} members.");
         }
+        if (lookup.Error is { } error) return error;
         ConsumerGroupMemberMetadataValue? before = (lookup.Member ?? lookup.Replaced)?.Metadata;
         ConsumerGroupMemberMetadataValue metadata = MemberMetadata.Update(before, request, to.ClientId, to.ClientHost);
         if (!ReferenceEquals(metadata, before) && !group.Subscriptions.HasRoomFor(metadata))

@@ -60,6 +60,15 @@ internal sealed class ExpressionLookups(GroupShard shard)
             || group.Subscriptions.Expressions.Any(expression => !resolved.ContainsKey(expression));
     }
 
+    /// <summary>
+    /// Returns true if subscribers of a new expression without topics are still meant to read those of their former subscription. Without a
+    /// new assignment, nobody would read these partitions.
+    /// </summary>
+    private static bool HasStaleTargets(ConsumerGroup group, string expression, Decision decision) =>
+        group.Members.Any(member => member.Metadata.SubscribedTopicRegex == expression && member.Target?.Where(partition =>
+            decision.Cluster.FindTopic(partition.TopicId) is { } topic
+            && !group.Subscriptions.Includes(member.Metadata, topic.Name)).Count > 0);
+
     private void OnFound(string id, (string Expression, List<string>? Topics)[] found, long version, long change, Decision decision)
     {
         if (shard.Consumer.Find(id) is not { } group) return;
@@ -77,14 +86,13 @@ internal sealed class ExpressionLookups(GroupShard shard)
                 continue;
             }
 
-            // Even if a new expression has no topics: its subscribers may still have the partitions of their former subscription.
-            hasChanged |= before is null || !topics.SequenceEqual(before.Topics);
+            hasChanged |= !topics.SequenceEqual(before?.Topics ?? []) || (before is null && HasStaleTargets(group, expression, decision));
             resolved[expression] = new ResolvedExpression(topics, version, decision.NowMs);
             ConsumerGroupRecords.WriteExpression(id, expression, resolved[expression], decision);
         }
-        if (hasChanged)
+        long hash = MetadataHash.Of(group.Subscriptions.TopicsAfter([], null, resolved), decision.Cluster);
+        if (hasChanged || hash != group.MetadataHash)
         {
-            long hash = MetadataHash.Of(group.Subscriptions.TopicsAfter([], null, resolved), decision.Cluster);
             ConsumerGroupRecords.WriteEpoch(id, group.Epoch + 1, hash, decision);
             decision.Note(new ShardNote(NoteKind.Rebalance, id, Reason: "the topics of a regular expression have changed"));
         }

@@ -50,11 +50,10 @@ public sealed class GroupAdministration(GroupShard shard)
 
     public ConsumerGroupDescribeResponseGroup DescribeConsumerGroup(string group, Decision decision)
     {
-        bool isEnabled = decision.Cluster.SettingsOf(group).IsConsumerProtocolEnabled;
-        if (isEnabled && group.Length == 0) return new ConsumerGroupDescribeResponseGroup { ErrorCode = (short)ErrorCode.InvalidGroupId };
+        if (group.Length == 0) return new ConsumerGroupDescribeResponseGroup { ErrorCode = (short)ErrorCode.InvalidGroupId };
         _shard.TryFind(group, out Group? found);
-        if (isEnabled && found is ConsumerGroup consumerGroup) return ConsumerGroupDescription.Of(consumerGroup, decision.Cluster);
-        ApiError error = isEnabled ? NotFound(group, found, "consumer") : new ApiError(ErrorCode.UnsupportedVersion, null);
+        if (found is ConsumerGroup consumerGroup) return ConsumerGroupDescription.Of(consumerGroup, decision.Cluster);
+        ApiError error = NotFound(group, found, "consumer");
         return new ConsumerGroupDescribeResponseGroup { GroupId = group, ErrorCode = (short)error.Code, ErrorMessage = error.Message };
     }
 

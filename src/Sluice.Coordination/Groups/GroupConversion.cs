@@ -44,10 +44,11 @@ internal static class GroupConversion
         foreach (var member in members) ConsumerGroupRecords.WriteMember(id, member.Id, member.Metadata, preview);
 
         // The classic group may have been about to rebalance. A static member that only takes its own place would not make up for that.
+        // With a hash that fits no topics, the heartbeat raises the epoch, and only once if it has another reason for that too.
         long assignedCount =
             members.Sum(member => CountSubscribed(member.Assigned, [.. member.Metadata.SubscribedTopicNames], decision.Cluster));
         bool isComplete = assignedCount == topics.Sum(topic => (long)(decision.Cluster.FindTopic(topic)?.PartitionCount ?? 0));
-        ConsumerGroupRecords.WriteEpoch(id, isComplete ? epoch : epoch + 1, MetadataHash.Of(topics, decision.Cluster), preview);
+        ConsumerGroupRecords.WriteEpoch(id, epoch, isComplete ? MetadataHash.Of(topics, decision.Cluster) : 0, preview);
         foreach (var member in members) ConsumerGroupRecords.WriteTarget(id, member.Id, member.Assigned, preview);
         ConsumerGroupRecords.WriteAssignmentEpoch(id, epoch, timestampMs: 0, preview);
         foreach (var member in members)
@@ -98,35 +99,4 @@ internal static class GroupConversion
     private static long BytesOf(ConsumerMember member) => GroupMemory.Of(member.Id) + GroupMemory.Of(member.Metadata)
         + (2L * member.Metadata.ClassicMemberMetadata!.SupportedProtocols.Max(static protocol => protocol.Metadata.Length))
         + (sizeof(int) * (long)(member.Current.Assigned.Count + member.Current.Revoked.Count));
-
-    /// <summary>Writes the records that replace a consumer group by a classic group with the members that stay.</summary>
-    public static void Downgrade(ConsumerGroup group, IReadOnlyCollection<ConsumerMember> leaving, ClassicGroups classic, Decision decision)
-    {
-        ConsumerMember[] all = [.. group.SortedMembers];
-        ConsumerMember[] staying = [.. all.Except(leaving)];
-        ConsumerGroupRecords.DeleteGroup(group, all, decision);
-        string? protocol = staying.Length > 0 ? ClassicProtocols.Common(staying) : null;
-        classic.Create(
-            group.Id, group.Epoch, protocol, [.. staying.Select(member => ToClassic(member, protocol!, decision.Cluster))], decision);
-    }
-
-    /// <summary>
-    /// Kafka writes the target assignment. But a member may still have other partitions, which nobody else must get if the group becomes a
-    /// consumer group again before the member has noticed anything.
-    /// </summary>
-    private static ClassicMember ToClassic(ConsumerMember member, string protocol, IClusterView cluster)
-    {
-        ConsumerGroupMemberMetadataValueClassicMemberMetadata classic = member.Metadata.ClassicMemberMetadata!;
-        List<MemberProtocol> protocols =
-            classic.SupportedProtocols.ConvertAll(static protocol => new MemberProtocol(protocol.Name, protocol.Metadata));
-        PartitionSet owned = member.Current.Assigned.Union(member.Current.Revoked);
-        return new ClassicMember(member.Id, member.Metadata.InstanceId, member.Metadata.ClientId, member.Metadata.ClientHost)
-        {
-            RebalanceTimeoutMs = member.Metadata.RebalanceTimeoutMs,
-            SessionTimeoutMs = classic.SessionTimeoutMs,
-            LatestSessionEnd = member.SessionTimer.Due,
-            Protocols = protocols,
-            Assignment = ConsumerProtocol.WriteAssignment(owned, protocols.Find(one => one.Name == protocol)!.Metadata, cluster),
-        };
-    }
 }

@@ -23,9 +23,6 @@ public sealed record GroupSettings
     /// <summary><c>group.initial.rebalance.delay.ms</c>: how long a new classic group waits for more members.</summary>
     public int InitialRebalanceDelayMs { get; init; } = 3_000;
 
-    /// <summary>True if <c>group.coordinator.rebalance.protocols</c> and <c>group.version</c> allow the protocol of KIP-848.</summary>
-    public bool IsConsumerProtocolEnabled { get; init; } = true;
-
     /// <summary><c>consumer.session.timeout.ms</c></summary>
     public int ConsumerSessionTimeoutMs { get; init; } = 45_000;
 

@@ -4,7 +4,7 @@ using Sluice.Protocol.Messages;
 namespace Sluice.Coordination.Groups;
 
 /// <summary>Creates the responses to JoinGroup.</summary>
-internal static class JoinResponses
+public static class JoinResponses
 {
     /// <summary>From this version on, the name of the protocol may be null.</summary>
     private const short FirstVersionWithNullProtocol = 7;
@@ -14,20 +14,22 @@ internal static class JoinResponses
     {
         GenerationId = group.Generation,
         ProtocolType = group.ProtocolType,
-        ProtocolName = group.Protocol ?? NoProtocol(to),
+        ProtocolName = group.Protocol ?? NoProtocol(to.Version),
         Leader = group.Leader ?? "",
         MemberId = member.Id,
         Members = member.Id == group.Leader ? ListMembers(group) : [],
     };
 
-    public static JoinGroupResponse Refuse(PendingRequest to, string memberId, ErrorCode error) => new()
+    public static JoinGroupResponse Refuse(PendingRequest to, string memberId, ErrorCode error) => Refuse(to.Version, memberId, error);
+
+    public static JoinGroupResponse Refuse(short version, string memberId, ErrorCode error) => new()
     {
         ErrorCode = (short)error,
-        ProtocolName = NoProtocol(to),
+        ProtocolName = NoProtocol(version),
         MemberId = memberId,
     };
 
-    private static string? NoProtocol(PendingRequest to) => to.Version < FirstVersionWithNullProtocol ? "" : null;
+    private static string? NoProtocol(short version) => version < FirstVersionWithNullProtocol ? "" : null;
 
     private static List<JoinGroupResponseMember> ListMembers(ClassicGroup group) =>
     [

@@ -107,6 +107,27 @@ public sealed class OffsetStore
         }),
     };
 
+    /// <summary>The same for an error of the coordinator. Partitions that are denied or unknown get their own error instead.</summary>
+    public static OffsetCommitResponse RefuseValid(
+        OffsetCommitRequest request, ErrorCode error, short version, IClusterView cluster, Func<string, bool>? allowsTopic)
+    {
+        bool hasTopicIds = version >= FirstVersionWithTopicIds;
+        OffsetCommitResponse response = Refuse(request, error);
+        foreach (OffsetCommitResponseTopic topic in response.Topics)
+        {
+            TopicInfo? info = hasTopicIds ? cluster.FindTopic(topic.TopicId) : cluster.FindTopic(topic.Name);
+            ErrorCode? refusal = hasTopicIds && info is null ? ErrorCode.UnknownTopicId
+                : allowsTopic?.Invoke(info?.Name ?? topic.Name) == false ? ErrorCode.TopicAuthorizationFailed
+                : null;
+            foreach (OffsetCommitResponsePartition partition in topic.Partitions)
+            {
+                bool exists = (uint)partition.PartitionIndex < (info?.PartitionCount ?? 0);
+                partition.ErrorCode = (short)(refusal ?? (exists ? error : ErrorCode.UnknownTopicOrPartition));
+            }
+        }
+        return response;
+    }
+
     /// <summary>Deletes all offsets of a group, also those of open transactions.</summary>
     public void WriteDeletions(string group, Decision decision)
     {

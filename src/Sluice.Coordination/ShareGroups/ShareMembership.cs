@@ -25,9 +25,7 @@ public sealed class ShareMembership(GroupShard shard)
         shard.TryFind(request.GroupId, out Group? found);
         ShareGroup? group = found is null && request.MemberEpoch == 0 ? new ShareGroup(request.GroupId) : found as ShareGroup;
         ShareMember? member = group?.Members.GetValueOrDefault(request.MemberId);
-        ApiError? error = FindProblem(request) is { } problem ? new ApiError(ErrorCode.InvalidRequest, problem)
-            : group is null ? GroupAdministration.NotFound(request.GroupId, found, "share")
-            : CheckEpoch(member, request);
+        ApiError? error = HeartbeatValidation.Check(request) ?? (group is null ? NotFound(request, found) : CheckEpoch(member, request));
         if (error is null && request.MemberEpoch == MemberAssignment.LeaveEpoch)
         {
             Remove(group!, request.MemberId, RemovalReasons.Left, decision);
@@ -78,15 +76,9 @@ public sealed class ShareMembership(GroupShard shard)
         }
     }
 
-    private static string? FindProblem(ShareGroupHeartbeatRequest request)
-    {
-        if (request.MemberId.Length is 0 or > MaxMemberIdLength) return "Invalid member id in the request.";
-        if (HeartbeatValidation.IsBlank(request.MemberId)) return "MemberId can't be empty.";
-        if (HeartbeatValidation.IsBlank(request.GroupId)) return "GroupId can't be empty.";
-        if (HeartbeatValidation.IsBlank(request.RackId)) return "RackId can't be empty.";
-        if (request is { MemberEpoch: 0, SubscribedTopicNames: null or [] }) return "SubscribedTopicNames must be set in first request.";
-        return request.MemberEpoch < MemberAssignment.LeaveEpoch ? "MemberEpoch is invalid." : null;
-    }
+    private static ApiError NotFound(ShareGroupHeartbeatRequest request, Group? found) => found is null && request.MemberEpoch > 0
+        ? new ApiError(ErrorCode.GroupIdNotFound, $"Share group {request.GroupId} not found.")
+        : GroupAdministration.NotFound(request.GroupId, found, "share");
 
     private static ApiError? CheckEpoch(ShareMember? member, ShareGroupHeartbeatRequest request)
     {

@@ -32,7 +32,7 @@ internal sealed class StreamsGroup(string id) : Group(id)
 
     public IEnumerable<StreamsMember> SortedMembers => Members.Values.OrderBy(static member => member.Id, StringComparer.Ordinal);
 
-    /// <summary>Until then the group waits for more members. This and the next three properties are not in the log.</summary>
+    /// <summary>Until then the group waits for more members. This and the next four properties are not in the log.</summary>
     public Instant? DelayedUntil { get; set; }
 
     /// <summary>What all members are told after one has asked them to shut down, until the group is empty.</summary>
@@ -40,6 +40,8 @@ internal sealed class StreamsGroup(string id) : Group(id)
 
     /// <summary>Stands for which endpoint has which partitions. Null if that has changed since a member was last told.</summary>
     public int? EndpointEpoch { get; set; }
+
+    public int NextEndpointEpoch { get; set; }
 
     /// <summary>
     /// The tasks of removed members. Their memory counts until the next target assignment, so that the others can take them over even if

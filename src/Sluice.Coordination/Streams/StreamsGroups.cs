@@ -52,6 +52,7 @@ public sealed class StreamsGroups(GroupShard shard)
     {
         foreach (StreamsGroup group in shard.Groups.OfType<StreamsGroup>())
         {
+            UserEndpoints.OnLoaded(group, decision.Random);
             StreamsSettings settings = decision.Cluster.SettingsOf(group.Id).Streams;
             foreach (StreamsMember member in group.SortedMembers) RestartTimers(member, settings, hasNewStep: true, decision);
         }

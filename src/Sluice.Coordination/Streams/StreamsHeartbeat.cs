@@ -173,9 +173,10 @@ internal sealed class StreamsHeartbeat(
             MemberEpoch = member.Current.Epoch,
             HeartbeatIntervalMs = _settings.HeartbeatIntervalMs,
             Status = _statuses,
-            EndpointInformationEpoch = applied.EndpointEpoch ??= UserEndpoints.CreateEpoch(applied, decision.Random),
+            EndpointInformationEpoch = applied.EndpointEpoch ??= UserEndpoints.CreateEpoch(applied),
         };
-        if (response.EndpointInformationEpoch != request.EndpointInformationEpoch)
+        bool isNewcomer = request.MemberEpoch == 0 && UserEndpoints.AreUsed(applied);
+        if (isNewcomer || response.EndpointInformationEpoch != request.EndpointInformationEpoch)
             response.PartitionsByUserEndpoint = UserEndpoints.List(applied, _topology, Layout);
 
         TaskSet assigned = member.Current.Assigned;

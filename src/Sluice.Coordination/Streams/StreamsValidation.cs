@@ -7,7 +7,7 @@ namespace Sluice.Coordination.Streams;
 /// <summary>
 /// Checks what can be wrong in a StreamsGroupHeartbeat whatever the group is. Where Kafka has the same check, the message is Kafka's.
 /// </summary>
-internal static class StreamsValidation
+public static class StreamsValidation
 {
     private const int MaxSubtopologies = 1_000;
     private const int MaxTopologyEntries = 20_000;

@@ -6,12 +6,18 @@ namespace Sluice.Coordination.Streams;
 /// <summary>Tells the members which instance has the state of which partitions, so that they can route interactive queries.</summary>
 internal static class UserEndpoints
 {
-    /// <summary>
-    /// Members only repeat this number, and get the list if it is not the current one. It is random, because a counter would start again
-    /// with each coordinator, and then reach the number of an older list.
-    /// </summary>
-    public static int CreateEpoch(StreamsGroup group, IRandomSource random) =>
-        group.Members.Values.Any(static member => member.Metadata.UserEndpoint is not null) ? 1 + (int)(random.Next() % int.MaxValue) : 0;
+    /// <summary>Members only repeat this number, and get the list if it is not the current one. It is 0 without endpoints.</summary>
+    public static int CreateEpoch(StreamsGroup group)
+    {
+        if (AreUsed(group)) return group.NextEndpointEpoch++;
+        group.NextEndpointEpoch = Math.Max(1, group.NextEndpointEpoch);
+        return 0;
+    }
+
+    /// <summary>A coordinator that counted from 0 again would reach the number of an older list.</summary>
+    public static void OnLoaded(StreamsGroup group, IRandomSource random) => group.NextEndpointEpoch = 1 + (int)(random.Next() % (1 << 30));
+
+    public static bool AreUsed(StreamsGroup group) => group.Members.Values.Any(static member => member.Metadata.UserEndpoint is not null);
 
     /// <summary>The threads of an instance share one entry, because Kafka Streams keeps only the last entry of an endpoint.</summary>
     public static List<StreamsGroupHeartbeatResponseEndpointToPartitions> List(StreamsGroup group, Topology topology, TopologyLayout layout)

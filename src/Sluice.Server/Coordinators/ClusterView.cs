@@ -95,7 +95,6 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
     private GroupSettings Read()
     {
         BrokerConfigLayers layers = view.TopicSettings.Layers;
-        FeaturesImage features = view.Image.Features;
         IReadOnlyDictionary<string, string> ofTopic = view.Image.Configs.Of(ConfigResource.Topic(GroupCoordinator.Topic));
         return new GroupSettings
         {
@@ -108,9 +107,6 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
             ShareHeartbeatIntervalMs = layers.Int("group.share.heartbeat.interval.ms"),
             ShareAssignmentIntervalMs = layers.Int("group.share.assignment.interval.ms"),
             ShareMaxSize = layers.Int("group.share.max.size"),
-            IsConsumerProtocolEnabled =
-                features.Level(FeatureCatalog.GroupVersion) > 0
-                && layers.List("group.coordinator.rebalance.protocols").Contains("consumer"),
             ConsumerSessionTimeoutMs = layers.Int("group.consumer.session.timeout.ms"),
             ConsumerHeartbeatIntervalMs = layers.Int("group.consumer.heartbeat.interval.ms"),
             ConsumerAssignmentIntervalMs = layers.Int("group.consumer.assignment.interval.ms"),

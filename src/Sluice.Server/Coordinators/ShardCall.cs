@@ -23,6 +23,9 @@ internal sealed class ShardCall<TShard, TResponse>(
     /// <summary>True if the client has no permission for the group or the transactional id. The shard is not asked then.</summary>
     public bool IsDenied { get; init; }
 
+    /// <summary>What any shard would find wrong with the request. The client is told this rather than that no shard can be asked.</summary>
+    public ErrorCode Mistake { get; init; }
+
     /// <summary>Called when the request does not wait for its shard any more.</summary>
     public Action? OnWaitEnded { get; set; }
 
@@ -41,7 +44,7 @@ internal sealed class ShardCall<TShard, TResponse>(
         EndWait();
         if (_hasResponded) return;
         _hasResponded = true;
-        context.CloseIfFails(code => respond(refuse(code)), error);
+        context.CloseIfFails(code => respond(refuse(code)), IsDenied || Mistake == ErrorCode.None ? error : Mistake);
     }
 
     /// <summary>

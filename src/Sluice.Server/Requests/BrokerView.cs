@@ -24,6 +24,9 @@ internal sealed record BrokerView
     /// <summary>The id of this node.</summary>
     public int NodeId => Settings.NodeId;
 
+    public bool HasConsumerGroups => Image.Features.Level(FeatureCatalog.GroupVersion) > 0
+        && TopicSettings.Layers.List("group.coordinator.rebalance.protocols").Contains("consumer");
+
     public bool HasShareGroups => Image.Features.Level(FeatureCatalog.ShareVersion) > 0;
 
     public bool HasStreamsGroups => Image.Features.Level(FeatureCatalog.StreamsVersion) > 0

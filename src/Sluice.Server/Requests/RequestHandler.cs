@@ -41,7 +41,7 @@ internal abstract class RequestHandler<TRequest> : RequestHandler
         request.Read(ref body, context.ApiVersion);
         ErrorCode error = IsEnabled(view) ? view.AccessOf(context).Admit(GroupOf(request)) : ErrorCode.UnsupportedVersion;
         if (error == ErrorCode.None) Handle(context, view, request);
-        else if (Refuse(request, error) is { } refusal) context.Respond(refusal);
+        else if (Refuse(request, error, context.ApiVersion) is { } refusal) context.Respond(refusal);
         else context.Close(CloseReason.RefusedRequest, $"The error is {error.KafkaName()}.");
     }
 
@@ -56,4 +56,7 @@ internal abstract class RequestHandler<TRequest> : RequestHandler
 
     /// <summary>Creates the response if the whole request fails with this error. Without one, the connection is closed.</summary>
     protected virtual IMessage? Refuse(TRequest request, ErrorCode error) => null;
+
+    /// <summary>The same, for a response that depends on the version.</summary>
+    protected virtual IMessage? Refuse(TRequest request, ErrorCode error, short version) => Refuse(request, error);
 }

@@ -29,6 +29,18 @@ internal static class PartitionAdditions
         return _ => error;
     }
 
+    /// <summary>Returns the result of each partition if the shard can't be asked. A partition that does not exist comes first.</summary>
+    public static Func<TopicPartition, ErrorCode> Refuse(
+        AddPartitionsToTxnRequestTransaction request, ErrorCode error, IClusterView cluster)
+    {
+        bool allExist = request.VerifyOnly || request.Topics.TrueForAll(topic =>
+        {
+            int count = cluster.FindTopic(topic.Name)?.PartitionCount ?? 0;
+            return topic.Partitions.TrueForAll(index => (uint)index < count);
+        });
+        return partition => allExist ? error : NotAdded(cluster, partition);
+    }
+
     /// <summary>Returns the error of a partition in a request that has failed because of some of its partitions.</summary>
     public static ErrorCode NotAdded(IClusterView cluster, TopicPartition partition) =>
         Exists(cluster, partition) ? ErrorCode.OperationNotAttempted : ErrorCode.UnknownTopicOrPartition;

@@ -20,6 +20,8 @@ internal sealed class TransactionCoordinator(TransactionServices node) : Coordin
     /// <summary>The markers and verifications of other brokers. They have their own memory, so that no client can hold them up.</summary>
     public WaitingRequests RequestsOfBrokers { get; } = new(node.MaxBytes / 8);
 
+    public static ErrorCode CheckId(string id) => id.Length == 0 ? ErrorCode.InvalidRequest : ErrorCode.None;
+
     public override void UseLoops(IReadOnlyList<ProcessorLoop> loops)
     {
         base.UseLoops(loops);

@@ -320,7 +320,7 @@ public sealed class ClassicGroupTests
             Protocols = [new MemberProtocol("range", [1]), new MemberProtocol("sticky", [2])],
             Assignment = ClassicCalls.Bytes(id),
         })];
-        _fixture.Run((shard, decision) => shard.Classic.Create(ClassicCalls.Group, 7, "range", members, decision));
+        _fixture.Run((shard, decision) => shard.Classic.Create(ClassicCalls.Group, 7, "range", members, mustRebalance: true, decision));
 
         Assert.Equal(ErrorCode.RebalanceInProgress, _fixture.Heartbeat("one", 7));
         GroupFixture.Call<JoinGroupResponse> join = _fixture.Join("one", "sticky");

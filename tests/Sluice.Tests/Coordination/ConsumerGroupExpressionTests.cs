@@ -29,6 +29,30 @@ public sealed class ConsumerGroupExpressionTests
     }
 
     [Fact]
+    public void An_expression_without_topics_raises_no_epoch()
+    {
+        TestConsumer a = Join("a", "later");
+        Assert.Equal(1, a.Heartbeat().Epoch);
+
+        _fixture.SetTopic("later", 1);
+        _fixture.Advance(11_000);
+
+        Assert.Equal((2, "later-0"), (a.Heartbeat().Heartbeat().Epoch, a.Partitions));
+    }
+
+    [Fact]
+    public void The_partitions_of_a_member_that_changes_to_an_expression_without_topics_go_to_others()
+    {
+        TestConsumer a = Join("a", "foo").Heartbeat();
+        TestConsumer b = Join("b", "foo");
+        _fixture.Advance(11_000);
+
+        a.Send(new ConsumerGroupHeartbeatRequest { SubscribedTopicRegex = "none" }).Confirm();
+
+        Assert.Equal("foo-0 foo-1", b.Heartbeat().Partitions);
+    }
+
+    [Fact]
     public void Nothing_is_looked_up_for_a_member_that_has_left()
     {
         _fixture.DelaysBackgroundWork = true;

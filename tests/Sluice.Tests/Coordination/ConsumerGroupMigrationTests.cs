@@ -193,7 +193,7 @@ public sealed class ConsumerGroupMigrationTests
         JoinConsumer("b");
         Join("c", FooSubscription);
         LeaveGroupResponse left = _fixture.Leave(("a", null), ("c", null), ("c", null), ("", "i")).Response;
-        Assert.Equal([0, 0, 25, 25], left.Members.Select(static member => (int)member.ErrorCode));
+        Assert.Equal([0, 0, 0, 25], left.Members.Select(static member => (int)member.ErrorCode));
         Assert.Equal("b", Assert.Single(_fixture.Shard.Consumer.Find("group")!.Members).Id);
     }
 
@@ -252,10 +252,26 @@ public sealed class ConsumerGroupMigrationTests
         a.Leave(-2);
         GroupFixture.Call<JoinGroupResponse> joined = SendJoin("", FooSubscription, instance: "i");
         Assert.Equal("classic", Assert.Single(_fixture.Shard.Administration.List(new ListGroupsRequest())).GroupType);
-        GroupFixture.Call<JoinGroupResponse>? other = isAlone ? null : SendJoin("c", FooSubscription);
-        _fixture.Advance(3_000);
-        Assert.Equal(isAlone ? 3 : 4, joined.Response.GenerationId);
-        Assert.Equal(other?.Response.Leader ?? joined.Response.MemberId, joined.Response.Leader);
+        Assert.Equal((isAlone ? 2 : 3, ""), (joined.Response.GenerationId, joined.Response.Leader));
+
+        // Without the other member nothing is under way, and the group goes on without a rebalance.
+        SyncGroupResponse synced = Sync(joined.Response.MemberId, joined.Response.GenerationId);
+        Assert.Equal(isAlone ? ErrorCode.None : ErrorCode.RebalanceInProgress, (ErrorCode)synced.ErrorCode);
+        Assert.Equal(isAlone ? AllOfFoo : "", Convert.ToBase64String(synced.Assignment));
+    }
+
+    [Theory]
+    [InlineData("", 4)]
+    [InlineData("known", 9)]
+    public void A_refused_member_gets_no_id(string memberId, short version)
+    {
+        JoinConsumer("a");
+        var request = new JoinGroupRequest { GroupId = "group", MemberId = memberId, SessionTimeoutMs = 10_000, ProtocolType = "connect" };
+
+        JoinGroupResponse refused = _fixture
+            .Send<JoinGroupResponse>((shard, to, decision) => shard.Classic.Join(to, request, decision), version, "client").Response;
+
+        Assert.Equal((ErrorCode.InconsistentGroupProtocol, ""), ((ErrorCode)refused.ErrorCode, refused.MemberId));
     }
 
     [Fact]

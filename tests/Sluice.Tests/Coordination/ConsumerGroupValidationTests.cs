@@ -52,13 +52,6 @@ public sealed class ConsumerGroupValidationTests
     }
 
     [Fact]
-    public void The_protocol_can_be_switched_off()
-    {
-        _fixture.Cluster.Settings = new GroupSettings { IsConsumerProtocolEnabled = false };
-        Assert.Equal(ErrorCode.UnsupportedVersion, (ErrorCode)Send(new() { GroupId = "g", MemberId = "m" }).ErrorCode);
-    }
-
-    [Fact]
     public void Clients_of_version_0_get_a_member_id()
     {
         ConsumerGroupHeartbeatResponse response =

@@ -39,12 +39,4 @@ public sealed class GroupCornerCaseTests
         Assert.Equal(error, new TestConsumer(_fixture, id, "a").Join("foo").Error);
         Assert.Equal(error, new TestConsumer(_fixture, "group", id).Join("foo").Error);
     }
-
-    [Fact]
-    public void That_consumer_groups_are_switched_off_is_noticed_before_a_missing_group_id()
-    {
-        _fixture.Cluster.Settings = new GroupSettings { IsConsumerProtocolEnabled = false };
-        _fixture.Run(static (shard, decision) =>
-            Assert.Equal(ErrorCode.UnsupportedVersion, (ErrorCode)shard.Administration.DescribeConsumerGroup("", decision).ErrorCode));
-    }
 }

@@ -21,6 +21,7 @@ internal sealed class AddOffsetsToTxnHandler(TransactionCoordinator coordinator,
         string id = request.TransactionalId;
         if (!access.AllowsTransaction(id)) Respond(ErrorCode.TransactionalIdAuthorizationFailed);
         else if (!access.AllowsGroup(request.GroupId)) Respond(ErrorCode.GroupAuthorizationFailed);
+        else if (id.Length == 0) Respond(ErrorCode.InvalidRequest);
         else if (coordinator.Node.Groups.PartitionOf(request.GroupId, view.Image) is not { } index)
         {
             // A partition that this node doesn't know would count as deleted, and get no marker.

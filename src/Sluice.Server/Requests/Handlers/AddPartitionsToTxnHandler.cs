@@ -25,13 +25,6 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
         else context.Respond(new AddPartitionsToTxnResponse { ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed });
     }
 
-    private static ShardCall<TransactionShard, Func<TopicPartition, ErrorCode>> CreateCall(
-        RequestContext context, AddPartitionsToTxnRequestTransaction transaction, Action<Func<TopicPartition, ErrorCode>> respond) => new(
-        context,
-        (shard, to, decision) => decision.Respond(
-            to, PartitionAdditions.Decide(shard, transaction, to.Version >= PartitionAdditions.FirstVersionOfBrokers, decision)),
-        static error => _ => error, respond);
-
     private static List<AddPartitionsToTxnResponseTopicResult> ResultsOf(
         AddPartitionsToTxnRequestTransaction transaction, Func<TopicPartition, ErrorCode> errorOf, short version) =>
         transaction.Topics.ConvertAll(topic => new AddPartitionsToTxnResponseTopicResult
@@ -47,6 +40,16 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinat
                     : errorOf(new(topic.Name, index)).InVersion(version),
             }),
         });
+
+    private ShardCall<TransactionShard, Func<TopicPartition, ErrorCode>> CreateCall(
+        RequestContext context, AddPartitionsToTxnRequestTransaction transaction, Action<Func<TopicPartition, ErrorCode>> respond) => new(
+        context,
+        (shard, to, decision) => decision.Respond(
+            to, PartitionAdditions.Decide(shard, transaction, to.Version >= PartitionAdditions.FirstVersionOfBrokers, decision)),
+        error => PartitionAdditions.Refuse(transaction, error, coordinator.Services.Cluster()), respond)
+        {
+            Mistake = TransactionCoordinator.CheckId(transaction.TransactionalId),
+        };
 
     private void HandleClient(RequestContext context, BrokerView view, AddPartitionsToTxnRequest request)
     {

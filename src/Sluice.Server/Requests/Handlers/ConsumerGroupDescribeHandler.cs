@@ -15,6 +15,8 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator coordinator)
 
     public override ApiKey Key => ApiKey.ConsumerGroupDescribe;
 
+    protected override bool IsEnabled(BrokerView view) => view.HasConsumerGroups;
+
     protected override void Handle(RequestContext context, BrokerView view, ConsumerGroupDescribeRequest request)
     {
         Access access = view.AccessOf(context);
@@ -23,10 +25,7 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator coordinator)
             (id, onDescribed) => new ShardCall<GroupShard, ConsumerGroupDescribeResponseGroup>(
                 context,
                 (shard, to, decision) => decision.Respond(to, shard.Administration.DescribeConsumerGroup(id, decision)),
-                error => new ConsumerGroupDescribeResponseGroup
-                {
-                    GroupId = id, ErrorCode = (short)error, ErrorMessage = error.Message(), GroupState = "", AssignorName = "",
-                },
+                error => Refuse(id, error),
                 group =>
                 {
                     bool isWanted = request.IncludeAuthorizedOperations && group.ErrorCode == 0;
@@ -35,10 +34,17 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator coordinator)
                 })
             {
                 IsDenied = !access.AllowsGroup(id),
+                Mistake = GroupRequests.CheckId(id),
                 BytesOf = static group => group.Members.Sum(static one => BytesOf(one.Assignment) + BytesOf(one.TargetAssignment)),
             },
             groups => context.Respond(new ConsumerGroupDescribeResponse { Groups = [.. groups] }));
     }
+
+    protected override ConsumerGroupDescribeResponse Refuse(ConsumerGroupDescribeRequest request, ErrorCode error) =>
+        new() { Groups = [.. request.GroupIds.Distinct(StringComparer.Ordinal).Select(id => Refuse(id, error))] };
+
+    private static ConsumerGroupDescribeResponseGroup Refuse(string id, ErrorCode error) =>
+        new() { GroupId = id, ErrorCode = (short)error };
 
     private static ConsumerGroupDescribeResponseGroup HideIfTopicDenied(Access access, ConsumerGroupDescribeResponseGroup group) =>
         group.Members.SelectMany(static member => member.Assignment.TopicPartitions.Concat(member.TargetAssignment.TopicPartitions))

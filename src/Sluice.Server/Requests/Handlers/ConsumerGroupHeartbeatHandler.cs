@@ -16,6 +16,13 @@ internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator coordinator
     protected override Func<ConsumerGroupHeartbeatResponse, long> BytesOf => static response =>
         response.Assignment?.TopicPartitions.Sum(static topic => 100 + (sizeof(int) * (long)topic.Partitions.Count)) ?? 0;
 
+    protected override bool IsEnabled(BrokerView view) => view.HasConsumerGroups;
+
+    protected override ConsumerGroupHeartbeatResponse? FindMistake(ConsumerGroupHeartbeatRequest request, short version) =>
+        HeartbeatValidation.Check(request, version, Cluster.SettingsOf("")) is { } error
+            ? new() { ErrorCode = (short)error.Code, ErrorMessage = error.Message }
+            : null;
+
     protected override string GroupOf(ConsumerGroupHeartbeatRequest request) => request.GroupId;
 
     protected override void Decide(
@@ -23,7 +30,7 @@ internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator coordinator
         shard.Consumer.Heartbeat(to, request, decision);
 
     protected override ConsumerGroupHeartbeatResponse Refuse(ConsumerGroupHeartbeatRequest request, ErrorCode error) =>
-        new() { ErrorCode = (short)error, ErrorMessage = error.Message() };
+        new() { ErrorCode = (short)error };
 
     protected override bool AllowsTopics(Access access, ConsumerGroupHeartbeatRequest request) =>
         request.SubscribedTopicNames?.TrueForAll(access.AllowsTopic) != false;

@@ -39,7 +39,10 @@ internal sealed class DescribeShareGroupOffsetsHandler(GroupCoordinator coordina
                     (shard, to, decision) => decision.Respond(to, isFirst
                         ? new() { GroupId = asked.GroupId, Topics = ListTopics(asked, shard, decision.Cluster, access) }
                         : Refuse(asked, ErrorCode.InvalidRequest)),
-                    error => Refuse(asked, error),
+                    // Any broker can ask the share coordinators about the topics that the request names.
+                    error => error == ErrorCode.NotCoordinator && isFirst && asked.Topics is { } topics
+                        ? new() { GroupId = asked.GroupId, Topics = ListNamed(topics, coordinator.Services.Cluster(), access) }
+                        : Refuse(asked, error),
                     onListed)
                 {
                     IsDenied = !access.AllowsGroup(asked.GroupId),
@@ -62,11 +65,15 @@ internal sealed class DescribeShareGroupOffsetsHandler(GroupCoordinator coordina
 
     private static List<DescribeShareGroupOffsetsResponseTopic> ListTopics(
         DescribeShareGroupOffsetsRequestGroup asked, GroupShard shard, IClusterView cluster, Access access) =>
-        asked.Topics?.ConvertAll(topic => access.AllowsTopic(topic.TopicName)
-            ? CreateTopic(topic.TopicName, cluster.FindTopic(topic.TopicName)?.Id ?? Uuid.Zero, topic.Partitions)
-            : CreateTopic(topic.TopicName, Uuid.Zero, topic.Partitions, new ApiError(ErrorCode.TopicAuthorizationFailed)))
-        ?? shard.ShareOffsets.ListPartitions(asked.GroupId).ConvertTopics((id, partitions, _) =>
+        asked.Topics is { } named ? ListNamed(named, cluster, access)
+        : shard.ShareOffsets.ListPartitions(asked.GroupId).ConvertTopics((id, partitions, _) =>
             cluster.FindTopic(id) is { } topic && access.Quietly.AllowsTopic(topic.Name) ? CreateTopic(topic.Name, id, partitions) : null);
+
+    private static List<DescribeShareGroupOffsetsResponseTopic> ListNamed(
+        List<DescribeShareGroupOffsetsRequestTopic> topics, IClusterView cluster, Access access) =>
+        topics.ConvertAll(topic => access.AllowsTopic(topic.TopicName)
+            ? CreateTopic(topic.TopicName, cluster.FindTopic(topic.TopicName)?.Id ?? Uuid.Zero, topic.Partitions)
+            : CreateTopic(topic.TopicName, Uuid.Zero, topic.Partitions, new ApiError(ErrorCode.TopicAuthorizationFailed)));
 
     private static DescribeShareGroupOffsetsResponseTopic CreateTopic(string name, Uuid id, List<int> partitions, ApiError error = default)
     {

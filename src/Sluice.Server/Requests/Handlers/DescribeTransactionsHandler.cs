@@ -23,6 +23,7 @@ internal sealed class DescribeTransactionsHandler(TransactionCoordinator coordin
                 error => new() { TransactionalId = id, ErrorCode = (short)error }, onDescribed)
             {
                 IsDenied = !access.AllowsTransaction(id),
+                Mistake = TransactionCoordinator.CheckId(id),
                 BytesOf = static state => state.Topics.Sum(static topic => BytesOfTopic + (sizeof(int) * topic.Partitions.Count)),
             },
             states => context.Respond(new DescribeTransactionsResponse { TransactionStates = [.. states] }));

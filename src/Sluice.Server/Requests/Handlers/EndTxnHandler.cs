@@ -29,6 +29,7 @@ internal sealed class EndTxnHandler(TransactionCoordinator coordinator) : Reques
             }))
         {
             IsDenied = !view.AccessOf(context).AllowsTransaction(request.TransactionalId),
+            Mistake = TransactionCoordinator.CheckId(request.TransactionalId),
         });
     }
 }

@@ -19,6 +19,13 @@ internal sealed class JoinGroupHandler(GroupCoordinator coordinator) : GroupHand
         GroupShard shard, PendingRequest<JoinGroupResponse> to, JoinGroupRequest request, Decision decision) =>
         shard.Classic.Join(to, request, decision);
 
-    protected override JoinGroupResponse Refuse(JoinGroupRequest request, ErrorCode error) =>
-        new() { ErrorCode = (short)error, Leader = "", MemberId = request.MemberId, ProtocolName = "" };
+    protected override JoinGroupResponse? FindMistake(JoinGroupRequest request, short version) =>
+        GroupRequests.Check(request, Cluster.SettingsOf("")) is var error && error != ErrorCode.None
+            ? JoinResponses.Refuse(version, request.MemberId, error)
+            : null;
+
+    protected override JoinGroupResponse Refuse(JoinGroupRequest request, ErrorCode error) => Refuse(request, error, version: 0);
+
+    protected override JoinGroupResponse Refuse(JoinGroupRequest request, ErrorCode error, short version) =>
+        JoinResponses.Refuse(version, memberId: "", error);
 }

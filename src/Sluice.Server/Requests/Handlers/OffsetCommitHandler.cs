@@ -22,5 +22,12 @@ internal sealed class OffsetCommitHandler(GroupCoordinator coordinator)
 
     protected override OffsetCommitResponse Refuse(OffsetCommitRequest request, ErrorCode error) => OffsetStore.Refuse(request, error);
 
+    /// <summary>Clients without a group id have always been able to commit.</summary>
+    protected override OffsetCommitResponse? FindMistake(OffsetCommitRequest request, short version) => null;
+
+    protected override OffsetCommitResponse RefuseForCoordinator(
+        OffsetCommitRequest request, ErrorCode error, short version, Func<string, bool>? allowsTopic) =>
+        OffsetStore.RefuseValid(request, error, version, Cluster, allowsTopic);
+
     protected override Func<string, bool> TopicCheckOf(Access access) => access.AllowsTopic;
 }

@@ -35,6 +35,7 @@ internal sealed class ShareGroupDescribeHandler(GroupCoordinator coordinator) : 
                 })
             {
                 IsDenied = !access.AllowsGroup(id),
+                Mistake = GroupRequests.CheckId(id),
                 BytesOf = static group => group.Members.Sum(static member => BytesOfEntry
                     + member.Assignment.TopicPartitions.Sum(static topic => BytesOfEntry + (sizeof(int) * topic.Partitions.Count))),
             },

@@ -18,6 +18,9 @@ internal sealed class ShareGroupHeartbeatHandler(GroupCoordinator coordinator)
 
     protected override bool IsEnabled(BrokerView view) => view.HasShareGroups;
 
+    protected override ShareGroupHeartbeatResponse? FindMistake(ShareGroupHeartbeatRequest request, short version) =>
+        HeartbeatValidation.Check(request) is { } error ? new() { ErrorCode = (short)error.Code, ErrorMessage = error.Message } : null;
+
     protected override string GroupOf(ShareGroupHeartbeatRequest request) => request.GroupId;
 
     protected override void Decide(

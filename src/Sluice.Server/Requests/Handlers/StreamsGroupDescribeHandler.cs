@@ -33,6 +33,7 @@ internal sealed class StreamsGroupDescribeHandler(GroupCoordinator coordinator) 
                 })
             {
                 IsDenied = !access.AllowsGroup(id),
+                Mistake = GroupRequests.CheckId(id),
                 AllowsTopic = access.IsChecked ? access.AllowsTopic : null,
                 BytesOf = static group => group.Members.Sum(BytesOf) + (group.Topology?.Subtopologies?.Sum(BytesOf) ?? 0),
             },

@@ -34,7 +34,8 @@ internal sealed class StreamsGroupHeartbeatHandler(GroupCoordinator coordinator,
     protected override void Handle(RequestContext context, BrokerView view, StreamsGroupHeartbeatRequest request)
     {
         Access access = view.AccessOf(context);
-        if (request.Topology is { } topology && CheckTopics(topology, access) is { } refusal)
+        ApiError? mistake = request.Topology is { } topology ? CheckTopics(topology, access) : null;
+        if ((mistake ?? StreamsValidation.Check(request)) is { } refusal)
         {
             context.Respond(StreamsHeartbeatResult.Refuse(refusal.Code, refusal.Message).Response);
             return;

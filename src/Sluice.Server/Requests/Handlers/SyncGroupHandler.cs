@@ -19,5 +19,8 @@ internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : GroupHand
         GroupShard shard, PendingRequest<SyncGroupResponse> to, SyncGroupRequest request, Decision decision) =>
         shard.Classic.Sync(to, request, decision);
 
+    protected override SyncGroupResponse? FindMistake(SyncGroupRequest request, short version) =>
+        GroupRequests.Check(request, version) is var error && error != ErrorCode.None ? Refuse(request, error) : null;
+
     protected override SyncGroupResponse Refuse(SyncGroupRequest request, ErrorCode error) => new() { ErrorCode = (short)error };
 }
