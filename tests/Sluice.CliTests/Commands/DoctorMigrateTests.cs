@@ -45,7 +45,7 @@ public sealed class DoctorMigrateTests : IDisposable
     [InlineData(ConfigResourceType.Topic, "remote.storage.enable", "true", "problem tiering")]
     [InlineData(ConfigResourceType.Topic, "message.format.version", "2.8", "warning dynamic")]
     [InlineData(ConfigResourceType.Broker, "listeners", "NEW://:9095", "problem dynamic")]
-    [InlineData(ConfigResourceType.Broker, "num.io.threads", "16", "warning dynamic")]
+    [InlineData(ConfigResourceType.Broker, "num.network.threads", "6", "warning dynamic")]
     [InlineData(ConfigResourceType.Broker, "listener.name.a.ssl.key.password", "${file:/a:b}", "problem dynamic")]
     [InlineData(ConfigResourceType.ClientMetrics, "match", "client_id=(?=a)a", "problem dynamic")]
     public void A_setting_in_the_metadata_is_reported(ConfigResourceType type, string name, string value, string expected)
