@@ -24,7 +24,7 @@ internal static class CordonChanges
         ControllerView view, IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string?> changes)
     {
         if (!changes.TryGetValue(Name, out string? value) || (value is null && before.ContainsKey(Name))) return ApiError.None;
-        return MetadataVersions.HasCordonedDirectories(view.MetadataVersion)
+        return view.Settings.IsTrial || MetadataVersions.HasCordonedDirectories(view.MetadataVersion)
             ? ApiError.None
             : new(ErrorCode.InvalidConfig,
                 $"The {Name} configuration value cannot be set because it requires metadata.version >= 4.3-IV0");

@@ -92,7 +92,7 @@ internal sealed class ConfigChangePrecheck(BrokerView view)
     }
 
     private Controller CreateController() =>
-        new(new ControllerSettings(view.NodeId, view.ClusterId, view.Settings.Properties.ToDictionary()), view.Image);
+        new(new ControllerSettings(view.NodeId, view.ClusterId, view.Settings.Properties.ToDictionary()) { IsTrial = true }, view.Image);
 
     private ApiError Check(ConfigResource resource, IReadOnlyList<RequestedChange> changes)
     {

@@ -1,4 +1,5 @@
 using Sluice.Metadata.Configs;
+using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
@@ -25,8 +26,9 @@ internal sealed class OwnSettingsChange(BrokerView view, IReadOnlyList<MetadataR
             BrokerConfigLayers after = After;
             bool areAllCordoned = view.Settings.Disk.LogDirs.All(path => CordonedDirectories.Contains(after, path));
             (int id, string? value) = (view.NodeId, change.Value);
-            return new(image => image.Configs.Value(ConfigResource.Broker(id), CordonedDirectories.Setting) == value
-                && image.Cluster.Broker(id)?.AllDirectoriesCordoned == areAllCordoned);
+            return new(image => !MetadataVersions.HasCordonedDirectories(image.Features.MetadataVersion)
+                || (image.Configs.Value(ConfigResource.Broker(id), CordonedDirectories.Setting) == value
+                    && image.Cluster.Broker(id)?.AllDirectoriesCordoned == areAllCordoned));
         }
     }
 
