@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Storage.Remote;
 
@@ -23,11 +24,19 @@ internal sealed class MemoryStore : IRemoteStore
     /// <summary>True if somebody has called while holding the lock of a partition.</summary>
     public bool WasUsedUnderLock { get; private set; }
 
+    public int Listings { get; private set; }
+
+    public long ListedEntries { get; private set; }
+
+    public long ReadBytes { get; private set; }
+
     public void Write(string key, Stream content)
     {
         byte[] bytes = new byte[content.Length];
         content.ReadExactly(bytes);
-        Call(nameof(Write), key, () => Objects[key] = bytes, () => Objects[key] = bytes[..(bytes.Length / 2)]);
+        Call(
+            nameof(Write), key, () => Objects[key] = bytes, tear: () => Objects[key] = bytes[..(bytes.Length / 2)],
+            damage: () => bytes[Crc32C.Compute(bytes) % bytes.Length] ^= 1);
     }
 
     public int Read(string key, long position, Span<byte> buffer)
@@ -35,18 +44,24 @@ internal sealed class MemoryStore : IRemoteStore
         byte[]? bytes = null;
         Call(nameof(Read), key, () => bytes = Objects.GetValueOrDefault(key));
         using var content = new MemoryStream(bytes ?? throw new FileNotFoundException($"There is no {key}.")) { Position = position };
-        return content.Read(buffer);
+        int count = content.Read(buffer);
+        ReadBytes += count;
+        return count;
     }
 
-    public IReadOnlyList<RemoteEntry> List(string folder)
+    public IReadOnlyList<RemoteEntry> List(string folder) => List(folder, "");
+
+    public IReadOnlyList<RemoteEntry> List(string folder, string prefix)
     {
         RemoteEntry[] entries = [];
+        string beginning = folder + prefix;
         IEnumerable<RemoteEntry> found =
             from one in Objects
-            where one.Key.StartsWith(folder, StringComparison.Ordinal)
+            where one.Key.StartsWith(beginning, StringComparison.Ordinal)
             let name = one.Key[folder.Length..]
             select name.Contains('/') ? new RemoteEntry(name[..(name.IndexOf('/') + 1)], 0) : new RemoteEntry(name, one.Value.Length);
         Call(nameof(List), folder, () => entries = [.. found.Distinct().Reverse()]);
+        (Listings, ListedEntries) = (Listings + 1, ListedEntries + entries.Length);
         return entries;
     }
 
@@ -64,14 +79,15 @@ internal sealed class MemoryStore : IRemoteStore
     {
     }
 
-    private void Call(string method, string key, Action effect, Action? tear = null)
+    private void Call(string method, string key, Action effect, Action? tear = null, Action? damage = null)
     {
         WasUsedUnderLock |= LeafLock.IsAnyHeldByCurrentThread;
         StoreFault fault = Faults(method, key);
-        if (fault is StoreFault.None or StoreFault.Unconfirmed) effect();
+        if (fault == StoreFault.Damaged) damage?.Invoke();
+        if (fault is StoreFault.None or StoreFault.Unconfirmed or StoreFault.Damaged) effect();
         if (fault == StoreFault.Torn) tear?.Invoke();
         if (fault == StoreFault.Late) _late.Add(effect);
         Interleave?.Invoke();
-        if (fault != StoreFault.None) throw new IOException($"{method} of {key} has failed: {fault}");
+        if (fault is not (StoreFault.None or StoreFault.Damaged)) throw new IOException($"{method} of {key} has failed: {fault}");
     }
 }

@@ -1,6 +1,6 @@
 namespace Sluice.Stepped;
 
-/// <summary>How a call of a <see cref="MemoryStore"/> ends. With any fault it throws.</summary>
+/// <summary>How a call of a <see cref="MemoryStore"/> ends. With any fault but <see cref="Damaged"/>, it throws.</summary>
 internal enum StoreFault
 {
     None,
@@ -16,4 +16,7 @@ internal enum StoreFault
 
     /// <summary>It has its effect later.</summary>
     Late,
+
+    /// <summary>A write succeeds, but one bit of the object is wrong. Other calls just succeed.</summary>
+    Damaged,
 }

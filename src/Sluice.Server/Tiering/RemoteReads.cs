@@ -31,26 +31,10 @@ internal sealed class RemoteReads(TieredStorage tiering, RemoteQuota quota)
     /// </summary>
     public void Load(Partition partition, long offset, Lane lane)
     {
-        lock (_loading)
-        {
-            bool isFull = _loading.Count >= _maxWaiting || Volatile.Read(ref _running) >= tiering.Tier.MaxReads;
-            if (isFull || !_loading.Add((partition, offset))) return;
-            Interlocked.Increment(ref _running);
-        }
+        if (!TryLoad(partition, offset, lane, spareReads: 0)) return;
 
-        tiering.Readers.Run(() =>
-        {
-            bool isLoaded = quota.TryTake(0) && Try(partition, log => log.Load(offset));
-            Interlocked.Decrement(ref _running);
-            if (isLoaded) End();
-            else lane.Post(_ => lane.Arm(new ActionTimer(_ => End()), lane.Now.PlusMs(PauseMs)));
-        });
-
-        void End()
-        {
-            lock (_loading) _loading.Remove((partition, offset));
-            partition.WakeConsumers();
-        }
+        // The wait for a cloud's first byte is longer than the rest of a chunk takes. Reads ahead leave room for another reader.
+        foreach (long next in partition.Log?.Remote?.FindAhead(offset) ?? []) TryLoad(partition, next, lane, spareReads: 1);
     }
 
     /// <summary>Runs a search, and tells <paramref name="onDone"/> on the lane whether that has worked, and what was found.</summary>
@@ -63,6 +47,31 @@ internal sealed class RemoteReads(TieredStorage tiering, RemoteQuota quota)
             OffsetAtTimestamp? found = null;
             bool succeeded = Try(partition, log => found = search.Run(log));
             lane.Post(_ => onDone(succeeded, found));
+        }
+    }
+
+    private bool TryLoad(Partition partition, long offset, Lane lane, int spareReads)
+    {
+        lock (_loading)
+        {
+            bool isFull = _loading.Count + spareReads >= _maxWaiting || Volatile.Read(ref _running) + spareReads >= tiering.Tier.MaxReads;
+            if (isFull || !_loading.Add((partition, offset))) return false;
+            Interlocked.Increment(ref _running);
+        }
+
+        tiering.Readers.Run(() =>
+        {
+            bool isLoaded = quota.TryTake(0) && Try(partition, log => log.Load(offset));
+            Interlocked.Decrement(ref _running);
+            if (isLoaded) End();
+            else lane.Post(_ => lane.Arm(new ActionTimer(_ => End()), lane.Now.PlusMs(PauseMs)));
+        });
+        return true;
+
+        void End()
+        {
+            lock (_loading) _loading.Remove((partition, offset));
+            partition.WakeConsumers();
         }
     }
 

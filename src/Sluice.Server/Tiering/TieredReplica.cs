@@ -11,16 +11,14 @@ namespace Sluice.Server.Tiering;
 /// </summary>
 internal sealed class TieredReplica(TieredStorage tiering, Partition partition, RemoteLog log)
 {
-    /// <summary>An idle replica still lists the store after this many intervals, to find what a former leader has left.</summary>
-    private const int MaxIdleIntervals = 20;
-
     private Instant _begunAt;
     private Instant _dueAt;
+    private Instant _listedAllAt;
     private int _leaderEpoch = -1;
-    private int _idleIntervals;
+    private bool _listsAll;
     private bool _isBusy;
     private bool _isThrottled;
-    private bool _hasChangedStore;
+    private bool _goesOn; // the round has made progress, and there may be more to do
     private bool _hasFailed;
 
     public Partition Partition => partition;
@@ -35,11 +33,17 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
     {
         if (_isBusy || partition.IsRetired || partition.Role == PartitionRole.Offline) return false;
         int epoch = mayLead ? partition.LeaderEpoch : -1;
-        bool isUrgent = _hasChangedStore || (epoch >= 0 && epoch != _leaderEpoch) || (_isThrottled && tiering.CopyQuota.TryTake(0));
+        bool isNewLeader = epoch >= 0 && epoch != _leaderEpoch;
+        bool isUrgent = _goesOn || isNewLeader || (_isThrottled && tiering.CopyQuota.TryTake(0));
         if (!isUrgent && now < _dueAt) return false;
-        (_begunAt, _dueAt) = (now, now.PlusMs(intervalMs));
-        if (!isUrgent && !_hasFailed && ++_idleIntervals < MaxIdleIntervals && !Steps.HasWork(isLeader: epoch >= 0)) return false;
-        (_leaderEpoch, _idleIntervals, _hasChangedStore, _isThrottled, _isBusy) = (epoch, 0, false, false, true);
+        _dueAt = now.PlusMs(intervalMs);
+        _listsAll = isNewLeader || ListingPause.IsOver(now.MsSince(_listedAllAt), intervalMs, Steps.ObjectCount);
+
+        // A follower needs no copy until local retention is due, so it looks for new ones only now and then.
+        bool looksForCopy = ListingPause.IsOver(now.MsSince(_begunAt), intervalMs, entries: 0) && Steps.AwaitsCopy;
+        if (!isUrgent && !_hasFailed && !_listsAll && !looksForCopy && !Steps.HasWork(isLeader: epoch >= 0)) return false;
+        if (_listsAll) _listedAllAt = now;
+        (_begunAt, _leaderEpoch, _goesOn, _isThrottled, _isBusy) = (now, epoch, false, false, true);
         return true;
     }
 
@@ -47,43 +51,63 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
     public bool Run()
     {
         RemoteAttempts attempts = tiering.Attempts;
-        _hasFailed = !attempts.Try(RemoteWork.List, partition, Steps.List) || !attempts.Try(RemoteWork.List, partition, Steps.RequireNoGap);
+        _hasFailed = !attempts.Try(RemoteWork.List, partition, List) || !attempts.Try(RemoteWork.List, partition, Steps.RequireNoGap);
         if (_hasFailed) return false;
         MetadataImage image = tiering.View.Image;
+        if (image.Topics.Find(partition.TopicId) is null) return false;
         var author = new ObjectAuthor(_leaderEpoch, image.Provenance.Offset);
-        if (IsLeader() && image.Topics.Find(partition.TopicId) is not null
-            && attempts.Try(RemoteWork.Copy, partition, () => Steps.RequireNoLaterLeader(author)))
+        bool hasRepaired = Copy(() => Steps.Repair(author.MetadataOffset, () => !partition.IsRetired, MayCopy));
+        if (hasRepaired) return false; // the listing lacks the new copy
+        if (IsLeader() && attempts.Try(RemoteWork.Copy, partition, () => Steps.RequireNoLaterLeader(author)))
         {
             _hasFailed |= !attempts.Try(RemoteWork.Delete, partition, () => Delete(author));
-            _hasFailed |= !attempts.Try(RemoteWork.Copy, partition, () => Copy(author));
+            Copy(() => Steps.Upload(author, IsLeader, MayCopy));
         }
 
-        _hasFailed |= !attempts.Try(RemoteWork.List, partition, Steps.CompareCopies);
+        _hasFailed |= !attempts.Try(RemoteWork.List, partition, () => Steps.CompareCopies(trustsMarks: partition.LeaderEpoch < 0));
         return Steps.CanDeleteLocal;
+    }
+
+    /// <summary>Writer: deletes the local segments that <see cref="Run"/> has compared, and returns their number.</summary>
+    public int DeleteLocal(long nowMs)
+    {
+        int count = Steps.DeleteLocal(nowMs);
+        _goesOn |= count > 0 && Steps.HasMoreToCompare;
+        return count;
     }
 
     /// <summary>Returns true if the next round should follow at once.</summary>
     public bool End()
     {
         _isBusy = false;
-        return _hasChangedStore;
+        return _goesOn;
     }
 
     private bool IsLeader() => _leaderEpoch >= 0 && partition.LeaderEpoch == _leaderEpoch;
+
+    private void List()
+    {
+        if (_listsAll) Steps.List();
+        else Steps.ListEnds(_leaderEpoch);
+    }
 
     private void Delete(ObjectAuthor author)
     {
         int count = Steps.DeleteRemote(author, IsLeader);
         tiering.Attempts.Count(RemoteWork.Delete, partition, new RemoteCounts(count, 0, 0));
-        _hasChangedStore |= count > 0;
+        _goesOn |= count > 0;
     }
 
-    private void Copy(ObjectAuthor author)
+    /// <summary>Returns true if a segment was copied.</summary>
+    private bool Copy(Func<long?> upload)
     {
-        if (Steps.Upload(author, IsLeader, MayCopy) is not { } bytes) return;
+        long? copied = null;
+        _hasFailed |= !tiering.Attempts.Try(RemoteWork.Copy, partition, () => copied = upload());
+        if (copied is not { } bytes) return false;
         tiering.Attempts.Count(RemoteWork.Copy, partition, new RemoteCounts(1, 0, bytes));
         CopiedAt = _begunAt;
-        _hasChangedStore = true;
+        _goesOn = true;
+        return true;
     }
 
     private bool MayCopy(long bytes)

@@ -1,6 +1,5 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
-using Sluice.Metadata.Images;
 using Sluice.Server.Background;
 using Sluice.Server.Partitions;
 using Sluice.Server.Requests;
@@ -23,7 +22,7 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
     private readonly Dictionary<Partition, TieredReplica> _replicas = [];
     private readonly long _intervalMs = tiering.Settings.Long("remote.log.manager.task.interval.ms");
     private BrokerView? _seen;
-    private Instant _topicDeletionAt;
+    private DeletedTopicSweep? _sweep;
     private volatile bool _isStopped;
 
     private Lane Lane => housekeeping.Lane;
@@ -38,7 +37,7 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
         BrokerView view = tiering.View;
         if (!ReferenceEquals(view, _seen)) FindReplicas(_seen = view);
         foreach (TieredReplica replica in _replicas.Values.OrderBy(static one => one.CopiedAt)) TryBegin(replica);
-        if (Lane.Now >= _topicDeletionAt) DeleteUnknownTopics(view.Image);
+        (_sweep ??= new DeletedTopicSweep(tiering, _intervalMs)).BeginIfDue(view.Image, Lane);
     }
 
     private void FindReplicas(BrokerView view)
@@ -78,7 +77,7 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
 
         int Delete(PartitionLog log)
         {
-            int count = replica.Partition.IsRetired ? 0 : replica.Steps.DeleteLocal(nowMs);
+            int count = replica.Partition.IsRetired ? 0 : replica.DeleteLocal(nowMs);
             if (count == 0) return 0;
             tiering.Log.LocalSegmentsDeleted(count, log.Partition, log.LocalStartOffset);
             List<PendingDeletion> renamed = [];
@@ -91,20 +90,5 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
     private void End(TieredReplica replica)
     {
         if (replica.End()) TryBegin(replica);
-    }
-
-    /// <summary>Every broker does this, because those that had the topic may never come back.</summary>
-    private void DeleteUnknownTopics(MetadataImage image)
-    {
-        _topicDeletionAt = Instant.Never;
-        tiering.Copiers.Run(() =>
-        {
-            tiering.Attempts.Try(RemoteWork.Delete, partition: null, () =>
-            {
-                int count = tiering.Tier.DeleteUnknownTopics(image.Provenance.Offset, id => image.Topics.Find(id) is not null);
-                if (count > 0) tiering.Log.RemoteTopicsDeleted(count);
-            });
-            Lane.Post(lane => _topicDeletionAt = lane.Now.PlusMs(_intervalMs));
-        });
     }
 }

@@ -24,6 +24,10 @@ public interface IDisk
     /// <summary>Returns the entries of a directory, sorted by name in ordinal order.</summary>
     IReadOnlyList<DiskEntry> List(string directory);
 
+    /// <summary>Returns only the entries whose names begin with a prefix. A real disk does not look at the other files.</summary>
+    IReadOnlyList<DiskEntry> List(string directory, string prefix) =>
+        [.. List(directory).Where(entry => entry.Name.StartsWith(prefix, StringComparison.Ordinal))];
+
     /// <summary>Creates a directory and its missing parents. Does nothing if it exists.</summary>
     void CreateDirectory(string path);
 

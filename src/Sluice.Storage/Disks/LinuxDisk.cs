@@ -42,11 +42,15 @@ public sealed class LinuxDisk : IDisk
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<DiskEntry> List(string directory)
+    public IReadOnlyList<DiskEntry> List(string directory) => List(directory, "");
+
+    /// <inheritdoc/>
+    public IReadOnlyList<DiskEntry> List(string directory, string prefix)
     {
         var entries = new List<DiskEntry>();
         foreach (string name in Names(directory))
         {
+            if (!name.StartsWith(prefix, StringComparison.Ordinal)) continue;
             string path = $"{directory}/{name}";
             Errno error = PathCalls.Stat(path, out FileStat stat);
 

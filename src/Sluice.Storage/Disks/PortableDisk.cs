@@ -42,11 +42,15 @@ public sealed class PortableDisk : IDisk
     });
 
     /// <inheritdoc/>
-    public IReadOnlyList<DiskEntry> List(string directory) => Called("list", directory, () =>
+    public IReadOnlyList<DiskEntry> List(string directory) => List(directory, "");
+
+    /// <inheritdoc/>
+    public IReadOnlyList<DiskEntry> List(string directory, string prefix) => Called("list", directory, () =>
     {
         var entries = new List<DiskEntry>();
         foreach (FileSystemInfo found in new DirectoryInfo(directory).EnumerateFileSystemInfos())
         {
+            if (!found.Name.StartsWith(prefix, StringComparison.Ordinal)) continue;
             if (IsThere(found)) entries.Add(Entry(found) with { FileId = found is DirectoryInfo ? IdOf(found) : null });
         }
 

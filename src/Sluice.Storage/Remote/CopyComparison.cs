@@ -12,9 +12,9 @@ namespace Sluice.Storage.Remote;
 internal static class CopyComparison
 {
     /// <summary>Throws <see cref="IOException"/> if the batches differ, or the remote one can't be read. Not under the lock.</summary>
-    public static void RequireSame(RemoteLog log, RemotePiece piece, long logVersion)
+    public static void RequireSame(RemoteLog log, RemotePiece piece, SegmentTrailer trailer, long logVersion)
     {
-        if (ReadRemote(log.Objects, piece) is not { } remote || remote.BaseOffset >= piece.EndOffset) return;
+        if (ReadRemote(log.Objects, piece, trailer) is not { } remote || remote.BaseOffset >= piece.EndOffset) return;
         long offset = Math.Min(remote.LastOffset, piece.EndOffset - 1);
         if (ReadLocal(log.State, offset, logVersion) is not { } local || local.BaseOffset > offset || local.Crc == remote.Crc) return;
         throw new IOException(
@@ -22,12 +22,11 @@ internal static class CopyComparison
             + "replica, which keeps its own. If the cluster was set back to a snapshot or a backup, move the object out of the store.");
     }
 
-    private static RecordBatchHeader? ReadRemote(PartitionObjects objects, RemotePiece piece)
+    private static RecordBatchHeader? ReadRemote(PartitionObjects objects, RemotePiece piece, SegmentTrailer trailer)
     {
-        SegmentTrailer trailer = objects.ReadTrailer(piece.Segment.Name, out _);
         if (trailer.Chunks.Length == 0) return null;
         long offset = Math.Min(piece.EndOffset, trailer.Chunks[^1].EndOffset) - 1;
-        RemoteChunk chunk = objects.ReadChunk(piece.Segment.Name, trailer.Chunks[trailer.FindChunk(offset)], aborted: []);
+        RemoteChunk chunk = objects.ReadChunk(piece.Segment, trailer.Chunks[trailer.FindChunk(offset)], aborted: []);
         RecordBatchHeader? header = chunk.TryFind(offset, out BatchEntry batch) ? ParseOriginal(chunk.Bytes[batch.Position..]) : null;
         chunk.Dispose();
         chunk.TryFree();

@@ -24,7 +24,7 @@ public sealed class FolderStore(IDisk disk, string path) : IRemoteStore
 
         // A mark counts as soon as it is listed, even under its temporary name. An operator might delete such a file as a leftover, so
         // marks get their final names at once.
-        string written = content.Length <= 1 ? target : target + Unfinished;
+        string written = content.Length <= ObjectNames.ReadBackBytes ? target : target + Unfinished;
         byte[] buffer = ArrayPool<byte>.Shared.Rent(CopyBytes);
         try
         {
@@ -70,12 +70,15 @@ public sealed class FolderStore(IDisk disk, string path) : IRemoteStore
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<RemoteEntry> List(string folder)
+    public IReadOnlyList<RemoteEntry> List(string folder) => List(folder, "");
+
+    /// <inheritdoc/>
+    public IReadOnlyList<RemoteEntry> List(string folder, string prefix)
     {
         string directory = PathOf(folder);
         try
         {
-            IReadOnlyList<DiskEntry> entries = ListDurable(directory);
+            IReadOnlyList<DiskEntry> entries = ListDurable(directory, prefix);
 
             // A crash can leave an empty folder, which nobody could delete by a key.
             if (entries.Count == 0) RemoveEmpty(directory);
@@ -150,11 +153,11 @@ public sealed class FolderStore(IDisk disk, string path) : IRemoteStore
     /// Also syncs the folder, because the writer of an object may have died before it did. Brokers delete local segments when they see the
     /// copies here.
     /// </summary>
-    private IReadOnlyList<DiskEntry> ListDurable(string directory)
+    private IReadOnlyList<DiskEntry> ListDurable(string directory, string prefix)
     {
         try
         {
-            IReadOnlyList<DiskEntry> entries = disk.List(directory);
+            IReadOnlyList<DiskEntry> entries = disk.List(directory, prefix);
             disk.SyncDirectory(directory);
             return entries;
         }

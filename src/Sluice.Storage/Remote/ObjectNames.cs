@@ -16,6 +16,9 @@ internal static class ObjectNames
     /// <summary>Says that the store has confirmed the segment of the same name. Only its existence counts, so it can't be torn.</summary>
     public const string Done = ".done";
 
+    /// <summary>The size of a <see cref="Done"/> mark whose author has read all of the segment back. Version 0.2 wrote one byte.</summary>
+    public const int ReadBackBytes = 2;
+
     /// <summary>A <see cref="StartMark"/>.</summary>
     public const string Start = ".start";
 

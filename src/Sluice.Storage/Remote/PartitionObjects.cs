@@ -15,12 +15,16 @@ internal sealed class PartitionObjects(RemoteTier tier, string path)
 
     public RemoteListing List(RemoteListing? before) => new(tier.Store.List(path), before);
 
+    /// <summary>Lists one block again, and takes the rest from an earlier listing.</summary>
+    public RemoteListing List(RemoteListing before, OffsetBlock block) => new(tier.Store.List(path, block.Prefix), before, block);
+
     /// <summary>Finds the segments that belong to a log. A trailer is read only if the segment's name does not settle that.</summary>
     public RemoteChain FindChain(RemoteListing listing, Lineage lineage, long logVersion)
     {
         foreach (RemoteSegment segment in listing.Complete)
         {
-            if (segment.Epochs is null && lineage.MayHavePartOf(segment.Name)) segment.Epochs = ReadTrailer(segment.Name, out _).Epochs;
+            // A damaged trailer proves no common records. It must not hide the other segments, one of which may replace it.
+            if (segment.Epochs is null && lineage.MayHavePartOf(segment.Name)) segment.Epochs = TryReadTrailer(segment.Name, out _)?.Epochs;
         }
 
         return new RemoteChain(listing, lineage, logVersion);
@@ -28,9 +32,10 @@ internal sealed class PartitionObjects(RemoteTier tier, string path)
 
     public void Write(SegmentName name, Stream content) => tier.Store.Write(path + name + ObjectNames.Segment, content);
 
-    public void MarkDone(SegmentName name) => WriteMark(name + ObjectNames.Done);
+    /// <summary>Only for a segment that has passed <see cref="RequireIntact"/>.</summary>
+    public void MarkDone(SegmentName name) => WriteMark(name + ObjectNames.Done, ObjectNames.ReadBackBytes);
 
-    public void Write(StartMark mark) => WriteMark(mark.ToString());
+    public void Write(StartMark mark) => WriteMark(mark.ToString(), bytes: 1);
 
     public void Delete(StartMark mark) => tier.Store.Delete(path + mark);
 
@@ -40,18 +45,26 @@ internal sealed class PartitionObjects(RemoteTier tier, string path)
         tier.Store.Delete(path + name + ObjectNames.Segment);
     }
 
-    public SegmentTrailer ReadTrailer(SegmentName name, out ReadOnlyMemory<byte> producers)
+    public SegmentTrailer ReadTrailer(RemoteSegment segment, out ReadOnlyMemory<byte> producers) =>
+        TryReadTrailer(segment.Name, out producers) ?? throw Damaged(segment, segment.Name.RecordBytes);
+
+    /// <summary>Reads all chunks of a range of offsets with one request, past the cache, and throws if one is damaged.</summary>
+    public void RequireIntact(RemoteSegment segment, SegmentTrailer trailer, long start, long end)
     {
-        byte[] bytes = new byte[name.TotalBytes - name.RecordBytes];
-        Read(name, name.RecordBytes, bytes);
-        return SegmentTrailer.Parse(bytes, out producers) ?? throw Damaged(name, name.RecordBytes);
+        ChunkEntry[] chunks = trailer.Chunks[trailer.FindChunk(start)..Math.Min(trailer.FindChunk(end - 1) + 1, trailer.Chunks.Length)];
+        if (chunks is not [{ Position: var position }, ..]) return;
+        long bytes = chunks.Sum(static one => (long)one.Bytes);
+        if (bytes > segment.Name.RecordBytes - position) throw Damaged(segment, position);
+        var checker = new ChunkChecker(chunks);
+        tier.Store.Scan(path + segment.Name + ObjectNames.Segment, position, (int)bytes, checker.Add);
+        if (checker.FirstWrong is { } wrong) throw Damaged(segment, wrong.Position);
     }
 
     /// <summary>Returns the trailer from the cache, or brings it there.</summary>
     public SegmentTrailer LoadTrailer(RemoteSegment segment)
     {
         if (segment.Trailer is { } known) return known;
-        SegmentTrailer trailer = ReadTrailer(segment.Name, out _);
+        SegmentTrailer trailer = ReadTrailer(segment, out _);
         if (segment.Trailer is { } loadedMeanwhile) return loadedMeanwhile;
         tier.Cache.Reserve(trailer.HeldBytes);
         tier.Cache.Keep(segment, trailer);
@@ -69,7 +82,7 @@ internal sealed class PartitionObjects(RemoteTier tier, string path)
         tier.Cache.Reserve(bytes);
         try
         {
-            RemoteChunk chunk = ReadChunk(segment.Name, entry, aborted);
+            RemoteChunk chunk = ReadChunk(segment, entry, aborted);
             Interlocked.Add(ref _readBytes, entry.Bytes);
             tier.Cache.Keep(segment, trailer, index, chunk, bytes);
             return chunk;
@@ -82,12 +95,12 @@ internal sealed class PartitionObjects(RemoteTier tier, string path)
     }
 
     /// <summary>Reads a chunk without the cache.</summary>
-    public RemoteChunk ReadChunk(SegmentName name, ChunkEntry entry, AbortedTxn[] aborted)
+    public RemoteChunk ReadChunk(RemoteSegment segment, ChunkEntry entry, AbortedTxn[] aborted)
     {
-        if (entry.Bytes > name.RecordBytes - entry.Position) throw Damaged(name, entry.Position);
+        if (entry.Bytes > segment.Name.RecordBytes - entry.Position) throw Damaged(segment, entry.Position);
         var chunk = new RemoteChunk(entry.Bytes, aborted);
-        Read(name, entry.Position, chunk.Bytes);
-        if (Crc32C.Compute(chunk.Bytes) != entry.Checksum) throw Damaged(name, entry.Position);
+        if (!TryRead(segment.Name, entry.Position, chunk.Bytes) || Crc32C.Compute(chunk.Bytes) != entry.Checksum)
+            throw Damaged(segment, entry.Position);
         chunk.BuildIndex();
         return chunk;
     }
@@ -96,19 +109,29 @@ internal sealed class PartitionObjects(RemoteTier tier, string path)
         $"The store has no object with offset {offset} in {path}. Check that all brokers have the same sluice.remote.storage.url as "
         + "before, or restore the objects. To give the records up instead, use kafka-delete-records.");
 
-    public IOException Damaged(SegmentName name, int position) => new(
-        $"The object {path}{name}{ObjectNames.Segment} is damaged behind byte {position}. Restore it, or give its records up with "
-        + "kafka-delete-records.");
-
-    private void Read(SegmentName name, int position, Span<byte> into)
+    /// <summary>Notes the damage, so that later chains prefer other copies, and returns what to throw.</summary>
+    public IOException Damaged(RemoteSegment segment, int position)
     {
-        if (tier.Store.Read(path + name + ObjectNames.Segment, position, into) != into.Length) throw Damaged(name, position);
+        segment.OnDamaged();
+        return new(
+            $"The object {path}{segment.Name}{ObjectNames.Segment} is damaged behind byte {position}. A replica that still has its "
+            + "records copies them again. If none has, restore the object, or give them up with kafka-delete-records.");
     }
 
-    /// <summary>Some stores take an empty object for a folder, so a mark has one byte.</summary>
-    private void WriteMark(string name)
+    private SegmentTrailer? TryReadTrailer(SegmentName name, out ReadOnlyMemory<byte> producers)
     {
-        using var content = new MemoryStream([(byte)'\n']);
+        producers = default;
+        byte[] bytes = new byte[name.TotalBytes - name.RecordBytes];
+        return TryRead(name, name.RecordBytes, bytes) ? SegmentTrailer.Parse(bytes, out producers) : null;
+    }
+
+    private bool TryRead(SegmentName name, int position, Span<byte> into) =>
+        tier.Store.Read(path + name + ObjectNames.Segment, position, into) == into.Length;
+
+    /// <summary>Some stores take an empty object for a folder, so a mark has at least one byte.</summary>
+    private void WriteMark(string name, int bytes)
+    {
+        using var content = new MemoryStream([.. Enumerable.Repeat((byte)'\n', bytes)]);
         tier.Store.Write(path + name, content);
     }
 }

@@ -9,7 +9,10 @@ namespace Sluice.Storage.Remote;
 /// </summary>
 public sealed class RemoteLog
 {
+    private const int MaxChunksAhead = 4;
+
     private readonly LogState _state;
+    private volatile RemoteListing? _listing;
     private volatile RemoteChain? _chain;
 
     internal RemoteLog(LogState state, PartitionObjects objects) => (_state, Objects) = (state, objects);
@@ -55,6 +58,7 @@ public sealed class RemoteLog
             return;
         }
 
+        int failures = segment.Failures;
         try
         {
             SegmentTrailer trailer = Objects.LoadTrailer(segment);
@@ -66,12 +70,39 @@ public sealed class RemoteLog
             // The leader may have deleted the records just now.
             if (offset >= Refresh().StartOffset) throw;
         }
+        catch (IOException) when (segment.Failures != failures)
+        {
+            // If a replica has copied the records again, the new name begins within the damaged segment.
+            RemoteChain chain = Adopt(OffsetBlock.Covering(segment.Name.BaseOffset, offset).Aggregate(_listing!, Objects.List));
+            if (chain.Find(offset)?.Segment is not { Failures: 0 }) throw;
+            Load(offset);
+        }
     }
 
-    /// <summary>Lists the store, and takes over the log start that leaders have left there.</summary>
-    internal RemoteChain Refresh()
+    /// <summary>
+    /// Returns the offsets of the chunks to load together with the one at an offset: as many as are in memory just before it. So a reader
+    /// gets none ahead unless it reads in order, and the cache keeps its chunks that long. Does no I/O, and needs no lock.
+    /// </summary>
+    public IEnumerable<long> FindAhead(long offset)
     {
-        RemoteListing listing = Objects.List(_chain?.Listing);
+        if (Chain?.Find(offset) is not { Segment.Trailer: { } trailer } piece) yield break;
+        int index = trailer.FindChunk(offset);
+        for (int step = 1; step <= Math.Min(MaxChunksAhead, index) && index + step < trailer.Chunks.Length; step++)
+        {
+            long next = trailer.Chunks[index + step - 1].EndOffset;
+            if (next >= piece.EndOffset || Volatile.Read(ref trailer.Cached[index - step]) is null) yield break;
+            if (Volatile.Read(ref trailer.Cached[index + step]) is null) yield return next;
+        }
+    }
+
+    /// <summary>Lists all objects of the partition, and goes on with that.</summary>
+    internal RemoteChain Refresh() => Adopt(ListAll());
+
+    internal RemoteListing ListAll() => _listing = Objects.List(_listing);
+
+    /// <summary>Goes on with a listing, and takes over the log start that leaders have left in it.</summary>
+    internal RemoteChain Adopt(RemoteListing listing)
+    {
         Lineage lineage;
         long version;
         using (_state.Lock.EnterScope())
@@ -81,7 +112,7 @@ public sealed class RemoteLog
         }
 
         RemoteChain chain = Objects.FindChain(listing, lineage, version);
-        _chain = chain;
+        (_listing, _chain) = (listing, chain);
         return chain;
     }
 

@@ -16,13 +16,13 @@ public sealed class RemoteLogAuxState
     private readonly byte[] _snapshot;
     private readonly List<ProducerEntry> _producers = [];
 
-    private RemoteLogAuxState(RemoteLog log, SegmentName segment, Lineage lineage)
+    private RemoteLogAuxState(RemoteLog log, RemoteSegment segment, Lineage lineage)
     {
         _state = log.State;
-        _file = new LocalStartFile(lineage.StartOffset, segment.EndOffset, lineage.Epochs);
+        _file = new LocalStartFile(lineage.StartOffset, segment.Name.EndOffset, lineage.Epochs);
         log.Objects.ReadTrailer(segment, out ReadOnlyMemory<byte> producers);
         _snapshot = producers.ToArray();
-        if (!ProducerSnapshot.TryRead(_snapshot, _producers)) throw log.Objects.Damaged(segment, segment.RecordBytes);
+        if (!ProducerSnapshot.TryRead(_snapshot, _producers)) throw log.Objects.Damaged(segment, segment.Name.RecordBytes);
     }
 
     /// <summary>The offset that the follower fetches next.</summary>
@@ -35,14 +35,15 @@ public sealed class RemoteLogAuxState
     /// <param name="copied">The end of the leader's copies, and the epoch of their last record. That identifies its lineage.</param>
     public static RemoteLogAuxState Build(RemoteLog log, long logStart, long localStart, EpochEnd copied)
     {
-        RemoteListing listing = log.Objects.List(before: null);
-        RemoteSegment last = listing.Complete.Find(one => one.Name.EndOffset == copied.EndOffset && one.Name.LastEpoch == copied.Epoch)
-            ?? throw log.Objects.Missing(copied.EndOffset - 1);
-        var lineage = new Lineage(log.Objects.ReadTrailer(last.Name, out _).Epochs, logStart, copied.EndOffset);
+        // The log keeps the listing, so that the next attempt knows which segments were damaged.
+        RemoteListing listing = log.ListAll();
+        RemoteSegment last = listing.Complete.Where(one => one.Name.EndOffset == copied.EndOffset && one.Name.LastEpoch == copied.Epoch)
+            .MinBy(static one => one.Failures) ?? throw log.Objects.Missing(copied.EndOffset - 1);
+        var lineage = new Lineage(log.Objects.ReadTrailer(last, out _).Epochs, logStart, copied.EndOffset);
         RemoteChain chain = log.Objects.FindChain(listing, lineage, logVersion: -1);
-        RemoteSegment segment = chain.WholeSegments.Where(one => one.Name.EndOffset >= localStart).MinBy(static one => one.Name.EndOffset)
-            ?? throw log.Objects.Missing(chain.ReadableEnd);
-        return new RemoteLogAuxState(log, segment.Name, lineage);
+        RemoteSegment segment = chain.WholeSegments.Where(one => one.Name.EndOffset >= localStart)
+            .MinBy(static one => (one.Failures, one.Name.EndOffset)) ?? throw log.Objects.Missing(chain.ReadableEnd);
+        return new RemoteLogAuxState(log, segment, lineage);
     }
 
     /// <summary>

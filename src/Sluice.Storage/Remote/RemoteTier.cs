@@ -8,6 +8,9 @@ public sealed class RemoteTier(IRemoteStore store, string clusterId, long cacheB
     /// <summary>How many chunks may be loaded at once. With more, they would push each other out of the cache.</summary>
     public int MaxReads => (int)Math.Max(1, cacheBytes / ChunkEntry.TargetBytes / 2);
 
+    /// <summary>How many partitions had a folder when <see cref="DeleteUnknownTopics"/> last looked.</summary>
+    public int FolderCount { get; private set; }
+
     internal IRemoteStore Store => store;
 
     internal RemoteCache Cache { get; } = new(cacheBytes);
@@ -25,20 +28,26 @@ public sealed class RemoteTier(IRemoteStore store, string clusterId, long cacheB
     /// <returns>The number of deleted objects.</returns>
     public int DeleteUnknownTopics(long metadataOffset, Func<Uuid, bool> exists)
     {
-        IEnumerable<string> keys =
-            from partition in store.List($"{clusterId}/")
-            where ObjectNames.ParseTopicId(partition.Name) is { } id && !exists(id)
-            let folder = $"{clusterId}/{partition.Name}"
-            from entry in store.List(folder)
-            where ObjectNames.ParseAuthor(entry.Name)?.MetadataOffset <= metadataOffset
-            select folder + entry.Name;
+        IReadOnlyList<RemoteEntry> partitions = store.List($"{clusterId}/");
+        FolderCount = partitions.Count;
         int count = 0;
-        foreach (string key in keys)
+        IOException? firstFailure = null;
+        foreach (RemoteEntry partition in partitions.Where(one => ObjectNames.ParseTopicId(one.Name) is { } id && !exists(id)))
         {
-            store.Delete(key);
-            count++;
+            string folder = $"{clusterId}/{partition.Name}";
+            RemoteEntry[] objects =
+                [.. store.List(folder).Where(one => ObjectNames.ParseAuthor(one.Name)?.MetadataOffset <= metadataOffset)];
+            try
+            {
+                foreach (RemoteEntry entry in objects) store.Delete(folder + entry.Name);
+                count += objects.Length;
+            }
+            catch (IOException failure)
+            {
+                firstFailure ??= failure; // one locked object must not keep the other partitions in the store
+            }
         }
 
-        return count;
+        return firstFailure is null ? count : throw new IOException(firstFailure.Message, firstFailure);
     }
 }

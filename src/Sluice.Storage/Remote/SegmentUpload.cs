@@ -35,6 +35,9 @@ internal sealed class SegmentUpload
 
     public long LogStartOffset => _lineage.StartOffset;
 
+    /// <summary>The newest leader epoch that the log knows.</summary>
+    public int LatestEpoch => _lineage.Epochs is [.., var last] ? last.Epoch : 0;
+
     /// <summary>True if the log was truncated, moved or closed, has deleted the segment, or copies nothing any more.</summary>
     private bool IsOutdated
     {
@@ -48,23 +51,27 @@ internal sealed class SegmentUpload
     /// <summary>Returns the offsets that are to be copied next, or null if none are ready. Under the lock.</summary>
     public static (long From, long End)? FindRange(LogState state, RemoteChain chain)
     {
-        if (!state.Settings.CopiesToRemote || state.IsClosed || chain.LogVersion != state.Version) return null;
+        if (!MayCopy(state, chain)) return null;
         long from = Math.Max(chain.CopiedEnd, state.LogStartOffset);
         long local = state.LocalStartOffset;
 
         // After an unclean election, only the beginning of the last remote segment may count. A new replica needs the producers at the
         // offset where it goes on, and gets them from a segment without records.
         if (from < local) return chain.ReadableEnd >= local ? (local, local) : null;
-        int next = state.Segments.FloorIndex(from) + 1;
-        bool isStable = next < state.Segments.Count && state.Segments[next].BaseOffset <= state.LastStableOffset;
-        return isStable ? (from, state.Segments[next].BaseOffset) : null;
+        return FindRestOfSegment(state, from);
     }
 
+    /// <summary>Returns offsets that this replica has on its disk, and the store only in damaged segments. Under the lock.</summary>
+    public static (long From, long End)? FindRepair(LogState state, RemoteChain chain) =>
+        MayCopy(state, chain) && chain.FindDamage(Math.Max(state.LocalStartOffset, state.LogStartOffset)) is { } from
+            ? FindRestOfSegment(state, from)
+            : null;
+
     /// <summary>Returns null if there is nothing to copy.</summary>
-    public static SegmentUpload? Begin(RemoteLog log, RemoteChain chain)
+    public static SegmentUpload? Begin(RemoteLog log, RemoteChain chain, bool isRepair)
     {
         using var held = log.State.Lock.EnterScope();
-        if (FindRange(log.State, chain) is not var (from, end)) return null;
+        if ((isRepair ? FindRepair(log.State, chain) : FindRange(log.State, chain)) is not var (from, end)) return null;
         var upload = new SegmentUpload(log, from, end);
         return new LogReader(log.State).TryCollectAborted(from, end, upload._aborted) ? upload : null;
     }
@@ -99,6 +106,16 @@ internal sealed class SegmentUpload
             if (IsOutdated || !isLeader()) return false;
             throw;
         }
+    }
+
+    private static bool MayCopy(LogState state, RemoteChain chain) =>
+        state.Settings.CopiesToRemote && !state.IsClosed && chain.LogVersion == state.Version;
+
+    private static (long From, long End)? FindRestOfSegment(LogState state, long from)
+    {
+        int next = state.Segments.FloorIndex(from) + 1;
+        bool isStable = next < state.Segments.Count && state.Segments[next].BaseOffset <= state.LastStableOffset;
+        return isStable ? (from, state.Segments[next].BaseOffset) : null;
     }
 
     private SegmentName Name(ObjectAuthor author, ChunkEntry[] chunks, int trailerBytes)

@@ -9,6 +9,9 @@ public sealed record StoreAddress(StoreKind Kind, string Place, string Prefix = 
     /// <summary>The forms that <see cref="Parse"/> accepts.</summary>
     public const string Forms = "file:///PATH, s3://BUCKET[/PREFIX] or azure://ACCOUNT/CONTAINER[/PREFIX]";
 
+    /// <summary>True for a folder that is named with its server, as in <c>file://SERVER/SHARE/PATH</c>. Only Windows opens those.</summary>
+    public bool IsShare { get; private init; }
+
     /// <summary>The storage account in Azure.</summary>
     public string? Account { get; init; }
 
@@ -27,6 +30,21 @@ public sealed record StoreAddress(StoreKind Kind, string Place, string Prefix = 
     /// </summary>
     public string? Secret { get; init; }
 
+    /// <summary>The token that belongs to a temporary access key for S3.</summary>
+    public string? SessionToken { get; init; }
+
+    /// <summary>True if the bucket is a part of the <see cref="Endpoint"/>'s host name, and not of the path.</summary>
+    public bool HasVirtualHosts { get; init; }
+
+    /// <summary>The storage class in S3 or the access tier in Azure, or null for the default.</summary>
+    public string? StorageClass { get; init; }
+
+    /// <summary>How S3 encrypts the objects, or null for the default of the bucket.</summary>
+    public string? Encryption { get; init; }
+
+    /// <summary>The key in AWS's KMS or the encryption scope in Azure, or null for the default.</summary>
+    public string? EncryptionKey { get; init; }
+
     /// <summary>Returns null if the text has none of the <see cref="Forms"/>.</summary>
     public static StoreAddress? Parse(string url)
     {
@@ -36,6 +54,8 @@ public sealed record StoreAddress(StoreKind Kind, string Place, string Prefix = 
         return (uri.Scheme, uri.Host, names) switch
         {
             ("file", "", not []) => new(StoreKind.Folder, uri.LocalPath.Replace('\\', '/')),
+            ("file", "localhost", not []) => Parse($"file://{uri.AbsolutePath}"),
+            ("file", _, not []) => new(StoreKind.Folder, $"//{uri.Host}/{string.Join('/', names)}") { IsShare = true },
             ("s3", not "", _) => new(StoreKind.S3, uri.Host, Join(names)),
             ("azure", not "", not []) => new(StoreKind.Azure, names[0], Join(names[1..])) { Account = uri.Host },
             _ => null,
@@ -47,6 +67,7 @@ public sealed record StoreAddress(StoreKind Kind, string Place, string Prefix = 
     /// <summary>The URL, which has no secrets.</summary>
     public override string ToString() => Kind switch
     {
+        StoreKind.Folder when IsShare => $"file:{Place}",
         StoreKind.Folder => $"file:///{Place.TrimStart('/')}",
         StoreKind.S3 => $"s3://{Place}/{Prefix}",
         _ => $"azure://{Account}/{Place}/{Prefix}",

@@ -8,23 +8,52 @@ namespace Sluice.Storage.Remote;
 /// <para>Leaders need not exclude each other. Each upload has a name of its own, and a complete one is deleted only when the log start
 /// has passed it. An incomplete one may be completed at any moment by its author, so it is deleted only when complete ones have its
 /// offsets.</para>
+/// <para>A damaged segment is neither changed nor deleted, because it may be the only copy of its other chunks. Any replica that has its
+/// records uploads them under a new name.</para>
 /// </summary>
 public sealed class TieringSteps(RemoteLog log)
 {
     /// <summary>The most segments that one round deletes, so that other partitions get their turns.</summary>
     private const int MaxDeletions = 100;
 
+    /// <summary>So many deletions may fail in a round. One locked object must not hold up the rest, nor a dead store the lane.</summary>
+    private const int MaxFailedDeletions = 3;
+
+    /// <summary>A round compares no further segment once it has this many bytes.</summary>
+    private const long MaxComparedBytes = 1 << 30;
+
+    /// <summary>A follower that has waited for a copy so many rounds lists all, and again whenever the count has doubled.</summary>
+    private const int PatientRounds = 16;
+
     private readonly LogState _state = log.State;
+    private readonly PendingUpload _upload = new(log.Objects);
+    private readonly PendingUpload _repair = new(log.Objects);
     private RemoteChain? _listed;
     private StartMark? _marked; // known to be in the store, although the listing may lack it
     private SegmentName? _copied; // the next listing must have it
     private SegmentName? _deleted; // the next listing must lack it
     private long _comparedEnd; // in this round, the copies before it have matched the local records
-    private SegmentName? _interrupted; // an upload that has failed; the next one deletes it
-    private SegmentName? _unmarked; // an upload that has succeeded, but whose mark is not confirmed yet
+    private bool _mustListAll;
+    private int _waitedRounds;
 
     /// <summary>True if <see cref="CompareCopies"/> has confirmed copies of segments that local retention wants to delete.</summary>
     public bool CanDeleteLocal => _comparedEnd > 0;
+
+    /// <summary>True if <see cref="CompareCopies"/> has left segments for the next round.</summary>
+    public bool HasMoreToCompare { get; private set; }
+
+    /// <summary>About how many objects the partition had at the last listing.</summary>
+    public int ObjectCount => _listed?.Listing.Count ?? 0;
+
+    /// <summary>True if the last listing had no copy of a segment that is ready for its upload.</summary>
+    public bool AwaitsCopy
+    {
+        get
+        {
+            using var held = _state.Lock.EnterScope();
+            return _listed is null || SegmentUpload.FindRange(_state, _listed) is not null;
+        }
+    }
 
     /// <summary>Returns false if a round would most likely do nothing. Clouds charge for each listing.</summary>
     public bool HasWork(bool isLeader)
@@ -32,21 +61,40 @@ public sealed class TieringSteps(RemoteLog log)
         using var held = _state.Lock.EnterScope();
         if (_listed is not { } chain || chain.LogVersion != _state.Version || chain.StartOffset != _state.LogStartOffset) return true;
         if (log.WantedLocalStart > _state.LocalStartOffset || chain.ReadableEnd < _state.LocalStartOffset) return true;
+        if (SegmentUpload.FindRepair(_state, chain) is not null) return true;
         return isLeader && (SegmentUpload.FindRange(_state, chain) is not null || FindDeletable(chain).Any());
     }
 
-    /// <summary>Begins a round.</summary>
+    /// <summary>Begins a round with a listing of all objects. A new leader must do so.</summary>
     public void List()
     {
-        (_listed, _marked, _comparedEnd) = (log.Refresh(), null, 0);
-        (SegmentName? copied, SegmentName? deleted, _copied, _deleted) = (_copied, _deleted, null, null);
+        _mustListAll = true;
+        Begin(log.Refresh());
+        _mustListAll = false;
 
         // If listings lagged behind changes, the same segment would be uploaded or deleted again and again, without a pause.
-        RemoteListing listing = _listed.Listing;
-        bool isMissing = copied?.EndOffset > _listed.StartOffset && !listing.Complete.Exists(one => one.Name == copied);
-        if (!isMissing && !listing.Complete.Exists(one => one.Name == deleted) && !listing.Incomplete.Exists(one => one == deleted)) return;
+        bool showsChanges = ShowsChanges(_listed!);
+        (_copied, _deleted) = (null, null);
+        if (showsChanges) return;
         throw new IOException(
             $"The listing of {log.Objects.Path} does not show a change that the store has confirmed. It must do so at once.");
+    }
+
+    /// <summary>Begins a round with a <see cref="ListingOfEnds"/>, or with one of all objects if that is not enough.</summary>
+    /// <param name="leaderEpoch">The epoch in which this replica leads, or −1.</param>
+    public void ListEnds(int leaderEpoch)
+    {
+        // A segment that begins before the last one, and ends behind it, leads past the place where a follower looks for the next.
+        bool isImpatient = leaderEpoch < 0 && _waitedRounds >= PatientRounds && int.IsPow2(_waitedRounds);
+        if (!_mustListAll && !isImpatient && ListingOfEnds.TryList(log, leaderEpoch) is { } chain && ShowsChanges(chain))
+        {
+            Begin(chain);
+            (_copied, _deleted) = (null, null);
+        }
+        else
+        {
+            List();
+        }
     }
 
     /// <summary>Throws if the store lacks records that this replica no longer has. It may be the wrong store.</summary>
@@ -68,22 +116,28 @@ public sealed class TieringSteps(RemoteLog log)
     }
 
     /// <summary>Checks the copies of the segments that local retention wants to delete. Throws at the first that is not right.</summary>
-    public void CompareCopies()
+    /// <param name="trustsMarks">
+    /// True for a follower: it does not read all of a copy that its author has read back. The leader does, and can still repair it.
+    /// </param>
+    public void CompareCopies(bool trustsMarks = false)
     {
         RemoteChain chain = _listed!;
-        long start, end;
-        using (_state.Lock.EnterScope())
-        {
-            int count = _state.Segments.FloorIndex(Math.Min(log.WantedLocalStart, chain.CopiedEnd));
-            if (count <= 0) return;
-            (start, end) = (_state.LocalStartOffset, _state.Segments[count].BaseOffset);
-        }
-
+        (long start, long end) = FindRangeToCompare(chain);
+        if (start >= end) return;
+        bool mustListAll = _mustListAll;
+        _mustListAll = true; // after a failure: the copy may be gone, or another replica may have repaired it
         foreach (RemotePiece piece in chain.Between(start, chain.CopiedEnd).TakeWhile(one => one.BaseOffset < end))
         {
-            CopyComparison.RequireSame(log, piece, chain.LogVersion);
-            _comparedEnd = piece.EndOffset;
+            RemoteSegment segment = piece.Segment;
+            SegmentTrailer trailer = log.Objects.ReadTrailer(segment, out _);
+            long pieceEnd = Math.Min(piece.EndOffset, end);
+            if (!trustsMarks || !segment.WasReadBack || segment.Failures > 0)
+                log.Objects.RequireIntact(segment, trailer, piece.BaseOffset, pieceEnd);
+            CopyComparison.RequireSame(log, piece, trailer, chain.LogVersion);
+            _comparedEnd = pieceEnd;
         }
+
+        _mustListAll = mustListAll;
     }
 
     /// <summary>Writer: deletes the local segments that are due and were compared, and returns their number.</summary>
@@ -98,14 +152,7 @@ public sealed class TieringSteps(RemoteLog log)
         bool deletesAll;
         using (_state.Lock.EnterScope()) (deletable, deletesAll) = ([.. FindDeletable(_listed).Take(MaxDeletions)], DeletesAll(_listed));
         if (Array.Exists(deletable, name => name.EndOffset <= _listed.StartOffset)) MarkStart(_listed.StartOffset, author);
-        int count = 0;
-        foreach (SegmentName name in deletable.TakeWhile(_ => isLeader() && (!deletesAll || _state.Settings.DeletesRemote)))
-        {
-            log.Objects.Delete(name);
-            _deleted = name;
-            count++;
-        }
-
+        int count = DeleteEach(deletable.TakeWhile(_ => isLeader() && (!deletesAll || _state.Settings.DeletesRemote)));
         for (int i = 0; i < marks.Count; i++)
         {
             StartMark mark = marks[i];
@@ -121,22 +168,69 @@ public sealed class TieringSteps(RemoteLog log)
     /// <param name="mayCopy">Gets the size of the segment, and says whether the quota allows it now.</param>
     public long? Upload(ObjectAuthor author, Func<bool> isLeader, Func<long, bool> mayCopy)
     {
-        if (_interrupted is { } failed) log.Objects.Delete(failed);
-        _interrupted = null;
-        if (_unmarked?.Author.LeaderEpoch != author.LeaderEpoch)
+        PendingUpload pending = author.IsRepair ? _repair : _upload;
+        pending.DeleteFailed();
+        if (!pending.IsWrittenBy(author))
         {
-            if (SegmentUpload.Begin(log, _listed!) is not { } upload || !mayCopy(upload.SegmentBytes)) return null;
+            if (SegmentUpload.Begin(log, _listed!, author.IsRepair) is not { } upload || !mayCopy(upload.SegmentBytes)) return null;
 
             // The trailer has no epochs below this log start, so no later leader may begin its log before it.
-            MarkStart(upload.LogStartOffset, author);
-            if (!upload.TryWrite(author, isLeader, ref _interrupted)) return null;
-            (_unmarked, _interrupted) = (_interrupted, null);
+            MarkStart(upload.LogStartOffset, author.IsRepair ? author with { LeaderEpoch = upload.LatestEpoch } : author);
+            if (!pending.TryWrite(upload, author, isLeader)) return null;
         }
 
-        SegmentName written = _unmarked!;
-        log.Objects.MarkDone(written);
-        (_copied, _unmarked) = (written, null);
-        return written.RecordBytes;
+        _copied = pending.Finish();
+        return _copied.RecordBytes;
+    }
+
+    /// <summary>Any replica: uploads a segment again whose copy it has found damaged. Otherwise like <see cref="Upload"/>.</summary>
+    public long? Repair(long metadataOffset, Func<bool> isWanted, Func<long, bool> mayCopy) =>
+        Upload(new ObjectAuthor(ObjectAuthor.RepairEpoch, metadataOffset), isWanted, mayCopy);
+
+    private void Begin(RemoteChain chain)
+    {
+        bool hasWaited;
+        using (_state.Lock.EnterScope()) hasWaited = log.WantedLocalStart > chain.CopiedEnd && chain.CopiedEnd == _listed?.CopiedEnd;
+        _waitedRounds = hasWaited ? _waitedRounds + 1 : 0;
+        (_listed, _marked, _comparedEnd, HasMoreToCompare) = (chain, null, 0, false);
+    }
+
+    private bool ShowsChanges(RemoteChain chain)
+    {
+        RemoteListing listing = chain.Listing;
+        bool isMissing = _copied?.EndOffset > chain.StartOffset && !listing.Complete.Exists(one => one.Name == _copied);
+        return !isMissing && !listing.Complete.Exists(one => one.Name == _deleted) && !listing.Incomplete.Exists(one => one == _deleted);
+    }
+
+    private (long Start, long End) FindRangeToCompare(RemoteChain chain)
+    {
+        using var held = _state.Lock.EnterScope();
+        int due = _state.Segments.FloorIndex(Math.Min(log.WantedLocalStart, chain.CopiedEnd));
+        int count = 0;
+        for (long bytes = 0; count < due && bytes < MaxComparedBytes; count++) bytes += _state.Segments[count].SizeBytes;
+        HasMoreToCompare = count < due;
+        return count == 0 ? default : (_state.LocalStartOffset, _state.Segments[count].BaseOffset);
+    }
+
+    private int DeleteEach(IEnumerable<SegmentName> names)
+    {
+        int count = 0;
+        List<IOException> failures = [];
+        foreach (SegmentName name in names.TakeWhile(_ => failures.Count < MaxFailedDeletions))
+        {
+            try
+            {
+                log.Objects.Delete(name);
+                _deleted = name;
+                count++;
+            }
+            catch (IOException failure)
+            {
+                failures.Add(failure);
+            }
+        }
+
+        return failures is [var first, ..] ? throw new IOException(first.Message, first) : count;
     }
 
     private void MarkStart(long offset, ObjectAuthor author)
@@ -153,6 +247,6 @@ public sealed class TieringSteps(RemoteLog log)
     {
         bool deletesAll = DeletesAll(chain);
         return chain.Listing.Complete.Select(static one => one.Name).Where(name => deletesAll || name.EndOffset <= chain.StartOffset)
-            .Concat(chain.Listing.Incomplete.Where(name => deletesAll || name.EndOffset <= chain.CopiedEnd));
+            .Concat(chain.Listing.Incomplete.Where(name => deletesAll || chain.Replaces(name)));
     }
 }

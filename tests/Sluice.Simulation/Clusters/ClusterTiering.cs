@@ -14,8 +14,8 @@ using Sluice.Storage.Remote;
 namespace Sluice.Simulation.Clusters;
 
 /// <summary>
-/// Lets the topics of a run use a store that fails in every way. The usual clients check that they get each acknowledged record. In the
-/// end, all replicas must show the same records, also after unclean elections, and the store must have no orphans.
+/// Lets the topics of a run use a store that fails in every way, and damages uploads. The usual clients check that they get each
+/// acknowledged record. In the end, all replicas must show the same records, also after unclean elections, and the store has no orphans.
 /// </summary>
 internal sealed class ClusterTiering(ClusterWorld world)
 {
@@ -116,7 +116,7 @@ internal sealed class ClusterTiering(ClusterWorld world)
 
     private StoreFault DrawFault(string method, string key)
     {
-        StoreFault fault = _faultsOneIn > 0 && _random.NextInt(_faultsOneIn) == 0 ? (StoreFault)(1 + _random.NextInt(4)) : StoreFault.None;
+        StoreFault fault = _faultsOneIn > 0 && _random.NextInt(_faultsOneIn) == 0 ? (StoreFault)(1 + _random.NextInt(5)) : StoreFault.None;
         if (fault != StoreFault.None) world.Tally.Count(Counter.StoreFaults);
         if (method == nameof(MemoryStore.Read)) world.Tally.Count(Counter.StoreReads);
         if (method == nameof(MemoryStore.Write)) world.Tally.Count(Counter.StoreWrites);

@@ -83,6 +83,26 @@ public sealed class TieredReadTests : TieredCluster
     }
 
     [Fact]
+    public void Only_a_consumer_that_reads_in_order_has_chunks_loaded_ahead()
+    {
+        Start(1);
+        Alter(("segment.bytes", "20000000"), ("local.retention.ms", "-2"));
+        for (int i = 0; i < 12; i++) Client.Produce("t", 0, Batches.Of(new string('x', 900_000))); // two make a chunk
+        Alter(("local.retention.ms", "1"));
+        RunUntil(() => Log.LocalStartOffset == 12);
+
+        Assert.Equal((1, 2, 0), (CountLoadedChunks(2), CountLoadedChunks(4), CountLoadedChunks(6)));
+
+        long CountLoadedChunks(long offset)
+        {
+            long before = Store.ReadBytes;
+            Client.Fetch("t", 0, offset);
+            RunFor(100);
+            return (Store.ReadBytes - before) / 1_800_000;
+        }
+    }
+
+    [Fact]
     public void A_store_that_stalls_delays_only_the_records_that_are_in_it()
     {
         Start(1, "a");

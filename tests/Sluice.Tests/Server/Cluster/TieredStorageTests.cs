@@ -105,6 +105,40 @@ public sealed class TieredStorageTests : TieredCluster
     }
 
     [Fact]
+    public void An_idle_broker_lists_a_large_partition_less_often_and_finds_a_deleted_topic_at_once()
+    {
+        Start(1, [.. Enumerable.Repeat("a", 100)]);
+        Assert.InRange(Store.ListedEntries, 0, 100 * 50);
+        RunFor(1_000);
+        (int listings, long entries) = (Store.Listings, Store.ListedEntries);
+
+        RunFor(200 * 100);
+
+        Assert.InRange(Store.Listings - listings, 1, 15);
+        Assert.InRange(Store.ListedEntries - entries, 200, 200 * 5);
+        Client.DeleteTopic("t");
+        RunFor(300);
+        Assert.Empty(Store.Objects);
+    }
+
+    [Fact]
+    public void A_copy_that_is_damaged_in_the_store_is_made_again_before_the_disks_give_it_up()
+    {
+        Start(3);
+        Alter(("local.retention.ms", "-2"));
+        string[] values = [.. "abc".Select(static letter => new string(letter, 600_000))];
+        foreach (string value in values) Client.Produce("t", 0, Batches.Of(value));
+        RunUntil(() => Store.Objects.Count == 4);
+        Store.Objects.Values.First(static bytes => bytes.Length > 100)[100] ^= 1;
+
+        Alter(("local.retention.ms", "1"));
+        Tier(Batches.Of("d"));
+
+        Assert.Equal($"{string.Concat(values)}d", Read());
+        Assert.Contains(Nodes.Log.Lines, static line => line.Contains("is damaged behind byte 0", StringComparison.Ordinal));
+    }
+
+    [Fact]
     [TakesEffect("remote.storage.enable", "remote.log.copy.disable", "remote.log.delete.on.disable")]
     public void Tiering_can_be_paused_and_ended_and_begun_again()
     {

@@ -62,6 +62,24 @@ internal sealed class TieredLog : IDisposable
         return this;
     }
 
+    /// <summary>Does one round of a leader that has listed all before. Returns false if it has changed nothing.</summary>
+    public bool LeadOneRound(int epoch)
+    {
+        var author = new ObjectAuthor(epoch, MetadataOffset: 100);
+        Steps.ListEnds(epoch);
+        Steps.RequireNoGap();
+        Steps.RequireNoLaterLeader(author);
+        int deleted = Steps.DeleteRemote(author, static () => true);
+        return Steps.Upload(author, static () => true, static _ => true) >= 0 || deleted > 0;
+    }
+
+    public TieredLog Repair()
+    {
+        do Steps.List();
+        while (Steps.Repair(metadataOffset: 100, static () => true, static _ => true) >= 0);
+        return this;
+    }
+
     public TieredLog DeleteLocal() => DeleteLocalBefore(Log.LogEndOffset);
 
     public TieredLog DeleteLocalBefore(long offset)
