@@ -1,5 +1,7 @@
 using Amazon.Runtime;
 using Amazon.Runtime.Credentials;
+using Amazon.RuntimeDependencies;
+using Amazon.SecurityToken;
 
 namespace Sluice.CloudStores;
 
@@ -9,6 +11,9 @@ namespace Sluice.CloudStores;
 /// </summary>
 internal sealed class AwsMachineLogin : AWSCredentials
 {
+    /// <summary>For a web identity, the library would look for the token service's client by reflection, which native code lacks.</summary>
+    static AwsMachineLogin() => GlobalRuntimeDependencyRegistry.Instance.RegisterSecurityTokenServiceClient(CreateTokenClient);
+
     public override ImmutableCredentials GetCredentials() => DefaultAWSCredentialsIdentityResolver.GetCredentials().GetCredentials();
 
     public override async Task<ImmutableCredentials> GetCredentialsAsync()
@@ -22,5 +27,17 @@ internal sealed class AwsMachineLogin : AWSCredentials
         {
             await Task.Yield();
         }
+    }
+
+    private static AmazonSecurityTokenServiceClient CreateTokenClient(CreateInstanceContext context)
+    {
+        // The login must end even if the call that began it has been given up, because others wait for it. Nothing may read the
+        // ServiceURL before the region is set, or the library forgets AWS_ENDPOINT_URL_STS.
+        var config = new AmazonSecurityTokenServiceConfig
+        {
+            HttpClientFactory = new AwsHttpClients(TimeSpan.FromSeconds(10)),
+            RegionEndpoint = context.SecurityTokenServiceClientContextData.Region,
+        };
+        return new AmazonSecurityTokenServiceClient(new AnonymousAWSCredentials(), config);
     }
 }

@@ -5,6 +5,7 @@ using Azure.Identity;
 using Azure.Storage;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
+using Azure.Storage.Blobs.Specialized;
 using Sluice.Storage.Remote;
 
 namespace Sluice.CloudStores;
@@ -12,15 +13,41 @@ namespace Sluice.CloudStores;
 /// <summary>A container of Azure Blob Storage.</summary>
 internal sealed class AzureContainer(StoreAddress address) : IBucket
 {
-    /// <summary>The library would upload anything larger in blocks.</summary>
-    private const long OneRequestBytes = 4_000L << 20;
-
-    private static readonly HttpClientTransport Transport = new(WholeResponses.CreateClient());
+    private static readonly HttpClientTransport Transport = new(WholeResponses.CreateClient(Timeout.InfiniteTimeSpan));
 
     private readonly BlobContainerClient _client = Connect(address);
 
-    public Task PutAsync(string key, Stream content, CancellationToken cancellationToken) => _client.GetBlobClient(key).UploadAsync(
-        content, new BlobUploadOptions { TransferOptions = new() { InitialTransferSize = OneRequestBytes } }, cancellationToken);
+    private AccessTier? Tier => address.StorageClass is { } name ? new AccessTier(name) : (AccessTier?)null;
+
+    public Task PutAsync(string key, LentStream content, CancellationToken cancellationToken) => _client.GetBlobClient(key).UploadAsync(
+        content,
+        new BlobUploadOptions
+        {
+            TransferOptions = new() { InitialTransferSize = content.Length + 1 }, // the library would upload anything larger in blocks
+            TransferValidation = new() { ChecksumAlgorithm = StorageChecksumAlgorithm.MD5 },
+            AccessTier = content.Length < CloudStore.SmallObjectBytes ? null : Tier,
+        },
+        cancellationToken);
+
+    /// <summary>Blocks belong to the name of their blob, so an upload needs no id.</summary>
+    public Task<string> BeginAsync(string key, CancellationToken cancellationToken) => Task.FromResult("blocks");
+
+    public async Task<string> PutPartAsync(string key, string upload, int number, LentStream content, CancellationToken cancellationToken)
+    {
+        string block = Convert.ToBase64String(BitConverter.GetBytes(number));
+        var options = new BlockBlobStageBlockOptions
+        {
+            TransferValidation = new() { ChecksumAlgorithm = StorageChecksumAlgorithm.MD5, PrecalculatedChecksum = content.ComputeMd5() },
+        };
+        await _client.GetBlockBlobClient(key).StageBlockAsync(block, content, options, cancellationToken);
+        return block;
+    }
+
+    public Task CompleteAsync(string key, string upload, IReadOnlyList<string> parts, CancellationToken cancellationToken) =>
+        _client.GetBlockBlobClient(key).CommitBlockListAsync(parts, new CommitBlockListOptions { AccessTier = Tier }, cancellationToken);
+
+    /// <summary>The blocks go when their blob is deleted.</summary>
+    public Task AbortAsync(string key, string upload, CancellationToken cancellationToken) => Task.CompletedTask;
 
     public async Task<(Stream Body, string? Range)?> GetAsync(string key, long position, int length, CancellationToken cancellationToken)
     {
@@ -40,10 +67,10 @@ internal sealed class AzureContainer(StoreAddress address) : IBucket
         }
     }
 
-    public async Task<string?> ListAsync(string folder, string? page, List<RemoteEntry> entries, CancellationToken cancellationToken)
+    public async Task<string?> ListAsync(string prefix, string? page, List<RemoteEntry> entries, CancellationToken cancellationToken)
     {
         Page<BlobHierarchyItem> found = await _client
-            .GetBlobsByHierarchyAsync(new GetBlobsByHierarchyOptions { Delimiter = "/", Prefix = folder }, cancellationToken)
+            .GetBlobsByHierarchyAsync(new GetBlobsByHierarchyOptions { Delimiter = "/", Prefix = prefix }, cancellationToken)
             .AsPages(page, CloudStore.PageEntries).FirstAsync(cancellationToken);
         foreach (BlobHierarchyItem item in found.Values)
             entries.Add(item.IsPrefix ? new(item.Prefix, 0) : new(item.Blob.Name, item.Blob.Properties.ContentLength ?? 0));
@@ -76,6 +103,7 @@ internal sealed class AzureContainer(StoreAddress address) : IBucket
         var options = new BlobClientOptions(BlobClientOptions.ServiceVersion.V2023_11_03)
         {
             Transport = Transport,
+            EncryptionScope = address.EncryptionKey,
             Retry = { MaxRetries = CloudStore.Retries, Delay = TimeSpan.FromMilliseconds(200), NetworkTimeout = Timeout.InfiniteTimeSpan },
             Diagnostics = { IsLoggingEnabled = false, IsDistributedTracingEnabled = false },
         };

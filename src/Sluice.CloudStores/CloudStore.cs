@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Security.Authentication;
+using System.Text;
 using Sluice.Storage.Remote;
 
 namespace Sluice.CloudStores;
@@ -11,6 +12,19 @@ public sealed class CloudStore : IRemoteStore
     internal const int Retries = 2;
 
     internal const int PageEntries = 1_000;
+    internal const int BufferBytes = 64 << 10;
+
+    /// <summary>Smaller objects get no storage class, because the cheap classes charge for at least this size.</summary>
+    internal const int SmallObjectBytes = 128 << 10;
+
+    /// <summary>
+    /// Listings don't show the parts of an upload. So while it lasts, a note with this suffix has its id. The note is listed as an empty
+    /// object with the upload's key, and whoever deletes that aborts the upload.
+    /// </summary>
+    private const string Unfinished = ".uploading";
+
+    private const int MaxNoteBytes = 4_096;
+    private const int PartAttempts = 3;
     private const int MaxPages = 5_000;
     private const int MaxReasonLength = 400;
 
@@ -29,51 +43,84 @@ public sealed class CloudStore : IRemoteStore
     /// <summary>How long a call may make no progress.</summary>
     internal TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>Larger objects are uploaded in parts of this size. S3 wants at least 5 MiB.</summary>
+    internal int PartBytes { get; init; } = 16 << 20;
+
+    private IBucket Bucket => _bucket.Value;
+
     /// <inheritdoc/>
     public void Write(string key, Stream content)
     {
-        using var call = new CloudCall(Patience, _closing.Token);
-        using var upload = new LentStream(content, call);
+        if (content.Length - content.Position <= PartBytes)
+        {
+            Send(key, content, content.Position, (whole, all, token) => Bucket.PutAsync(whole, all, token));
+            return;
+        }
+
+        string upload = "";
+        Run("write", key, async (whole, call) => upload = await Bucket.BeginAsync(whole, call.Token));
         try
         {
-            Run("write", key, call, whole => _bucket.Value.PutAsync(whole, upload, call.Token));
+            using var note = new MemoryStream(Encoding.UTF8.GetBytes(upload));
+            Send(key + Unfinished, note, 0, (whole, all, token) => Bucket.PutAsync(whole, all, token));
+            List<string> parts = [];
+            for (long start = content.Position; start < content.Length; start += PartBytes)
+                parts.Add(WritePart(key, upload, parts.Count + 1, content, start));
+            Run("write", key, (whole, call) =>
+            {
+                call.OnAllSent(content.Length);
+                return Bucket.CompleteAsync(whole, upload, parts, call.Token);
+            });
         }
-        finally
+        catch (IOException)
         {
-            upload.TakeBack();
+            TryTidyUp(() =>
+            {
+                DeleteObject(key);
+                Abort(key, upload);
+            });
+            throw;
         }
+
+        TryTidyUp(() => DeleteObject(key + Unfinished));
     }
 
     /// <inheritdoc/>
     public int Read(string key, long position, Span<byte> buffer)
     {
-        using var call = new CloudCall(Patience, _closing.Token);
-        int wanted = Math.Max(1, buffer.Length); // HTTP has no empty ranges.
-        int count = 0;
-
         // After a failure the array is not returned, because the request may still write to it.
-        byte[] bytes = ArrayPool<byte>.Shared.Rent(wanted);
-        Run("read", key, call, async whole => count = await ReadAsync(whole, position, bytes.AsMemory(0, wanted), call));
-        count = Math.Min(count, buffer.Length);
+        byte[] bytes = ArrayPool<byte>.Shared.Rent(buffer.Length);
+        int count = 0;
+        Scan(key, position, buffer.Length, piece =>
+        {
+            piece.CopyTo(bytes.AsSpan(count));
+            count += piece.Length;
+        });
         bytes.AsSpan(0, count).CopyTo(buffer);
         ArrayPool<byte>.Shared.Return(bytes);
         return count;
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<RemoteEntry> List(string folder)
+    public void Scan(string key, long position, int length, Action<ReadOnlySpan<byte>> onBytes) =>
+        Run("read", key, (whole, call) => ScanAsync(whole, position, length, onBytes, call));
+
+    /// <inheritdoc/>
+    public IReadOnlyList<RemoteEntry> List(string folder) => List(folder, "");
+
+    /// <inheritdoc/>
+    public IReadOnlyList<RemoteEntry> List(string folder, string prefix)
     {
-        using var call = new CloudCall(Patience, _closing.Token);
         List<RemoteEntry> entries = [];
-        Run("list", folder, call, async whole => entries = await ListAsync(whole, call));
+        Run("list", folder, async (whole, call) => entries = await ListAsync(whole, prefix, call));
         return entries;
     }
 
     /// <inheritdoc/>
     public void Delete(string key)
     {
-        using var call = new CloudCall(Patience, _closing.Token);
-        Run("delete", key, call, whole => _bucket.Value.DeleteAsync(whole, call.Token));
+        DeleteObject(key);
+        if (ReadNote(key) is { } upload) Abort(key, upload);
     }
 
     public void Dispose()
@@ -82,38 +129,118 @@ public sealed class CloudStore : IRemoteStore
         if (_bucket.IsValueCreated) _bucket.Value.Dispose();
     }
 
-    private async Task<int> ReadAsync(string key, long position, Memory<byte> into, CloudCall call)
+    /// <summary>If this fails, the note stays, and a later deletion of the key does the rest.</summary>
+    private static void TryTidyUp(Action tidyUp)
     {
-        if (await _bucket.Value.GetAsync(key, position, into.Length, call.Token) is not { } part) return 0;
+        try
+        {
+            tidyUp();
+        }
+        catch (IOException)
+        {
+            // The caller must learn how the upload has ended, and not this.
+        }
+    }
+
+    private static RemoteEntry Describe(RemoteEntry entry, string folder) => entry.Name.EndsWith(Unfinished, StringComparison.Ordinal)
+        ? new(entry.Name[folder.Length..^Unfinished.Length], 0)
+        : entry with { Name = entry.Name[folder.Length..] };
+
+    /// <summary>The libraries repeat neither a part that has stalled, nor one that the server has found damaged.</summary>
+    private string WritePart(string key, string upload, int number, Stream content, long start)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                string tag = "";
+                Send(key, content, start, async (whole, part, token) =>
+                    tag = await Bucket.PutPartAsync(whole, upload, number, part, token));
+                return tag;
+            }
+            catch (IOException) when (attempt < PartAttempts)
+            {
+                // The parts before it are kept.
+            }
+        }
+    }
+
+    /// <summary>Lends a request at most one part of the content.</summary>
+    private void Send(string key, Stream content, long start, Func<string, LentStream, CancellationToken, Task> request)
+    {
+        using var call = new CloudCall(Patience, _closing.Token);
+        using var part = new LentStream(content, start, Math.Min(PartBytes, content.Length - start), call);
+        try
+        {
+            Run("write", key, call, whole => request(whole, part, call.Token));
+        }
+        finally
+        {
+            part.TakeBack();
+        }
+    }
+
+    private string? ReadNote(string key)
+    {
+        try
+        {
+            Span<byte> note = stackalloc byte[MaxNoteBytes];
+            return Encoding.UTF8.GetString(note[..Read(key + Unfinished, 0, note)]);
+        }
+        catch (IOException)
+        {
+            return null; // if there is a note all the same, listings go on showing the key
+        }
+    }
+
+    private void Abort(string key, string upload)
+    {
+        if (upload.Length > 0) Run("abort the upload of", key, (whole, call) => Bucket.AbortAsync(whole, upload, call.Token));
+        DeleteObject(key + Unfinished);
+    }
+
+    private void DeleteObject(string key) => Run("delete", key, (whole, call) => Bucket.DeleteAsync(whole, call.Token));
+
+    private async Task ScanAsync(string key, long position, int length, Action<ReadOnlySpan<byte>> onBytes, CloudCall call)
+    {
+        // HTTP has no empty ranges.
+        if (await Bucket.GetAsync(key, position, Math.Max(1, length), call.Token) is not { } part) return;
         await using Stream body = part.Body;
         if (!(part.Range ?? "bytes 0-").StartsWith($"bytes {position}-", StringComparison.Ordinal))
             throw new IOException($"The server did not send the part from byte {position} on.");
-        int count = 0;
-        while (count < into.Length && await body.ReadAsync(into[count..], call.Token) is > 0 and int read)
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
+        while (length > 0 && await body.ReadAsync(buffer.AsMemory(0, Math.Min(length, BufferBytes)), call.Token) is > 0 and int read)
         {
-            count += read;
+            onBytes(buffer.AsSpan(0, read));
+            length -= read;
             call.OnProgress();
         }
-        return count;
+        ArrayPool<byte>.Shared.Return(buffer);
     }
 
-    private async Task<List<RemoteEntry>> ListAsync(string folder, CloudCall call)
+    private async Task<List<RemoteEntry>> ListAsync(string folder, string prefix, CloudCall call)
     {
         List<RemoteEntry> entries = [];
         HashSet<string> pages = [];
         string? page = null;
-        while ((page = await _bucket.Value.ListAsync(folder, page, entries, call.Token)) is { Length: > 0 })
+        while ((page = await Bucket.ListAsync(folder + prefix, page, entries, call.Token)) is { Length: > 0 })
         {
             if (!pages.Add(page)) throw new IOException("The server has sent the same page of the listing again.");
             if (pages.Count == MaxPages) throw new IOException($"The listing has not ended after {MaxPages} pages.");
             call.OnProgress();
         }
-        if (!entries.TrueForAll(entry => entry.Name.StartsWith(folder, StringComparison.Ordinal)))
-            throw new IOException("The server has listed keys of another folder.");
+        if (!entries.TrueForAll(entry => entry.Name.StartsWith(folder + prefix, StringComparison.Ordinal)))
+            throw new IOException("The server has listed keys that were not asked for.");
 
-        // Web consoles create an empty object with the name of a folder.
-        entries.RemoveAll(entry => entry.Name == folder);
-        return [.. entries.Select(entry => entry with { Name = entry.Name[folder.Length..] }).DistinctBy(static entry => entry.Name)];
+        // Web consoles create an empty object with the name of a folder. An object counts, and not the note that was left beside it.
+        return [.. entries.Where(entry => entry.Name != folder).Select(entry => Describe(entry, folder))
+            .OrderBy(static entry => entry.Bytes == 0).DistinctBy(static entry => entry.Name)];
+    }
+
+    private void Run(string verb, string key, Func<string, CloudCall, Task> request)
+    {
+        using var call = new CloudCall(Patience, _closing.Token);
+        Run(verb, key, call, whole => request(whole, call));
     }
 
     /// <summary>Runs a request on the thread pool, because the libraries block and ignore tokens while they look for credentials.</summary>

@@ -1,10 +1,12 @@
+using System.Buffers;
+using System.Security.Cryptography;
+
 namespace Sluice.CloudStores;
 
-/// <summary>Lends the rest of a stream to a library for one call, and counts each read as progress.</summary>
-internal sealed class LentStream(Stream content, CloudCall call) : Stream
+/// <summary>Lends a part of a stream to a library for one call, and counts each read as progress.</summary>
+internal sealed class LentStream(Stream content, long start, long length, CloudCall call) : Stream
 {
     private readonly Lock _gate = new();
-    private readonly long _start = content.Position;
     private bool _isTakenBack;
 
     public override bool CanRead => true;
@@ -13,7 +15,7 @@ internal sealed class LentStream(Stream content, CloudCall call) : Stream
 
     public override bool CanWrite => false;
 
-    public override long Length { get; } = content.Length - content.Position;
+    public override long Length => length;
 
     public override long Position { get; set; }
 
@@ -23,13 +25,24 @@ internal sealed class LentStream(Stream content, CloudCall call) : Stream
         lock (_gate) _isTakenBack = true;
     }
 
+    /// <summary>Reads all, and goes back to the beginning. It waits for the disk, so it must come before a request's first await.</summary>
+    public byte[] ComputeMd5()
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(CloudStore.BufferBytes);
+        for (int read; (read = Read(buffer)) > 0;) hash.AppendData(buffer, 0, read);
+        ArrayPool<byte>.Shared.Return(buffer);
+        Position = 0;
+        return hash.GetHashAndReset();
+    }
+
     public override int Read(Span<byte> buffer)
     {
         lock (_gate)
         {
             if (_isTakenBack) throw new OperationCanceledException(call.Token);
-            content.Position = _start + Position;
-            int read = content.Read(buffer);
+            content.Position = start + Position;
+            int read = content.Read(buffer[..(int)Math.Clamp(Length - Position, 0, buffer.Length)]);
             Position += read;
             if (Position < Length) call.OnProgress();
             else call.OnAllSent(Length);

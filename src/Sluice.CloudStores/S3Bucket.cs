@@ -10,23 +10,89 @@ namespace Sluice.CloudStores;
 /// <summary>A bucket of Amazon S3, or of another server with its protocol.</summary>
 internal sealed class S3Bucket(StoreAddress address) : IBucket
 {
-    private readonly AmazonS3Client _client =
-        address.Secret is null ? new(new AwsMachineLogin(), Configure(address)) : new(address.KeyId, address.Secret, Configure(address));
+    private const string ContentType = "application/octet-stream";
 
-    public Task PutAsync(string key, Stream content, CancellationToken cancellationToken) => _client.PutObjectAsync(
+    private readonly AmazonS3Client _client = new(ChooseLogin(address), Configure(address));
+
+    /// <summary>Over TLS, the Content-MD5 is enough, and a second hash would only cost time.</summary>
+    private bool IsPayloadUnsigned => address.Endpoint?.Scheme != Uri.UriSchemeHttp;
+
+    private ServerSideEncryptionMethod? Encryption => address.Encryption is { } name ? ServerSideEncryptionMethod.FindValue(name) : null;
+
+    private S3StorageClass? StorageClass => address.StorageClass is { } name ? S3StorageClass.FindValue(name) : null;
+
+    public Task PutAsync(string key, LentStream content, CancellationToken cancellationToken) => _client.PutObjectAsync(
         new PutObjectRequest
         {
             BucketName = address.Place,
             Key = key,
+            MD5Digest = Convert.ToBase64String(content.ComputeMd5()),
             InputStream = content,
             AutoCloseStream = false,
-            ContentType = "application/octet-stream",
-
-            // Some servers would store the signatures of chunks as content. TLS protects the content without a hash of it.
-            UseChunkEncoding = false,
-            DisablePayloadSigning = address.Endpoint?.Scheme != Uri.UriSchemeHttp,
+            ContentType = ContentType,
+            StorageClass = content.Length < CloudStore.SmallObjectBytes ? null : StorageClass,
+            ServerSideEncryptionMethod = Encryption,
+            ServerSideEncryptionKeyManagementServiceKeyId = address.EncryptionKey,
+            UseChunkEncoding = false, // some servers would store the signatures of chunks as content
+            DisablePayloadSigning = IsPayloadUnsigned,
         },
         cancellationToken);
+
+    public async Task<string> BeginAsync(string key, CancellationToken cancellationToken)
+    {
+        var request = new InitiateMultipartUploadRequest
+        {
+            BucketName = address.Place,
+            Key = key,
+            ContentType = ContentType,
+            StorageClass = StorageClass,
+            ServerSideEncryptionMethod = Encryption,
+            ServerSideEncryptionKeyManagementServiceKeyId = address.EncryptionKey,
+        };
+        return (await _client.InitiateMultipartUploadAsync(request, cancellationToken)).UploadId
+            ?? throw new IOException("The server has not begun an upload in parts.");
+    }
+
+    public async Task<string> PutPartAsync(string key, string upload, int number, LentStream content, CancellationToken cancellationToken)
+    {
+        var request = new UploadPartRequest
+        {
+            BucketName = address.Place,
+            Key = key,
+            UploadId = upload,
+            PartNumber = number,
+            PartSize = content.Length,
+            MD5Digest = Convert.ToBase64String(content.ComputeMd5()),
+            InputStream = content,
+            UseChunkEncoding = false,
+            DisablePayloadSigning = IsPayloadUnsigned,
+        };
+        return (await _client.UploadPartAsync(request, cancellationToken)).ETag;
+    }
+
+    public Task CompleteAsync(string key, string upload, IReadOnlyList<string> parts, CancellationToken cancellationToken) =>
+        _client.CompleteMultipartUploadAsync(
+            new CompleteMultipartUploadRequest
+            {
+                BucketName = address.Place,
+                Key = key,
+                UploadId = upload,
+                PartETags = [.. parts.Select(static (tag, index) => new PartETag(index + 1, tag))],
+            },
+            cancellationToken);
+
+    public async Task AbortAsync(string key, string upload, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _client.AbortMultipartUploadAsync(address.Place, key, upload, cancellationToken);
+        }
+        catch (AmazonS3Exception failure) when (failure.StatusCode
+            is HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented)
+        {
+            // The upload has ended already, or this server has no way to abort it.
+        }
+    }
 
     public async Task<(Stream Body, string? Range)?> GetAsync(string key, long position, int length, CancellationToken cancellationToken)
     {
@@ -46,12 +112,12 @@ internal sealed class S3Bucket(StoreAddress address) : IBucket
         }
     }
 
-    public async Task<string?> ListAsync(string folder, string? page, List<RemoteEntry> entries, CancellationToken cancellationToken)
+    public async Task<string?> ListAsync(string prefix, string? page, List<RemoteEntry> entries, CancellationToken cancellationToken)
     {
         var request = new ListObjectsV2Request
         {
             BucketName = address.Place,
-            Prefix = folder,
+            Prefix = prefix,
             Delimiter = "/",
             MaxKeys = CloudStore.PageEntries,
             ContinuationToken = page,
@@ -66,10 +132,26 @@ internal sealed class S3Bucket(StoreAddress address) : IBucket
         return response.IsTruncated == true ? response.NextContinuationToken : null;
     }
 
-    public Task DeleteAsync(string key, CancellationToken cancellationToken) =>
-        _client.DeleteObjectAsync(address.Place, key, cancellationToken);
+    public async Task DeleteAsync(string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _client.DeleteObjectAsync(address.Place, key, cancellationToken);
+        }
+        catch (AmazonS3Exception failure) when (failure.ErrorCode == "NoSuchKey")
+        {
+            // Google says so, where Amazon reports success.
+        }
+    }
 
     public void Dispose() => _client.Dispose();
+
+    private static AWSCredentials ChooseLogin(StoreAddress address) => address switch
+    {
+        { Secret: null } => new AwsMachineLogin(),
+        { SessionToken: null } => new BasicAWSCredentials(address.KeyId, address.Secret),
+        _ => new SessionAWSCredentials(address.KeyId, address.Secret, address.SessionToken),
+    };
 
     private static AmazonS3Config Configure(StoreAddress address)
     {
@@ -77,24 +159,20 @@ internal sealed class S3Bucket(StoreAddress address) : IBucket
         {
             MaxErrorRetry = CloudStore.Retries,
             Timeout = ClientConfig.MaxTimeout,
-            BufferSize = 64 << 10,
-            HttpClientFactory = new Clients(),
+            BufferSize = CloudStore.BufferBytes,
+            HttpClientFactory = new AwsHttpClients(Timeout.InfiniteTimeSpan),
+            ForcePathStyle = address.Endpoint is not null && !address.HasVirtualHosts,
 
-            // Many servers don't know these checksums, and each batch has its own.
+            // Many servers refuse these newer checksums. ETags are not compared either: with KMS they are no MD5.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };
         if (address.Endpoint is { } endpoint)
-            (config.ServiceURL, config.ForcePathStyle, config.AuthenticationRegion) = (endpoint.AbsoluteUri, true, address.Region);
+            (config.ServiceURL, config.AuthenticationRegion) = (endpoint.AbsoluteUri, address.Region);
         else if (address.Region is { } region)
             config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
         else if (config.RegionEndpoint is null)
             throw new IOException("The machine has no region of AWS. Set sluice.remote.storage.region.");
         return config;
-    }
-
-    private sealed class Clients : HttpClientFactory
-    {
-        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => WholeResponses.CreateClient();
     }
 }

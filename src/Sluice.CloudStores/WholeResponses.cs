@@ -12,7 +12,7 @@ internal sealed class WholeResponses() : DelegatingHandler(
     /// <summary>A page of a listing has about one megabyte.</summary>
     internal const int MaxBytes = 16 << 20;
 
-    public static HttpClient CreateClient() => new(new WholeResponses()) { Timeout = Timeout.InfiniteTimeSpan };
+    public static HttpClient CreateClient(TimeSpan timeout) => new(new WholeResponses()) { Timeout = timeout };
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {

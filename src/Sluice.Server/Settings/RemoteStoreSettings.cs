@@ -11,6 +11,11 @@ internal static class RemoteStoreSettings
     private const string Region = "sluice.remote.storage.region";
     private const string KeyId = "sluice.remote.storage.access.key.id";
     private const string Secret = "sluice.remote.storage.secret";
+    private const string SessionToken = "sluice.remote.storage.session.token";
+    private const string VirtualHosts = "sluice.remote.storage.virtual.hosts";
+    private const string StorageClass = "sluice.remote.storage.class";
+    private const string Encryption = "sluice.remote.storage.encryption";
+    private const string EncryptionKey = "sluice.remote.storage.encryption.key";
     private const string Enable = "remote.log.storage.system.enable";
     private const string Plugin = "remote.log.storage.manager.class.name";
 
@@ -30,12 +35,47 @@ internal static class RemoteStoreSettings
             Region = Text(settings, Region),
             KeyId = Text(settings, KeyId),
             Secret = Text(settings, Secret),
+            SessionToken = Text(settings, SessionToken),
+            HasVirtualHosts = settings.Boolean(VirtualHosts),
+            StorageClass = Text(settings, StorageClass),
+            Encryption = Text(settings, Encryption),
+            EncryptionKey = Text(settings, EncryptionKey),
         };
-        if (address.Kind == StoreKind.S3 && (address.KeyId is null) != (address.Secret is null))
-            settings.Report(Secret, $"Set both {KeyId} and {Secret}, or neither to use the machine's credentials.");
+        CheckKind(settings, address);
+        if (address.Kind == StoreKind.S3) CheckS3(settings, address);
+        if (address is { Kind: StoreKind.Azure, EncryptionKey: not null, Endpoint.Scheme: "http" })
+            settings.Report(EncryptionKey, $"{EncryptionKey} needs an endpoint with https.");
+        if (address is { Kind: StoreKind.Azure, StorageClass: not (null or "Hot" or "Cool" or "Cold") })
+            settings.Report(StorageClass, $"{StorageClass} must be Hot, Cool or Cold for Azure.");
         if (address is { Kind: StoreKind.Azure, Secret: { } secret } && !IsKeyOrSignature(secret))
             settings.Report(Secret, $"{Secret} must be an account key or a shared access signature, and not a connection string or a URL.");
         return address;
+    }
+
+    /// <summary>An operator who asks for encryption must not believe that it happens.</summary>
+    private static void CheckKind(SettingReader settings, StoreAddress address)
+    {
+        if (address.Kind == StoreKind.S3) return;
+        string[] needless =
+            address.Kind == StoreKind.Azure ? [SessionToken, Encryption] : [SessionToken, Encryption, EncryptionKey, StorageClass];
+        List<string> refused = [.. needless.Where(name => Text(settings, name) is not null)];
+        if (address.HasVirtualHosts) refused.Add(VirtualHosts);
+        foreach (string name in refused)
+            settings.Report(name, $"{name} has no meaning for {(address.Kind == StoreKind.Azure ? "Azure" : "a folder")}. Remove it.");
+    }
+
+    private static void CheckS3(SettingReader settings, StoreAddress address)
+    {
+        if ((address.KeyId is null) != (address.Secret is null))
+            settings.Report(Secret, $"Set both {KeyId} and {Secret}, or neither to use the machine's credentials.");
+        if (address is { SessionToken: not null, Secret: null })
+            settings.Report(SessionToken, $"{SessionToken} needs {KeyId} and {Secret}.");
+        if (address.Encryption is not (null or "AES256" or "aws:kms" or "aws:kms:dsse"))
+            settings.Report(Encryption, $"{Encryption} must be AES256, aws:kms or aws:kms:dsse.");
+        if (address is { EncryptionKey: not null, Encryption: null or "AES256" })
+            settings.Report(EncryptionKey, $"{EncryptionKey} needs {Encryption}=aws:kms, or aws:kms:dsse.");
+        if (address.StorageClass is "GLACIER" or "DEEP_ARCHIVE")
+            settings.Report(StorageClass, $"Objects of the class {address.StorageClass} can't be read at once. Use GLACIER_IR.");
     }
 
     private static StoreAddress? ReadUrl(SettingReader settings)
@@ -50,6 +90,8 @@ internal static class RemoteStoreSettings
         if (settings.IsSet(Plugin)) settings.Warn(Plugin, $"{Plugin} is ignored. {noPlugins}");
         StoreAddress? address = StoreAddress.Parse(url);
         if (address is null) settings.Report(Url, $"{Url} must have the form {StoreAddress.Forms}.");
+        if (address is { IsShare: true } && !OperatingSystem.IsWindows())
+            settings.Report(Url, $"{Url} must have the form file:///PATH. Only Windows opens a share by its server; here, mount it.");
         return address;
     }
 

@@ -8,8 +8,8 @@ using Sluice.Storage.Remote;
 
 namespace Sluice.Scenarios.Tiering;
 
-/// <summary>An empty store: a folder, s3rver or Azurite. It is created and listed without Sluice's code.</summary>
-internal sealed class StoreServer(StoreKind kind, int port) : IDisposable
+/// <summary>An empty store: a folder, s3rver, Azurite or SeaweedFS. It is created and listed without Sluice's code.</summary>
+internal sealed class StoreServer(string name, int port) : IDisposable
 {
     private const string Account = "sluice";
     private const string S3Ending = "._S3rver_object";
@@ -35,20 +35,26 @@ internal sealed class StoreServer(StoreKind kind, int port) : IDisposable
         }
     }
 
-    public StoreKind Kind => kind;
+    public static string[] Names => ["folder", "s3", "azure", "seaweed"];
+
+    public StoreKind Kind => name switch { "folder" => StoreKind.Folder, "azure" => StoreKind.Azure, _ => StoreKind.S3 };
 
     public int Port => port;
 
     public StoreAddress Address => Through($"127.0.0.1:{port}");
 
+    private bool IsSeaweed => name == "seaweed";
+
+    private string Bucket => $"http://127.0.0.1:{port}/tiered";
+
     private string Container => $"http://127.0.0.1:{port}/{Account}/tiered?restype=container&{Signature}";
 
     /// <summary>The address for somebody who uses a proxy.</summary>
-    public StoreAddress Through(string server) => kind switch
+    public StoreAddress Through(string server) => Kind switch
     {
-        StoreKind.Folder => new(kind, _directory["tiered"]),
-        StoreKind.S3 => new(kind, "tiered", Prefix) { Endpoint = new($"http://{server}"), KeyId = "S3RVER", Secret = "S3RVER" },
-        _ => new(kind, "tiered", Prefix)
+        StoreKind.Folder => new(Kind, _directory["tiered"]),
+        StoreKind.S3 => new(Kind, "tiered", Prefix) { Endpoint = new($"http://{server}"), KeyId = "S3RVER", Secret = "S3RVER" },
+        _ => new(Kind, "tiered", Prefix)
         {
             Account = Account,
             Endpoint = new($"http://{server}/{Account}"),
@@ -59,10 +65,15 @@ internal sealed class StoreServer(StoreKind kind, int port) : IDisposable
     public async Task StartAsync()
     {
         Directory.CreateDirectory(_directory["tiered"]);
-        if (kind == StoreKind.Folder) return;
+        if (Kind == StoreKind.Folder) return;
+        if (IsSeaweed)
+        {
+            await StartSeaweedAsync();
+            return;
+        }
 
         // s3rver needs the legacy provider, because it encrypts its continuation tokens with DES.
-        string command = kind == StoreKind.S3
+        string command = Kind == StoreKind.S3
             ? $"--openssl-legacy-provider \"$0/s3rver\" -d . -a 127.0.0.1 -p {port}"
             : $"\"$0/azurite-blob\" --disableTelemetry --blobHost 127.0.0.1 --blobPort {port}";
         _process = SluiceProgram.Start(
@@ -70,13 +81,14 @@ internal sealed class StoreServer(StoreKind kind, int port) : IDisposable
             $"{Emulators}/node_modules/.bin", _directory.Path);
         using var limit = new CancellationTokenSource(SluiceProgram.Patience);
         while (!IsListening()) await Task.Delay(100, limit.Token);
-        if (kind == StoreKind.Azure) (await _http.PutAsync(Container, null)).EnsureSuccessStatusCode();
+        if (Kind == StoreKind.Azure) (await _http.PutAsync(Container, null)).EnsureSuccessStatusCode();
     }
 
     /// <summary>Lists everything that takes space, including unfinished uploads and, in a folder, empty subfolders.</summary>
     public async Task<Dictionary<string, long>> ListAsync()
     {
-        if (kind == StoreKind.Azure)
+        if (IsSeaweed) return await ListSeaweedAsync();
+        if (Kind == StoreKind.Azure)
         {
             var page = XElement.Parse(await _http.GetStringAsync($"{Container}&comp=list&include=uncommittedblobs"));
             if (page.Element("NextMarker") is { Value: not "" }) throw new InvalidOperationException("There are too many blobs.");
@@ -84,8 +96,8 @@ internal sealed class StoreServer(StoreKind kind, int port) : IDisposable
                 .ToDictionary(static blob => blob.Element("Name")!.Value, static blob => (long)blob.Descendants("Content-Length").First());
         }
 
-        // Unlike .NET, find goes on if a folder vanishes.
-        string what = kind == StoreKind.S3 ? $"-type f ! -name *{S3Ending}.md5 ! -name *._S3rver_metadata.json" : "( -type f -o -empty )";
+        // Unlike .NET, find goes on if a folder vanishes. s3rver can't abort an upload, so its parts don't count.
+        string what = Kind == StoreKind.S3 ? $"-type f -name *{S3Ending}" : "( -type f -o -empty )";
         ProgramResult found =
             SluiceProgram.RunAs("find", null, [_directory["tiered"], "-mindepth", "1", .. what.Split(' '), "-printf", "%P %s\n"]);
         return found.Out.Replace(S3Ending, "", StringComparison.Ordinal).Split('\n', StringSplitOptions.RemoveEmptyEntries)
@@ -104,6 +116,37 @@ internal sealed class StoreServer(StoreKind kind, int port) : IDisposable
         _process?.Dispose();
         _http.Dispose();
         _directory.Dispose();
+    }
+
+    private async Task StartSeaweedAsync()
+    {
+        await File.WriteAllTextAsync(_directory["users.json"], """
+            {"identities": [{"name": "anonymous", "actions": ["Admin", "Read", "List", "Write"]},
+              {"name": "sluice", "credentials": [{"accessKey": "S3RVER", "secretKey": "S3RVER"}], "actions": ["Read", "List", "Write"]}]}
+            """);
+        int first = ServerProperties.FreePort();
+        string[] others = ["master.port", "master.port.grpc", "volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc"];
+        string ports = string.Join(' ', others.Append("s3.port.grpc").Select((option, index) => $"-{option}={first + index}"));
+        _process = SluiceProgram.Start(
+            "sh", null, "-c",
+            "cd \"$1\" && exec \"$0\" server -dir=tiered -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false -volume.max=100 "
+            + $"-master.volumeSizeLimitMB=100 -s3 -s3.config=users.json -s3.port={port} -s3.port.iceberg=0 {ports} >log 2>&1",
+            $"{Emulators}/seaweed/bin/weed", _directory.Path);
+        using var limit = new CancellationTokenSource(SluiceProgram.Patience);
+        while (!IsListening()) await Task.Delay(100, limit.Token);
+        (await _http.PutAsync(Bucket, null)).EnsureSuccessStatusCode();
+    }
+
+    private async Task<Dictionary<string, long>> ListSeaweedAsync()
+    {
+        var page = XElement.Parse(await _http.GetStringAsync($"{Bucket}?list-type=2&max-keys=10000"));
+        XNamespace space = page.Name.Namespace;
+        if ((bool)page.Element(space + "IsTruncated")!) throw new InvalidOperationException("There are too many objects.");
+        Dictionary<string, long> objects = page.Elements(space + "Contents")
+            .ToDictionary(one => one.Element(space + "Key")!.Value, one => (long)one.Element(space + "Size")!);
+        var uploads = XElement.Parse(await _http.GetStringAsync($"{Bucket}?uploads"));
+        foreach (XElement key in uploads.Descendants(uploads.Name.Namespace + "Key")) objects[$"{key.Value}.parts"] = 0;
+        return objects;
     }
 
     private bool IsListening()

@@ -1,6 +1,5 @@
 using Sluice.IntegrationTests;
 using Sluice.Scenarios.Clusters;
-using Sluice.Storage.Remote;
 
 namespace Sluice.Scenarios.Tiering;
 
@@ -10,19 +9,19 @@ internal static class UploadCampaign
     public static async Task<int> RunAsync(string[] words)
     {
         string program = SluiceProgram.Path;
-        StoreKind[] kinds = Enum.GetValues<StoreKind>();
+        string[] servers = StoreServer.Names;
         Dictionary<string, int> numbers = new() { ["--kills"] = 12, ["--seed"] = Random.Shared.Next(1_000_000), ["--port"] = 23_000 };
         foreach (string[] option in words.Chunk(2))
         {
             if (option is ["--program", var file]) program = Path.GetFullPath(file);
-            else if (option is ["--on", var name] && Enum.TryParse(name, ignoreCase: true, out StoreKind kind)) kinds = [kind];
+            else if (option is ["--on", var name] && StoreServer.Names.Contains(name)) servers = [name];
             else if (!CampaignOptions.TrySetNumber(numbers, option)) return CampaignOptions.Refuse();
         }
         bool hasPassed = true;
-        foreach (StoreKind kind in kinds)
+        foreach (string server in servers)
         {
-            Console.WriteLine($"repeat: ./campaign uploads --on {kind} {CampaignOptions.Format(numbers)}");
-            using var store = new StoreServer(kind, numbers["--port"]);
+            Console.WriteLine($"repeat: ./campaign uploads --on {server} {CampaignOptions.Format(numbers)}");
+            using var store = new StoreServer(server, numbers["--port"]);
             await using var cluster = new Cluster(program, 3, numbers["--port"]);
             hasPassed &= await PlayAsync(cluster, store, new Random(numbers["--seed"]), numbers["--kills"]);
         }

@@ -1,0 +1,107 @@
+using System.Collections.Concurrent;
+using System.Collections.Specialized;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using Sluice.Storage.Remote;
+
+namespace Sluice.OperationsTests.Tiering;
+
+/// <summary>
+/// A strict bucket, with S3's protocol as far as the store uses it, and with Azure's uploads. It checks a Content-MD5, refuses the newer
+/// checksums, has ETags that are no MD5, and says so when a deleted object was missing, as Google does.
+/// </summary>
+internal sealed class BucketStandIn : IDisposable
+{
+    private readonly HttpListener _server = new();
+    private readonly string _url = $"http://127.0.0.1:{ServerProperties.FreePort()}/";
+
+    public BucketStandIn()
+    {
+        _server.Prefixes.Add(_url);
+        _server.Start();
+        _ = Task.Run(ServeAsync);
+    }
+
+    public Dictionary<string, byte[]> Objects { get; } = [];
+
+    /// <summary>The parts of the one upload that may be under way, or null.</summary>
+    public SortedDictionary<string, byte[]>? Parts { get; private set; }
+
+    /// <summary>The method, key and number of the part, such as "PUT a 2", and the headers.</summary>
+    public ConcurrentQueue<(string Line, NameValueCollection Headers)> Requests { get; } = [];
+
+    /// <summary>Says which requests have a bit changed on their way.</summary>
+    public Func<string, bool> IsDamaged { get; set; } = static _ => false;
+
+    public Func<string, bool> IsRefused { get; set; } = static _ => false;
+
+    public StoreAddress AddressOf(StoreKind kind) =>
+        new(kind, "bucket") { Account = "account", Endpoint = new Uri($"{_url}account"), KeyId = "id", Secret = "c2VjcmV0" };
+
+    public void Dispose() => _server.Close();
+
+    private static (int, byte[]) Xml(int status, string text) => (status, Encoding.UTF8.GetBytes(text));
+
+    private static (int, byte[]) Error(int status, string code) => Xml(status, $"<Error><Code>{code}</Code></Error>");
+
+    private async Task ServeAsync()
+    {
+        while (true)
+        {
+            HttpListenerContext context = await _server.GetContextAsync();
+            using var body = new MemoryStream();
+            await context.Request.InputStream.CopyToAsync(body);
+            (context.Response.StatusCode, byte[] bytes) = Respond(context.Request, body.ToArray());
+            context.Response.Headers["ETag"] = $"\"{new string('0', 32)}\"";
+            context.Response.Close(bytes, willBlock: true);
+        }
+    }
+
+    private (int Status, byte[] Body) Respond(HttpListenerRequest request, byte[] body)
+    {
+        string key = request.Url!.AbsolutePath.Split("/bucket")[1].TrimStart('/');
+        string? part = request.QueryString["partNumber"];
+        string line = $"{request.HttpMethod} {key} {part}".TrimEnd();
+        Requests.Enqueue((line, request.Headers));
+        if (IsRefused(line)) return Error(403, "AccessDenied");
+        if (body.Length > 0 && IsDamaged(line)) body[0] ^= 1;
+        if (request.Headers.AllKeys.Any(static name => name!.Contains("checksum", StringComparison.OrdinalIgnoreCase)))
+            return Error(400, "InvalidArgument");
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
+        hash.AppendData(body);
+        if (request.Headers["Content-MD5"] is { } sent && sent != Convert.ToBase64String(hash.GetHashAndReset()))
+            return Error(400, "BadDigest");
+        if (request.Url.Query.Contains("upload", StringComparison.Ordinal)) return RespondInParts(request.HttpMethod, key, part, body);
+        if (request.HttpMethod == "PUT") Objects[key] = body;
+        return request.HttpMethod switch
+        {
+            "PUT" => (request.Headers["x-ms-version"] is null ? 200 : 201, []),
+            "GET" when key == "" => Xml(200, $"<ListBucketResult><IsTruncated>false</IsTruncated>{Listing()}</ListBucketResult>"),
+            "GET" when Objects.TryGetValue(key, out byte[]? bytes) => (200, bytes),
+            "DELETE" when Objects.Remove(key) => (204, []),
+            _ => Error(404, "NoSuchKey"),
+        };
+    }
+
+    private (int, byte[]) RespondInParts(string method, string key, string? part, byte[] body)
+    {
+        if (method == "POST" && body.Length == 0)
+        {
+            Parts = [];
+            return Xml(200, "<InitiateMultipartUploadResult><UploadId>7</UploadId></InitiateMultipartUploadResult>");
+        }
+        if (Parts is null) return Error(404, "NoSuchUpload");
+        if (part is not null)
+        {
+            Parts[part] = body;
+            return (200, []);
+        }
+        if (method == "POST") Objects[key] = [.. Parts.Values.SelectMany(static bytes => bytes)];
+        Parts = null;
+        return method == "POST" ? Xml(200, "<CompleteMultipartUploadResult></CompleteMultipartUploadResult>") : (204, []);
+    }
+
+    private string Listing() =>
+        string.Concat(Objects.Select(static one => $"<Contents><Key>{one.Key}</Key><Size>{one.Value.Length}</Size></Contents>"));
+}
