@@ -59,7 +59,7 @@ internal sealed class EverydayRun(
         Task writing = GuardAsync(load.RunAsync(stopWriting.Token));
         await Task.WhenAll(GuardAsync(RestartAndMeasureAsync(abort)), GuardAsync(ReadLateAsync(abort)));
         await stopWriting.CancelAsync();
-        await writing.WaitAsync(abort);
+        await writing.WaitAsync(SluiceProgram.Patience, CancellationToken.None); // a burst must not outlive its producers
         abort.ThrowIfCancellationRequested();
         while (book.Unacknowledged > 0) await Task.Delay(200, abort);
         await readers.CatchUpAsync(abort);
