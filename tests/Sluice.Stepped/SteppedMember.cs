@@ -86,7 +86,7 @@ internal sealed class SteppedMember : ISteppedHost
         var seams = new NodeSeams(Disk, _cluster.Network.Host(Host), Process, random, new NodeLoggers(_cluster.Log, LogLevel.Trace))
         {
             LoopLimit = 1,
-            MemoryBytes = 1L << 30,
+            MemoryBytes = _cluster.Options.MemoryBytesOf(Id),
             OpenCloudStore = _ => _cluster.Store,
         };
         int life = Life;

@@ -240,10 +240,10 @@ public sealed class ClassicGroups
 
     private bool LacksMemory(ClassicGroup group, Dictionary<string, byte[]> assignments)
     {
-        if (!_shard.IsMemoryUsedUp()) return false;
+        if (_shard.Memory.HasRoom(0)) return false;
         long present = group.Members.Sum(static member => (long)member.Assignment.Length);
         long wanted = group.Members.Sum(member => (long)(assignments.GetValueOrDefault(member.Id)?.Length ?? 0));
-        return wanted > Math.Max(present, (long)MaxAssignmentWithoutMemory * group.Members.Count);
+        return wanted > Math.Max(present, (long)MaxAssignmentWithoutMemory * group.Members.Count) && _shard.RefusesGrowth();
     }
 
     private List<LeaveGroupResponseMember> Leave(ClassicGroup? group, List<LeaveGroupRequestMember> identities, Decision decision)

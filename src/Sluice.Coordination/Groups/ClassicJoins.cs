@@ -43,7 +43,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         {
             Refuse(to, request.MemberId, ErrorCode.UnknownMemberId, decision);
         }
-        else if (shard.IsMemoryUsedUp())
+        else if (shard.RefusesGrowth())
         {
             Refuse(to, "", ErrorCode.CoordinatorNotAvailable, decision); // clients try again
         }
@@ -113,7 +113,7 @@ internal sealed class ClassicJoins(GroupShard shard, ClassicRebalances rebalance
         ClassicMember? known = group.FindMember(request.MemberId);
         ClassicMember? former = request.GroupInstanceId is { } instance ? group.FindInstance(instance) : null;
         List<MemberProtocol> protocols = ProtocolsOf(request);
-        if (shard.IsMemoryUsedUp() && NeedsMemory(known ?? former, protocols))
+        if (NeedsMemory(known ?? former, protocols) && shard.RefusesGrowth())
         {
             Refuse(to, request.MemberId, ErrorCode.CoordinatorNotAvailable, decision); // clients try again
         }

@@ -171,7 +171,7 @@ public sealed class ConsumerGroups
         }
 
         // Partitions take much more memory in a consumer group than in a classic one.
-        if (_shard.LacksMemory(metadata, before) || (upgrade.Count > 0 && _shard.IsMemoryUsedUp()))
+        if (_shard.LacksMemory(metadata, before) || (upgrade.Count > 0 && _shard.RefusesGrowth()))
             return new ApiError(ErrorCode.CoordinatorNotAvailable);
         if (metadata.SubscribedTopicRegex is { Length: > 0 } expression && expression != before?.SubscribedTopicRegex
             && !TopicExpressions.IsValid(expression, out string? problem))

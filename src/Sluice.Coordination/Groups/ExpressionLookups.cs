@@ -79,7 +79,7 @@ internal sealed class ExpressionLookups(GroupShard shard)
         {
             if (topics is null || group.Subscriptions.SubscribersOf(expression) == 0) continue; // if it took too long, nothing changes
             resolved.TryGetValue(expression, out ResolvedExpression? before);
-            if (GroupMemory.Of(topics) > GroupMemory.Of(before?.Topics ?? []) && shard.IsMemoryUsedUp())
+            if (GroupMemory.Of(topics) > GroupMemory.Of(before?.Topics ?? []) && shard.RefusesGrowth())
             {
                 decision.Note(new ShardNote(NoteKind.AssignmentPostponed, id));
                 isComplete = false; // so that the lookup is repeated

@@ -10,8 +10,9 @@ namespace Sluice.Coordination.Groups;
 internal static class GroupMemory
 {
     private const int BytesOfGroup = 500;
-    private const int BytesOfMember = 500;
+    private const int BytesOfMember = 800;
     private const int BytesOfOffset = 100;
+    private const int BytesOfOffsetTable = 160;
     private const int BytesOfText = 24;
     private const int BytesOfTargetPartition = 24;
     private const int BytesOfOwnedPartition = 100; // the group also keeps who owns it
@@ -59,7 +60,11 @@ internal static class GroupMemory
     /// <summary>What a list of topics takes.</summary>
     public static long Of(List<string> topics) => topics.Sum(Of);
 
-    public static long Of(in CommittedOffset offset) => BytesOfOffset + Of(offset.Metadata);
+    /// <summary>What a group takes because it has offsets, and again for each of their topics.</summary>
+    public static long OfOffsetTable(string? group = null) => BytesOfOffsetTable + Of(group);
+
+    /// <summary>Most offsets have no metadata, and share one empty text.</summary>
+    public static long Of(in CommittedOffset offset) => BytesOfOffset + (offset.Metadata.Length == 0 ? 0 : Of(offset.Metadata));
 
     /// <summary>What a text takes, for example a member id that nobody has used yet.</summary>
     public static long Of(string? text) => text is null ? 0 : BytesOfText + (sizeof(char) * (long)text.Length);

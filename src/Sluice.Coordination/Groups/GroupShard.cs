@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Coordination.Offsets;
 using Sluice.Coordination.Shards;
 using Sluice.Coordination.ShareGroups;
@@ -53,17 +54,14 @@ public sealed class GroupShard : CoordinatorShard
     /// <summary>All groups, in no particular order.</summary>
     public IReadOnlyCollection<Group> Groups => _groups.Values;
 
-    /// <summary>The memory that groups, members and committed offsets take (<see cref="GroupMemory"/>).</summary>
-    public long HeldBytes { get; internal set; }
-
-    /// <summary>Returns true if the groups of this node take so much memory that they may not take more.</summary>
-    public Func<bool> IsMemoryUsedUp { get; init; } = static () => false;
+    /// <summary>The account for all groups, members and committed offsets of the node (<see cref="GroupMemory"/>).</summary>
+    public MemoryAccount Memory { get; init; } = MemoryAccount.Fixed();
 
     /// <summary>
-    /// The memory for the offsets of open transactions, which the shards of a lane share. It is separate from <see cref="HeldBytes"/>, so
-    /// that these offsets can't block other commits, and a transaction can replace offsets while <see cref="IsMemoryUsedUp"/>.
+    /// The memory for the offsets of open transactions, which the shards of a lane share. It is separate from <see cref="Memory"/>, so
+    /// that these offsets can't block other commits, and a transaction can replace offsets while groups get no more memory.
     /// </summary>
-    public FairShare PendingMemory { get; init; } = new(long.MaxValue);
+    public FairShare PendingMemory { get; init; } = new(MemoryAccount.Fixed());
 
     /// <summary>
     /// The number of changes of the cluster so far. Loading the groups counts as one, because topics may have changed while nobody was the
@@ -73,8 +71,10 @@ public sealed class GroupShard : CoordinatorShard
 
     /// <summary>Returns true if a member is new, or says more than before, and there is no memory for that. Clients try again.</summary>
     internal bool LacksMemory(ConsumerGroupMemberMetadataValue member, ConsumerGroupMemberMetadataValue? before) =>
-        !ReferenceEquals(member, before) && IsMemoryUsedUp()
-        && (before is null || GroupMemory.Of(member) > GroupMemory.Of(before));
+        !ReferenceEquals(member, before) && (before is null || GroupMemory.Of(member) > GroupMemory.Of(before)) && RefusesGrowth();
+
+    /// <summary>Returns true if groups get no more memory. That counts as a refusal, so ask only for what would need more.</summary>
+    internal bool RefusesGrowth() => !Memory.Admits(0);
 
     /// <summary>Finds a group of any type.</summary>
     public bool TryFind(string id, [NotNullWhen(true)] out Group? group) => _groups.TryGetValue(id, out group);

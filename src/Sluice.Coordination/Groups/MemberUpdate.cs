@@ -129,7 +129,7 @@ internal sealed class MemberUpdate
             if (member != Member && member != Replaced) assignment.Add(member.Id, member.Metadata, member.Target, member.Current);
         }
         assignment.Add(MemberId, Metadata, Target, Current);
-        if (assignment.TryWrite(epoch, mayGrow: !Shard.IsMemoryUsedUp()) is { } targets) return (epoch, targets[MemberId]);
+        if (assignment.TryWrite(epoch, Shard.Memory) is { } targets) return (epoch, targets[MemberId]);
         Postpone(decision);
         return (Group.AssignmentEpoch, target);
     }

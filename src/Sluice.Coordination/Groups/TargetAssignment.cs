@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Coordination.Assignors;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Messages;
@@ -21,14 +22,14 @@ internal sealed class TargetAssignment(ConsumerGroup group, Decision decision)
     /// Writes the records, and returns the new target assignment of each member. Returns null and writes nothing if the group would take
     /// more memory than it may.
     /// </summary>
-    public Dictionary<string, PartitionSet>? TryWrite(int epoch, bool mayGrow)
+    public Dictionary<string, PartitionSet>? TryWrite(int epoch, MemoryAccount memory)
     {
         if (group.Subscriptions.Size > MaxMixedSubscriptions && !_members.TrueForAll(one => SubscribesAsFirst(one.Metadata))) return null;
         _members.Sort(static (left, right) => string.CompareOrdinal(left.Id, right.Id));
         string name = PartitionAssignors.Choose(
             _members.Select(static member => member.Metadata.ServerAssignor), decision.Cluster.SettingsOf(group.Id).ConsumerAssignors);
         PartitionSet[] targets = PartitionAssignors.Find(name)!.Assign(DescribeMembers());
-        if (!mayGrow && NeedsMemory(targets)) return null;
+        if (!memory.HasRoom(0) && NeedsMemory(targets) && !memory.Admits(0)) return null;
         var byMember = new Dictionary<string, PartitionSet>(StringComparer.Ordinal);
         for (int i = 0; i < targets.Length; i++)
         {

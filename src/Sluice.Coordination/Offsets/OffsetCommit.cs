@@ -41,7 +41,7 @@ internal sealed class OffsetCommit(
         if (!Exists(topic, partition)) return ErrorCode.UnknownTopicOrPartition;
         if (_groupError is { } error and not ErrorCode.None) return error;
         if (metadata?.Length > _maxMetadataLength) return ErrorCode.OffsetMetadataTooLarge; // Kafka counts characters, too
-        if (LacksPendingMemory || ((_isMemoryUsedUp ??= IsMemoryUsedUp()) && NeedsMemory(topic.Name, partition, metadata)))
+        if (LacksPendingMemory || ((_isMemoryUsedUp ??= IsMemoryUsedUp()) && LacksMemory(topic.Name, partition, metadata)))
             return ErrorCode.CoordinatorNotAvailable; // clients try again
         decision.Write(OffsetRecords.Create(groupId, topic.Name, new CommittedOffset(
             partition, offset, leaderEpoch, metadata ?? "", decision.NowMs, expireTimestampMs, topic.Id)));
@@ -53,13 +53,14 @@ internal sealed class OffsetCommit(
 
     private bool IsMemoryUsedUp()
     {
-        if (!shard.IsMemoryUsedUp()) return false;
+        if (shard.Memory.HasRoom(0)) return false;
         shard.Offsets.TryFind(groupId, out _offsets); // only once, because the id may be long
         return true;
     }
 
-    private bool NeedsMemory(string topic, int partition, string? metadata) =>
-        _offsets is null || !_offsets.TryFind(topic, partition, out CommittedOffset old) || metadata?.Length > old.Metadata.Length;
+    private bool LacksMemory(string topic, int partition, string? metadata) =>
+        (_offsets is null || !_offsets.TryFind(topic, partition, out CommittedOffset old) || metadata?.Length > old.Metadata.Length)
+        && shard.RefusesGrowth();
 
     private ErrorCode CheckGroup()
     {

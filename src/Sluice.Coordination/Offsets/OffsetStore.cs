@@ -187,8 +187,18 @@ public sealed class OffsetStore
 
     private void Set(in OffsetKey key, in CommittedOffset offset)
     {
-        if (!_groups.TryGetValue(key.Group, out GroupOffsets? group)) _groups.Add(key.Group, group = new GroupOffsets());
-        if (!group.TryFind(key.Topic, out TopicOffsets? topic)) topic = group.Add(Share(key.Topic));
+        if (!_groups.TryGetValue(key.Group, out GroupOffsets? group))
+        {
+            _groups.Add(key.Group, group = new GroupOffsets());
+            _shard.HeldBytes += GroupMemory.OfOffsetTable(key.Group);
+        }
+
+        if (!group.TryFind(key.Topic, out TopicOffsets? topic))
+        {
+            topic = group.Add(Share(key.Topic));
+            _shard.HeldBytes += GroupMemory.OfOffsetTable();
+        }
+
         if (topic.TryFind(offset.Partition, out CommittedOffset old)) _shard.HeldBytes -= GroupMemory.Of(in old);
         _shard.HeldBytes += GroupMemory.Of(in offset);
         topic.Set(in offset);
@@ -198,8 +208,13 @@ public sealed class OffsetStore
     {
         if (!_groups.TryGetValue(key.Group, out GroupOffsets? group)) return;
         if (group.TryFind(key.Topic, key.Partition, out CommittedOffset old)) _shard.HeldBytes -= GroupMemory.Of(in old);
+        int topics = group.Topics.Count;
         group.Remove(key.Topic, key.Partition);
-        if (group.Topics.Count == 0 && _groups.Remove(key.Group)) _groups.TrimIfSparse();
+        if (group.Topics.Count < topics) _shard.HeldBytes -= GroupMemory.OfOffsetTable();
+        if (group.Topics.Count > 0) return;
+        _groups.Remove(key.Group);
+        _groups.TrimIfSparse();
+        _shard.HeldBytes -= GroupMemory.OfOffsetTable(key.Group);
     }
 
     private static long ExpireTimestampMs(OffsetCommitRequest request, Decision decision) => request.RetentionTimeMs == DefaultRetentionTime

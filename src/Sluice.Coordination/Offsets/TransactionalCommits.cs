@@ -57,6 +57,6 @@ public static class TransactionalCommits
     {
         long bytes = shard.Offsets.Pending.EstimateGrowth(request.ProducerId, request.GroupId, request.Topics.SelectMany(
             static topic => topic.Partitions, static (topic, one) => (topic.Name, one.PartitionIndex, one.CommittedMetadata ?? "")));
-        return bytes == 0 || shard.PendingMemory.HasRoom(user, bytes);
+        return bytes == 0 || shard.PendingMemory.Admits(user, bytes);
     }
 }

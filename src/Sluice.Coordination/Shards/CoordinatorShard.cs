@@ -9,6 +9,9 @@ public abstract class CoordinatorShard
     /// <summary>The timers of the shard. They start to fire when it is loaded.</summary>
     public ShardTimers Timers { get; } = new();
 
+    /// <summary>The memory that the shard takes, by estimate. Its host counts it in an account.</summary>
+    public long HeldBytes { get; internal set; }
+
     /// <summary>Applies a record that is in the log.</summary>
     /// <param name="record">The record.</param>
     /// <param name="producerId">

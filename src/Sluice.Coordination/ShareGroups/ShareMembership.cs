@@ -163,6 +163,6 @@ public sealed class ShareMembership(GroupShard shard)
 
         // The group must stay empty while an administrator changes its offsets. Clients try again after both errors.
         if (group.Change?.Requester is not null) return new(ErrorCode.CoordinatorLoadInProgress);
-        return GroupMemory.Of(member) > GroupMemory.Of(before) && shard.IsMemoryUsedUp() ? new(ErrorCode.CoordinatorNotAvailable) : null;
+        return GroupMemory.Of(member) > GroupMemory.Of(before) && shard.RefusesGrowth() ? new(ErrorCode.CoordinatorNotAvailable) : null;
     }
 }

@@ -21,7 +21,7 @@ public sealed class ShareOffsets(GroupShard shard)
             Responses = error.IsFailure ? [] : request.Topics.ConvertAll(topic => Collect(topic, to, offsets, decision.Cluster)),
         };
         PartitionSet partitions = PartitionSet.Create(offsets.Keys);
-        if (partitions.Except(group.Stored.Initialized).Count > 0 && shard.IsMemoryUsedUp()) error = new(ErrorCode.CoordinatorNotAvailable);
+        if (partitions.Except(group.Stored.Initialized).Count > 0 && shard.RefusesGrowth()) error = new(ErrorCode.CoordinatorNotAvailable);
         if (error.IsFailure || offsets.Count == 0)
         {
             decision.Respond(to, error.IsFailure ? new() { ErrorCode = (short)error.Code, ErrorMessage = error.Text } : response);

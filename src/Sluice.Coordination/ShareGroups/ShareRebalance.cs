@@ -37,7 +37,7 @@ internal sealed class ShareRebalance(GroupShard shard, ShareGroup group, ShareMe
         long hash = MetadataHash.Of(topics, decision.Cluster);
         PartitionSet subscribed = StoredPartitions.PartitionsOf(topics.Select(decision.Cluster.FindTopic));
         PartitionSet missing = subscribed.Except(group.Stored.Initialized);
-        bool initializes = missing.Count > 0 && group.Change is null && decision.Now >= group.RetryAt && !shard.IsMemoryUsedUp();
+        bool initializes = missing.Count > 0 && group.Change is null && decision.Now >= group.RetryAt && !shard.RefusesGrowth();
 
         // Each attempt to initialize has a new epoch, so that a late request of an earlier one can't reset a state that is in use.
         string? reason = hasNewTopics ? (member.Session is null ? "has joined" : "has another subscription")
@@ -74,7 +74,7 @@ internal sealed class ShareRebalance(GroupShard shard, ShareGroup group, ShareMe
         PartitionSet[] targets = SimpleAssignor.Assign(members, group.Stored.Initialized, decision.Cluster);
 
         // Members with the same topics never need more than this, so they can take over partitions while the memory is used up.
-        if (targets.Sum(static target => target.Count) > group.Stored.Initialized.Count + members.Length && shard.IsMemoryUsedUp())
+        if (targets.Sum(static target => target.Count) > group.Stored.Initialized.Count + members.Length && shard.RefusesGrowth())
         {
             decision.Note(new ShardNote(NoteKind.AssignmentPostponed, group.Id));
             return null;

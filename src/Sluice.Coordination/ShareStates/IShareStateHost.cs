@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Coordination.Shards;
 
 namespace Sluice.Coordination.ShareStates;
@@ -7,8 +8,8 @@ public interface IShareStateHost
 {
     long LogEndOffset { get; }
 
-    /// <summary>How much of their memory the shards of this lane use. At 1, it is used up.</summary>
-    double MemoryUse { get; }
+    /// <summary>The account for the states of all shards of the node.</summary>
+    MemoryAccount Memory { get; }
 
     /// <summary>False if the view is older than this leadership. It may then lack topics that the last coordinator knew.</summary>
     bool IsCurrent(IClusterView cluster);

@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Messages;
 
@@ -13,16 +14,11 @@ public sealed class ShareStateShard(IShareStateHost host, int updatesPerSnapshot
     /// <summary>A snapshot with so many ranges fits into a batch of the default size. No setting allows as many record locks.</summary>
     private const int MaxBatches = 40_000;
 
-    /// <summary>The rest of the memory is for the share partitions that exist.</summary>
-    private const double MemoryUseForNewStates = 0.75;
-
     private static readonly ShareStateResult NoMemory = ShareStateResult.Failure(
         ErrorCode.CoordinatorNotAvailable, "The memory for share partitions is used up. Delete unused share groups, or add memory.");
 
     private readonly Dictionary<ShareKey, StoredState> _states = [];
     private StateCleaner? _cleaner;
-
-    public long HeldBytes { get; private set; }
 
     /// <summary>
     /// Lists how far each share partition that has a start has come: that offset, plus the number of finished records behind it. The rest
@@ -58,7 +54,7 @@ public sealed class ShareStateShard(IShareStateHost host, int updatesPerSnapshot
         bool exists = _states.TryGetValue(key, out StoredState stored);
         if (exists && stateEpoch != -1 && stateEpoch < stored.State.StateEpoch) return ShareStateResult.Failure(ErrorCode.FencedStateEpoch);
         if (CheckPartition(key, decision) is { } failure) return failure;
-        if (!exists && host.MemoryUse >= MemoryUseForNewStates) return NoMemory;
+        if (!exists && !host.Memory.Admits(0)) return NoMemory;
 
         // A repeated request may arrive when members have begun to consume.
         if (exists && stateEpoch == stored.State.StateEpoch && startOffset == -1) return ShareStateResult.Done;
@@ -88,7 +84,7 @@ public sealed class ShareStateShard(IShareStateHost host, int updatesPerSnapshot
             change = change with { StartOffset = state.StartOffset, DeliveryCompleteCount = state.DeliveryCompleteCount };
         int batches = change.Batches.Count is 0 or > MaxBatches ? change.Batches.Count : state.After(change).Batches.Count;
         if (batches > MaxBatches) return ShareStateResult.Failure(ErrorCode.InvalidRequest, "The share partition has too many ranges.");
-        if (batches > state.Batches.Count && host.MemoryUse >= 1) return NoMemory;
+        if (batches > state.Batches.Count && !host.Memory.Admits(0, MemoryNeed.Pressing)) return NoMemory;
         Store(key, stored, change with { LeaderEpoch = state.LeaderEpoch }, decision); // only a read brings a new leader
         return ShareStateResult.Done;
     }

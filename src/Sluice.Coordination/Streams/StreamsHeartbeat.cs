@@ -58,7 +58,7 @@ internal sealed class StreamsHeartbeat(
                 ErrorCode.GroupMaxSizeReached, $"The streams group has reached its maximum capacity of {_settings.MaxSize} members.");
         }
         bool grows = _member is null || (Metadata != _member.Metadata && StreamsMemory.Of(Metadata) > StreamsMemory.Of(_member.Metadata));
-        return grows && shard.IsMemoryUsedUp() ? new ApiError(ErrorCode.CoordinatorNotAvailable) : null; // clients try again
+        return grows && shard.RefusesGrowth() ? new ApiError(ErrorCode.CoordinatorNotAvailable) : null; // clients try again
     }
 
     private ApiError? CheckEpoch()
@@ -134,7 +134,7 @@ internal sealed class StreamsHeartbeat(
         List<TaskId> stateful = [.. _topology.Subtopologies.Where(static part => part.StateChangelogTopics.Count > 0).SelectMany(TasksOf)];
         int standbys = Math.Min(_settings.StandbyReplicas, members.DistinctBy(static one => one.Process).Count() - 1);
         long counted = group.ReservedTasks + members.Sum(static one => one.Target?.Count ?? 0);
-        if (tasks.Count + ((long)stateful.Count * standbys) > counted && shard.IsMemoryUsedUp())
+        if (tasks.Count + ((long)stateful.Count * standbys) > counted && shard.RefusesGrowth())
         {
             decision.Note(new ShardNote(NoteKind.AssignmentPostponed, group.Id));
             return null;

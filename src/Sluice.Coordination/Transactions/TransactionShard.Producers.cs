@@ -22,12 +22,12 @@ public sealed partial class TransactionShard
                 return new(ErrorCode.ConcurrentTransactions);
             }
         }
-        else if (!Memory.HasRoomForId(user, id))
+        else if (!Memory.AdmitsId(user, id))
         {
             ExpireIdleIds(user, decision);
 
             // Ids from the log may be anybody's. One user alone must not be able to make them expire.
-            if (Memory.IsFullFor(user, id)) ExpireIdleIds(user: "", decision);
+            if (Memory.IsFullFor(id)) ExpireIdleIds(user: "", decision);
             return new(RefuseForMemory(id, user, decision));
         }
 
@@ -45,7 +45,7 @@ public sealed partial class TransactionShard
         TransactionState state = transaction.State;
         TopicPartition[] added = [.. partitions.Where(partition => !state.Has(partition)).Distinct()];
         if (added.Length == 0 && state.IsOngoing) return ErrorCode.None;
-        if (!Memory.HasRoomForPartitions(transaction.Owner, added.Length)) return RefuseForMemory(id, transaction.Owner, decision);
+        if (!Memory.AdmitsPartitions(transaction.Owner, added.Length)) return RefuseForMemory(id, transaction.Owner, decision);
 
         TransactionState ongoing = state.IsOngoing
             ? state with { Partitions = [.. state.Partitions, .. added], Version = version }

@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Messages;
 
@@ -20,13 +21,17 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
 
     private const int SearchIntervalMs = 60_000;
 
+    /// <summary>Each id that is about to be deleted needs a timer, so only so many are at once.</summary>
+    private const int MaxExpiring = 1_000;
+
     private readonly Dictionary<string, Transaction> _transactions = new(StringComparer.Ordinal);
     private readonly MarkerStart _markerStart = new(writeMarkers);
     private readonly HashSet<string> _searchedUsers = new(StringComparer.Ordinal);
+    private ShardTimer? _expiry;
     private Instant _nextSearch;
     private TransactionMemory? _counted; // null while another lane loads the shard
 
-    public TransactionMemory Memory { get; init; } = new(long.MaxValue);
+    public TransactionMemory Memory { get; init; } = new(MemoryAccount.Fixed(), MemoryAccount.Fixed());
 
     /// <inheritdoc/>
     public override void Apply(in CoordinatorRecord record, long producerId)
@@ -36,7 +41,7 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
         if (record.Value is TransactionLogValue value)
         {
             TransactionState state = TransactionState.Read(value);
-            if (transaction is null) _transactions.Add(id, transaction = new Transaction(id, state, OnDue));
+            if (transaction is null) _transactions.Add(id, transaction = new Transaction(id, state));
             transaction.State = state;
             if (state.Status is TransactionStatus.Empty or TransactionStatus.Ongoing) transaction.AwaitsSuccessor = false;
             transaction.End = state.IsEnding ? new(id, new(state.Producer, state.IsCommit, state.Version), state.Partitions) : null;
@@ -44,7 +49,7 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
         }
         else if (transaction is not null)
         {
-            ShardTimers.Cancel(transaction.Timer);
+            StopTimer(transaction);
             _transactions.Remove(id);
             _transactions.TrimIfSparse();
         }
@@ -113,11 +118,50 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
     {
         TransactionSettings settings = decision.Cluster.Transactions;
         TransactionState state = transaction.State;
-        Instant due = state.IsEnding ? decision.Now.PlusMs(RetryMs)
-            : state.IsOngoing ? CheckAfter(state.StartedMs, state.TimeoutMs, settings.AbortIntervalMs, decision)
-            : CheckAfter(state.UpdatedMs, settings.ExpirationMs, settings.ExpirationIntervalMs, decision);
-        Timers.Set(transaction.Timer, due);
+        if (state is { IsOngoing: false, IsEnding: false })
+        {
+            StopTimer(transaction);
+            ExpireAt(transaction, CheckAfter(state.UpdatedMs, settings.ExpirationMs, settings.ExpirationIntervalMs, decision));
+            return;
+        }
+
+        transaction.ExpiresAt = Instant.Never;
+        Instant due = state.IsEnding
+            ? decision.Now.PlusMs(RetryMs)
+            : CheckAfter(state.StartedMs, state.TimeoutMs, settings.AbortIntervalMs, decision);
+        Timers.Set(TimerOf(transaction), due);
         if (transaction.End is { IsStarted: false } end) decision.Respond(_markerStart, end);
+    }
+
+    private ShardTimer TimerOf(Transaction transaction) => transaction.Timer ??= new(decision => OnDue(transaction, decision));
+
+    private static void StopTimer(Transaction transaction)
+    {
+        if (transaction.Timer is { } timer) ShardTimers.Cancel(timer);
+        transaction.Timer = null;
+    }
+
+    private void ExpireAt(Transaction transaction, Instant due)
+    {
+        transaction.ExpiresAt = due;
+        _expiry ??= new(FindExpired);
+        if (due < _expiry.Due) Timers.Set(_expiry, due);
+    }
+
+    private void FindExpired(Decision decision)
+    {
+        int left = MaxExpiring;
+        Instant next = Instant.Never;
+        foreach (Transaction transaction in _transactions.Values)
+        {
+            if (transaction.Timer is not null) continue;
+            if (transaction.ExpiresAt <= decision.Now && left-- > 0) Timers.Set(TimerOf(transaction), decision.Now);
+            else next = Instant.Min(next, transaction.ExpiresAt);
+            if (left < 0) break;
+        }
+
+        // If more have expired, the next search comes behind the deletions of this one.
+        if (next != Instant.Never) Timers.Set(_expiry!, left < 0 ? decision.Now.PlusMs(RetryMs) : next);
     }
 
     private void OnDue(Transaction transaction, Decision decision)
@@ -160,7 +204,7 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
         foreach (Transaction transaction in _transactions.Values)
         {
             if (transaction.Owner != user || transaction.State is not { IsOngoing: false, IsEnding: false } state) continue;
-            if (decision.NowMs - state.UpdatedMs >= ShortExpirationMs) Timers.Set(transaction.Timer, decision.Now);
+            if (decision.NowMs - state.UpdatedMs >= ShortExpirationMs) ExpireAt(transaction, decision.Now);
         }
     }
 
@@ -169,7 +213,7 @@ public sealed partial class TransactionShard(Func<long?> takeProducerId, Action<
         Transaction transaction = _transactions[id];
         if (transaction.Owner == user) return;
         _counted?.Remove(transaction);
-        transaction.Owner = user;
+        transaction.Owner = Memory.ShareName(user);
         _counted?.Add(transaction);
     });
 

@@ -8,6 +8,9 @@ namespace Sluice.Metadata.Images;
 /// </summary>
 public sealed record MetadataImage
 {
+    /// <summary>The memory that a broker needs for a replica, even if its log is empty.</summary>
+    public const int BytesOfReplica = 4_000;
+
     public static readonly MetadataImage Empty = new();
 
     public Provenance Provenance { get; init; } = Provenance.None;
@@ -22,18 +25,12 @@ public sealed record MetadataImage
     public ProducerIdsImage ProducerIds { get; init; } = ProducerIdsImage.Empty;
     public SecurityImage Security { get; init; } = SecurityImage.Empty;
 
-    /// <summary>An estimate of the memory that a node needs for all that clients have added.</summary>
-    public long HeldBytes => MetadataMemory.Of(Topics) + SettingBytes + AclAndUserBytes + Security.TokenBytes;
+    /// <summary>The part of <see cref="HeldBytes"/> for ACLs and users.</summary>
+    public long AclAndUserBytes => Security.Rules.HeldBytes + Security.ScramBytes;
 
     /// <summary>The part of <see cref="HeldBytes"/> for settings and quotas.</summary>
     internal long SettingBytes { get; init; }
 
-    private long AclAndUserBytes => Security.Rules.HeldBytes + Security.ScramBytes;
-
-    /// <summary>
-    /// True if this image needs more memory than the one before, and more than the limit. ACLs and users may exceed the limit by a
-    /// sixteenth, so that whoever has filled the metadata can still be locked out.
-    /// </summary>
-    public bool HasGrownBeyond(long maxBytes, MetadataImage before) =>
-        HeldBytes > before.HeldBytes && HeldBytes - maxBytes > (AclAndUserBytes > before.AclAndUserBytes ? maxBytes / 16 : 0);
+    /// <summary>Estimates the memory that a node needs for all that clients have added, with the replicas that it has of it.</summary>
+    public long HeldBytes(int nodeId) => MetadataMemory.Of(Topics, nodeId) + SettingBytes + AclAndUserBytes + Security.TokenBytes;
 }

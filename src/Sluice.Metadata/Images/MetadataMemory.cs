@@ -8,13 +8,14 @@ internal static class MetadataMemory
 {
     private const int BytesOfAcl = 1_000;
     private const int BytesOfTopic = 2_000;
-    private const int BytesOfPartition = 5_000; // mostly for its log, even if that is empty
+    private const int BytesOfPartition = 1_000; // mostly for its record while a snapshot is written
     private const int BytesOfSetting = 400;
     private const int BytesOfCredential = 700;
     private const int BytesOfName = 64;
     private const int BytesOfCharacter = 2 * sizeof(char); // the controller and the committed image have texts of their own
 
-    public static long Of(TopicsImage topics) => ((long)topics.Count * BytesOfTopic) + ((long)topics.PartitionCount * BytesOfPartition);
+    public static long Of(TopicsImage topics, int nodeId) => ((long)topics.Count * BytesOfTopic)
+        + ((long)topics.PartitionCount * BytesOfPartition) + ((long)topics.CountReplicas(nodeId) * MetadataImage.BytesOfReplica);
 
     public static long Of(ScramKey key, ScramImage? credential) =>
         credential is null ? 0 : BytesOfCredential + OfName(key.User) + (2L * credential.Salt.Length);

@@ -19,6 +19,11 @@ public sealed record TopicsImage
     /// <summary>How many partitions all topics have.</summary>
     public int PartitionCount { get; private init; }
 
+    private ImmutableSortedDictionary<int, int> ReplicasByBroker { get; init; } = ImmutableSortedDictionary<int, int>.Empty;
+
+    /// <summary>Returns how many replicas a broker has.</summary>
+    public int CountReplicas(int brokerId) => ReplicasByBroker.GetValueOrDefault(brokerId);
+
     public TopicImage? Find(string name) => ByName.TryGetValue(name, out TopicImage? topic) ? topic : null;
 
     public TopicImage? Find(Uuid id) => ById.TryGetValue(id, out TopicImage? topic) ? topic : null;
@@ -32,19 +37,39 @@ public sealed record TopicsImage
     {
         ImmutableSortedDictionary<string, TopicImage>.Builder names = ByName.ToBuilder();
         ImmutableSortedDictionary<Uuid, TopicImage>.Builder ids = ById.ToBuilder();
+        ImmutableSortedDictionary<int, int>.Builder replicas = ReplicasByBroker.ToBuilder();
         int partitions = PartitionCount;
         foreach (TopicImage topic in removed)
         {
             partitions -= topic.Partitions.Length;
+            CountReplicas(topic, null, replicas);
             names.Remove(topic.Name);
             ids.Remove(topic.Id);
         }
         foreach (TopicImage topic in put)
         {
             partitions += topic.Partitions.Length - (Find(topic.Id)?.Partitions.Length ?? 0);
+            CountReplicas(ids.GetValueOrDefault(topic.Id), topic, replicas);
             names[topic.Name] = topic;
             ids[topic.Id] = topic;
         }
-        return new TopicsImage { ByName = names.ToImmutable(), ById = ids.ToImmutable(), PartitionCount = partitions };
+        return new TopicsImage
+        {
+            ByName = names.ToImmutable(),
+            ById = ids.ToImmutable(),
+            PartitionCount = partitions,
+            ReplicasByBroker = replicas.ToImmutable(),
+        };
+    }
+
+    private static void CountReplicas(TopicImage? before, TopicImage? after, ImmutableSortedDictionary<int, int>.Builder counts)
+    {
+        for (int i = 0; i < Math.Max(before?.Partitions.Length ?? 0, after?.Partitions.Length ?? 0); i++)
+        {
+            (PartitionImage? old, PartitionImage? current) = (before?.Partition(i), after?.Partition(i));
+            if (ReferenceEquals(old, current)) continue;
+            foreach (int broker in old?.Replicas ?? []) counts[broker]--;
+            foreach (int broker in current?.Replicas ?? []) counts[broker] = counts.GetValueOrDefault(broker) + 1;
+        }
     }
 }

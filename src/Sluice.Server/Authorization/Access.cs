@@ -22,7 +22,7 @@ internal readonly struct Access
     public Access(Caller caller, NodeAuthorizer node, AclRules? acls, ApiKey api, RequestContext context)
     {
         (Caller, _node, Acls, Api, ReceivedAt) = (caller, node, acls, api, context.ReceivedAt);
-        _needs = ApiNeeds.Find(api, context.Listener.Kind)!;
+        _needs = ApiNeeds.Find(api, context.Listener.Kind)!.Needs;
     }
 
     public Caller Caller { get; }

@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Server.Network;
 using Sluice.Server.Producing;
@@ -22,9 +23,9 @@ internal sealed class BlockingPool
     private uint _turns; // of the two queues
     private int _next;
 
-    public BlockingPool(IScheduler scheduler, int workers, int maxPlainBytes, long maxRequestBytes, Action<Lane, Exception> fault)
+    public BlockingPool(IScheduler scheduler, int workers, int maxPlainBytes, MemoryAccount requests, Action<Lane, Exception> fault)
     {
-        Requests = new WaitingRequests(maxRequestBytes);
+        Requests = requests;
         _workers = new Worker[workers];
         for (int i = 0; i < _workers.Length; i++)
         {
@@ -36,7 +37,7 @@ internal sealed class BlockingPool
     }
 
     /// <summary>Requests that wait for a worker, or for their next step.</summary>
-    public WaitingRequests Requests { get; }
+    public MemoryAccount Requests { get; }
 
     /// <summary>Lets so many workers do the work from now on. Returns false if there are no threads for all. For one lane only.</summary>
     public bool TryResize(int workers)

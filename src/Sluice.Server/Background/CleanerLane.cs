@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Server.Partitions;
 using Sluice.Storage.Compaction;
@@ -28,6 +29,7 @@ internal sealed partial class CleanerLane
     private bool _isWorking;
     private Partition? _partition;
     private LogCompaction? _compaction;
+    private long _tableBytes;
     private bool _isReplacing;
     private Instant _begun;
     private Instant? _restingSince; // if there was nothing to do
@@ -43,7 +45,8 @@ internal sealed partial class CleanerLane
 
     private CleanerServices Services => _cleaner.Services;
 
-    private CleanerSettings Settings => CleanerSettings.Of(Services.Settings(), _cleaner.LaneCount, Services.MaxTableBytes);
+    private CleanerSettings Settings =>
+        CleanerSettings.Of(Services.Settings(), _cleaner.LaneCount, Services.Memory.LimitBytes(MemoryNeed.Optional));
 
     public void Start()
     {
@@ -86,6 +89,7 @@ internal sealed partial class CleanerLane
     {
         _partition = partition;
         CompactionLimits limits = Settings.Limits;
+        Services.Memory.Add(_tableBytes = limits.MapBytes);
         long expiryNowMs = Services.ExpiryClock.TimeMs(Lane.Now, Lane.NowMs);
         partition.RunAsWriter(Lane, (log, nowMs) => log.BeginCompaction(limits, nowMs, expiryNowMs, !partition.AreAllInSync), compaction =>
         {
@@ -199,6 +203,8 @@ internal sealed partial class CleanerLane
     {
         if (!_isReplacing) _compaction?.Dispose();
         if (_partition is not null) _cleaner.Return(_partition);
+        Services.Memory.Release(_tableBytes);
+        _tableBytes = 0;
         _isReplacing = false;
         _compaction = null;
         _partition = null;

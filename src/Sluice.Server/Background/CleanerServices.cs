@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Metadata.Configs;
 using Sluice.Server.Partitions;
 using Sluice.Storage.Logs;
@@ -15,8 +16,8 @@ internal sealed record CleanerServices
     /// <summary>Returns the current settings of the node.</summary>
     public required Func<BrokerConfigLayers> Settings { get; init; }
 
-    /// <summary>The most memory for the tables of keys of all lanes, even if the settings allow more.</summary>
-    public required long MaxTableBytes { get; init; }
+    /// <summary>The account for the tables of keys of all lanes. It may allow less than the settings.</summary>
+    public required MemoryAccount Memory { get; init; }
 
     /// <summary>Says which tombstones are old enough to go.</summary>
     public required ExpiryClock ExpiryClock { get; init; }

@@ -1,12 +1,12 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Server.Partitions;
 using Sluice.Server.Replicas;
 using Sluice.Server.Settings;
 using Sluice.Server.Telemetry;
 using Sluice.Storage.Logs;
-using Sluice.Storage.Producers;
 
 namespace Sluice.Server.Background;
 
@@ -17,7 +17,7 @@ namespace Sluice.Server.Background;
 internal sealed class Housekeeping
 {
     private const long DeletionIntervalMs = 1_000;
-    private const long ProducerLimitIntervalMs = 5_000;
+    private const long MemoryIntervalMs = 5_000;
     private const long SpaceIntervalMs = 5_000;
 
     /// <summary>
@@ -33,7 +33,7 @@ internal sealed class Housekeeping
     private readonly ActionTimer _deletionTimer;
     private readonly RetentionTask _retention;
     private readonly Action<Partition> _requestFlush;
-    private readonly ProducerBudget _producers;
+    private readonly MemoryAccount _producers;
     private readonly List<Action> _onWritten = []; // the callbacks of those who wait for the next checkpoints
     private bool _areLogsOpen;
     private bool _hasStopped;
@@ -48,7 +48,7 @@ internal sealed class Housekeeping
         _deletions = new DelayedDeletions(directories, log);
         _deletionTimer = new ActionTimer(DeleteNext);
         _retention = new RetentionTask(ExpiryClock, Delete, OnSegmentsDeleted, log);
-        _producers = directories[0].ProducerBudget; // the same in all directories
+        _producers = directories[0].ProducerMemory; // the same in all directories
         _requestFlush = requestFlush;
         var lane = new LaneSettings("housekeeping", MailboxCapacity: 65_536);
         Lane = scheduler.Create(lane, PassiveLaneOwner.Instance, transport: null, fault);
@@ -64,6 +64,9 @@ internal sealed class Housekeeping
 
     /// <summary>The time for all who delete old records. Each round of the retention is one of its rounds.</summary>
     public ExpiryClock ExpiryClock { get; } = new();
+
+    /// <summary>Lets caches give back memory that others may soon need.</summary>
+    public Action? ShrinkCaches { get; init; }
 
     /// <summary>Deletes a renamed file or folder after its delay. Can be called from any lane.</summary>
     public void Delete(PendingDeletion deletion) => Lane.Post(lane => _deletions.Add(deletion, lane.Now));
@@ -148,7 +151,11 @@ internal sealed class Housekeeping
         Repeat(_settings.HighWatermarkCheckpointIntervalMs, _settings.HighWatermarkCheckpointIntervalMs, _ => WriteHighWatermarks());
         Repeat(_settings.ProducerIdExpirationCheckIntervalMs, _settings.ProducerIdExpirationCheckIntervalMs,
             lane => _retention.ExpireProducers(Partitions(), lane));
-        Repeat(ProducerLimitIntervalMs, ProducerLimitIntervalMs, lane => _retention.LimitProducers(_producers, Partitions(), lane));
+        Repeat(MemoryIntervalMs, MemoryIntervalMs, lane =>
+        {
+            ShrinkCaches?.Invoke(); // first, because that may save the producers
+            _retention.LimitProducers(_producers, Partitions(), lane);
+        });
         foreach (SpaceGauge space in Spaces.Values) Repeat(SpaceIntervalMs, SpaceIntervalMs, _ => space.Refresh());
         if (_settings.FlushSchedulerIntervalMs < long.MaxValue / 2) // otherwise the setting turns the task off
         {

@@ -23,7 +23,8 @@ internal static partial class RetentionLogMessages
     public static partial void SegmentMissing(this ILogger log, long baseOffset, TopicPartition partition, string path);
 
     [LoggerMessage(139, LogLevel.Warning,
-        "The logs remember so many producers that they forget the longest idle ones before producer.id.expiration.ms is over. If such a "
-        + "producer repeats a batch, it is written twice. Look for applications that create many producers, or add memory.")]
-    public static partial void ProducersForgotten(this ILogger log);
+        "The account producers gets no more memory, so {Partition} has forgotten its {Count} longest idle producers before "
+        + "producer.id.expiration.ms was over. Other partitions may do so too. If such a producer repeats a batch, it is written twice. "
+        + "Look for applications that create many producers, or add memory.")]
+    public static partial void ProducersForgotten(this ILogger log, TopicPartition partition, int count);
 }

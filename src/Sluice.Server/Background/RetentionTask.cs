@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Server.Hosting;
 using Sluice.Server.Partitions;
 using Sluice.Storage.Logs;
-using Sluice.Storage.Producers;
 
 namespace Sluice.Server.Background;
 
@@ -16,10 +16,10 @@ namespace Sluice.Server.Background;
 internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> delete, Action onDeleted, ILogger logger)
 {
     private const long MaxIdleMs = 24 * 3600 * 1000;
-    private const long ShortestIdleMs = 5 * 60 * 1000; // producers repeat a batch for two minutes by default
+    private const long ShortestIdleMs = 15 * 60 * 1000; // by default, Java repeats a batch for two minutes, and librdkafka for five
 
     private readonly Dictionary<LogDirectory, StrongBox<int>> _unfinished = []; // the number of logs that are still to be visited
-    private readonly LogLimit _warnings = new(lines: 1, periodMs: 3_600_000);
+    private readonly LogLimit _warnings = new(lines: 1, periodMs: 60_000);
     private (Instant Now, long NowMs)? _lastRound;
     private long _maxIdleMs = MaxIdleMs;
 
@@ -45,15 +45,14 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
         });
     }
 
-    /// <summary>While the logs remember many producers, forgets idle ones after a shorter time with each call.</summary>
-    public void LimitProducers(ProducerBudget budget, IEnumerable<Partition> partitions, Lane lane)
+    /// <summary>While the memory is nearly used up, forgets idle ones after a shorter time with each call.</summary>
+    public void LimitProducers(MemoryAccount memory, IEnumerable<Partition> partitions, Lane lane)
     {
-        if (!budget.IsHalfUsed)
+        if (memory.HasRoom(0, MemoryNeed.Idle))
         {
             _maxIdleMs = MaxIdleMs;
             return;
         }
-        if (_warnings.TryTake(lane.Now, out _)) logger.ProducersForgotten();
         _maxIdleMs = Math.Max(ShortestIdleMs, _maxIdleMs / 2);
         ExpireProducers(partitions, lane, _maxIdleMs);
     }
@@ -61,8 +60,9 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
     public void ExpireProducers(IEnumerable<Partition> partitions, Lane lane, long maxIdleMs = long.MaxValue) =>
         VisitLogs(partitions, lane, (log, current) =>
         {
-            using var held = log.Lock.EnterScope();
-            log.ExpireProducers(current.NowMs, maxIdleMs);
+            int forgotten;
+            using (log.Lock.EnterScope()) forgotten = log.ExpireProducers(current.NowMs, maxIdleMs);
+            if (forgotten > 0 && _warnings.TryTake(current.Now, out _)) logger.ProducersForgotten(log.Partition, forgotten);
         });
 
     /// <summary>

@@ -44,7 +44,7 @@ internal sealed class ActiveController(
         var own = new ControllerSettings(services.Settings.NodeId, services.ClusterId, settings)
         {
             ComputeTokenHmac = services.Settings.TokenKey is { } key ? key.ComputeHmac : null,
-            MaxTokenBytes = Math.Min(services.MaxImageBytes / 4, MaxTokenBytes),
+            MaxTokenBytes = Math.Min(services.MaxRecordBytes, MaxTokenBytes),
         };
         return new Controller(own, image);
     }

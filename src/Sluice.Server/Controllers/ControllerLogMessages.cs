@@ -18,10 +18,6 @@ internal static partial class ControllerLogMessages
     [LoggerMessage(44, LogLevel.Information, "Broker {Id} has ended, because its machine refuses connections to its port. It is fenced.")]
     public static partial void BrokerEnded(this ILogger log, int id);
 
-    [LoggerMessage(43, LogLevel.Warning, "A change of the metadata was refused: topics, settings and quotas would need more than "
-        + "{MaxBytes} bytes, an eighth of the memory. Delete some of them, or give the node more memory.")]
-    public static partial void MetadataTooLarge(this ILogger log, long maxBytes);
-
     [LoggerMessage(49, LogLevel.Information, "{Change}")]
     public static partial void MetadataChanged(this ILogger log, string change);
 

@@ -14,20 +14,27 @@ namespace Sluice.Server.Controllers;
 /// </summary>
 internal abstract class ControllerWork
 {
+    /// <summary>The error for a change that a node has no memory for. Clients may repeat it, and know that nothing has changed.</summary>
+    public const ErrorCode NoMemory = ErrorCode.ThrottlingQuotaExceeded;
+
     /// <summary>
-    /// Called if the request failed: with NOT_CONTROLLER or REQUEST_TIMED_OUT if no controller has decided it, with POLICY_VIOLATION if the
-    /// metadata would become too large, and with UNKNOWN_SERVER_ERROR if the decision failed or its records cannot be written.
+    /// Called if the request failed: with NOT_CONTROLLER or REQUEST_TIMED_OUT if no controller has decided it, with
+    /// <see cref="NoMemory"/> if the metadata doesn't fit, and with UNKNOWN_SERVER_ERROR if the decision failed or its records cannot be
+    /// written.
     /// </summary>
     public abstract void OnRefused(ErrorCode error, Lane lane);
 
     /// <summary>About how much memory the request takes until it is finished.</summary>
     internal long HeldBytes { get; init; }
 
+    /// <summary>About how many partitions the request creates.</summary>
+    internal int NewPartitions { get; init; }
+
     /// <summary>True unless a node has made the request for itself. Only the requests of clients are counted.</summary>
     internal bool IsFromClient => HeldBytes > 0;
 
     /// <summary>Called when the request is finished.</summary>
-    internal Action<ControllerWork>? OnFinished { get; set; }
+    internal Action? OnFinished { get; set; }
 
     /// <summary>How long the request waits while there is no active controller. By default, it does not wait.</summary>
     internal virtual Instant WaitsUntil => default;
@@ -46,7 +53,7 @@ internal abstract class ControllerWork
     /// <summary>Passes on the response or the error. If that throws, only this request is affected.</summary>
     internal void Finish(ErrorCode error, Lane lane, ILogger log)
     {
-        OnFinished?.Invoke(this);
+        OnFinished?.Invoke();
         try
         {
             if (error == ErrorCode.None) Respond(lane);

@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Coordination.Shards;
 using Sluice.Metadata.Images;
@@ -32,6 +33,9 @@ internal abstract class Coordinator<TShard>(
     public CoordinatorLanes Lanes => lanes;
 
     public CoordinatorServices Services => services;
+
+    /// <summary>Where <see cref="CoordinatorShard.HeldBytes"/> is counted. Null if the shards count by themselves, for each user.</summary>
+    protected virtual MemoryAccount? ShardMemory => null;
 
     protected LoopShards[] Loops { get; private set; } = [];
 
@@ -97,13 +101,14 @@ internal abstract class Coordinator<TShard>(
     /// <param name="share">Where the memory is counted, if that does not depend on the number of parts.</param>
     public void SubmitAll<TItem, TPart>(
         RequestContext context, IReadOnlyList<TItem> items, Func<TItem, int?> partitionOf,
-        Func<TItem, Action<TPart>, ShardCall<TShard, TPart>> createCall, Action<TPart[]> onComplete, WaitingRequests? share = null)
+        Func<TItem, Action<TPart>, ShardCall<TShard, TPart>> createCall, Action<TPart[]> onComplete, MemoryAccount? share = null)
     {
         share ??= items.Count > 1 ? lanes.RequestsToMany : lanes.Requests;
-        long calls = Math.Min(items.Count, share.LimitBytes / BytesOfCall);
+        long calls = Math.Min(items.Count, share.LimitBytes() / BytesOfCall);
         long bytes = context.HeldBytes + (calls * BytesOfCall);
         if (share.TryHold(bytes)) context.Held = new HeldMemory(share, bytes);
         else calls = 0;
+        if (calls > 0 && calls < items.Count) share.CountRefusal();
         context.CloseIfFails(all => ShardResponseCollector<TPart>.Run(all, Ask, onComplete), items);
 
         void Ask(TItem item, Action<TPart> onPart)
@@ -178,6 +183,7 @@ internal abstract class Coordinator<TShard>(
             shards.Hosts.Remove(partition.Name.Partition);
             Open(partition, leadership, shards);
         });
+        host.Memory = ShardMemory;
         host.OnNoted = (shard, note) => OnNoted(shards.Loop, shard, note);
         shards.Hosts.Add(partition.Name.Partition, host);
         Instant start = shards.Lane.Now;

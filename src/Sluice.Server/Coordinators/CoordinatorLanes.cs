@@ -1,16 +1,16 @@
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Server.Background;
-using Sluice.Server.Network;
+using Sluice.Server.Hosting;
 
 namespace Sluice.Server.Coordinators;
 
 /// <summary>The background lanes that all coordinators of a node share, and the memory for the requests that wait for them.</summary>
 internal sealed class CoordinatorLanes
 {
-    public CoordinatorLanes(IScheduler scheduler, int loaders, long maxRequestBytes, Action<Lane, Exception> fault)
+    public CoordinatorLanes(IScheduler scheduler, int loaders, MemoryShares memory, Action<Lane, Exception> fault)
     {
-        Requests = new WaitingRequests(maxRequestBytes / 2);
-        RequestsToMany = new WaitingRequests(maxRequestBytes / 2);
+        (Requests, RequestsToMany) = (memory.GroupRequests, memory.RequestsToManyGroups);
         Loaders = [.. Enumerable.Range(0, loaders).Select(i => Create($"shard-loader-{i}"))];
         Background = Create("coordinator-lookups");
 
@@ -23,10 +23,10 @@ internal sealed class CoordinatorLanes
     public Lane Background { get; }
 
     /// <summary>Requests that wait for a single shard, and their responses. Small ones don't count.</summary>
-    public WaitingRequests Requests { get; }
+    public MemoryAccount Requests { get; }
 
-    /// <summary>These are separate, so that a tool which reads all groups does not disturb their members.</summary>
-    public WaitingRequests RequestsToMany { get; }
+    /// <summary>Requests that wait for several shards, and their responses.</summary>
+    public MemoryAccount RequestsToMany { get; }
 
     /// <summary>Stops the lanes, when the processor loops have stopped.</summary>
     public void Stop(IScheduler scheduler)

@@ -34,7 +34,7 @@ internal static partial class CoordinatorLogMessages
     public static partial void OffsetsExpired(this ILogger log, int count, string group);
 
     [LoggerMessage(134, LogLevel.Warning,
-        "Group {Group} gets no new assignment. Either groups have used up their share of the memory: delete groups, or add memory. Or its "
+        "Group {Group} gets no new assignment. Either the account groups gets no more memory: delete groups, or add memory. Or its "
         + "members subscribe to more than two million topics together, and not all to the same: divide the group.")]
     public static partial void AssignmentPostponed(this ILogger log, string group);
 
@@ -45,7 +45,7 @@ internal static partial class CoordinatorLogMessages
     public static partial void TransactionTimedOut(this ILogger log, string id);
 
     [LoggerMessage(137, LogLevel.Warning,
-        "The transactional id {Id} must wait, because user {User} has used up its share of the memory for transactions. If the id is new, "
+        "The transactional id {Id} must wait, because there is no more memory for the transactions of user {User}. If the id is new, "
         + "ids of this user that were idle for an hour expire now. Use fewer ids, lower transactional.id.expiration.ms, or add memory.")]
     public static partial void TransactionRefused(this ILogger log, string id, string user);
 

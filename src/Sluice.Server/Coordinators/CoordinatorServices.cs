@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Coordination.Shards;
+using Sluice.Server.Hosting;
 using Sluice.Server.Partitions;
 
 namespace Sluice.Server.Coordinators;
@@ -25,8 +26,7 @@ internal sealed record CoordinatorServices
     /// <summary><c>offsets.commit.timeout.ms</c>: how long a response may wait for its records to be committed.</summary>
     public required int CommitTimeoutMs { get; init; }
 
-    /// <summary>The most memory that all groups may take. If they take more, only what is smaller than before is accepted.</summary>
-    public long MaxGroupBytes { get; init; } = long.MaxValue;
+    public required MemoryShares Memory { get; init; }
 
     public required ILogger Log { get; init; }
 }

@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
 using Sluice.Metadata.Acls;
@@ -14,6 +15,7 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
 {
     public const string Topic = "__consumer_offsets";
 
+    private readonly MemoryAccount _pendingOffsets = services.Memory.PendingOffsets;
     private Dictionary<ProcessorLoop, FairShare> _pendingMemory = [];
     private TopicsImage? _topics;
     private AclRules? _acls; // they decide which topics a regular expression finds
@@ -24,10 +26,12 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
     /// <summary>The number of lanes that have shards.</summary>
     public int LoopCount => Loops.Length;
 
+    protected override MemoryAccount ShardMemory { get; } = services.Memory.Groups;
+
     public override void UseLoops(IReadOnlyList<ProcessorLoop> loops)
     {
         base.UseLoops(loops);
-        _pendingMemory = loops.ToDictionary(static loop => loop, _ => new FairShare(Services.MaxGroupBytes / loops.Count / 4));
+        _pendingMemory = loops.ToDictionary(static loop => loop, _ => new FairShare(_pendingOffsets));
     }
 
     /// <summary>
@@ -63,7 +67,7 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
 
     protected override GroupShard CreateShard(ShardHost<GroupShard> host, LoopShards shards) => new()
     {
-        IsMemoryUsedUp = () => HeldBytes(shards) > Services.MaxGroupBytes / Loops.Length,
+        Memory = ShardMemory,
         PendingMemory = _pendingMemory[shards.Loop],
         ChangeShareStates = change => new StateChangeRun(change, ShareStates!.ClientOf(shards.Loop), host).Continue(),
     };
@@ -71,13 +75,5 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
     protected override void OnNoted(ProcessorLoop loop, GroupShard shard, ShardNote note)
     {
         if (note.Kind == NoteKind.Rebalance && shard.TryFind(note.Group, out Group? group)) loop.Counters.Rebalances[(int)group.Type]++;
-    }
-
-    /// <summary>Returns the memory that the groups of a loop take. Only for its lane.</summary>
-    private static long HeldBytes(LoopShards shards)
-    {
-        long bytes = 0;
-        foreach (ShardHost<GroupShard> host in shards.Hosts.Values) bytes += host.Shard?.HeldBytes ?? 0;
-        return bytes;
     }
 }

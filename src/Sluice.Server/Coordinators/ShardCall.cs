@@ -32,7 +32,7 @@ internal sealed class ShardCall<TShard, TResponse>(
     public void Decide(TShard shard, Decision decision)
     {
         EndWait();
-        if (_held is { HasRoom: false }) Refuse(ErrorCode.CoordinatorNotAvailable);
+        if (_held?.AdmitsPart() == false) Refuse(ErrorCode.CoordinatorNotAvailable);
         else decide(shard, this, decision);
     }
 

@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Errors;
@@ -30,6 +31,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
     private TShard? _shard;
     private (IShardWork<TShard> Work, Decision Decision)? _appending;
     private ErrorCode _closedFor;
+    private long _countedBytes;
     private bool _hasApplied;
     private bool _isTimerWaiting;
 
@@ -62,6 +64,9 @@ internal sealed class ShardHost<TShard> : LaneTimer
 
     /// <summary>Gets each note for the metrics, also those that the log leaves out.</summary>
     public Action<TShard, ShardNote>? OnNoted { get; set; }
+
+    /// <summary>Where the shard is counted, from its load until it is closed.</summary>
+    public MemoryAccount? Memory { get; set; }
 
     /// <summary>The log was read. The shard takes requests from now on.</summary>
     public void OnLoaded(TShard shard)
@@ -101,6 +106,7 @@ internal sealed class ShardHost<TShard> : LaneTimer
         foreach (PendingRequest waiting in _shard.TakeWaiting()) waiting.Refuse(reason);
         _shard.OnClosed();
         _shard = null;
+        CountMemory();
         _background.Clear();
     }
 
@@ -127,10 +133,23 @@ internal sealed class ShardHost<TShard> : LaneTimer
 
     private void Continue()
     {
-        while (_appending is null && _shard is { } shard && _waiting.TryDequeue(out IShardWork<TShard>? work)) Decide(shard, work);
+        while (_appending is null && _shard is { } shard && _waiting.TryDequeue(out IShardWork<TShard>? work))
+        {
+            CountMemory(); // the decision may ask whether there is room
+            Decide(shard, work);
+        }
+
+        CountMemory();
         if (_shard is null || _isTimerWaiting) return;
         Instant due = _shard.Timers.NextDue;
         if (due != Instant.Never && (!IsArmed || due < Due)) _lane.Arm(this, due);
+    }
+
+    private void CountMemory()
+    {
+        long heldBytes = _shard?.HeldBytes ?? 0;
+        Memory?.Add(heldBytes - _countedBytes);
+        _countedBytes = heldBytes;
     }
 
     private void Decide(TShard shard, IShardWork<TShard> work)

@@ -1,38 +1,35 @@
+using Sluice.Base.Buffers;
 using Sluice.Server.Authorization;
 
 namespace Sluice.Server.Fetching;
 
 /// <summary>Keeps the fetch operations of one loop, so that requests can use their arrays again. Only that loop may use it.</summary>
-/// <param name="maxWaitingBytes">The most memory that the partitions of waiting fetches may take.</param>
-internal sealed class FetchPool(long maxWaitingBytes)
+/// <param name="memory">Counts the partitions of waiting fetches. Each request of a session has its own list of them.</param>
+internal sealed class FetchPool(MemoryAccount memory)
 {
     private const int MaxKept = 1024;
 
     /// <summary>The partitions of all kept operations together. They take about 20 MB, and a single request could have millions.</summary>
     private const int MaxKeptPartitions = 100_000;
 
-    /// <summary>
-    /// The partitions of all waiting fetches together, if there is so much memory. A session can have hundreds of thousands, and each of
-    /// its requests has its own list.
-    /// </summary>
-    private const int MaxWaitingPartitions = 1_000_000;
-
     /// <summary>About what a partition of a waiting fetch takes.</summary>
     private const int BytesPerPartition = 250;
 
-    private readonly long _maxWaitingPartitions = Math.Min(MaxWaitingPartitions, maxWaitingBytes / BytesPerPartition);
+    /// <summary>Smaller changes stay with the loop, so that ordinary fetches write nothing that all loops share.</summary>
+    private const int ReportedBytes = 64 << 10;
+
     private readonly Stack<FetchOperation> _spare = new();
     private int _partitions;
-    private int _waitingPartitions;
+    private long _unreportedBytes;
 
     public AllowedTopics AllowedTopics { get; } = new();
 
     /// <summary>Returns false if a fetch with this many partitions must respond at once, because too many wait already.</summary>
-    public bool MayWait(int partitions) => _waitingPartitions + partitions <= _maxWaitingPartitions;
+    public bool MayWait(int partitions) => memory.Admits(_unreportedBytes + ((long)partitions * BytesPerPartition));
 
-    public void BeginWait(int partitions) => _waitingPartitions += partitions;
+    public void BeginWait(int partitions) => Count(partitions);
 
-    public void EndWait(int partitions) => _waitingPartitions -= partitions;
+    public void EndWait(int partitions) => Count(-partitions);
 
     public FetchOperation Rent()
     {
@@ -46,5 +43,13 @@ internal sealed class FetchPool(long maxWaitingBytes)
         if (_spare.Count >= MaxKept || _partitions + operation.Capacity > MaxKeptPartitions) return;
         _partitions += operation.Capacity;
         _spare.Push(operation);
+    }
+
+    private void Count(long partitions)
+    {
+        _unreportedBytes += partitions * BytesPerPartition;
+        if (Math.Abs(_unreportedBytes) < ReportedBytes) return;
+        memory.Add(_unreportedBytes);
+        _unreportedBytes = 0;
     }
 }

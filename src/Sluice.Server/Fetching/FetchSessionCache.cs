@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 
 namespace Sluice.Server.Fetching;
 
@@ -7,7 +8,7 @@ namespace Sluice.Server.Fetching;
 /// In a full cache, a new session can replace one that was not used for two minutes, or one with fewer partitions. A follower's session can
 /// also replace any consumer's. If nothing can be replaced, the client goes on without a session. All loops share the cache and its lock.
 /// </summary>
-internal sealed class FetchSessionCache(int slots, IRandomSource random, long maxBytes)
+internal sealed class FetchSessionCache(int slots, IRandomSource random, MemoryAccount memory)
 {
     /// <summary>After this time without a request, any other session may replace one. Kafka uses the same time.</summary>
     private const long EvictableAfterMs = 120_000;
@@ -17,7 +18,6 @@ internal sealed class FetchSessionCache(int slots, IRandomSource random, long ma
 
     private readonly Lock _gate = new();
     private readonly Dictionary<int, FetchSession> _sessions = [];
-    private long _bytes;
     private long _evictions;
 
     /// <summary>Returns the session with this id, or null.</summary>
@@ -57,12 +57,13 @@ internal sealed class FetchSessionCache(int slots, IRandomSource random, long ma
         lock (_gate)
         {
             if (_sessions.GetValueOrDefault(session.Id) != session) return false;
-            _bytes += session.Bytes - session.CachedBytes;
+            memory.Add(session.Bytes - session.CachedBytes);
             (session.CachedCount, session.CachedBytes) = (session.Count, session.Bytes);
-            while (_bytes > maxBytes || session.Count > MaxPartitions)
+            while (!memory.HasRoom(0, MemoryNeed.Optional) || session.Count > MaxPartitions)
             {
                 // Here, many partitions are no reason to evict others.
                 if (session.Count <= MaxPartitions && TryEvict(session.IsPrivileged, partitionCount: 0, now)) continue;
+                if (session.Count <= MaxPartitions) memory.CountRefusal();
                 Drop(session.Id);
                 return false;
             }
@@ -78,6 +79,20 @@ internal sealed class FetchSessionCache(int slots, IRandomSource random, long ma
             long partitions = 0;
             foreach (FetchSession session in _sessions.Values) partitions += session.CachedCount;
             return (_sessions.Count, partitions, _evictions);
+        }
+    }
+
+    /// <summary>Closes the sessions that were unused for longest, until they have given back what others may need.</summary>
+    public void Shrink()
+    {
+        lock (_gate)
+        {
+            foreach (FetchSession session in _sessions.Values.OrderBy(static session => session.LastUsed))
+            {
+                if (memory.HasRoom(0, MemoryNeed.Optional)) return;
+                _evictions++;
+                Drop(session.Id);
+            }
         }
     }
 
@@ -99,7 +114,7 @@ internal sealed class FetchSessionCache(int slots, IRandomSource random, long ma
     private bool Drop(int id)
     {
         if (!_sessions.Remove(id, out FetchSession? session)) return false;
-        _bytes -= session.CachedBytes;
+        memory.Release(session.CachedBytes);
         return true;
     }
 }

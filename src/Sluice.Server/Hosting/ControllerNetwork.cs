@@ -33,9 +33,9 @@ internal sealed class ControllerNetwork
         var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), seams.Memory.Overdraft);
         var connections = new ConnectionAdmission(descriptors);
         var log = new NetworkLog(seams.Loggers.Network, seams.Scheduler);
-        var state = new LoopState(static _ => { }, maxPlainBytes: 0, maxWaitingFetchBytes: 0, seams.Scheduler.Time);
+        var state = new LoopState(static _ => { }, maxPlainBytes: 0, waitingFetches: MemoryAccount.Fixed(0), seams.Scheduler.Time);
         ApiTable table = ControllerApis.Table(metadata, quotas);
-        var dispatcher = new RequestDispatcher(table, view, quotas, new HeapGuard(seams), state);
+        var dispatcher = new RequestDispatcher(table, view, quotas, new HeapGuard(seams), seams.MemoryWarnings, state);
         Loop = new ProcessorLoop("controller", limits, dispatcher, connections, memory, log) { ColdReader = new NoColdReads() };
         Loop.Start(seams.Scheduler, seams.Transport, new LaneSettings("", MailboxCapacity: 65_536), fault);
         _acceptor = new Acceptor([Loop], connections, log, new ControllerLimits(view).Read, view.Current.LimitedHosts);

@@ -43,13 +43,14 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
         Metadata = NodeMetadata.Open(settings, seams, directories, _security, clientResponses: null, OnFault);
         Metadata.AddPublisher(this);
         _network = new ControllerNetwork(
-            settings, seams, _view, Metadata, new QuotaMeters(settings.Quotas, seams.Scheduler.Time),
+            settings, seams, _view, Metadata, new QuotaMeters(settings.Quotas, seams.Scheduler.Time, seams.Memory.QuotaMeters),
             seams.Descriptors.Connections, OnFault);
         _network.Listen(settings, _security);
         Telemetry = new NodeTelemetry(_view, Metadata, [_network.Loop], seams.Scheduler.Time, ReadState)
         {
             Spaces = [new SpaceGauge(directories.Metadata, Metadata.Lane)],
             Certificates = _security.Certificates,
+            Memory = seams.Memory.Ledger.Accounts,
         };
     }
 
@@ -65,6 +66,7 @@ internal sealed class ControllerNode : INode, IMetadataPublisher
     /// <inheritdoc cref="INode.Open"/>
     public static ControllerNode Open(BrokerSettings settings, NodeSeams seams)
     {
+        seams = seams.WithOwnMemory();
         LogDirectories directories = LogDirectories.Open(settings, seams, Clock.NowMs(seams.Scheduler.Time));
         try
         {

@@ -1,10 +1,10 @@
+using Sluice.Base.Buffers;
 using Sluice.Server.Quorum;
 using Sluice.Server.Settings;
 using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Logs;
-using Sluice.Storage.Producers;
 
 namespace Sluice.Server.Hosting;
 
@@ -41,12 +41,16 @@ internal sealed class LogDirectories : IDisposable
     public static LogDirectories Open(BrokerSettings settings, NodeSeams seams, long nowMs)
     {
         DiskSettings disk = settings.Disk;
-        var services = new LogDirectoryServices(seams.Disk, new FileLeases(seams.Disk, seams.Descriptors.Logs),
-            new IndexBudget(disk.IndexCacheBytes, seams.Memory.Segments), seams.Random)
+        MemoryShares memory = seams.Memory;
+        bool hasReplicas = settings.Roles.HasFlag(ProcessRoles.Broker); // the metadata log alone is not worth any account
+        IndexBudget indexes = hasReplicas
+            ? new(memory.OpenIndexCache(disk.IndexCacheBytes), memory.Segments, memory.DenseIndexes)
+            : new(disk.IndexCacheBytes, memory.DenseIndexes);
+        var services = new LogDirectoryServices(seams.Disk, new FileLeases(seams.Disk, seams.Descriptors.Logs), indexes, seams.Random)
         {
             Interleave = seams.Scheduler.Interleave,
-            Producers = new ProducerBudget(seams.Memory.Producers),
-            MaxBatchBytes = seams.Memory.StoredBatch,
+            Producers = hasReplicas ? memory.Producers : MemoryAccount.Fixed(),
+            MaxBatchBytes = memory.StoredBatch,
         };
         List<LogDirectory> opened = [];
         try

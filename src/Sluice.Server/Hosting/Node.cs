@@ -56,6 +56,7 @@ public sealed class Node : INode
             Spaces = [.. directories.All.Select(
                 one => _parts.Housekeeping.Spaces.GetValueOrDefault(one) ?? new SpaceGauge(one, _parts.Metadata.Lane))],
             Certificates = _parts.Security.Certificates,
+            Memory = seams.Memory.Ledger.Accounts,
         };
         foreach (LogDirectory directory in directories.All) directory.OnOffline(OnDirectoryOffline);
     }
@@ -86,6 +87,7 @@ public sealed class Node : INode
     /// <inheritdoc cref="INode.Open"/>
     public static Node Open(BrokerSettings settings, NodeSeams seams)
     {
+        seams = seams.WithOwnMemory();
         long nowMs = Clock.NowMs(seams.Scheduler.Time);
         LogDirectories directories = LogDirectories.Open(settings, seams, nowMs);
         try

@@ -31,11 +31,11 @@ internal static class NodeCoordinators
             RequestFlush = requestFlush,
             Clock = () => Clock.Now(seams.Scheduler.Time),
             CommitTimeoutMs = settings.Int("offsets.commit.timeout.ms"),
-            MaxGroupBytes = seams.Memory.Groups,
+            Memory = seams.Memory,
             Log = seams.Loggers.Groups,
         };
         int lanes = Math.Min(settings.Int("group.coordinator.background.threads"), seams.LoopLimit);
-        return new GroupCoordinator(new CoordinatorLanes(seams.Scheduler, lanes, seams.Memory.GroupRequests, fault), services);
+        return new GroupCoordinator(new CoordinatorLanes(seams.Scheduler, lanes, seams.Memory, fault), services);
     }
 
     public static TransactionCoordinator CreateTransactions(BrokerSettings settings, NodeSeams seams, NodeParts parts) => new(new()
@@ -43,12 +43,11 @@ internal static class NodeCoordinators
         Groups = parts.Groups,
         ProducerIds = new ProducerIdAllocator(parts.Metadata, parts.View, settings.NodeId),
         Links = CreateLinks("transactions", settings, seams, parts),
-        MaxBytes = seams.Memory.Transactions,
     });
 
     public static ShareCoordinator CreateShareStates(BrokerSettings settings, NodeSeams seams, NodeParts parts) => new(
         parts.Groups.Lanes, parts.Groups.Services with { CommitTimeoutMs = settings.Int("share.coordinator.write.timeout.ms") },
-        CreateLinks("share-states", settings, seams, parts), parts.TopicCreation, seams.Memory.ShareStates);
+        CreateLinks("share-states", settings, seams, parts), parts.TopicCreation);
 
     private static BrokerLinks CreateLinks(string purpose, BrokerSettings settings, NodeSeams seams, NodeParts parts) =>
         new(parts.View, seams.Transport, new()

@@ -27,27 +27,29 @@ internal sealed class NodeNetwork
     {
         _seams = seams;
         _fault = fault;
-        var limits = new NetworkLimits(settings.Network).WithResponsesUpTo(seams.Memory.Response);
+        MemoryShares accounts = seams.Memory;
+        var limits = new NetworkLimits(settings.Network).WithResponsesUpTo(accounts.Response);
         int forControllers = settings.IsController ? seams.Descriptors.ForControllers : 0;
         Connections = new ConnectionAdmission(seams.Descriptors.Connections - forControllers);
-        var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), seams.Memory.Overdraft);
+        var memory = new MemoryBudget(limits.MemoryBudget(seams.MemoryBytes), accounts.Overdraft);
         var log = new NetworkLog(seams.Loggers.Network, seams.Scheduler);
         int workers = Math.Max(1, Math.Min(settings.Network.IoThreads, seams.LoopLimit));
         var loops = new ProcessorLoop[Math.Max(1, Math.Min(settings.Network.NetworkThreads, seams.LoopLimit))];
-        int maxPlainBytes = (int)Math.Min(seams.Memory.PlainBatches / (workers + loops.Length), Array.MaxLength);
-        Pool = new BlockingPool(seams.Scheduler, workers, maxPlainBytes, seams.Memory.PoolRequests, fault);
+        int maxPlainBytes = (int)Math.Min(accounts.PlainBatches / (workers + loops.Length), Array.MaxLength);
+        Pool = new BlockingPool(seams.Scheduler, workers, maxPlainBytes, accounts.PoolRequests, fault);
         ColdReads = new ColdReads(seams.Scheduler, directories, fault, seams.Log);
-        FetchSessions = new FetchSessionCache(settings.Fetch.SessionCacheSlots, seams.Random, seams.Memory.FetchSessions);
+        FetchSessions = new FetchSessionCache(settings.Fetch.SessionCacheSlots, seams.Random, accounts.FetchSessions);
+        accounts.FetchSessions.Shrink = FetchSessions.Shrink;
         if (settings.HasClientTelemetry)
-            ClientTelemetry = new ClientTelemetry(settings.Int("telemetry.max.bytes"), seams.Scheduler.Time, seams.Random);
+            ClientTelemetry = new(settings.Int("telemetry.max.bytes"), seams.Scheduler.Time, seams.Random, accounts.ClientMetrics);
         ApiTable table = ServedApis.Table(parts, directories, FetchSessions, ClientTelemetry, Pool);
-        Quotas = new QuotaMeters(settings.Quotas, seams.Scheduler.Time);
+        Quotas = new QuotaMeters(settings.Quotas, seams.Scheduler.Time, accounts.QuotaMeters);
         var heap = new HeapGuard(seams);
         var lane = new LaneSettings("", MailboxCapacity: 65_536, SpinNs: settings.Network.SpinUs * 1000);
         for (int i = 0; i < loops.Length; i++)
         {
-            var state = new LoopState(parts.RequestFlush, maxPlainBytes, seams.Memory.WaitingFetches / loops.Length, seams.Scheduler.Time);
-            var dispatcher = new RequestDispatcher(table, parts.View, Quotas, heap, state);
+            var state = new LoopState(parts.RequestFlush, maxPlainBytes, accounts.WaitingFetches, seams.Scheduler.Time);
+            var dispatcher = new RequestDispatcher(table, parts.View, Quotas, heap, seams.MemoryWarnings, state);
             loops[i] = new ProcessorLoop($"processor-{i}", limits, dispatcher, Connections, memory, log)
             {
                 ColdReader = ColdReads,

@@ -39,7 +39,10 @@ internal sealed class NodeParts
         DirectoryLanes = new DirectoryLanes(seams.Scheduler, directories.Data, settings.Disk.AppendsByLane, events.OnLaneFailed);
         Housekeeping = new Housekeeping(
             seams.Scheduler, settings.Disk, directories.Data, () => View.Current.Topics, RequestFlush, seams.Loggers.Logs,
-            events.OnLaneFailed);
+            events.OnLaneFailed)
+        {
+            ShrinkCaches = seams.Memory.Ledger.ShrinkCaches,
+        };
         Tiering = TieredStorage.Create(seams, this, events.OnLaneFailed);
         Cleaner = NodeReplicas.CreateCleaner(seams, events, this);
         Mover = new ReplicaMover(seams.Scheduler, new MoverServices
@@ -63,7 +66,7 @@ internal sealed class NodeParts
         Transactions = NodeCoordinators.CreateTransactions(settings, seams, this);
         TopicCreation = new AutoTopicCreation(Metadata, settings, seams.Loggers.Server);
         Groups.ShareStates = ShareStates = NodeCoordinators.CreateShareStates(settings, seams, this);
-        Sharing = new ShareDelivery(View, seams.Memory.ShareDelivery);
+        Sharing = new ShareDelivery(View, seams.Memory.ShareSessions, seams.Memory.ShareRequests);
         Network = new NodeNetwork(settings, seams, this, directories.Data, events.OnLaneFailed);
         Fetchers.UseLoops(Network.Loops);
         if (settings.IsController)

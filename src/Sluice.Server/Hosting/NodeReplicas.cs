@@ -32,7 +32,7 @@ internal static class NodeReplicas
     {
         Topics = () => parts.View.Current.Topics,
         Settings = () => parts.View.Current.TopicSettings.Layers,
-        MaxTableBytes = seams.Memory.Cleaner,
+        Memory = seams.Memory.CleanerKeys,
         ExpiryClock = parts.Housekeeping.ExpiryClock,
         RequestFlush = parts.RequestFlush,
         Delete = parts.Housekeeping.Delete,

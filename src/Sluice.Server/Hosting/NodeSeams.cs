@@ -4,6 +4,7 @@ using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Security;
 using Sluice.Security.OAuth;
+using Sluice.Server.Requests;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Remote;
 
@@ -40,8 +41,19 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
     /// <summary>What <c>KAFKA_OPTS</c> says.</summary>
     public JavaOptions Java { get; init; } = JavaOptions.None;
 
-    internal MemoryShares Memory => new(MemoryBytes);
+    /// <summary>The accounts of one node. Only seams from <see cref="WithOwnMemory"/> have them.</summary>
+    internal MemoryShares Memory { get; private init; } = null!;
+
+    /// <summary>Warns of what <see cref="Memory"/> has refused.</summary>
+    internal MemoryWarnings MemoryWarnings { get; private init; } = null!;
 
     /// <summary>The most processor loops that the node creates. By default that is the number of cores.</summary>
     public int LoopLimit { get; init; } = Environment.ProcessorCount;
+
+    /// <summary>Returns the seams for one start of one node, whose accounts begin empty.</summary>
+    internal NodeSeams WithOwnMemory()
+    {
+        var memory = new MemoryShares(MemoryBytes);
+        return this with { Memory = memory, MemoryWarnings = new MemoryWarnings(memory.Ledger, Log) };
+    }
 }

@@ -31,6 +31,9 @@ internal struct ProducePartition
     /// <summary>The error that the response reports.</summary>
     public ErrorCode Error;
 
+    /// <summary>True if the batch was refused because its log has no memory to remember its producer.</summary>
+    public bool LacksMemory;
+
     /// <summary>The offset of the first record, or −1 if there is an error.</summary>
     public long BaseOffset;
 

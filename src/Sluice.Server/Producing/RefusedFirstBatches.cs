@@ -21,7 +21,8 @@ internal sealed class RefusedFirstBatches
     /// <summary>
     /// Notes first batches that were refused, and refuses those that follow them. Runs after <see cref="ProduceRefusals"/>.
     /// </summary>
-    public void Check(ProduceOperation operation, Instant now)
+    /// <returns>False if a batch that lacks memory can't be noted. Memory may be free at any moment, so nothing must follow it.</returns>
+    public bool TryCheck(ProduceOperation operation, Instant now)
     {
         if (now >= _keptUntil) _lastRefused = null;
         foreach (ref readonly ProduceTopic topic in operation.Topics)
@@ -30,33 +31,39 @@ internal sealed class RefusedFirstBatches
             foreach (ref ProducePartition slot in operation.SlotsOf(topic))
             {
                 bool mayMatter = slot.Error == ErrorCode.None ? _lastRefused is not null : IsTemporary(slot.Error);
-                if (mayMatter) Check(operation, topic.Id, nameHash ??= Crc32C.Compute(operation.NameOf(topic)), ref slot, now);
+                if (mayMatter && !TryCheck(operation, topic.Id, nameHash ??= Crc32C.Compute(operation.NameOf(topic)), ref slot, now))
+                    return false;
             }
         }
+
+        return true;
     }
 
     private static bool IsTemporary(ErrorCode error) => error
         is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotLeaderOrFollower or ErrorCode.NotEnoughReplicas
         or ErrorCode.ThrottlingQuotaExceeded;
 
-    private void Check(ProduceOperation operation, Uuid topicId, uint nameHash, ref ProducePartition slot, Instant now)
+    private bool TryCheck(ProduceOperation operation, Uuid topicId, uint nameHash, ref ProducePartition slot, Instant now)
     {
         ReadOnlySpan<byte> records = operation.Context.Frame.Span.Slice(slot.RecordsStart, Math.Max(0, slot.RecordsLength));
-        if (!RecordBatchHeader.TryRead(records, out RecordBatchHeader header) || !header.HasProducerId) return;
+        if (!RecordBatchHeader.TryRead(records, out RecordBatchHeader header) || !header.HasProducerId) return true;
         var sender = new ProducerAtPartition(header.ProducerId, header.ProducerEpoch, topicId, nameHash, slot.Index);
         if (_lastRefused is null || !_lastRefused.TryGetValue(sender, out int refused))
         {
-            if (slot.Error == ErrorCode.None || header.BaseSequence != 0 || _lastRefused?.Count >= MaxEntries) return;
+            bool isFirst = header.BaseSequence == 0 || slot.LacksMemory; // then the log has forgotten the producer
+            if (slot.Error == ErrorCode.None || !isFirst) return true;
+            if (_lastRefused?.Count >= MaxEntries) return !slot.LacksMemory;
         }
         else if (slot.Error == ErrorCode.None && header.BaseSequence <= refused)
         {
             // The producer repeats a batch. That need not be its first one, which another leader may have accepted meanwhile.
             _lastRefused.Remove(sender);
-            return;
+            return true;
         }
         if (slot.Error == ErrorCode.None) slot.Refuse(ErrorCode.NotLeaderOrFollower);
         (_lastRefused ??= [])[sender] = header.BaseSequence;
         _keptUntil = now.PlusMs(KeptMs);
+        return true;
     }
 
     /// <summary>A producer and a partition. A request names a topic by its id or by its name, and the topic may not exist yet.</summary>

@@ -31,8 +31,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     private readonly ControllerTasks _tasks;
     private readonly RemoteController _remote;
     private readonly QuorumWatch _watch;
-    private readonly WaitingRequests _requests;
-    private readonly Action<ControllerWork> _onFinished;
+    private readonly MetadataAdmission _admission;
     private Action? _stopped;
     private volatile bool _hasCaughtUp;
     private bool _hasEnded; // because it was stopped or because it failed
@@ -56,8 +55,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
         if (services.Transport is { } transport) _raft.Connect(new RaftPeers(services, transport, Lane, addresses));
         _remote = new RemoteController(services, Lane, node, addresses, Decide);
         _watch = new QuorumWatch(services, _raft, addresses);
-        _requests = new WaitingRequests(services.MaxRequestBytes);
-        _onFinished = work => _requests.Release(work.HeldBytes);
+        _committed.Add(_admission = new MetadataAdmission(services));
     }
 
     public Lane Lane { get; }
@@ -133,10 +131,9 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     /// </summary>
     public bool TrySubmit(ControllerWork work)
     {
-        if (!_requests.TryHold(work.HeldBytes)) return false;
-        work.OnFinished = _onFinished;
+        if (!_admission.TryHold(work, LeaderId)) return false;
         if (Lane.TryPost(new Submission(this, work))) return true;
-        _onFinished(work);
+        work.OnFinished!();
         return false;
     }
 
@@ -294,7 +291,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
             (IReadOnlyList<MetadataRecord> records, bool isAtomic, kraftVersion) = work.DecideAndKeep(turn);
 
             // A small request of a client can lead to large records. Requests of brokers have no limit.
-            prepared = active.Prepare(records, isAtomic, lane, work.IsFromClient ? _services.MaxImageBytes / 4 : long.MaxValue);
+            prepared = active.Prepare(records, isAtomic, lane, work.IsFromClient ? _services.MaxRecordBytes : long.MaxValue);
         }
         catch (Exception e)
         {
@@ -306,11 +303,9 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
 
         if (turn.TryChangeVoters(_raft, () => work.Finish(ErrorCode.None, lane, _services.Log), lane)) return;
 
-        // Without a limit, clients could fill the memory, and a restart would not free it.
-        if (prepared.Next.Image.HasGrownBeyond(_services.MaxImageBytes, active.Controller.Image))
+        if (!_admission.Admits(active.Controller.Image, prepared.Next.Image))
         {
-            _services.Log.MetadataTooLarge(_services.MaxImageBytes);
-            work.Finish(ErrorCode.PolicyViolation, lane, _services.Log);
+            work.Finish(ControllerWork.NoMemory, lane, _services.Log);
             return;
         }
 

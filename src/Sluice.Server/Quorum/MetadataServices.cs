@@ -32,11 +32,14 @@ internal sealed record MetadataServices
     /// <summary>Memory for batches that are being appended.</summary>
     public required BufferPool Buffers { get; init; }
 
-    /// <summary>The most memory that topics, settings and quotas may need (<see cref="MetadataImage.HeldBytes"/>).</summary>
-    public long MaxImageBytes { get; init; } = long.MaxValue;
+    /// <summary>The account for the committed image (<see cref="MetadataImage.HeldBytes"/>).</summary>
+    public MemoryAccount Memory { get; init; } = MemoryAccount.Fixed();
 
-    /// <summary>How much memory the requests of clients that wait for the controller may take.</summary>
-    public long MaxRequestBytes { get; init; } = long.MaxValue;
+    /// <summary>The most bytes for the records of one client's request, and for all delegation tokens.</summary>
+    public long MaxRecordBytes { get; init; } = long.MaxValue;
+
+    /// <summary>The account for the requests of clients that wait for the controller.</summary>
+    public MemoryAccount RequestMemory { get; init; } = MemoryAccount.Fixed();
 
     public required IRandomSource Random { get; init; }
 

@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Metadata.Quotas;
 using Sluice.Server.Network;
 using Sluice.Server.Settings;
@@ -9,17 +10,16 @@ namespace Sluice.Server.Quotas;
 /// The meters of all owners of quotas on this node. All loops share them. The lock is taken only when a connection needs a new
 /// <see cref="ClientQuota"/>: at its first request, and after its client id, the rules or the meters have changed.
 /// </summary>
-internal sealed class QuotaMeters(QuotaSettings settings, TimeProvider time, int maxMeters = QuotaMeters.MaxMeters)
+internal sealed class QuotaMeters(QuotaSettings settings, TimeProvider time, MemoryAccount memory)
 {
-    /// <summary>About 50 MB. Clients choose their ids, so they could create any number of meters.</summary>
-    private const int MaxMeters = 100_000;
+    internal const int BytesOfMeter = 500;
 
     private const int FirstCleanup = 1024;
     private const int CleanupPauseMs = 1000;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(QuotaKind Kind, QuotaOwner Owner), QuotaMeter> _meters = [];
-    private int _cleanupAt = Math.Min(FirstCleanup, maxMeters);
+    private int _cleanupAt = FirstCleanup;
     private Instant _nextCleanup;
     private int _generation; // Changes when meters were removed, so that connections don't keep them.
 
@@ -63,14 +63,15 @@ internal sealed class QuotaMeters(QuotaSettings settings, TimeProvider time, int
     /// <summary>Creates a meter. If too many clients are active, the new ones share one, so that the quota still limits them.</summary>
     private QuotaMeter Create(QuotaKind kind, QuotaOwner owner)
     {
-        if (_meters.Count >= _cleanupAt && Now >= _nextCleanup) RemoveIdle();
-        if (_meters.Count >= maxMeters) owner = default;
+        if ((_meters.Count >= _cleanupAt || !memory.HasRoom(BytesOfMeter)) && Now >= _nextCleanup) RemoveIdle();
+        if (!memory.Admits(BytesOfMeter)) owner = default;
         if (_meters.TryGetValue((kind, owner), out QuotaMeter? shared)) return shared;
         IUsage usage = kind == QuotaKind.ControllerMutation
             ? new TokenBucket((double)settings.ControllerSamples * settings.ControllerWindowSeconds)
             : new SampledRate(settings.Samples, settings.WindowSeconds);
         var meter = new QuotaMeter(owner, usage, time);
         _meters.Add((kind, owner), meter);
+        memory.Add(BytesOfMeter);
         return meter;
     }
 
@@ -84,8 +85,9 @@ internal sealed class QuotaMeters(QuotaSettings settings, TimeProvider time, int
         {
             if (meter.IsIdle(periodMs)) _meters.Remove(key);
         }
+        memory.Set((long)_meters.Count * BytesOfMeter);
         if (_meters.Count < before) Volatile.Write(ref _generation, _generation + 1);
         _nextCleanup = Now.PlusMs(CleanupPauseMs);
-        _cleanupAt = Math.Min(maxMeters, Math.Max(FirstCleanup, _meters.Count * 2));
+        _cleanupAt = Math.Max(FirstCleanup, _meters.Count * 2);
     }
 }

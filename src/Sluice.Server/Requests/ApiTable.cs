@@ -23,14 +23,14 @@ internal sealed class ApiTable
         {
             if (!MessageCatalog.TryGet(handler.Key, out ApiInfo? schema))
                 throw new ArgumentException($"{handler.Key} has no schema", nameof(handlers));
-            Need[] needs = ApiNeeds.Find(handler.Key, listener)
+            ApiRules rules = ApiNeeds.Find(handler.Key, listener)
                 ?? throw new ArgumentException($"{handler.Key} has no row in {nameof(ApiNeeds)}", nameof(handlers));
-            if (!handler.IsGuarded && Array.Exists(needs, static need => need.Scope == NeedScope.Request))
+            if (!handler.IsGuarded && Array.Exists(rules.Needs, static need => need.Scope == NeedScope.Request))
                 throw new ArgumentException($"The handler of {handler.Key} would get requests without permission", nameof(handlers));
             // librdkafka needs to see Produce from version 0 on, although versions below 3 are refused (KAFKA-18659).
             short advertised = handler.Key == ApiKey.Produce ? (short)0 : schema.LowestVersion;
             short highest = servesUnstable ? schema.Request.HighestVersion : schema.HighestVersion;
-            _entries[(int)handler.Key] = new ApiEntry(handler, schema.LowestVersion, highest, advertised);
+            _entries[(int)handler.Key] = new ApiEntry(handler, rules, schema.LowestVersion, highest, advertised);
         }
     }
 

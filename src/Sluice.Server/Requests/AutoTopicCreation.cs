@@ -52,7 +52,8 @@ internal sealed partial class AutoTopicCreation(MetadataDriver driver, BrokerSet
             refusal = _refusals.GetValueOrDefault(topic.Name);
             if (!_underWay.Add(topic.Name)) return refusal;
         }
-        if (!driver.TrySubmit(new Creation(this, topic, client))) OnEnded(topic.Name);
+        int partitions = TopicNames.IsInternal(topic.Name) ? 0 : Math.Max(1, topic.NumPartitions);
+        if (!driver.TrySubmit(new Creation(this, topic, client) { NewPartitions = partitions })) OnEnded(topic.Name);
         return refusal;
     }
 

@@ -24,6 +24,12 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
     /// <summary>The longest time for which a request waits while there is no active controller. Kafka waits as long.</summary>
     private const int MaxWaitMs = 30_000;
 
+    /// <summary>The controller refuses a request that asks for more.</summary>
+    private const int MaxNewPartitions = 10_000;
+
+    /// <summary>Java's admin client repeats a creation as soon as this time is over.</summary>
+    private const int NoMemoryThrottleMs = 1_000;
+
     /// <summary>Decides on the metadata lane. Reads the controller's state but doesn't change it.</summary>
     protected abstract ControllerResult<TResponse> Decide(ControllerTurn turn, TRequest request, short version);
 
@@ -32,6 +38,14 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
 
     /// <summary>How long the client waits for a decision. A request that is older when its turn comes isn't decided any more.</summary>
     protected virtual int TimeoutMs(TRequest request) => int.MaxValue;
+
+    /// <summary>Returns about how many partitions the request creates.</summary>
+    protected virtual long CountNewPartitions(BrokerView view, TRequest request) => 0;
+
+    /// <summary>Returns the message and the throttle time for an error with which a whole request is refused.</summary>
+    protected static (string? Message, int ThrottleTimeMs) Explain(ErrorCode error) => error == ControllerWork.NoMemory
+        ? ("A node has no memory for more partitions. Delete unused topics, add brokers, or give them more memory.", NoMemoryThrottleMs)
+        : (null, 0);
 
     /// <summary>
     /// Removes the parts of a request that the caller has no permission for. Returns what adds their errors to the response. Both the
@@ -53,14 +67,13 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
         int timeoutMs = TimeoutMs(request);
         var work = new Work(driver, this, context, view.AccessOf(context), request, context.ReceivedAt.PlusMs(timeoutMs), complete)
         {
-            // Clients that have used up the memory must not keep brokers from the controller.
-            HeldBytes = context.ApiKey is ApiKey.BrokerHeartbeat or ApiKey.BrokerRegistration or ApiKey.AlterPartition
-                ? 0
-                : context.HeldBytes,
+            HeldBytes = ApiNeeds.Find(Key, context.Listener.Kind)!.Charge == ControllerCharge.Free ? 0 : context.HeldBytes,
+            NewPartitions = (int)Math.Min(CountNewPartitions(view, request), MaxNewPartitions),
             Effect = effect,
         };
         // A timeout of 0 is checked here, because the clock of the metadata lane may be behind the one of this loop.
-        if (timeoutMs <= 0 || !driver.TrySubmit(work)) work.OnRefused(ErrorCode.RequestTimedOut, context.Loop.Lane);
+        if (timeoutMs > 0 && driver.TrySubmit(work)) return;
+        work.OnRefused(timeoutMs > 0 && work.NewPartitions > 0 ? ControllerWork.NoMemory : ErrorCode.RequestTimedOut, context.Loop.Lane);
     }
 
     /// <inheritdoc/>

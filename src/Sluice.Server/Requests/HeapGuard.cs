@@ -1,7 +1,7 @@
-using System.Net;
-using Microsoft.Extensions.Logging;
+using System.Globalization;
 using Sluice.Base;
 using Sluice.Protocol;
+using Sluice.Server.Authorization;
 using Sluice.Server.Hosting;
 using Sluice.Server.Network;
 
@@ -9,10 +9,10 @@ namespace Sluice.Server.Requests;
 
 /// <summary>
 /// Refuses requests before the memory runs out, because a lane can't go on after that. The <see cref="MemoryShares"/> count what the node
-/// is known to keep. This class measures the heap instead, so it also stops what no share counts. From 3/4 of the memory on, it admits only
+/// is known to keep. This class measures the heap instead, so it also stops what no account has. From 3/4 of the memory on, it admits only
 /// what running applications need, and what frees memory. From 7/8 on, it admits only what keeps the cluster together. Any lane may use it.
 /// </summary>
-internal sealed partial class HeapGuard(NodeSeams seams)
+internal sealed class HeapGuard(NodeSeams seams)
 {
     /// <summary>Requests up to this size rely on an earlier measurement, because measuring costs more than such a request.</summary>
     private const int SmallFrameBytes = 64 << 10;
@@ -22,7 +22,6 @@ internal sealed partial class HeapGuard(NodeSeams seams)
 
     private const long MeasureMs = 10;
     private const long MinCollectMs = 1_000;
-    private const long WarnMs = 10_000;
 
     private readonly Lock _lock = new();
     private readonly long _limitBytes = seams.MemoryBytes;
@@ -30,48 +29,27 @@ internal sealed partial class HeapGuard(NodeSeams seams)
     private long _nextMeasureNs;
     private long _liveBytes; // What was left after the last collection.
     private Instant _nextCollect;
-    private Instant _nextWarning;
 
     /// <summary>Returns false if the node has too little memory for the request. Its API key must have been read.</summary>
-    public bool Admits(RequestContext request)
+    public bool Admits(RequestContext request, ApiPriority priority)
     {
         if (seams.Heap is not { } heap) return true;
         bool isSmall = request.Frame.Length <= SmallFrameBytes;
-        bool isForQuorum = request.Listener.Kind == ListenerKind.Controller && KeepsClusterTogether(request.ApiKey);
-        if (isSmall && isForQuorum) return true;
+        if (isSmall && priority == ApiPriority.Vital && request.Listener.Kind == ListenerKind.Controller) return true;
 
         // Records stay in their buffers, which are not on the heap.
         long neededBytes = request.ApiKey == ApiKey.Produce ? 0 : (long)request.Frame.Length * Expansion;
-        long allowedBytes = (_limitBytes / 8 * (isForQuorum || IsEssential(request.ApiKey) ? 7 : 6)) - neededBytes;
+        long allowedBytes = (_limitBytes / 8 * (priority >= ApiPriority.Essential ? 7 : 6)) - neededBytes;
         Instant now = request.Loop.StepTime;
         bool isKnown = (isSmall || neededBytes == 0) && now.Nanoseconds < Volatile.Read(ref _nextMeasureNs);
         if (isKnown && Volatile.Read(ref _usedBytes) <= allowedBytes) return true;
 
-        lock (_lock)
-        {
-            if (Measure(heap, allowedBytes, now) <= allowedBytes) return true;
-            if (now < _nextWarning) return false;
-            _nextWarning = now.PlusMs(WarnMs);
-        }
-
-        Refused(seams.Log, request.ApiKey, request.Frame.Length, request.Connection.Remote, _usedBytes >> 20, _limitBytes >> 20);
-        return false;
+        lock (_lock) return Measure(heap, allowedBytes, now) <= allowedBytes;
     }
 
-    private static bool KeepsClusterTogether(ApiKey key) => key
-        is ApiKey.ApiVersions or ApiKey.Vote or ApiKey.BeginQuorumEpoch or ApiKey.EndQuorumEpoch or ApiKey.Fetch or ApiKey.FetchSnapshot
-        or ApiKey.BrokerHeartbeat or ApiKey.AlterPartition;
-
-    private static bool IsEssential(ApiKey key) => key
-        is ApiKey.Produce or ApiKey.Fetch or ApiKey.ApiVersions or ApiKey.Metadata or ApiKey.ListOffsets or ApiKey.OffsetForLeaderEpoch
-        or ApiKey.ShareGroupHeartbeat or ApiKey.DeleteShareGroupOffsets
-        or ApiKey.InitProducerId or ApiKey.AllocateProducerIds or ApiKey.BrokerRegistration or ApiKey.Envelope
-        or ApiKey.ShareFetch or ApiKey.ShareAcknowledge
-        or ApiKey.ReadShareGroupState or ApiKey.WriteShareGroupState or ApiKey.DeleteShareGroupState
-        or ApiKey.FindCoordinator or ApiKey.Heartbeat or ApiKey.ConsumerGroupHeartbeat or ApiKey.OffsetCommit or ApiKey.OffsetFetch
-        or ApiKey.JoinGroup or ApiKey.SyncGroup or ApiKey.StreamsGroupHeartbeat or ApiKey.GetTelemetrySubscriptions or ApiKey.PushTelemetry
-        or ApiKey.AddPartitionsToTxn or ApiKey.AddOffsetsToTxn or ApiKey.TxnOffsetCommit or ApiKey.EndTxn or ApiKey.WriteTxnMarkers
-        or ApiKey.LeaveGroup or ApiKey.DeleteTopics or ApiKey.DeleteRecords or ApiKey.DeleteGroups or ApiKey.OffsetDelete;
+    /// <summary>Says for the log why a request was not admitted.</summary>
+    public string Explain(RequestContext request) => string.Create(CultureInfo.InvariantCulture,
+        $"The request has {request.Frame.Length} bytes, and the node uses {_usedBytes >> 20} of its {_limitBytes >> 20} MiB.");
 
     /// <summary>
     /// Returns the bytes in use. Garbage must not cause a refusal, so it is collected first. That happens only if the heap has grown by a
@@ -99,10 +77,4 @@ internal sealed partial class HeapGuard(NodeSeams seams)
         Instant end = Clock.Now(seams.Scheduler.Time);
         _nextCollect = end.PlusMs(Math.Max(MinCollectMs, 20 * end.MsSince(start)));
     }
-
-    [LoggerMessage(3, LogLevel.Warning,
-        "A {Api} request of {Bytes} bytes from {Remote} was refused, and its connection is closed, because the node uses {UsedMiB} of its "
-        + "{LimitMiB} MiB of memory. Stop clients that misbehave, delete unused topics and groups, or give the node more memory. "
-        + "Further refusals are not logged for 10 s.")]
-    private static partial void Refused(ILogger log, ApiKey api, int bytes, EndPoint remote, long usedMiB, long limitMiB);
 }

@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Server.Fetching;
 using Sluice.Server.Partitions;
 using Sluice.Server.Producing;
@@ -8,7 +9,7 @@ namespace Sluice.Server.Requests;
 /// What the handlers of one processor loop keep between requests: staged appends, pooled operations and scratch memory. Only that loop
 /// may use it.
 /// </summary>
-internal sealed class LoopState(Action<Partition> requestFlush, int maxPlainBytes, long maxWaitingFetchBytes, TimeProvider time)
+internal sealed class LoopState(Action<Partition> requestFlush, int maxPlainBytes, MemoryAccount waitingFetches, TimeProvider time)
 {
     public RefusedFirstBatches RefusedFirstBatches { get; } = new();
 
@@ -19,7 +20,7 @@ internal sealed class LoopState(Action<Partition> requestFlush, int maxPlainByte
     public ProducePool Produces { get; } = new(requestFlush);
 
     /// <summary>Fetch operations that can be used again.</summary>
-    public FetchPool Fetches { get; } = new(maxWaitingFetchBytes);
+    public FetchPool Fetches { get; } = new(waitingFetches);
 
     public BatchScratch Scratch { get; } = new(maxPlainBytes);
 }

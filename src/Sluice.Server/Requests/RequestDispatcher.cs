@@ -2,6 +2,7 @@ using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Protocol;
 using Sluice.Protocol.Wire;
+using Sluice.Server.Authorization;
 using Sluice.Server.Network;
 using Sluice.Server.Quotas;
 
@@ -12,7 +13,7 @@ namespace Sluice.Server.Requests;
 /// if the listener doesn't serve the API in that version, or if the request can't be read.
 /// </summary>
 internal sealed class RequestDispatcher(
-    ApiTable table, PublishedView view, QuotaMeters quotas, HeapGuard heap, LoopState loop) : IRequestDispatcher
+    ApiTable table, PublishedView view, QuotaMeters quotas, HeapGuard heap, MemoryWarnings warnings, LoopState loop) : IRequestDispatcher
 {
     /// <summary>The state that handlers keep for the loop of this dispatcher.</summary>
     public LoopState Loop { get; } = loop;
@@ -35,14 +36,14 @@ internal sealed class RequestDispatcher(
                 return;
             }
             context.ClientId = context.Connection.ClientIds.Read(ref reader);
-            if (!heap.Admits(context))
+            if (!heap.Admits(context, entry.Rules.Priority))
             {
-                context.Close(CloseReason.OutOfMemory);
+                context.Close(CloseReason.OutOfMemory, heap.Explain(context));
                 return;
             }
             if (entry.Serves(version) && HeaderVersions.Request(entry.Key, version) >= 2) reader.SkipTags();
             BrokerView current = view.Current;
-            if (current.Quotas.LimitsClients && HasQuotas(context) && !context.Connection.IsLoggingIn)
+            if (current.Quotas.LimitsClients && HasQuotas(context, entry) && !context.Connection.IsLoggingIn)
                 HandleWithQuota(context, current, entry, ref reader);
             else entry.Handler.Handle(context, current, Loop, ref reader);
         }
@@ -56,6 +57,7 @@ internal sealed class RequestDispatcher(
     public void OnEndOfStep(Lane lane)
     {
         if (Loop.Appends.HasWork) Loop.Appends.AppendAll(lane);
+        warnings.LogNew(lane.Now);
     }
 
     private static void RefuseUnserved(RequestContext context, ApiEntry? entry)
@@ -66,8 +68,8 @@ internal sealed class RequestDispatcher(
     }
 
     /// <summary>Controllers never throttle what keeps the cluster together, only the requests that count as mutations.</summary>
-    private static bool HasQuotas(RequestContext context) => context.Listener.Kind != ListenerKind.Controller
-        || context.ApiKey is ApiKey.CreateTopics or ApiKey.CreatePartitions or ApiKey.DeleteTopics;
+    private static bool HasQuotas(RequestContext context, ApiEntry entry) =>
+        context.Listener.Kind != ListenerKind.Controller || entry.Rules.Charge == ControllerCharge.Mutation;
 
     /// <summary>Serves the request of a client that may have quotas.</summary>
     private void HandleWithQuota(RequestContext context, BrokerView current, ApiEntry entry, ref WireReader reader)

@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Coordination.Shards;
 using Sluice.Coordination.ShareStates;
 using Sluice.Metadata.Images;
@@ -14,7 +15,7 @@ namespace Sluice.Server.ShareStates;
 
 /// <summary>Hosts the states of share partitions that belong to this node, and a client of all coordinators for each loop.</summary>
 internal sealed class ShareCoordinator(
-    CoordinatorLanes lanes, CoordinatorServices services, BrokerLinks links, AutoTopicCreation creation, long maxBytes)
+    CoordinatorLanes lanes, CoordinatorServices services, BrokerLinks links, AutoTopicCreation creation)
     : Coordinator<ShareStateShard>(Topic, CoordinatorRecordCodec.ShareStates, ErrorCode.ClusterAuthorizationFailed, lanes, services)
 {
     public const string Topic = "__share_group_state";
@@ -26,7 +27,7 @@ internal sealed class ShareCoordinator(
     public BrokerLinks Links => links;
 
     /// <summary>The requests of other brokers. They have their own memory, so that no client can hold them up.</summary>
-    public WaitingRequests RequestsOfBrokers { get; } = new(maxBytes / 4);
+    public MemoryAccount RequestsOfBrokers { get; } = services.Memory.BrokerRequests;
 
     public IReadOnlyList<RequestHandler> Handlers => field ??=
     [
@@ -36,6 +37,8 @@ internal sealed class ShareCoordinator(
         new InitializeShareGroupStateHandler(this),
         new DeleteShareGroupStateHandler(this),
     ];
+
+    protected override MemoryAccount ShardMemory { get; } = services.Memory.ShareStates;
 
     public override void UseLoops(IReadOnlyList<ProcessorLoop> loops)
     {
@@ -82,9 +85,8 @@ internal sealed class ShareCoordinator(
     protected override ShareStateShard CreateShard(ShardHost<ShareStateShard> host, LoopShards shards)
     {
         BrokerSettings settings = links.View.Current.Settings;
-        double limitBytes = maxBytes * 0.75 / Loops.Length;
         return new(
-            new ShareStateHost(host, Services, () => shards.Hosts.Values.Sum(static one => one.Shard?.HeldBytes ?? 0) / limitBytes),
+            new ShareStateHost(host, Services, ShardMemory),
             settings.Int("share.coordinator.snapshot.update.records.per.snapshot"),
             settings.Int("share.coordinator.state.topic.prune.interval.ms"));
     }

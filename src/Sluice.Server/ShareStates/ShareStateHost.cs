@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Coordination.Shards;
 using Sluice.Coordination.ShareStates;
 using Sluice.Server.Coordinators;
@@ -5,12 +6,12 @@ using Sluice.Server.Coordinators;
 namespace Sluice.Server.ShareStates;
 
 /// <summary>Gives a shard of share states the access to its log that pruning needs.</summary>
-internal sealed class ShareStateHost(ShardHost<ShareStateShard> host, CoordinatorServices services, Func<double> memoryUse)
+internal sealed class ShareStateHost(ShardHost<ShareStateShard> host, CoordinatorServices services, MemoryAccount memory)
     : IShareStateHost
 {
     public long LogEndOffset => host.Partition.Log?.LogEndOffset ?? 0;
 
-    public double MemoryUse => memoryUse();
+    public MemoryAccount Memory => memory;
 
     public bool IsCurrent(IClusterView cluster) => cluster.FindTopic(ShareCoordinator.Topic) is { } topic
         && host.Partition.Name.Partition < topic.PartitionCount

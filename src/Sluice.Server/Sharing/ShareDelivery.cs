@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Coordination.ShareGroups;
 using Sluice.Server.Background;
 using Sluice.Server.Coordinators;
@@ -11,7 +12,7 @@ namespace Sluice.Server.Sharing;
 /// Delivers the records of the partitions that this node leads to share groups. All that it keeps for one group belongs to one processor
 /// loop, and needs no lock. This class passes requests there, and has the limits that all loops share.
 /// </summary>
-internal sealed class ShareDelivery(PublishedView published, long maxBytes)
+internal sealed class ShareDelivery(PublishedView published, MemoryAccount sessions, MemoryAccount requests)
 {
     /// <summary>Smaller requests are not counted: a connection has only one of them at a time.</summary>
     private const int LargeRequestBytes = 4 * 1024;
@@ -23,13 +24,11 @@ internal sealed class ShareDelivery(PublishedView published, long maxBytes)
     public BrokerView View => published.Current;
 
     /// <summary>Counts sessions and share partitions.</summary>
-    public WaitingRequests Memory { get; } = new(maxBytes / 4 * 3);
+    public MemoryAccount Memory => sessions;
 
     public int SessionCount => Volatile.Read(ref _sessions);
 
     public IEnumerable<ShareCounters> Counters => _loops.Select(static loop => loop.Counters);
-
-    private WaitingRequests Requests { get; } = new(maxBytes / 4);
 
     /// <summary>Must be called before the first request.</summary>
     public void UseLoops(IReadOnlyList<ProcessorLoop> loops, ShareCoordinator states, BlockingPool pool) =>
@@ -42,8 +41,8 @@ internal sealed class ShareDelivery(PublishedView published, long maxBytes)
         if (context.Frame.Length > LargeRequestBytes)
         {
             long bytes = context.HeldBytes * 3; // one byte can become a range
-            if (!Requests.TryHold(bytes)) return ErrorCode.ShareSessionLimitReached;
-            context.Held = new HeldMemory(Requests, bytes);
+            if (!requests.TryHold(bytes)) return ErrorCode.ShareSessionLimitReached;
+            context.Held = new HeldMemory(requests, bytes);
         }
         context.ReleaseFrame();
         ShareLoop loop = _loops[CoordinatorKeys.PartitionOf(request.Group, _loops.Length)];

@@ -162,7 +162,7 @@ internal sealed partial class SharePartitionHost : LaneTimer
     }
 
     private bool LacksMemory(int moreRanges) =>
-        _state!.RangeCount + moreRanges > FewRanges && Loop.Delivery.Memory.UsedBytes > Loop.Delivery.Memory.LimitBytes;
+        _state!.RangeCount + moreRanges > FewRanges && !Loop.Delivery.Memory.Admits(0, MemoryNeed.Pressing);
 
     private void OnChanged()
     {

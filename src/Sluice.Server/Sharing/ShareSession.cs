@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Protocol.Messages;
 
 namespace Sluice.Server.Sharing;
@@ -60,13 +61,13 @@ internal sealed class ShareSession(ServedShareGroup group, string member)
 
     /// <summary>
     /// An unknown partition stays in the session, because this node may be late to hear of it, and clients don't name it again. But a
-    /// client can make up any number of them, so they never get the second half of the memory.
+    /// client can make up any number of them, so they count as optional.
     /// </summary>
     private bool TryHold(PartitionKey key)
     {
         ShareDelivery delivery = group.Loop.Delivery;
-        bool isScarce = delivery.Memory.UsedBytes > delivery.Memory.LimitBytes / 2;
-        return (!isScarce || delivery.View.Topics.Find(key.TopicId)?.Has(key.Index) == true) && delivery.Memory.TryHold(BytesOfPartition);
+        bool isKnown = delivery.View.Topics.Find(key.TopicId)?.Has(key.Index) == true;
+        return (isKnown || delivery.Memory.Admits(BytesOfPartition, MemoryNeed.Optional)) && delivery.Memory.TryHold(BytesOfPartition);
     }
 
     private void Remove(IEnumerable<PartitionKey> keys)

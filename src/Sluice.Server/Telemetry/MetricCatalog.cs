@@ -23,10 +23,11 @@ internal static class MetricCatalog
         .. ShareStateMetrics.All,
         .. ExporterMetrics.All,
         .. MachineMetrics.All,
+        .. MemoryMetrics.All,
         .. TieringMetrics.All,
     ];
 
     /// <summary>The metrics of a node that is only a controller.</summary>
     public static IReadOnlyList<MetricDefinition> OfController { get; } =
-        [.. RequestMetrics.All, .. ControllerMetrics.All, .. QuorumMetrics.All, .. MachineMetrics.All];
+        [.. RequestMetrics.All, .. ControllerMetrics.All, .. QuorumMetrics.All, .. MachineMetrics.All, .. MemoryMetrics.All];
 }

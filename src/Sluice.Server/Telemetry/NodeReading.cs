@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Server.Hosting;
 using Sluice.Server.Requests;
 using Sluice.Server.Sharing;
@@ -30,6 +31,8 @@ internal sealed record NodeReading
     public required LoopReading[] Loops { get; init; }
 
     public required IReadOnlyList<SpaceGauge> Spaces { get; init; }
+
+    public required IReadOnlyList<MemoryAccount> Memory { get; init; }
 
     public required (string Listener, DateTimeOffset Expiry)[] Certificates { get; init; }
 

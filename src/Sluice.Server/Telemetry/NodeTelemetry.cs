@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Images;
 using Sluice.Server.Authentication;
@@ -65,6 +66,8 @@ public sealed class NodeTelemetry
     /// <summary>One for each directory, also for that of the metadata.</summary>
     internal IReadOnlyList<SpaceGauge> Spaces { get; init; } = [];
 
+    internal IReadOnlyList<MemoryAccount> Memory { get; init; } = [];
+
     /// <summary>Null if the node doesn't use TLS.</summary>
     internal CertificateWatch? Certificates { get; init; }
 
@@ -115,6 +118,7 @@ public sealed class NodeTelemetry
             Requests = [.. _requests.Select(api => api.Read(loops, now)).OfType<RequestReading>()],
             Loops = [.. loops.Select((counters, i) => new LoopReading($"{i}", IdleRatio(i, counters, now), counters))],
             Spaces = Spaces,
+            Memory = Memory,
             Certificates = Certificates?.ListExpiries() ?? [],
         };
         return Broker is var (parts, directories) ? AddBroker(node, parts, directories, now) : node;

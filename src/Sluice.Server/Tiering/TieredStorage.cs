@@ -20,6 +20,7 @@ internal sealed class TieredStorage
     {
         (_store, _scheduler, _view, Log) = (store, seams.Scheduler, parts.View, seams.Loggers.Logs);
         Tier = new RemoteTier(store, View.ClusterId, seams.Memory.RemoteCache);
+        seams.Memory.RemoteCache.Shrink = Tier.ShrinkCache;
         Attempts = new RemoteAttempts(Log, _scheduler.Time);
         Copiers = new RemoteLanes(_scheduler, "remote-copier", Settings.Int("remote.log.manager.copier.thread.pool.size"), fault);
         Readers = new RemoteLanes(_scheduler, "remote-reader", Settings.Int("remote.log.reader.threads"), fault);

@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Coordination.Shards;
 using Sluice.Coordination.Transactions;
 using Sluice.Metadata.Images;
@@ -18,7 +19,7 @@ internal sealed class TransactionCoordinator(TransactionServices node) : Coordin
     public TransactionServices Node => node;
 
     /// <summary>The markers and verifications of other brokers. They have their own memory, so that no client can hold them up.</summary>
-    public WaitingRequests RequestsOfBrokers { get; } = new(node.MaxBytes / 8);
+    public MemoryAccount RequestsOfBrokers { get; } = node.Groups.Services.Memory.BrokerRequests;
 
     public static ErrorCode CheckId(string id) => id.Length == 0 ? ErrorCode.InvalidRequest : ErrorCode.None;
 
@@ -27,7 +28,8 @@ internal sealed class TransactionCoordinator(TransactionServices node) : Coordin
         base.UseLoops(loops);
         _byLoop = Loops.ToDictionary(static shards => shards.Loop, shards => new LoopTransactions(
             new MarkerWriter(node.Groups, shards.Encoder, shards.Lane), new MarkerRequests(node, shards.Loop),
-            new VerificationRequests(node, shards.Loop), new TransactionMemory(node.MaxBytes / 8 * 7 / loops.Count),
+            new VerificationRequests(node, shards.Loop),
+            new TransactionMemory(Services.Memory.TransactionalIds, Services.Memory.TransactionPartitions),
             shards.Loop.Counters.Transactions));
     }
 

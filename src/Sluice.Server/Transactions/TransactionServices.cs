@@ -14,7 +14,4 @@ internal sealed record TransactionServices
     public required ProducerIdAllocator ProducerIds { get; init; }
 
     public required BrokerLinks Links { get; init; }
-
-    /// <summary>The most memory that all transactional ids and the requests of other brokers may take.</summary>
-    public required long MaxBytes { get; init; }
 }

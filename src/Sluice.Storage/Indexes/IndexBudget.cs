@@ -1,15 +1,15 @@
+using Sluice.Base.Buffers;
+
 namespace Sluice.Storage.Indexes;
 
 /// <summary>
 /// Limits the memory for the segments of a node and their indexes. Loaded indexes of ended segments are a cache: when there are too many,
 /// those that were not used for the longest time are dropped. The indexes of active segments are pinned, which means that they are never
-/// dropped. Every segment takes some memory, too. When both together reach their limit, active segments keep fewer index entries, and small
-/// ones end later. It has one lock, which is taken under partition locks and under which no other lock may be waited for. Nothing here
-/// allocates.
+/// dropped. Every segment takes some memory, too. The more both take, the fewer index entries active segments keep. When they get
+/// no more, small segments end later. It has one lock, which is taken under partition locks and under which no other lock may be waited
+/// for. Nothing here allocates.
 /// </summary>
-/// <param name="cacheBytes">The limit for the indexes of ended segments.</param>
-/// <param name="pinnedBytes">The limit for everything else.</param>
-public sealed class IndexBudget(long cacheBytes, long pinnedBytes = long.MaxValue)
+public sealed class IndexBudget
 {
     /// <summary>About what a segment takes without the entries of its indexes: objects, and the paths of its files.</summary>
     internal const int BytesPerSegment = 2_000;
@@ -18,33 +18,55 @@ public sealed class IndexBudget(long cacheBytes, long pinnedBytes = long.MaxValu
     private const int MinEntries = 128;
     private const int MaxRefusals = 64;
     private readonly Lock _gate = new();
+    private readonly MemoryAccount _cache;
+    private readonly MemoryAccount _pinned;
+    private readonly long _denseBytes;
     private IndexBudgetEntry? _newest;
     private IndexBudgetEntry? _oldest;
-    private long _cachedBytes;
-    private long _pinnedBytes;
+
+    /// <param name="cache">Counts the indexes of ended segments.</param>
+    /// <param name="pinned">Counts everything else.</param>
+    /// <param name="denseBytes">When everything else takes so much, active segments keep the fewest index entries.</param>
+    public IndexBudget(MemoryAccount cache, MemoryAccount pinned, long denseBytes)
+    {
+        (_cache, _pinned, _denseBytes) = (cache, pinned, denseBytes);
+        cache.Shrink = () =>
+        {
+            lock (_gate) EvictDown(justUsed: null);
+        };
+    }
+
+    /// <summary>Creates a budget with fixed limits.</summary>
+    public IndexBudget(long cacheBytes, long pinnedBytes = long.MaxValue / 2)
+        : this(MemoryAccount.Fixed(cacheBytes), MemoryAccount.Fixed(pinnedBytes), pinnedBytes)
+    {
+    }
 
     /// <summary>The bytes of all indexes that can be dropped.</summary>
-    public long CachedBytes => Interlocked.Read(ref _cachedBytes);
+    public long CachedBytes => _cache.UsedBytes;
 
     /// <summary>The bytes of pinned indexes, and of all segments.</summary>
-    public long PinnedBytes => Interlocked.Read(ref _pinnedBytes);
+    public long PinnedBytes => _pinned.UsedBytes;
 
-    /// <summary>True if there should be no further small segments.</summary>
-    internal bool IsExceeded => PinnedBytes > pinnedBytes;
+    /// <summary>True if segments get no more memory.</summary>
+    internal bool IsExceeded => !_pinned.HasRoom(0);
 
     /// <summary>The most entries that an active segment keeps of an index that only speeds up searches.</summary>
     internal int MostActive
     {
         get
         {
-            double free = 1 - ((double)PinnedBytes / pinnedBytes);
+            double free = 1 - ((double)PinnedBytes / Math.Min(_denseBytes, _pinned.LimitBytes(MemoryNeed.Optional)));
             return (int)Math.Clamp(2 * free * MaxEntries, MinEntries, MaxEntries);
         }
     }
 
-    internal void OnSegmentOpened() => Interlocked.Add(ref _pinnedBytes, BytesPerSegment);
+    /// <summary>Returns true if a small segment may end, and otherwise counts a refusal.</summary>
+    internal bool AdmitsSegment() => _pinned.Admits(0);
 
-    internal void OnSegmentReleased() => Interlocked.Add(ref _pinnedBytes, -BytesPerSegment);
+    internal void OnSegmentOpened() => _pinned.Add(BytesPerSegment);
+
+    internal void OnSegmentReleased() => _pinned.Release(BytesPerSegment);
 
     /// <summary>
     /// Notes that an index now takes <paramref name="bytes"/> of memory, and drops others if there are too many. Call it when an index is
@@ -58,11 +80,11 @@ public sealed class IndexBudget(long cacheBytes, long pinnedBytes = long.MaxValu
             entry.Bytes = bytes;
             if (pinned)
             {
-                Interlocked.Add(ref _pinnedBytes, bytes);
+                _pinned.Add(bytes);
             }
             else if (bytes > 0)
             {
-                Interlocked.Add(ref _cachedBytes, bytes);
+                _cache.Add(bytes);
                 LinkNewest(entry);
                 EvictDown(entry);
             }
@@ -87,11 +109,11 @@ public sealed class IndexBudget(long cacheBytes, long pinnedBytes = long.MaxValu
         lock (_gate) Drop(entry);
     }
 
-    private void EvictDown(IndexBudgetEntry justUsed)
+    private void EvictDown(IndexBudgetEntry? justUsed)
     {
         int refusals = 0;
         IndexBudgetEntry? candidate = _oldest;
-        while (_cachedBytes > cacheBytes && candidate is not null && refusals < MaxRefusals)
+        while (!_cache.HasRoom(0, MemoryNeed.Optional) && candidate is not null && refusals < MaxRefusals)
         {
             IndexBudgetEntry? next = candidate.Newer;
             if (!ReferenceEquals(candidate, justUsed))
@@ -106,7 +128,7 @@ public sealed class IndexBudget(long cacheBytes, long pinnedBytes = long.MaxValu
 
     private void Drop(IndexBudgetEntry entry)
     {
-        Interlocked.Add(ref (entry.IsListed ? ref _cachedBytes : ref _pinnedBytes), -entry.Bytes);
+        (entry.IsListed ? _cache : _pinned).Release(entry.Bytes);
         entry.Bytes = 0;
         Unlink(entry);
     }

@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Directories;
@@ -20,6 +21,9 @@ public sealed partial class LogDirectory : IDisposable
 
     private const long SlowWriteNs = 5_000_000;
     private const long QuickForNs = 250_000_000;
+    /// <summary>What a log counts in <see cref="ProducerMemory"/> for each producer.</summary>
+    public const int BytesOfProducer = ProducerStates.BytesOfProducer;
+
     private const string RemoteIndexCache = "remote-log-index-cache";
     private readonly Lock _gate = new();
     private readonly List<Action<LogDirectory>> _onOffline = [];
@@ -35,7 +39,8 @@ public sealed partial class LogDirectory : IDisposable
         Disk = services.Disk;
         Files = services.Files;
         IndexBudget = services.Indexes;
-        ProducerBudget = services.Producers;
+        ProducerMemory = services.Producers;
+        CreateProducerStates = () => new(services.Producers, services.LastGuard);
         MaxBatchBytes = services.MaxBatchBytes;
         _interleave = services.Interleave;
         Random = services.Random;
@@ -62,7 +67,9 @@ public sealed partial class LogDirectory : IDisposable
     public IndexBudget IndexBudget { get; }
 
     /// <summary>The limit for the memory of the producers that all logs of the node remember.</summary>
-    public ProducerBudget ProducerBudget { get; }
+    public MemoryAccount ProducerMemory { get; }
+
+    internal Func<ProducerStates> CreateProducerStates { get; }
 
     /// <inheritdoc cref="LogDirectoryServices.MaxBatchBytes"/>
     public int MaxBatchBytes { get; }

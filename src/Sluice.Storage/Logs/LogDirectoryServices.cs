@@ -1,9 +1,10 @@
+using System.Runtime.CompilerServices;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Indexes;
-using Sluice.Storage.Producers;
 
 namespace Sluice.Storage.Logs;
 
@@ -17,8 +18,11 @@ public sealed record LogDirectoryServices(IDisk Disk, FileLeases Files, IndexBud
     /// <summary>Runs wherever a partition's lock is released; null in production. See <see cref="LeafLock"/>.</summary>
     public Action? Interleave { get; init; }
 
-    /// <summary>The limit for the memory of producers.</summary>
-    public ProducerBudget Producers { get; init; } = ProducerBudget.Unlimited;
+    /// <summary>The account for the producers that the logs remember.</summary>
+    public MemoryAccount Producers { get; init; } = MemoryAccount.Fixed();
+
+    /// <summary>Guards are numbered here, because a log replaces all that it knows of producers when it is truncated.</summary>
+    internal StrongBox<long> LastGuard { get; } = new();
 
     /// <summary>The most bytes that a new batch may have, and to which a look-up or compaction decompresses one.</summary>
     public int MaxBatchBytes { get; init; } = BatchRules.MaxDecompressedBytes;

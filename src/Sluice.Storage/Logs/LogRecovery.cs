@@ -144,7 +144,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
         {
             var segment = state.Segments[i];
             if (segment.HasItsIndexes() && !Overflows(i, out _)) continue;
-            var producers = new ProducerStates(state.Directory.ProducerBudget);
+            var producers = state.Directory.CreateProducerStates();
             LoadProducers(producers, segment.BaseOffset);
 
             // No later start looks into this segment unless the offset index is missing: it goes first and comes back last.

@@ -49,7 +49,7 @@ internal sealed class LogState(LogDirectory directory, TopicPartition partition,
 
     public SegmentList Segments { get; } = new();
 
-    public ProducerStates Producers { get; private set; } = new(directory.ProducerBudget);
+    public ProducerStates Producers { get; private set; } = directory.CreateProducerStates();
 
     public LeaderEpochCache Epochs { get; } = new();
 

@@ -62,7 +62,7 @@ internal static class LogTruncation
         {
             dropped = [.. state.Segments.TakeFrom(0).Where(segment => segment != first)];
             state.Epochs.Clear();
-            state.ReplaceProducers(new ProducerStates(state.Directory.ProducerBudget));
+            state.ReplaceProducers(state.Directory.CreateProducerStates());
             state.LogStartOffset = offset;
             state.RemovedBelow = offset;
             SetEnd(state, offset);
@@ -106,7 +106,7 @@ internal static class LogTruncation
     /// <summary>Returns the producers as they were before an offset.</summary>
     public static ProducerStates LoadProducers(LogState state, long end)
     {
-        var producers = new ProducerStates(state.Directory.ProducerBudget);
+        var producers = state.Directory.CreateProducerStates();
         long from = ProducerSnapshots.Load(state, producers, ProducerSnapshots.List(state), Math.Min(state.LocalStartOffset, end), end);
         ProducerReplay.Run(state, producers, from, end);
         return producers;

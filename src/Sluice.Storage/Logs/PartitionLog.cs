@@ -353,8 +353,12 @@ public sealed class PartitionLog : IDisposable
     /// <summary>
     /// Writer, under the lock: forgets producers that were idle for <c>producer.id.expiration.ms</c>, or for a shorter time.
     /// </summary>
-    public void ExpireProducers(long nowMs, long maxIdleMs = long.MaxValue) =>
-        _state.Producers.Expire(nowMs, Math.Min(maxIdleMs, _state.Settings.ProducerIdExpirationMs));
+    /// <returns>How many were forgotten too early since the last call.</returns>
+    public int ExpireProducers(long nowMs, long maxIdleMs = long.MaxValue) =>
+        _state.Producers.Expire(nowMs, _state.Settings.ProducerIdExpirationMs, maxIdleMs);
+
+    /// <summary>Under the lock: true if the log remembers the producer, so that its batches need no more memory.</summary>
+    public bool KnowsProducer(long producerId) => _state.Producers.Knows(producerId);
 
     /// <summary>True if the producer's transaction is open here, so that its appends need no verification (KIP-890).</summary>
     public bool IsInTransaction(long producerId, short producerEpoch) => _state.Producers.IsInTransaction(producerId, producerEpoch);

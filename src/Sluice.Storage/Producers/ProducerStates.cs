@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Storage.Indexes;
@@ -12,24 +14,33 @@ namespace Sluice.Storage.Producers;
 /// <see cref="Commit"/> makes the result visible, under the partition's lock; <see cref="Rollback"/> forgets it. Steady appends allocate
 /// nothing.
 /// </summary>
-internal sealed class ProducerStates(ProducerBudget budget)
+internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastGuard)
 {
+    /// <summary>An entry, and its place in a table that is two thirds full.</summary>
+    public const int BytesOfProducer = 220;
+
+    /// <summary>How many producers a log may always remember.</summary>
+    private const int MinPerLog = 8;
+
     private readonly Dictionary<long, ProducerEntry> _entries = new(SeededNumbers.Comparer);
     private readonly Dictionary<long, ProducerEntry> _added = new(SeededNumbers.Comparer); // by the append under way
     private StagedProducer[] _staged = [];
     private TransactionStep[] _steps = [];
     private int _stagedCount;
     private int _stepCount;
-    private int _counted; // against the budget
+    private int _counted; // in the account
+    private int _forgotten; // before their time, since the last call of Expire
 
     public OpenTransactions Transactions { get; } = new();
 
-    public TransactionVerifications Verifications { get; } = new(budget);
+    public TransactionVerifications Verifications { get; } = new(memory, lastGuard);
 
     public IReadOnlyCollection<ProducerEntry> Entries => _entries.Values;
 
     public long? OldestTransactionLastMs =>
         Transactions.OldestProducer is { } id ? _entries.GetValueOrDefault(id)?.Data.LastTimestampMs : null;
+
+    public bool Knows(long producerId) => _entries.ContainsKey(producerId);
 
     /// <summary>Returns true if the producer has an open transaction with this epoch.</summary>
     public bool IsInTransaction(long producerId, short epoch) =>
@@ -119,17 +130,21 @@ internal sealed class ProducerStates(ProducerBudget budget)
     /// Removes producers that were idle for too long and have no open transaction, if that was so in the call before, too. A single look
     /// may be wrong: somebody may have set the clock, and after a crash or in files of Kafka only the timestamps of the records are known.
     /// </summary>
-    public void Expire(long nowMs, long expirationMs)
+    /// <returns>How many producers were forgotten since the last call although <paramref name="expirationMs"/> was not over.</returns>
+    public int Expire(long nowMs, long expirationMs, long maxIdleMs = long.MaxValue)
     {
         foreach (var (producerId, entry) in _entries)
         {
-            bool isOld = !entry.Data.InTransaction && nowMs - entry.Data.LastAppendMs >= expirationMs;
-            if (isOld && entry.IsOld) _entries.Remove(producerId);
+            long idleMs = nowMs - entry.Data.LastAppendMs;
+            bool isOld = !entry.Data.InTransaction && idleMs >= Math.Min(expirationMs, maxIdleMs);
+            if (isOld && entry.IsOld && _entries.Remove(producerId) && idleMs < expirationMs) _forgotten++;
             entry.IsOld = isOld;
         }
 
         Count();
         Verifications.Expire(nowMs, expirationMs);
+        (int forgotten, _forgotten) = (_forgotten, 0);
+        return forgotten;
     }
 
     public void Clear()
@@ -141,17 +156,17 @@ internal sealed class ProducerStates(ProducerBudget budget)
         Count();
     }
 
-    /// <summary>Must be called when this object is not used any more, so that it no longer counts against the budget.</summary>
+    /// <summary>Must be called when this object is not used any more, so that it is no longer counted.</summary>
     public void Release()
     {
         Verifications.Clear();
-        budget.Add(-_counted);
+        memory.Release((long)_counted * BytesOfProducer);
         _counted = 0;
     }
 
     private void Count()
     {
-        budget.Add(_entries.Count - _counted);
+        memory.Add((long)(_entries.Count - _counted) * BytesOfProducer);
         _counted = _entries.Count;
         _entries.TrimIfSparse();
     }
@@ -162,9 +177,13 @@ internal sealed class ProducerStates(ProducerBudget budget)
         _added.Clear();
         _added.TrimIfSparse();
         Count();
-        if (_entries.Count > ProducerBudget.MinPerLog && budget.IsExceeded) ForgetOldest();
+        if (_entries.Count > MinPerLog && memory.IsLarge && !memory.HasRoom(0, MemoryNeed.Pressing)) ForgetOldest();
     }
 
+    /// <summary>
+    /// A leader refuses new producers long before this. But what a log has already, or copies from a leader with more memory, can't be
+    /// refused, and must not end the node.
+    /// </summary>
     private void ForgetOldest()
     {
         IEnumerable<ProducerEntry> idle = _entries.Values.Where(static entry => !entry.Data.InTransaction);
@@ -177,6 +196,7 @@ internal sealed class ProducerStates(ProducerBudget budget)
         {
             if (entry.Data.InTransaction || entry.Data.LastAppendMs > limitMs) continue;
             _entries.Remove(producerId);
+            _forgotten++;
             if (--left == 0) break;
         }
 

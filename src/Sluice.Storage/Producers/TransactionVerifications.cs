@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Protocol;
 
 namespace Sluice.Storage.Producers;
@@ -8,12 +10,13 @@ namespace Sluice.Storage.Producers;
 /// asked, the producer gets a guard; only an append with this guard may open the transaction. A marker ends the guard, because the
 /// confirmation may be about the transaction that it has ended. A producer that has lost its guard must try again. Safe from any lane.
 /// </summary>
-internal sealed class TransactionVerifications(ProducerBudget budget)
+internal sealed class TransactionVerifications(MemoryAccount memory, StrongBox<long> lastGuard)
 {
     /// <summary>How many guards a log may always have. Those of refused batches stay, and clients choose their producer ids.</summary>
     private const int MinPerLog = 64;
 
     private const long KeptMs = 5 * 60 * 1000;
+    private const int BytesOfGuard = 80;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<long, Verification> _open = new(SeededNumbers.Comparer);
@@ -26,9 +29,9 @@ internal sealed class TransactionVerifications(ProducerBudget budget)
         using var held = _lock.EnterScope();
         if (!_open.TryGetValue(producerId, out var open))
         {
-            if (_open.Count >= MinPerLog && budget.HasTooManyGuards) Clear();
-            budget.AddGuards(1);
-            open = new Verification { Guard = budget.NextGuard(), LowestSequence = sequence, Epoch = epoch };
+            if (_open.Count >= MinPerLog && !memory.Admits(BytesOfGuard)) Clear();
+            memory.Add(BytesOfGuard);
+            open = new Verification { Guard = Interlocked.Increment(ref lastGuard.Value), LowestSequence = sequence, Epoch = epoch };
         }
         if (epoch >= open.Epoch)
         {
@@ -60,7 +63,7 @@ internal sealed class TransactionVerifications(ProducerBudget budget)
     public void End(long producerId)
     {
         using var held = _lock.EnterScope();
-        if (_open.Remove(producerId)) budget.AddGuards(-1);
+        if (_open.Remove(producerId)) memory.Release(BytesOfGuard);
     }
 
     public void Expire(long nowMs, long expirationMs)
@@ -76,7 +79,7 @@ internal sealed class TransactionVerifications(ProducerBudget budget)
     public void Clear()
     {
         using var held = _lock.EnterScope();
-        budget.AddGuards(-_open.Count);
+        memory.Release((long)_open.Count * BytesOfGuard);
         _open.Clear();
         _open.TrimIfSparse();
     }

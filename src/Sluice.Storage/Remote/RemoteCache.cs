@@ -1,14 +1,15 @@
+using Sluice.Base.Buffers;
+
 namespace Sluice.Storage.Remote;
 
 /// <summary>
 /// Limits the memory for what was read from the store. It only decides what is dropped: readers find trailers and chunks through their
 /// segments, because they hold the lock of a partition and may take no other. Any lane may use it.
 /// </summary>
-internal sealed class RemoteCache(long maxBytes)
+internal sealed class RemoteCache(MemoryAccount memory)
 {
     private readonly Lock _gate = new();
     private readonly Queue<(long Bytes, Func<bool> TryDrop)> _entries = [];
-    private long _bytes;
 
     /// <summary>
     /// Drops old entries to make room. It succeeds as long as any room is left, even if that is too little, so that a batch that is larger
@@ -19,23 +20,29 @@ internal sealed class RemoteCache(long maxBytes)
     {
         lock (_gate)
         {
-            for (int left = 2 * _entries.Count; _bytes + bytes > maxBytes && left > 0 && _entries.TryDequeue(out var oldest); left--)
+            MakeRoom(bytes);
+            if (!memory.Admits(1))
+                throw new IOException("All memory for remote records is in use. Look for slow consumers, or add memory.");
+            memory.Add(bytes);
+        }
+    }
+
+    /// <summary>Drops old entries until so many bytes fit, as far as nobody uses them.</summary>
+    public void MakeRoom(long bytes)
+    {
+        lock (_gate)
+        {
+            for (int left = 2 * _entries.Count; left > 0 && !memory.HasRoom(bytes, MemoryNeed.Optional); left--)
             {
-                if (oldest.TryDrop()) _bytes -= oldest.Bytes;
+                if (!_entries.TryDequeue(out var oldest)) return;
+                if (oldest.TryDrop()) memory.Release(oldest.Bytes);
                 else _entries.Enqueue(oldest);
             }
-
-            if (_bytes >= maxBytes)
-                throw new IOException($"All {maxBytes} bytes for remote records are in use. Look for slow consumers, or add memory.");
-            _bytes += bytes;
         }
     }
 
     /// <summary>Gives back what was reserved for a read that has failed.</summary>
-    public void Release(long bytes)
-    {
-        lock (_gate) _bytes -= bytes;
-    }
+    public void Release(long bytes) => memory.Release(bytes);
 
     /// <summary>Keeps a trailer for which room was reserved, at least as long as one of its chunks.</summary>
     public void Keep(RemoteSegment segment, SegmentTrailer trailer)
@@ -57,7 +64,7 @@ internal sealed class RemoteCache(long maxBytes)
         if (segment.Trailer is null)
         {
             // The trailer was dropped to make room for this chunk. It must come back, because readers find the chunk through it.
-            lock (_gate) _bytes += trailer.HeldBytes;
+            memory.Add(trailer.HeldBytes);
             Keep(segment, trailer);
         }
 

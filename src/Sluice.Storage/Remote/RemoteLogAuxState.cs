@@ -56,7 +56,7 @@ public sealed class RemoteLogAuxState
         LogClose.FlushFolder(_state); // no flush follows if the leader has no newer records
         ProducerSnapshots.WriteDurably(_state, Offset, _snapshot);
         _file.Write(_state.Directory.Disk, _state.Path);
-        var producers = new ProducerStates(_state.Directory.ProducerBudget);
+        var producers = _state.Directory.CreateProducerStates();
         producers.Load(_producers);
         LogSegment first = LogSegment.Create(_state.Directory, _state.Path, Offset, nowMs);
         _state.Directory.Disk.SyncDirectory(_state.Path);

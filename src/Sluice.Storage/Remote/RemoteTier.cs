@@ -1,19 +1,23 @@
+using Sluice.Base.Buffers;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Storage.Remote;
 
 /// <summary>The part of a store that belongs to one cluster, as one node uses it. Any lane that may wait can use it.</summary>
-public sealed class RemoteTier(IRemoteStore store, string clusterId, long cacheBytes)
+public sealed class RemoteTier(IRemoteStore store, string clusterId, MemoryAccount memory)
 {
     /// <summary>How many chunks may be loaded at once. With more, they would push each other out of the cache.</summary>
-    public int MaxReads => (int)Math.Max(1, cacheBytes / ChunkEntry.TargetBytes / 2);
+    public int MaxReads => (int)Math.Max(1, memory.MinimumBytes / ChunkEntry.TargetBytes / 2);
 
     /// <summary>How many partitions had a folder when <see cref="DeleteUnknownTopics"/> last looked.</summary>
     public int FolderCount { get; private set; }
 
     internal IRemoteStore Store => store;
 
-    internal RemoteCache Cache { get; } = new(cacheBytes);
+    internal RemoteCache Cache { get; } = new(memory);
+
+    /// <summary>Gives back the memory of chunks that nobody reads, as far as others may need it.</summary>
+    public void ShrinkCache() => Cache.MakeRoom(0);
 
     /// <summary>Connects a log with its objects. It does not use the store. Not under any lock.</summary>
     public RemoteLog Open(PartitionLog log, Uuid topicId) =>

@@ -35,11 +35,12 @@ internal readonly ref struct RollPolicy(LogSettings settings)
         long used = active.SizeBytes + PendingBytes;
         if (used == 0) return false;
         long needed = used + BatchBytes;
-        if (needed > settings.SegmentBytes && (needed > SmallBytes || !budget.IsExceeded)) return true;
+        if (needed > settings.SegmentBytes && (needed > SmallBytes || budget.AdmitsSegment())) return true;
         int aborted = active.Aborted.Entries.Count;
         if (aborted >= MaxAborted || (aborted >= MaxAbortedOverBudget && budget.IsExceeded)) return true;
-        if (used < SmallBytes && budget.IsExceeded) return false;
-        return HasAged(active) || active.Offsets.IsFull(settings.SegmentIndexBytes) || active.Times.IsFull(settings.SegmentIndexBytes);
+        bool isDue = HasAged(active)
+            || active.Offsets.IsFull(settings.SegmentIndexBytes) || active.Times.IsFull(settings.SegmentIndexBytes);
+        return isDue && (used >= SmallBytes || budget.AdmitsSegment());
     }
 
     private bool HasAged(LogSegment active)

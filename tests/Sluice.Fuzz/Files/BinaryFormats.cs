@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Fuzz.Engine;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Producers;
@@ -206,7 +207,7 @@ internal static class BinaryFormats
             if (!isRight) return;
             meter.Accept();
             meter.NoteSize(entries.Count);
-            var states = new ProducerStates(ProducerBudget.Unlimited);
+            var states = new ProducerStates(MemoryAccount.Fixed(), new());
             states.Load(entries);
             meter.NoteSize(states.Transactions.UndecidedCount);
             byte[] written = ProducerSnapshot.Write(states.Entries);

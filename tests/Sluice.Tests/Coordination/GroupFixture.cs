@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Coordination.Groups;
 using Sluice.Coordination.Shards;
 using Sluice.Coordination.ShareGroups;
@@ -43,12 +44,17 @@ internal sealed class GroupFixture
     public List<ShardNote> Notes { get; } = [];
 
     /// <summary>If set, the groups may not take more memory.</summary>
-    public bool IsMemoryUsedUp { get; set; }
+    public bool IsMemoryUsedUp
+    {
+        set => Memory.Set(value ? 1 : 0);
+    }
+
+    public MemoryAccount Memory { get; } = MemoryAccount.Fixed(0);
 
     /// <summary>What the share coordinators were asked to do.</summary>
     public Queue<ShareStateChange> ShareChanges { get; } = new();
 
-    public FairShare PendingMemory { get; } = new(100_000);
+    public MemoryAccount PendingMemory { get; } = MemoryAccount.Fixed(100_000);
 
     /// <summary>If set, writes fail with this error.</summary>
     public ErrorCode WriteError { get; set; }
@@ -162,7 +168,7 @@ internal sealed class GroupFixture
     }
 
     private GroupShard CreateShard() =>
-        new() { IsMemoryUsedUp = () => IsMemoryUsedUp, PendingMemory = PendingMemory, ChangeShareStates = ShareChanges.Enqueue };
+        new() { Memory = Memory, PendingMemory = new(PendingMemory), ChangeShareStates = ShareChanges.Enqueue };
 
     /// <summary>Runs a decision. Returns the error of the write.</summary>
     public ErrorCode Run(Action<GroupShard, Decision> decide)

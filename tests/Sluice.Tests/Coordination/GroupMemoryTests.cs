@@ -132,7 +132,7 @@ public sealed class GroupMemoryTests
         _fixture.Commit("group", "foo", 0, 1);
         _fixture.Commit("group", "foo", 1, 1);
         _fixture.Commit("group", "foo", 1, 2);
-        Assert.InRange(_fixture.Shard.HeldBytes, 700, 900);
+        Assert.InRange(_fixture.Shard.HeldBytes, 1_000, 1_200);
         DeleteGroup();
     }
 

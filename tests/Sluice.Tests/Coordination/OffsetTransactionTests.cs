@@ -111,7 +111,7 @@ public sealed class OffsetTransactionTests
         Assert.Equal(0, _shard.PendingMemory.UsedBytes);
 
         _shard.Run(static (shard, decision) => shard.OnLoaded(decision));
-        Assert.True(_shard.PendingMemory.IsFull(0));
+        Assert.False(_shard.PendingMemory.HasRoom(0));
         _shard.Shard.OnTransactionEnded(199, isCommitted: true);
         Assert.Equal(199, _shard.Fetch("g", "orders", 0));
 

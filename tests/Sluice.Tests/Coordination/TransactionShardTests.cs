@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Coordination.Shards;
 using Sluice.Coordination.Transactions;
 using Sluice.Protocol.Messages;
@@ -15,7 +16,7 @@ public sealed class TransactionShardTests
     private readonly FakeCluster _cluster = new();
     private readonly List<(byte[] Key, byte[]? Value)> _log = [];
     private readonly Queue<TransactionEnd> _markers = new();
-    private readonly TransactionMemory _memory = new(100_000);
+    private readonly MemoryAccount _memory = MemoryAccount.Fixed(50_000);
     private TransactionShard? _shard;
     private long _lastId;
     private long _nowMs;
@@ -163,7 +164,7 @@ public sealed class TransactionShardTests
     public void A_user_with_too_many_ids_leaves_room_for_others_and_loses_only_its_own()
     {
         ProducerIdentity quiet = Init().Producer;
-        for (int i = 0; i < 200; i++) Init($"first-{i}", "greedy");
+        for (int i = 0; i < 50; i++) Init($"first-{i}", "greedy");
         Load();
         for (int i = 0; i < 200; i++) Init($"second-{i}", "greedy");
         Pass(3_600_000);
@@ -173,6 +174,18 @@ public sealed class TransactionShardTests
         Pass(1);
         Assert.Equal(ErrorCode.None, Init("more", "greedy").Error);
         Assert.Equal(ErrorCode.None, Add(quiet));
+    }
+
+    [Fact]
+    public void Thousands_of_ids_that_expire_together_all_go()
+    {
+        for (int i = 0; i < 2_500; i++) Append(new(0, new TransactionLogKey { TransactionalId = $"{i}" }, 1, new TransactionLogValue()));
+        Load();
+        Pass(_cluster.Transactions.ExpirationMs + (long)_cluster.Transactions.ExpirationIntervalMs);
+        Assert.NotEqual(0, _memory.UsedBytes);
+        Pass(1_000);
+        Pass(1_000);
+        Assert.Equal(0, _memory.UsedBytes);
     }
 
     [Fact]
@@ -186,7 +199,7 @@ public sealed class TransactionShardTests
     [Fact]
     public void Idle_ids_from_the_log_make_room_if_they_fill_the_memory()
     {
-        for (int i = 0; i < 200; i++) Append(new(0, new TransactionLogKey { TransactionalId = $"{i}" }, 1, new TransactionLogValue()));
+        for (int i = 0; i < 300; i++) Append(new(0, new TransactionLogKey { TransactionalId = $"{i}" }, 1, new TransactionLogValue()));
         Pass(3_600_000);
 
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, Init().Error);
@@ -250,7 +263,7 @@ public sealed class TransactionShardTests
     {
         _shard?.OnClosed();
         _markers.Clear();
-        _shard = new TransactionShard(() => ++_lastId, _markers.Enqueue) { Memory = _memory };
+        _shard = new TransactionShard(() => ++_lastId, _markers.Enqueue) { Memory = new(_memory, MemoryAccount.Fixed(12_000)) };
         foreach ((byte[] key, byte[]? value) in _log)
         {
             Assert.True(CoordinatorRecordCodec.Transactions.TryRead(key, value, value is null, out CoordinatorRecord record));

@@ -42,8 +42,8 @@ public sealed class AclTests
         MetadataImage after = before with { Security = before.Security.WithAcl(Uuid.Zero, Reading("new")) };
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - allocated, 0, 32 * 1024);
-        Assert.True(after.HeldBytes > before.HeldBytes);
-        Assert.Equal(before.HeldBytes, (after with { Security = after.Security.WithoutAcl(Uuid.Zero) }).HeldBytes);
+        Assert.True(after.HeldBytes(1) > before.HeldBytes(1));
+        Assert.Equal(before.HeldBytes(1), (after with { Security = after.Security.WithoutAcl(Uuid.Zero) }).HeldBytes(1));
     }
 
     [Fact]

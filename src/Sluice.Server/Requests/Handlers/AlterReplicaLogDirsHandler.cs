@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -14,7 +15,7 @@ namespace Sluice.Server.Requests.Handlers;
 /// <summary>
 /// 34 AlterReplicaLogDirs (KIP-113): begins to move replicas of this node to other log directories. DescribeLogDirs shows how far they are.
 /// </summary>
-internal sealed class AlterReplicaLogDirsHandler(IReadOnlyList<LogDirectory> directories, ReplicaMover mover, WaitingRequests waiting)
+internal sealed class AlterReplicaLogDirsHandler(IReadOnlyList<LogDirectory> directories, ReplicaMover mover, MemoryAccount waiting)
     : RequestHandler<AlterReplicaLogDirsRequest>
 {
     public override ApiKey Key => ApiKey.AlterReplicaLogDirs;

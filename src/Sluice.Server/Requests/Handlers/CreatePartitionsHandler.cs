@@ -20,13 +20,17 @@ internal sealed class CreatePartitionsHandler(MetadataDriver driver)
 
     protected override int TimeoutMs(CreatePartitionsRequest request) => request.TimeoutMs;
 
+    protected override long CountNewPartitions(BrokerView view, CreatePartitionsRequest request) => request.Topics.Sum(topic =>
+        Math.Max(0, (long)topic.Count - (view.Image.Topics.Find(topic.Name)?.Partitions.Length ?? topic.Count)));
+
     protected override CreatePartitionsResponse Refuse(CreatePartitionsRequest request, ErrorCode error)
     {
-        var response = new CreatePartitionsResponse();
+        (string? message, int throttleTimeMs) = Explain(error);
+        var response = new CreatePartitionsResponse { ThrottleTimeMs = throttleTimeMs };
         foreach (CreatePartitionsRequestTopic topic in request.Topics)
         {
             response.Results.Add(
-                new CreatePartitionsResponseResult { Name = topic.Name, ErrorCode = (short)error, ErrorMessage = null });
+                new CreatePartitionsResponseResult { Name = topic.Name, ErrorCode = (short)error, ErrorMessage = message });
         }
         return response;
     }

@@ -18,13 +18,17 @@ internal sealed class CreateTopicsHandler(MetadataDriver driver) : ControllerHan
 
     protected override int TimeoutMs(CreateTopicsRequest request) => request.TimeoutMs;
 
+    protected override long CountNewPartitions(BrokerView view, CreateTopicsRequest request) =>
+        request.Topics.Sum(static topic => (long)Math.Max(topic.Assignments.Count, Math.Max(1, topic.NumPartitions)));
+
     protected override CreateTopicsResponse Refuse(CreateTopicsRequest request, ErrorCode error)
     {
-        var response = new CreateTopicsResponse();
+        (string? message, int throttleTimeMs) = Explain(error);
+        var response = new CreateTopicsResponse { ThrottleTimeMs = throttleTimeMs };
         foreach (CreateTopicsRequestTopic topic in request.Topics)
         {
             response.Topics.Add(
-                new CreateTopicsResponseTopic { Name = topic.Name, ErrorCode = (short)error, ErrorMessage = null, Configs = [] });
+                new CreateTopicsResponseTopic { Name = topic.Name, ErrorCode = (short)error, ErrorMessage = message, Configs = [] });
         }
         return response;
     }

@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Protocol;
 using Sluice.Protocol.Records;
@@ -16,6 +17,7 @@ namespace Sluice.Server.Requests.Handlers;
 /// </summary>
 internal sealed class ProduceHandler(PublishedView published, BlockingPool pool, TransactionCoordinator transactions) : RequestHandler
 {
+    private readonly MemoryAccount _producers = transactions.Services.Memory.Producers;
     private readonly ProducerIdQuota? _producerIds = ProducerIdQuota.Create(published.Current.Settings);
 
     public override ApiKey Key => ApiKey.Produce;
@@ -35,7 +37,13 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
             if (ProduceRefusals.Check(operation, view))
             {
                 _producerIds?.Check(operation, context.Loop.Lane.Now);
-                loop.RefusedFirstBatches.Check(operation, context.Loop.Lane.Now);
+                NewProducers.Check(operation, _producers);
+                if (!loop.RefusedFirstBatches.TryCheck(operation, context.Loop.Lane.Now))
+                {
+                    CloseForMemory(operation);
+                    return;
+                }
+
                 if (!TryCheckBatches(operation, loop)) return;
             }
         }
@@ -57,6 +65,13 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
         operation.Context.Mute(); // so that a later request can't overtake this one
         pool.Run(new PooledCheck(this, operation, loop, pool, nowMs));
         return false;
+    }
+
+    /// <summary>With an error in place of this, later batches of the producer could overtake those of the request.</summary>
+    private static void CloseForMemory(ProduceOperation operation)
+    {
+        operation.Context.Close(CloseReason.OutOfMemory);
+        operation.Discard();
     }
 
     private void OnChecked(ProduceOperation operation, LoopState loop)
@@ -119,13 +134,8 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
         public void Run(Lane lane)
         {
             operation.Context.Unmute();
-            if (!_lacksMemory)
-            {
-                owner.OnChecked(operation, loop);
-                return;
-            }
-            operation.Context.Close(CloseReason.OutOfMemory); // with an error, later batches of the producer could overtake these
-            operation.Discard();
+            if (_lacksMemory) CloseForMemory(operation);
+            else owner.OnChecked(operation, loop);
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Metadata.Configs;
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Messages;
@@ -13,11 +14,8 @@ namespace Sluice.Server.Telemetry.Clients;
 /// Tells clients which metrics to push, and keeps the newest values for the Prometheus page (KIP-714). All lanes share it and its lock.
 /// </summary>
 /// <param name="maxBytes"><c>telemetry.max.bytes</c>: the limit of a push, also after it was decompressed.</param>
-internal sealed class ClientTelemetry(int maxBytes, TimeProvider time, IRandomSource random)
+internal sealed class ClientTelemetry(int maxBytes, TimeProvider time, IRandomSource random, MemoryAccount memory)
 {
-    /// <summary>Clients can push any number of metrics under any number of ids. Those that were silent for longest make room.</summary>
-    private const long MemoryLimit = 64 << 20;
-
     private static readonly CompressionType[] AcceptedCodecs =
         [CompressionType.Zstd, CompressionType.Lz4, CompressionType.Gzip, CompressionType.Snappy];
 
@@ -124,14 +122,16 @@ internal sealed class ClientTelemetry(int maxBytes, TimeProvider time, IRandomSo
         return client;
     }
 
+    /// <summary>Clients can push any number of metrics under any number of ids. Those that were silent for longest make room.</summary>
     private void MakeRoom()
     {
-        long bytes = _clients.Values.Sum(static client => client.Bytes);
-        if (bytes <= MemoryLimit) return;
+        memory.Set(_clients.Values.Sum(static client => client.Bytes));
+        if (memory.Admits(0, MemoryNeed.Optional)) return;
+        long keptBytes = memory.LimitBytes(MemoryNeed.Optional) / 10 * 9; // Less, so that this is not necessary for each new client.
         foreach (TelemetryClient client in _clients.Values.OrderBy(static client => client.SeenAt))
         {
-            if (bytes <= MemoryLimit / 10 * 9) return; // Some more, so that this is not necessary for each new client.
-            bytes -= client.Bytes;
+            if (memory.UsedBytes <= keptBytes) return;
+            memory.Release(client.Bytes);
             _clients.Remove(client.Id);
         }
     }
@@ -140,7 +140,7 @@ internal sealed class ClientTelemetry(int maxBytes, TimeProvider time, IRandomSo
     {
         foreach (TelemetryClient client in _clients.Values)
         {
-            if (client.IsSilent(now)) _clients.Remove(client.Id);
+            if (client.IsSilent(now) && _clients.Remove(client.Id)) memory.Release(client.Bytes);
         }
     }
 }

@@ -36,7 +36,8 @@ public sealed class ApiNeedsTests
     [Fact]
     public void Every_permission_that_matters_to_Kafka_is_in_the_table() => Assert.All(Matrix, row =>
     {
-        string[] explained = [.. ApiNeeds.Find(row.Key.Api, row.Key.Listener)!.SelectMany(one => UsersOf(one).Concat(UsersImplying(one)))];
+        Need[] needs = ApiNeeds.Find(row.Key.Api, row.Key.Listener)!.Needs;
+        string[] explained = [.. needs.SelectMany(one => UsersOf(one).Concat(UsersImplying(one)))];
         foreach (string user in row.Where(user => user.Split('-') is ["only" or "no" or "also", _, _]))
             Assert.True(explained.Contains(user), $"{row.Key} does not explain the response to {user}");
     });
@@ -44,7 +45,7 @@ public sealed class ApiNeedsTests
     [Fact]
     public void Every_permission_in_the_table_matters_to_Kafka() => Assert.All(Matrix, row =>
     {
-        foreach (Need need in ApiNeeds.Find(row.Key.Api, row.Key.Listener)!)
+        foreach (Need need in ApiNeeds.Find(row.Key.Api, row.Key.Listener)!.Needs)
         {
             if (row.Key.Api == ApiKey.Produce && need.Scope == NeedScope.Extra) continue; // Kafka takes no copied batches.
             string[] users = need.Scope == NeedScope.Request ? [$"no-{need.Operation}-{need.Type}"] : UsersOf(need);

@@ -15,7 +15,7 @@ public sealed class RevocationTests
 
     private readonly SteppedNode _node = SteppedNode.Running(options: new SteppedOptions
     {
-        MemoryBytes = 64 << 20,
+        MemoryBytes = 16 << 20,
         Properties =
         [
             .. SteppedLogins.Plain("alice"), .. SteppedAcls.Checked,

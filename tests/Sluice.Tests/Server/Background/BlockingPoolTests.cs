@@ -1,4 +1,5 @@
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Server.Background;
 using Xunit;
@@ -11,7 +12,7 @@ public sealed class BlockingPoolTests
     public void Producers_that_never_pause_leave_every_fourth_turn_to_others()
     {
         var scheduler = new SteppingScheduler(new ManualTimeProvider(), new Prng(1));
-        var pool = new BlockingPool(scheduler, workers: 2, maxPlainBytes: 1024, maxRequestBytes: 1024, (_, failure) => throw failure);
+        var pool = new BlockingPool(scheduler, workers: 2, maxPlainBytes: 1024, MemoryAccount.Fixed(), (_, failure) => throw failure);
         int batches = 0;
         List<int> batchesBefore = [];
         void CheckBatch()

@@ -4,6 +4,7 @@ using Sluice.Base.Buffers;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Messages;
 using Sluice.Server.Coordinators;
+using Sluice.Server.Hosting;
 using Sluice.Stepped;
 using Sluice.Tests.Coordination;
 using Sluice.Tests.Server.Partitions;
@@ -27,6 +28,7 @@ public sealed class ShardHostTests : IDisposable
         _encoder = new ShardEncoder(_buffers);
         _services = new CoordinatorServices
         {
+            Memory = new MemoryShares(1 << 30),
             Buffers = _buffers,
             Random = new Prng(1),
             Cluster = static () => new FakeCluster(),

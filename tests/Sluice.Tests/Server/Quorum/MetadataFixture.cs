@@ -188,7 +188,7 @@ internal sealed class MetadataFixture : IMetadataPublisher, IDisposable
                 Settings = BrokerSettings.Read(properties, "here"),
                 Directory = _directory,
                 ClusterId = "cluster",
-                MaxImageBytes = 1 << 30,
+                MaxRecordBytes = 1 << 28,
                 Buffers = new BufferPool(),
                 Random = new Prng(9 + (ulong)++_opened),
                 OnFailed = e => Failure = e,

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Quotas;
 using Sluice.Server.Network;
@@ -20,7 +21,9 @@ public sealed class QuotaMetersTests
         new([new("client-id", null)]), ImmutableSortedDictionary<string, double>.Empty.Add("producer_byte_rate", 100)));
 
     public QuotaMetersTests() =>
-        _meters = new QuotaMeters(QuotaSettings.Read(new SettingReader(new ServerProperties())), _time, MaxMeters);
+        _meters = new QuotaMeters(
+            QuotaSettings.Read(new SettingReader(new ServerProperties())), _time,
+            MemoryAccount.Fixed(MaxMeters * QuotaMeters.BytesOfMeter));
 
     [Fact]
     public void What_a_connection_keeps_of_its_quotas_does_not_keep_all_rules_alive()

@@ -13,7 +13,7 @@ public sealed class GroupResponseMemoryTests
 
     private readonly SteppedNode _node = SteppedNode.Running(options: new SteppedOptions
     {
-        MemoryBytes = 64L * ShareBytes,
+        MemoryBytes = 8L * ShareBytes,
         Properties =
             [("offsets.topic.replication.factor", "1"), ("offsets.topic.num.partitions", "1"), ("sluice.log.flush.before.ack", "true")],
     });

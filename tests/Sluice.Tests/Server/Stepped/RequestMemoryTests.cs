@@ -60,24 +60,6 @@ public sealed class RequestMemoryTests
         Assert.Equal("x", Assert.Single(Batches.Read(response.Responses[0].Partitions[0].Records)).Value);
     }
 
-    [Fact]
-    public void Idle_producers_are_forgotten_early_if_there_are_very_many()
-    {
-        const int most = 1 << 14;
-        SteppedNode node = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 2 * 32 * 256 * most });
-        SteppedClient client = node.Connect();
-        client.CreateTopic("t");
-        for (int i = 0; i <= most; i++) client.Produce("t", 0, Batches.Idempotent(i, 0, 0, "x"));
-        Assert.Equal(most + 1, Count());
-
-        node.RunFor(3_600_000);
-        node.Connect().Produce("t", 0, Batches.Idempotent(1 << 20, 0, 0, "y"));
-
-        Assert.Equal(1, Count());
-
-        int Count() => node.Node!.View.Topics.Find("t")![0]!.Log!.Producers.Count();
-    }
-
     /// <summary>Each has sent so much of its request that there is no memory for the rest.</summary>
     [Fact]
     public void Large_requests_that_arrive_at_the_same_time_do_not_wait_for_one_another()
@@ -109,7 +91,7 @@ public sealed class RequestMemoryTests
     [Fact]
     public void Requests_that_wait_for_the_controller_are_refused_when_they_need_too_much_memory()
     {
-        SteppedNode node = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 128 << 20 });
+        SteppedNode node = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 64 << 20 });
         var request = new IncrementalAlterConfigsRequest
         {
             Resources = [new() { ResourceType = 2, ResourceName = new string('x', 30_000) }],
@@ -130,7 +112,7 @@ public sealed class RequestMemoryTests
     [Fact]
     public void Requests_that_wait_for_the_pool_are_limited_and_end_with_their_connections()
     {
-        SteppedNode node = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 128 << 20 });
+        SteppedNode node = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 32 << 20 });
         var request = new DescribeConfigsRequest
         {
             Resources = [new() { ResourceType = 2, ResourceName = new string('x', 30_000) }],
@@ -200,7 +182,7 @@ public sealed class RequestMemoryTests
     }
 
     [Fact]
-    public void Groups_take_no_more_than_their_share_of_the_memory()
+    public void Groups_take_no_more_memory_than_is_free()
     {
         SteppedNode node = SteppedNode.Running(1, new SteppedOptions
         {
@@ -210,12 +192,14 @@ public sealed class RequestMemoryTests
         });
         SteppedClient client = node.Connect();
         client.FindCoordinator("group");
-        Assert.Equal([.. Enumerable.Repeat(ErrorCode.None, 5), ErrorCode.CoordinatorNotAvailable], Join(0, 1, 2, 3, 4, 5));
+        ErrorCode[] errors = Join([.. Enumerable.Range(0, 30)]);
+        Assert.Equal([ErrorCode.None, ErrorCode.CoordinatorNotAvailable], errors.Distinct());
+        Assert.InRange(Array.IndexOf(errors, ErrorCode.CoordinatorNotAvailable), 20, 27);
         Assert.Equal([ErrorCode.None], Join(4)); // a static member may come back
 
         node.RunFor(20_000);
         client = node.Connect();
-        Assert.Equal([ErrorCode.None], Join(5));
+        Assert.Equal([ErrorCode.None], Join(29));
 
         ErrorCode[] Join(params int[] groups) => Array.ConvertAll(groups, i => (ErrorCode)client.Call<JoinGroupResponse>(
             ApiKey.JoinGroup, 5, new JoinGroupRequest
@@ -230,7 +214,7 @@ public sealed class RequestMemoryTests
     }
 
     [Fact]
-    public void Topics_settings_and_quotas_take_no_more_than_their_share_of_the_memory()
+    public void Topics_settings_and_quotas_take_no_more_memory_than_is_free()
     {
         SteppedNode node = SteppedNode.Running(1, new SteppedOptions { MemoryBytes = 8 * BudgetBytes, Loops = 1 });
         SteppedClient client = node.Connect();
@@ -238,17 +222,17 @@ public sealed class RequestMemoryTests
         Assert.Equal(ErrorCode.None, Set("first", value));
         int settings = 0;
         while (settings < 100 && Set($"{settings}", value) == ErrorCode.None) settings++;
-        Assert.InRange(settings, 10, 20);
-        Assert.Equal(ErrorCode.PolicyViolation, Create("topic", 50));
+        Assert.InRange(settings, 70, 95);
+        Assert.Equal(ErrorCode.ThrottlingQuotaExceeded, Create("topic", 150));
 
         node.Stop();
         node.Start();
         client = node.Connect();
-        Assert.Equal(ErrorCode.PolicyViolation, Set("another", value));
+        Assert.Equal(ErrorCode.ThrottlingQuotaExceeded, Set("another", value));
         Assert.Equal(ErrorCode.None, Set("first", value)); // takes no more than before
         Assert.Equal(ErrorCode.None, Set("first", null));
-        Assert.Equal(ErrorCode.None, Create("topic", 20));
-        Assert.Equal(ErrorCode.PolicyViolation, Set("another", value));
+        Assert.Equal(ErrorCode.None, Create("topic", 25));
+        Assert.Equal(ErrorCode.ThrottlingQuotaExceeded, Set("another", value));
         client.DeleteTopic("topic");
         Assert.Equal(ErrorCode.None, Set("another", value));
 
@@ -368,10 +352,10 @@ public sealed class RequestMemoryTests
     }
 
     [Fact]
-    public void The_partitions_of_waiting_fetches_and_of_sessions_take_no_more_than_their_share_of_the_memory()
+    public void The_partitions_of_waiting_fetches_and_of_sessions_take_no_more_memory_than_they_may_borrow()
     {
         const int partitions = 2_000;
-        SteppedNode node = SteppedNode.Running(1, new SteppedOptions { MemoryBytes = 16 * 3 * 300 * partitions, Loops = 1 });
+        SteppedNode node = SteppedNode.Running(1, new SteppedOptions { MemoryBytes = 4 << 20, Loops = 1 });
         node.Connect().CreateTopic("topic");
         FetchRequest request = SteppedRequests.FetchOf("topic", [.. Enumerable.Range(0, partitions).Select(static i => (i, 0L))]);
         request.MaxWaitMs = 30_000;
@@ -382,8 +366,8 @@ public sealed class RequestMemoryTests
         FetchResponse?[] responses =
             Array.ConvertAll(consumers, static consumer => consumer.TryReceive<FetchResponse>(ApiKey.Fetch, SteppedRequests.FetchVersion));
 
-        Assert.Single(responses, static response => response is null); // a thirty-second of the memory is not enough for two
-        Assert.Equal(6, responses.Count(static response => response is { SessionId: 0 }));
+        Assert.Single(responses, static response => response is null); // an eighth of the memory is not enough for two
+        Assert.InRange(responses.Count(static response => response is { SessionId: 0 }), 6, 8);
     }
 
     private static long RentedBytes(SteppedNode node) => node.Node!.Network.Loops.Sum(static loop => loop.Buffers.RentedBytes);

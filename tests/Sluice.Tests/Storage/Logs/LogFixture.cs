@@ -1,5 +1,6 @@
 using System.Text;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
@@ -21,7 +22,7 @@ internal sealed class LogFixture : IDisposable
 
     public LogFixture(
         LogSettings? settings = null, IDisk? disk = null, string root = "/data", IndexBudget? indexes = null,
-        ProducerBudget? producers = null)
+        MemoryAccount? producers = null)
     {
         Disk = disk ?? new MemoryDisk();
         Root = root;
@@ -34,7 +35,7 @@ internal sealed class LogFixture : IDisposable
         }
 
         Indexes = indexes ?? new IndexBudget(1 << 20);
-        Directory = OpenDirectory(producers ?? ProducerBudget.Unlimited);
+        Directory = OpenDirectory(producers ?? MemoryAccount.Fixed());
     }
 
     public IDisk Disk { get; }
@@ -164,7 +165,7 @@ internal sealed class LogFixture : IDisposable
         Assert.Equal(0, Indexes.PinnedBytes);
     }
 
-    private LogDirectory OpenDirectory(ProducerBudget producers)
+    private LogDirectory OpenDirectory(MemoryAccount producers)
     {
         var services = new LogDirectoryServices(Disk, new FileLeases(Disk, 64), Indexes, new FixedRandom())
         {

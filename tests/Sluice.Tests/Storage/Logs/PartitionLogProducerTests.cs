@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Sluice.Base;
+using Sluice.Base.Buffers;
 using Sluice.Protocol.Errors;
 using Sluice.Storage.Disks.Memory;
 using Sluice.Storage.Indexes;
@@ -68,17 +69,18 @@ public sealed class PartitionLogProducerTests
         Assert.Equal(12, fixture.Log.LogEndOffset);
     }
 
-    /// <summary>Clients choose their producer ids, so that one of them could use up the memory of the node.</summary>
+    /// <summary>A follower can't refuse the producers of a leader that has more memory.</summary>
     [Fact]
     public void If_the_node_knows_too_many_producers_a_log_forgets_those_that_were_idle_for_longest()
     {
-        using var fixture = new LogFixture(producers: new ProducerBudget(100 * 256));
+        using var fixture = new LogFixture(producers: MemoryAccount.Fixed(92 * LogDirectory.BytesOfProducer));
 
         for (int i = 0; i < 1000; i++)
             fixture.AppendOk(new Batch { ProducerId = i, Epoch = 0, Sequence = 0, TimestampMs = LogFixture.Now + i }, LogFixture.Now + i);
 
         Assert.InRange(fixture.Log.Producers.Count(), 80, 100);
         Assert.True(fixture.Append(new Batch { ProducerId = 999, Epoch = 0, Sequence = 0 }).IsDuplicate);
+        Assert.Equal(1000 - fixture.Log.Producers.Count(), fixture.Log.ExpireProducers(LogFixture.Now));
         Assert.InRange(fixture.Recover().Producers.Count(), 80, 100);
         Assert.True(fixture.Append(new Batch { ProducerId = 999, Epoch = 0, Sequence = 0 }).IsDuplicate);
     }
@@ -86,7 +88,7 @@ public sealed class PartitionLogProducerTests
     [Fact]
     public void Producers_that_only_ask_to_open_a_transaction_do_not_make_a_log_forget_others()
     {
-        using var fixture = new LogFixture(producers: new ProducerBudget(100 * 256));
+        using var fixture = new LogFixture(producers: MemoryAccount.Fixed(92 * LogDirectory.BytesOfProducer));
         for (int i = 0; i < 100; i++) fixture.Log.StartVerification(1000 + i, 0, 0, true, LogFixture.Now);
 
         for (int i = 0; i < 20; i++) fixture.AppendOk(new Batch { ProducerId = i, Epoch = 0, Sequence = 0 });

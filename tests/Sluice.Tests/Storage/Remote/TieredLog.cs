@@ -19,7 +19,7 @@ internal sealed class TieredLog : IDisposable
     {
         Disk = disk ?? CrashDirectory.Formatted();
         Directory = new CrashDirectory(Disk, Settings);
-        Tier = new RemoteTier(store, "c", cacheBytes);
+        Tier = new RemoteTier(store, "c", MemoryAccount.Fixed(cacheBytes));
         Steps = new TieringSteps(Tier.Open(Log, CrashDirectory.TopicId));
     }
 

@@ -161,18 +161,19 @@ internal static class TransactionInputs
         SteppedClient client = node.Connect();
         client.CreateTopic("t");
         TransactionRequests running = client.InitTransactions();
+        Assert.Equal(ErrorCode.None, client.Ask(running.Produce("t", 0, 0, "x")));
         short last = 0;
         for (int i = 0; i < 500; i++)
         {
-            var request = new InitProducerIdRequest { TransactionalId = $"id-{i}", TransactionTimeoutMs = 1000 };
+            var request = new InitProducerIdRequest { TransactionalId = $"id-{i}".PadRight(12_000), TransactionTimeoutMs = 1000 };
             last = client.Call<InitProducerIdResponse>(ApiKey.InitProducerId, 4, request).ErrorCode;
         }
         for (int i = 0; i < 2100; i++) client.Produce("t", 0, Batches.Idempotent(10_000 + i, 0, 0, "x"));
-        node.RunFor(120_000);
+        node.RunFor(30_000);
 
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, (ErrorCode)last);
-        Assert.Equal(ErrorCode.None, client.Ask(running.Produce("t", 0, 0, "x")));
-        Assert.Single(node.Log.Lines, line => line.Contains("share of the memory for transactions", StringComparison.Ordinal));
-        Assert.Single(node.Log.Lines, line => line.Contains("remember so many producers", StringComparison.Ordinal));
+        Assert.Equal(ErrorCode.None, client.Ask(running.Produce("t", 0, 1, "x")));
+        Assert.Single(node.Log.Lines, line => line.Contains("The account transactional-ids has", StringComparison.Ordinal));
+        Assert.Single(node.Log.Lines, line => line.Contains("The account producers has", StringComparison.Ordinal));
     }
 }

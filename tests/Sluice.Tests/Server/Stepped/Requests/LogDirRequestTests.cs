@@ -79,7 +79,7 @@ public sealed class LogDirRequestTests
     [Fact]
     public void Only_so_many_requests_wait_for_the_mover()
     {
-        SteppedNode node = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 512 << 20 });
+        SteppedNode node = SteppedNode.Running(options: new SteppedOptions { MemoryBytes = 128 << 20 });
         SteppedClient[] clients = [.. Enumerable.Range(0, 4).Select(i => node.Connect($"client-{i}"))];
         node.Scheduler.Held = static lane => lane == "mover";
 

@@ -50,9 +50,9 @@ public sealed class ScramRequestTests
     [Fact]
     public void Users_count_against_the_memory_for_metadata()
     {
-        SteppedClient client = SteppedNode.Running(1, new SteppedOptions { MemoryBytes = 64 << 20 }).Connect();
+        SteppedClient client = SteppedNode.Running(1, new SteppedOptions { MemoryBytes = 16 << 20 }).Connect();
         Assert.Contains(
-            ErrorCode.PolicyViolation,
+            ErrorCode.ThrottlingQuotaExceeded,
             Enumerable.Range(30_000, 100).SelectMany(length => Alter(client, new() { Upsertions = [User(new string('x', length))] })));
     }
 

@@ -1,3 +1,4 @@
+using Sluice.Base.Buffers;
 using Sluice.Coordination.ShareStates;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
@@ -350,12 +351,12 @@ public sealed class ShareFetchRequestTests
     }
 
     [Fact]
-    public void Unknown_partitions_get_only_half_of_the_memory_for_sessions()
+    public void Unknown_partitions_get_memory_only_while_there_is_plenty()
     {
         var memory = _node.Node!.Telemetry.Broker!.Value.Parts.Sharing.Memory;
         Member stranger = new(_node.Connect(), "stranger", new Uuid(1, 2));
         Assert.Equal("UnknownTopicId", stranger.Fetch());
-        memory.Add(memory.LimitBytes / 2);
+        memory.Add(memory.LimitBytes(MemoryNeed.Optional));
 
         var request = new ShareFetchRequest { Topics = [new() { TopicId = _topic, Partitions = [new() { PartitionIndex = 9 }] }] };
         Assert.Equal("ShareSessionLimitReached", stranger.Fetch(request));
