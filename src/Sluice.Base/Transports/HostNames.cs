@@ -30,6 +30,19 @@ internal sealed class HostNames(Func<string, IPAddress[]> lookUp)
     {
     }
 
+    /// <summary>Asks the system's DNS, however long that takes. Returns no addresses if the host is unknown.</summary>
+    internal static IPAddress[] WaitFor(string host)
+    {
+        try
+        {
+            return Dns.GetHostAddresses(host);
+        }
+        catch (Exception failure) when (failure is SocketException or ArgumentException)
+        {
+            return [];
+        }
+    }
+
     /// <summary>Finds the first address of a host. Returns false if none is known now.</summary>
     internal bool TryResolve(string host, int port, [NotNullWhen(true)] out IPEndPoint? endPoint)
     {

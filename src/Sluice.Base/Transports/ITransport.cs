@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 
 namespace Sluice.Base.Transports;
 
@@ -33,15 +32,5 @@ public interface ITransport
     IConnection Connect(string host, int port);
 
     /// <summary>Returns the addresses of a host, or none if it is unknown. This can block for many seconds.</summary>
-    IPAddress[] LookUp(string host)
-    {
-        try
-        {
-            return Dns.GetHostAddresses(host);
-        }
-        catch (Exception failure) when (failure is SocketException or ArgumentException)
-        {
-            return [];
-        }
-    }
+    IPAddress[] LookUp(string host) => [];
 }

@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Base.Lanes;
+using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Fetching;
 
@@ -11,9 +12,6 @@ internal sealed partial class FetchOperation
 {
     /// <summary>An index, a file, a batch header and the records behind it may have to be read one after the other.</summary>
     private const int MaxColdReads = 8;
-
-    /// <summary>Enough to search the largest segment without an index.</summary>
-    private const int MaxColdReadsOfFirst = 32;
 
     /// <summary>How often a fetch that has nothing else to return tries again, whatever wait the request asks for.</summary>
     private const int MaxPauses = 20;
@@ -37,7 +35,7 @@ internal sealed partial class FetchOperation
     public bool MayLoad(ref FetchPartition target, bool isFirst)
     {
         if (target.Loaded is { WasRefused: true }) target.Obstacle = ReadObstacle.Descriptors;
-        else if (_coldReadCount >= (isFirst ? MaxColdReadsOfFirst : MaxColdReads)) target.Obstacle = ReadObstacle.Loads;
+        else if (_coldReadCount >= (isFirst ? ColdBytes.MaxLoads : MaxColdReads)) target.Obstacle = ReadObstacle.Loads;
         else return true;
         target.Cold = null;
         return false;

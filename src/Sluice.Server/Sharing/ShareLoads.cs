@@ -12,9 +12,6 @@ namespace Sluice.Server.Sharing;
 /// </summary>
 internal sealed class ShareLoads(Partition partition, ProcessorLoop loop, ShareFetchLine line) : LaneTimer
 {
-    /// <summary>Enough to search the largest segment without an index.</summary>
-    private const int MaxLoads = 32;
-
     /// <summary>How long a file is kept for a fetch that may not come, and how long to pause after an obstacle.</summary>
     private const int PauseMs = 100;
 
@@ -65,7 +62,7 @@ internal sealed class ShareLoads(Partition partition, ProcessorLoop loop, ShareF
     private void OnLoaded(ColdBytes bytes)
     {
         (Loaded, _loading) = (bytes, null);
-        _isPaused = bytes.WasRefused || bytes.Attempt >= MaxLoads;
+        _isPaused = bytes.WasRefused || bytes.Attempt >= ColdBytes.MaxLoads;
         if (_isPaused)
         {
             Forget();

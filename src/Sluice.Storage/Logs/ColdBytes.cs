@@ -15,6 +15,9 @@ namespace Sluice.Storage.Logs;
 /// </remarks>
 public sealed class ColdBytes
 {
+    /// <summary>A chain of so many loads is enough to search the largest segment without an index.</summary>
+    public const int MaxLoads = 32;
+
     /// <summary>The least that is read at once, because the bytes behind are usually wanted next.</summary>
     private const int MinBytes = 256 << 10;
 

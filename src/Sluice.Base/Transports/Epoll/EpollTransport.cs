@@ -40,6 +40,9 @@ public sealed class EpollTransport(TransportSettings settings) : ITransport
     public IReadOnlyList<string> FindAddresses(string host) => Array.ConvertAll(_names.FindAll(host), static address => address.ToString());
 
     /// <inheritdoc/>
+    public IPAddress[] LookUp(string host) => HostNames.WaitFor(host);
+
+    /// <inheritdoc/>
     public IConnection Connect(string host, int port)
     {
         if (!_names.TryResolve(host, port, out IPEndPoint? remote)) return EpollConnection.Failed(HostNames.NotFound);
