@@ -1,4 +1,5 @@
 using System.Net;
+using Sluice.Base.Transports;
 
 namespace Sluice.CloudStores;
 
@@ -6,8 +7,13 @@ namespace Sluice.CloudStores;
 /// Gives a library a listing or an error only when all of it has arrived. Both libraries would block until the rest is there. In a node
 /// they would do so on the thread that has to report the rest, and that serves other sockets too.
 /// </summary>
-internal sealed class WholeResponses() : DelegatingHandler(
-    new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) })
+internal sealed class WholeResponses() : DelegatingHandler(new SocketsHttpHandler
+{
+    AllowAutoRedirect = false,
+    UseCookies = false,
+    PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+    ConnectCallback = TcpDialer.DialForHttpAsync,
+})
 {
     /// <summary>A page of a listing has about one megabyte.</summary>
     internal const int MaxBytes = 16 << 20;

@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
+using Sluice.Base.Transports;
 
 namespace Sluice.Confluent.SchemaRegistry;
 
@@ -15,7 +16,8 @@ internal sealed class RegistryLogin(SchemaRegistryConfig config, IAuthentication
     private const string AzureUrl = "http://169.254.169.254/metadata/identity/oauth2/token";
 
     // The certificates in the configuration are those of the registry, and not those of the issuer of tokens.
-    private readonly HttpClient _issuer = new(new SocketsHttpHandler { Proxy = proxy, UseProxy = !UsesAzure(config) })
+    private readonly HttpClient _issuer = new(
+        new SocketsHttpHandler { Proxy = proxy, UseProxy = !UsesAzure(config), ConnectCallback = TcpDialer.DialForHttpAsync })
     {
         MaxResponseContentBufferSize = MaxTokenBytes,
     };
@@ -63,6 +65,7 @@ internal sealed class RegistryLogin(SchemaRegistryConfig config, IAuthentication
         var handler = new SocketsHttpHandler
         {
             Proxy = proxy,
+            ConnectCallback = TcpDialer.DialForHttpAsync,
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
             MaxConnectionsPerServer = config.MaxConnectionsPerServer ?? 20,
         };

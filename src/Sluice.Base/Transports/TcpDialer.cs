@@ -22,6 +22,12 @@ public sealed class TcpDialer
     private readonly ConcurrentDictionary<EndPoint, long> _unanswered = new(); // with the number of the latest failure
     private long _failures;
 
+    /// <summary>
+    /// Connects for .NET's HTTP client. By itself, that tries one address after the other, so a silent one takes all its time.
+    /// </summary>
+    public static ValueTask<Stream> DialForHttpAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken) =>
+        new TcpDialer().DialAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, cancellationToken);
+
     /// <summary>Returns a stream to the first address of the host that accepts a connection.</summary>
     /// <exception cref="SocketException">None does.</exception>
     public async ValueTask<Stream> DialAsync(string host, int port, CancellationToken cancellationToken) =>

@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using Sluice.Base.Transports;
 
 namespace Sluice.Requests;
 
@@ -25,7 +26,11 @@ internal sealed class RegistryHttp : IDisposable
         _time = options.TimeProvider;
         _limit = options.Timeout;
         _http = options.Handler is null
-            ? new HttpClient(new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(5) })
+            ? new HttpClient(new SocketsHttpHandler
+            {
+                PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+                ConnectCallback = TcpDialer.DialForHttpAsync,
+            })
             : new HttpClient(options.Handler, disposeHandler: false);
         _http.Timeout = Timeout.InfiniteTimeSpan; // TryAsync has the limit
         _http.MaxResponseContentBufferSize = MaxResponseBytes;

@@ -19,7 +19,7 @@ public sealed class HttpProviderNetwork : IProviderNetwork
             MaxAutomaticRedirections = 5,
             ConnectTimeout = TimeSpan.FromMilliseconds(request.ConnectTimeoutMs),
             UseProxy = !request.Url.IsLoopback && !request.IsForMetadataService,
-            ConnectCallback = static (to, stop) => new TcpDialer().DialAsync(to.DnsEndPoint.Host, to.DnsEndPoint.Port, stop),
+            ConnectCallback = TcpDialer.DialForHttpAsync,
         };
         string? refusal = null;
         if (request.Tls is { } tls) handler.SslOptions = tls.CreateOptions(request.Url.IdnHost, reason => refusal = reason);

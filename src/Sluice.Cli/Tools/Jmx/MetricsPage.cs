@@ -11,7 +11,7 @@ internal sealed partial class MetricsPage : IDisposable
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
         UseProxy = false,
-        ConnectCallback = static (to, stop) => new TcpDialer().DialAsync(to.DnsEndPoint.Host, to.DnsEndPoint.Port, stop),
+        ConnectCallback = TcpDialer.DialForHttpAsync,
     })
     { Timeout = TimeSpan.FromSeconds(10) };
 
