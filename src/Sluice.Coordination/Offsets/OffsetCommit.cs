@@ -28,10 +28,11 @@ internal sealed class OffsetCommit(
     public bool LacksPendingMemory { get; init; }
 
     /// <summary>Asks the group about a partition. It does not matter to the group if the partition does not exist.</summary>
-    public void Check(TopicInfo? topic, int partition)
+    public void Check(TopicInfo? topic, int partition, string? metadata)
     {
         if (!Exists(topic, partition)) return;
         _groupError ??= CheckGroup();
+        if (metadata?.Length > _maxMetadataLength) return; // It isn't written, so it doesn't matter whose partition it is.
         if (_groupError == ErrorCode.None && _checkPartition is not null) _groupError = _checkPartition(topic, partition);
     }
 

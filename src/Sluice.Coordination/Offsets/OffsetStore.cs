@@ -53,7 +53,8 @@ public sealed class OffsetStore
                 (denied ??= []).Add(topic);
                 continue;
             }
-            foreach (OffsetCommitRequestPartition partition in topic.Partitions) commit.Check(info, partition.PartitionIndex);
+            foreach (OffsetCommitRequestPartition partition in topic.Partitions)
+                commit.Check(info, partition.PartitionIndex, partition.CommittedMetadata);
         }
         var response = new OffsetCommitResponse { Topics = new(request.Topics.Count) };
         foreach (OffsetCommitRequestTopic topic in request.Topics)

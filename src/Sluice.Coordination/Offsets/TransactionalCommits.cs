@@ -21,7 +21,8 @@ public static class TransactionalCommits
         foreach (TxnOffsetCommitRequestTopic topic in request.Topics.Where(topic => to.AllowsTopic?.Invoke(topic.Name) != false))
         {
             TopicInfo? info = decision.Cluster.FindTopic(topic.Name);
-            foreach (TxnOffsetCommitRequestPartition partition in topic.Partitions) commit.Check(info, partition.PartitionIndex);
+            foreach (TxnOffsetCommitRequestPartition partition in topic.Partitions)
+                commit.Check(info, partition.PartitionIndex, partition.CommittedMetadata);
         }
         decision.Respond(to, Respond(request, topic =>
         {

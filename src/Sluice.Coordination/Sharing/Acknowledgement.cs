@@ -4,12 +4,12 @@ namespace Sluice.Coordination.Sharing;
 public readonly record struct Acknowledgement(long First, long Last, AcknowledgementType Type)
 {
     /// <summary>
-    /// Adds a batch of a request, which has one type for all offsets, or one for each. Returns false if it is not valid, or does not lie
-    /// behind those that were added before.
+    /// Adds a batch of a request, which has one type for all offsets, or one for each. Returns false if it is not valid, or begins
+    /// before the last offset of those that were added before. As in Kafka, that offset is -1 at first.
     /// </summary>
     public static bool TryAdd(List<Acknowledgement> into, long first, long last, ReadOnlySpan<sbyte> types, bool mayRenew)
     {
-        if (first < 0 || first > last || (into.Count > 0 && first <= into[^1].Last)) return false;
+        if (first > last || first < (into.Count > 0 ? into[^1].Last : -1)) return false;
         if (types.Length != 1 && types.Length - 1 != last - first) return false;
         while (!types.IsEmpty)
         {

@@ -14,9 +14,12 @@ public sealed class SharePartition
     /// <summary>How far a batch may reach beyond the limit of locks. So the state fits into one record, however it is divided.</summary>
     private const int MaxOverhang = 16_384;
 
+    private const string NotHeld = "The member does not hold some of the records. Their locks may have ended.";
+
     private readonly DeliveryWindow _window;
     private readonly int _stateEpoch;
     private readonly int _leaderEpoch;
+    private long _lastRead = -1; // A strict fetch can end before the batch that it has read.
 
     /// <summary>Goes on with a stored state, which must have a start offset.</summary>
     public SharePartition(ShareState stored, DeliveryRules rules)
@@ -79,7 +82,7 @@ public sealed class SharePartition
             if (!range.IsBundled) (range.IsBundled, range.BeginsBundle) = (true, fetch.TryBeginBundle(next));
             (range.State, range.Member, range.LockEnd) = (DeliveryState.Acquired, fetch.Member, fetch.Now.PlusMs(Rules.LockMs));
             fetch.Add(next, end, ++range.Deliveries, range.BeginsBundle);
-            first = end + 1;
+            (first, _lastRead) = (end + 1, Math.Max(_lastRead, bound));
         }
         return bound == last && (fetch.WantsBatch || IsInBundle(fetch, last + 1));
     }
@@ -108,13 +111,18 @@ public sealed class SharePartition
     }
 
     /// <summary>
-    /// Applies all acknowledgements, which are sorted and don't overlap, or none. As in Kafka, offsets before the start are no error.
+    /// Applies all acknowledgements, which are sorted, or none. As in Kafka, offsets before the start are no error, and one may begin
+    /// where the one before ends.
     /// </summary>
     public (ErrorCode Error, string? Message) Acknowledge(string member, ReadOnlySpan<Acknowledgement> acknowledgements, Instant now)
     {
+        long notHeld = -1; // the last offset that these acknowledgements give up
         foreach (Acknowledgement one in acknowledgements)
         {
-            if (one.Last >= _window.Start && FindRefusal(member, one) is { } refusal) return refusal;
+            if (one.Last < _window.Start) continue;
+            if (FindRefusal(member, one) is { } refusal) return refusal;
+            if (Math.Max(one.First, _window.Start) <= notHeld) return (ErrorCode.InvalidRecordState, NotHeld);
+            if (one.Type != AcknowledgementType.Renew) notHeld = one.Last;
         }
         foreach ((long first, long last, AcknowledgementType type) in acknowledgements)
         {
@@ -185,14 +193,15 @@ public sealed class SharePartition
     {
         if (one.Type == AcknowledgementType.Renew && !Rules.AllowsRenewal)
             return (ErrorCode.InvalidRecordState, "Locks can't be renewed, because the group has share.renew.acknowledge.enable=false.");
-        bool isHeld = RangeCount > 0;
-        if (isHeld && one.Last >= _window.End) return (ErrorCode.InvalidRequest, "This leader has not delivered some of the offsets.");
+        bool isHeld = one.Last < _window.End;
+        if (!isHeld && RangeCount > 0 && one.Last > _lastRead)
+            return (ErrorCode.InvalidRequest, "This leader has not delivered some of the offsets.");
         foreach (ref readonly DeliveryRange range in _window.From(one.First))
         {
             if (range.First > one.Last) break;
             isHeld &= range.Member == member;
         }
-        return isHeld ? null : (ErrorCode.InvalidRecordState, "The member does not hold some of the records. Their locks may have ended.");
+        return isHeld ? null : (ErrorCode.InvalidRecordState, NotHeld);
     }
 
     private void Release(ref DeliveryRange range) =>

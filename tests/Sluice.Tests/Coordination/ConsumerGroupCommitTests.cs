@@ -1,5 +1,6 @@
 using Sluice.Coordination.Groups;
 using Sluice.Protocol.Errors;
+using Sluice.Protocol.Messages;
 using Xunit;
 
 namespace Sluice.Tests.Coordination;
@@ -31,6 +32,18 @@ public sealed class ConsumerGroupCommitTests
     public void A_member_commits_with_its_epoch_or_one_in_which_it_had_the_partition(
         string member, int epoch, int partition, ErrorCode error) =>
         Assert.Equal(error, Commit(new Committer(member, null, epoch, Version: 9, IsTransactional: false), partition));
+
+    [Fact]
+    public void Metadata_that_is_too_large_is_refused_before_the_epoch_of_its_partition_counts()
+    {
+        OffsetCommitRequest request = OffsetClient.Request("group", ("foo", 0, 1), ("foo", 3, 1));
+        (request.MemberId, request.GenerationIdOrMemberEpoch) = ("a", 2);
+        request.Topics[0].Partitions[1].CommittedMetadata = new string('x', 4097);
+
+        Assert.Equal(
+            [ErrorCode.None, ErrorCode.OffsetMetadataTooLarge],
+            _fixture.Commit(request).Response.Topics[0].Partitions.Select(static one => (ErrorCode)one.ErrorCode));
+    }
 
     [Fact]
     public void Old_versions_of_OffsetCommit_are_refused() =>

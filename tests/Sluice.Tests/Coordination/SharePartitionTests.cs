@@ -63,7 +63,7 @@ public sealed class SharePartitionTests
     }
 
     [Theory]
-    [InlineData(5, 6, new sbyte[] { 1 })]
+    [InlineData(4, 6, new sbyte[] { 1 })]
     [InlineData(7, 6, new sbyte[] { 1 })]
     [InlineData(6, 6, new sbyte[0])]
     [InlineData(6, 8, new sbyte[] { 1, 2 })]

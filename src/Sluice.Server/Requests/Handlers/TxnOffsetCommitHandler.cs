@@ -46,10 +46,12 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
         Access access = view.AccessOf(context);
         short version = context.ApiVersion;
         var producer = new ProducerIdentity(request.ProducerId, request.ProducerEpoch);
-        view.Topics.FindPartition(GroupCoordinator.Topic, groups.PartitionOf(request.GroupId, view.Image) ?? -1, out Partition? partition);
+        int? shardIndex = groups.PartitionOf(request.GroupId, view.Image);
+        view.Topics.FindPartition(GroupCoordinator.Topic, shardIndex ?? -1, out Partition? partition);
         long bytes = context.Frame.Length > GroupCoordinator.LargeBytes ? context.HeldBytes : 0;
         ErrorCode refusal = !request.Topics.Exists(HasValidPartition) ? ErrorCode.UnknownTopicOrPartition
             : request.GroupId.Length == 0 ? ErrorCode.InvalidGroupId
+            : shardIndex is null ? ErrorCode.CoordinatorNotAvailable
             : partition is not { Role: PartitionRole.Leader } ? ErrorCode.NotCoordinator
             : producer.Id < 0 ? ErrorCode.InvalidProducerIdMapping
             : producer.Epoch < 0 ? ErrorCode.InvalidProducerEpoch

@@ -68,8 +68,23 @@ public sealed class ShareFetchRequestTests
     }
 
     [Theory]
+    [InlineData(-1, 0, 1, ErrorCode.None)]
+    [InlineData(-2, 0, 1, ErrorCode.InvalidRequest)]
+    [InlineData(0, 1, 1, ErrorCode.InvalidRecordState)]
+    [InlineData(0, 1, 0, ErrorCode.InvalidRequest)]
+    [InlineData(0, 1, 2, ErrorCode.InvalidRecordState)]
+    [InlineData(0, 1, 3, ErrorCode.InvalidRequest)]
+    public void Odd_acknowledgements_of_a_part_of_a_batch_get_the_errors_of_Kafka(long first, long last, long next, ErrorCode expected)
+    {
+        Member member = Join();
+        Assert.Equal("0-1#1", member.Fetch(new() { MaxRecords = 2, ShareAcquireMode = 1 }));
+
+        Assert.Equal(expected, member.Acknowledge([Batch(first, last, [Accept]), Batch(next, next, [Accept])], isRenewal: false));
+    }
+
+    [Theory]
     [InlineData(2, ErrorCode.None)]
-    [InlineData(1, ErrorCode.InvalidRequest)]
+    [InlineData(0, ErrorCode.InvalidRequest)]
     public void The_acknowledgements_of_a_partition_that_is_named_twice_count_as_one_list(long second, ErrorCode expected)
     {
         Member member = Join();

@@ -20,6 +20,15 @@ public sealed class TransactionRequestTests
         _producer = _client.InitTransactions();
     }
 
+    [Fact]
+    public void Offsets_find_no_coordinator_before_its_topic_exists()
+    {
+        SteppedClient client = SteppedNode.Running().Connect();
+        client.CreateTopic("t");
+
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, client.Ask(_producer.CommitOffset("g", "t", 7)));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
