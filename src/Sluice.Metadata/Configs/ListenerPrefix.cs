@@ -8,6 +8,9 @@ public static class ListenerPrefix
     /// <summary>Returns the prefix of a listener.</summary>
     public static string Of(string listener) => $"{Start}{listener.ToLowerInvariant()}.";
 
+    /// <summary>True if a name has the prefix of this listener.</summary>
+    public static bool Has(string name, string listener) => name.StartsWith(Of(listener), StringComparison.Ordinal);
+
     /// <summary>True if a name has the prefix. <paramref name="baseName"/> is the name without listener and mechanism.</summary>
     public static bool TryStrip(string name, out string baseName)
     {

@@ -16,7 +16,8 @@ public static class SettingsReadAtStart
         "config.providers" => "Placeholders are replaced only in the file. Otherwise a request could read the files of the node.",
         { } known when known.StartsWith("sasl.", StringComparison.Ordinal) =>
             "As in Kafka, a running listener and the node's own logins keep their SASL settings. Only a listener that is added at run "
-            + "time takes new ones. The listeners of the file open before the metadata is read, so they don't, even after a restart.",
+            + "time takes new ones, and closes its connections then. The listeners of the file open before the metadata is read, so they "
+            + "don't, even after a restart.",
         _ => null,
     };
 }

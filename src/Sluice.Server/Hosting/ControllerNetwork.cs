@@ -38,7 +38,9 @@ internal sealed class ControllerNetwork
         var dispatcher = new RequestDispatcher(table, view, quotas, new HeapGuard(seams), seams.MemoryWarnings, state);
         Loop = new ProcessorLoop("controller", limits, dispatcher, connections, memory, log) { ColdReader = new NoColdReads() };
         Loop.Start(seams.Scheduler, seams.Transport, new LaneSettings("", MailboxCapacity: 65_536), fault);
-        _acceptor = new Acceptor([Loop], connections, log, new ControllerLimits(view).Read, view.Current.LimitedHosts);
+        var settingsInForce = new ControllerLimits(view, metadata, seams);
+        metadata.AddPublisher(settingsInForce);
+        _acceptor = new Acceptor([Loop], connections, log, settingsInForce.Read, view.Current.LimitedHosts);
     }
 
     /// <summary>The address of each listener, with its actual port.</summary>

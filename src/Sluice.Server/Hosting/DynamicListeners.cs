@@ -15,7 +15,7 @@ namespace Sluice.Server.Hosting;
 internal sealed class DynamicListeners(BrokerSettings file, NodeSeams seams, NodeParts parts, Action<Lane, Exception> fault)
 {
     private readonly Dictionary<string, ListenerEndpoint> _open = file.Listeners.BrokerListeners.ToDictionary(static one => one.Name);
-    private readonly Dictionary<string, ListenerTls?> _added = [];
+    private readonly Dictionary<string, (ListenerTls? Tls, (string, string?)[] Logins)> _added = [];
     private readonly Lock _lock = new();
     private Lane? _lane;
     private bool _isStopped;
@@ -56,7 +56,7 @@ internal sealed class DynamicListeners(BrokerSettings file, NodeSeams seams, Nod
             seams.Log.ListenersNotChanged(LogMessageText.Quote(problem));
             return;
         }
-        foreach (ListenerEndpoint open in _open.Values.Except(wanted).ToArray())
+        foreach (ListenerEndpoint open in _open.Values.Where(one => !wanted.Contains(one) || HasOtherLogins(one)).ToArray())
         {
             // Clients and other brokers know the listeners of the file by their addresses.
             if (!_added.ContainsKey(open.Name) && wanted.Any(one => one.Name == open.Name)) seams.Log.ListenerNotMoved(open);
@@ -66,6 +66,10 @@ internal sealed class DynamicListeners(BrokerSettings file, NodeSeams seams, Nod
         // A port may only be free when the acceptor has closed the others.
         TryOnAcceptor(_ => _lane!.Post(_ => OpenMissing()));
     }
+
+    /// <summary>Such a listener is opened again. Otherwise a password that was replaced would go on working.</summary>
+    private bool HasOtherLogins(ListenerEndpoint listener) => _added.TryGetValue(listener.Name, out var added)
+        && !added.Logins.SequenceEqual(ListenerChanges.ReadLogins(listener, Settings));
 
     /// <summary>Reads the settings again, because a later change may have been followed meanwhile.</summary>
     private void OpenMissing()
@@ -77,7 +81,7 @@ internal sealed class DynamicListeners(BrokerSettings file, NodeSeams seams, Nod
 
     private void FollowStores()
     {
-        foreach (ListenerTls? tls in _added.Values) tls?.Follow(Settings);
+        foreach ((ListenerTls? tls, _) in _added.Values) tls?.Follow(Settings);
     }
 
     private void Close(ListenerEndpoint listener)
@@ -92,18 +96,27 @@ internal sealed class DynamicListeners(BrokerSettings file, NodeSeams seams, Nod
         if (_open.ContainsKey(listener.Name)) return;
         try
         {
-            ListenerSecurity? security = parts.Security.Add(listener, Settings);
+            BrokerConfigLayers settings = Settings;
+            ListenerSecurity? security = parts.Security.Add(listener, settings);
             IListener socket = seams.Transport.Listen(listener.Host, listener.Port, file.Network.ListenBacklog, sharesPort);
             var binding = new ListenerBinding(listener.Name, ListenerKind.Client, listener.Host, listener.Port, security);
-            (_open[listener.Name], _added[listener.Name]) = (listener, security?.Tls);
+            (_open[listener.Name], _added[listener.Name]) = (listener, (security?.Tls, ListenerChanges.ReadLogins(listener, settings)));
             ListenerEndpoint bound = listener with { Port = socket.Local.Port };
-            if (TryOnAcceptor(lane => parts.Network.Acceptor.Add(socket, binding, lane))) seams.Log.Listening(bound, "");
+            if (TryOnAcceptor(lane => parts.Network.Acceptor.Add(socket, binding, lane))) ReportOpened(bound);
             else socket.Dispose();
         }
         catch (Exception failure) when (failure is ListenException or SettingsException or IOException)
         {
-            seams.Log.ListenersNotChanged($"{listener} is not opened. {LogMessageText.Quote(failure.Message)}");
+            seams.Log.ListenerNotOpened(listener, LogMessageText.Quote(failure.Message));
         }
+    }
+
+    /// <summary>The setting may be years old, and whoever has secured the file since doesn't expect an open port.</summary>
+    private void ReportOpened(ListenerEndpoint listener)
+    {
+        seams.Log.Listening(listener, " (set at run time)");
+        bool isLikeFile = file.Listeners.BrokerListeners.Any(one => (one.Protocol, one.Host) == (listener.Protocol, listener.Host));
+        if (listener.Protocol == SecurityProtocol.Plaintext && !isLikeFile) seams.Log.ListenerWithoutLogin(listener);
     }
 
     private bool TryOnAcceptor(Action<Lane> work)

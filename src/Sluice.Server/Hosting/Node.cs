@@ -114,6 +114,7 @@ public sealed class Node : INode
         _onRunning = onRunning;
         _onFailed = onFailed;
         _state = NodeState.Starting;
+        _parts.Metadata.AddPublisher(_follower);
         _parts.Metadata.AddPublisher(_parts.Replicas);
         _parts.Metadata.Start();
         _parts.Controllers?.Start();

@@ -1,6 +1,7 @@
 using Sluice.Base.Lanes;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
+using Sluice.Server.Quorum;
 using Sluice.Server.Settings;
 
 namespace Sluice.Server.Hosting;
@@ -10,10 +11,12 @@ namespace Sluice.Server.Hosting;
 /// Owned by the replica lane.
 /// </summary>
 internal sealed class SettingsFollower(BrokerSettings file, NodeSeams seams, NodeParts parts, Action<Lane, Exception> fault)
+    : IMetadataPublisher
 {
     private readonly DynamicListeners _listeners = new(file, seams, parts, fault);
     private object _own = ConfigsImage.Empty.Of(ConfigResource.Broker(file.NodeId));
     private object _ofAll = ConfigsImage.Empty.Of(ConfigResource.ClusterDefault);
+    private bool _wereOwnWritten;
 
     /// <summary>Must be called for each image while the node serves clients.</summary>
     public void Follow()
@@ -21,7 +24,7 @@ internal sealed class SettingsFollower(BrokerSettings file, NodeSeams seams, Nod
         BrokerConfigLayers settings = parts.View.Current.TopicSettings.Layers;
         object own = settings.Configs.Of(ConfigResource.Broker(file.NodeId));
         object ofAll = settings.Configs.Of(ConfigResource.ClusterDefault);
-        if (own != _own)
+        if (Interlocked.Exchange(ref _wereOwnWritten, false) || own != _own)
         {
             parts.Lifecycle.OnSettingsChanged();
             _listeners.OnSettingsChanged();
@@ -32,6 +35,12 @@ internal sealed class SettingsFollower(BrokerSettings file, NodeSeams seams, Nod
 
     /// <inheritdoc cref="DynamicListeners.Stop"/>
     public void Stop() => _listeners.Stop();
+
+    /// <summary>The controller also writes unchanged settings, so setting them again tries a listener that could not be opened.</summary>
+    void IMetadataPublisher.Publish(MetadataImage image, MetadataDelta delta, Lane lane)
+    {
+        if (delta.ChangedConfigs.Contains(ConfigResource.Broker(file.NodeId))) Volatile.Write(ref _wereOwnWritten, true);
+    }
 
     private void ResizeLanes(BrokerConfigLayers settings)
     {

@@ -24,4 +24,17 @@ internal static partial class SettingsLogMessages
     [LoggerMessage(344, LogLevel.Warning,
         "The system allows no further thread, so the node has fewer than {Setting} says. Raise its limit (ulimit -u, or pids).")]
     public static partial void TooFewThreads(this ILogger log, string setting);
+
+    [LoggerMessage(345, LogLevel.Warning,
+        "The listener {Listener} lets clients in without a login, which no listener of the file does at that address. "
+        + "It was set at run time. To close it, change or delete the setting listeners of this broker with kafka-configs.")]
+    public static partial void ListenerWithoutLogin(this ILogger log, ListenerEndpoint listener);
+
+    [LoggerMessage(346, LogLevel.Error, "The listener {Listener} is not opened: {Reason} Correct that, and set the listeners again.")]
+    public static partial void ListenerNotOpened(this ILogger log, ListenerEndpoint listener, string reason);
+
+    [LoggerMessage(347, LogLevel.Information,
+        "The limits for connections to this controller that were set at run time apply in a minute. "
+        + "If they keep you out, delete them now with kafka-configs --bootstrap-controller.")]
+    public static partial void ControllerLimitsWait(this ILogger log);
 }

@@ -21,7 +21,17 @@ internal static class ListenerChanges
     /// <summary>True if a setting has the prefix of a listener that the node's file doesn't have.</summary>
     public static bool IsOfAddedListener(BrokerSettings file, string setting) => ListenerPrefix.TryStrip(setting, out _)
         && !file.Listeners.Listeners.Select(static one => one.Name).Concat(file.Listeners.ControllerNames)
-            .Any(name => setting.StartsWith(ListenerPrefix.Of(name), StringComparison.Ordinal));
+            .Any(name => ListenerPrefix.Has(setting, name));
+
+    /// <summary>Returns the SASL settings that were set at run time and count for a listener, in a form that can be compared.</summary>
+    public static (string Name, string? Value)[] ReadLogins(ListenerEndpoint listener, BrokerConfigLayers inForce) =>
+    [
+        .. from name in inForce.DynamicNames
+           where listener.Protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl
+               && SettingCatalog.Instance.FindBroker(name)?.Name.StartsWith("sasl.", StringComparison.Ordinal) == true
+               && (ListenerPrefix.Has(name, listener.Name) || !ListenerPrefix.TryStrip(name, out _))
+           select (name, inForce.FindSet(name)?.Text),
+    ];
 
     /// <summary>Finds the listeners for clients and brokers that the node should have, or why it can't have them.</summary>
     public static bool TryRead(

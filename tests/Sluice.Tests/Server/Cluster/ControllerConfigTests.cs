@@ -38,6 +38,22 @@ public sealed class ControllerConfigTests
     }
 
     [Fact]
+    public void A_limit_that_keeps_the_operator_out_waits_for_a_minute_after_a_restart()
+    {
+        _toActive.AlterBroker(_standby.Id, ("max.connections.per.ip.overrides", $"{SteppedMember.ClientHost}:0"));
+        _cluster.Scheduler.RunFor(1_000);
+        _standby.Kill();
+        _standby.Start();
+        _cluster.Scheduler.RunFor(5_000);
+
+        Assert.NotEmpty(Describe(Connect(_standby), ConfigResourceType.Broker, "max.connections.per.ip.overrides").Value!);
+
+        _cluster.Scheduler.RunFor(60_000);
+        SteppedClient late = Connect(_standby);
+        Assert.True(_cluster.RunUntil(() => !late.Pump() && late.IsClosed, maxMs: 1_000));
+    }
+
+    [Fact]
     public void A_controller_that_is_not_active_changes_its_log_levels()
     {
         SteppedClient client = Connect(_standby);

@@ -61,6 +61,52 @@ public sealed class ChangedConnectionSettingsTests
         Assert.True(IsServed(_node.Connect()));
     }
 
+    [Fact]
+    public void Setting_the_same_listeners_again_opens_one_whose_port_has_become_free()
+    {
+        using (_node.Network.Host(SteppedNode.HostName).Listen(SteppedNode.HostName, NewPort, 1))
+        {
+            AddListener("PLAINTEXT");
+            _node.RunFor(10);
+            _node.Log.AssertLogged("NEW://node-1:9100 is not opened");
+        }
+
+        AddListener("PLAINTEXT");
+
+        _node.RunFor(10);
+        Assert.True(IsServed(_node.Connect(port: NewPort)));
+    }
+
+    [Fact]
+    public void A_user_who_is_removed_from_a_new_listener_is_out_and_other_changes_close_nothing()
+    {
+        const string users = "listener.name.new.plain.sasl.jaas.config";
+        AddListener("SASL_PLAINTEXT", ("listener.name.new.sasl.enabled.mechanisms", "PLAIN"), (users, SteppedLogins.PlainEntry("alice")));
+        SteppedClient alice = _node.Connect(port: NewPort).LogIn("alice");
+        _admin.AlterBroker(1, ("log.retention.ms", "99999"), ("listener.name.other.sasl.enabled.mechanisms", "PLAIN"));
+        Assert.True(alice.IsServed());
+
+        _admin.AlterBroker(1, (users, SteppedLogins.PlainEntry("bob")));
+
+        alice.Settle();
+        Assert.True(alice.IsClosed);
+        Assert.True(_node.Connect(port: NewPort).LogIn("bob").IsServed());
+    }
+
+    [Fact]
+    public void A_new_listener_without_a_login_causes_a_warning_if_the_file_demands_logins()
+    {
+        const string warning = "NEW://node-1:9100 lets clients in without a login";
+        SteppedNode secured = SteppedNode.Running(1, SteppedOptions.With(SteppedLogins.Plain("alice")));
+
+        AddListener("PLAINTEXT");
+        secured.Connect().LogIn("alice").AlterBroker(
+            1, ("listeners", $"{OfFile},NEW://node-1:{NewPort}"), (Map, "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT,NEW:PLAINTEXT"));
+
+        secured.Log.AssertLogged(warning);
+        Assert.DoesNotContain(_node.Log.Lines, static line => line.Contains(warning, StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("listeners", OfFile + ",UNMAPPED://node-1:9100")]
     [InlineData("listeners", "CONTROLLER://node-1:9093")]
