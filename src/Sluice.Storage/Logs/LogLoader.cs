@@ -264,16 +264,15 @@ internal sealed class LogLoader
     private void RenewSnapshots()
     {
         long end = _state.LogEndOffset;
-        byte[] bytes = ProducerSnapshot.Write(_state.Producers.Entries);
         bool isThere = end == _state.Segments.Active.BaseOffset;
         foreach (long offset in _snapshots)
         {
             if (offset <= _recovery.RecoveredFrom || offset == end || _state.Segments.HasBase(offset)) continue;
-            if (!isThere && ProducerSnapshots.TryRename(_state, offset, end, bytes)) isThere = true;
+            if (!isThere && ProducerSnapshots.TryRename(_state, offset, end, _state.Producers)) isThere = true;
             else ProducerSnapshots.Delete(_state, offset);
         }
 
-        if (!isThere) ProducerSnapshots.Write(_state, end, bytes);
+        if (!isThere) ProducerSnapshots.Write(_state, end, _state.Producers);
     }
 
     private void DeleteStraySnapshots()

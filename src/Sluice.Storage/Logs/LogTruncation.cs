@@ -18,6 +18,7 @@ internal static class LogTruncation
             int last = Math.Max(0, state.Segments.FloorIndex(offset));
             LogSegment segment = state.Segments[last];
             SegmentCut cut = segment.FindCut(offset);
+            using (state.Lock.EnterScope()) state.Producers.KeepOnlyTransactions(); // after a failure, the log is not used any more
 
             // A transaction that loses its marker must be open again at once. Otherwise readers would take its records for committed.
             ProducerStates producers = LoadProducers(state, cut.EndOffset);

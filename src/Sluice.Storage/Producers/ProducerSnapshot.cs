@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Sluice.Base;
+using Sluice.Storage.Disks;
 
 namespace Sluice.Storage.Producers;
 
@@ -21,39 +22,94 @@ internal static class ProducerSnapshot
     public const int HeaderSize = 10;
     public const int EntrySize = 46;
 
-    /// <summary>A log with more producers stores only the newest batch of each, so that its snapshots don't take too much memory.</summary>
+    /// <summary>Files are written and read in pieces. The producers of a log can fill half of the heap, and no copy fits.</summary>
+    public const int EntriesPerPiece = 1_500;
+
+    /// <summary>A log with more producers stores only the newest batch of each, and doesn't sort them.</summary>
     private const int MaxProducersWithAllBatches = 100_000;
 
     private static readonly BatchMetadata NoBatch = new() { LastSequence = -1, LastOffset = -1 };
 
     public static byte[] Write(IReadOnlyCollection<ProducerEntry> entries)
     {
-        int mostBatches = entries.Count <= MaxProducersWithAllBatches ? RecentBatches.Capacity : 1;
-        int count = entries.Sum(entry => Math.Clamp(entry.Data.BatchCount, 1, mostBatches));
-        var bytes = new byte[HeaderSize + (count * EntrySize)];
-        BinaryPrimitives.WriteInt16BigEndian(bytes, 1);
-        BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(6), count);
-        int at = HeaderSize;
-        foreach (var entry in entries.OrderBy(e => e.ProducerId))
+        var bytes = new byte[HeaderSize + (CountEntries(entries) * EntrySize)];
+        Write(entries, (position, piece) => piece.CopyTo(bytes.AsSpan((int)position)));
+        return bytes;
+    }
+
+    /// <summary>Writes a snapshot of one piece at once. The header of a longer one comes last. Returns the length.</summary>
+    public static long Write(IReadOnlyCollection<ProducerEntry> entries, Action<long, ReadOnlySpan<byte>> writeAt)
+    {
+        int count = CountEntries(entries);
+        Span<byte> buffer = new byte[HeaderSize + (Math.Min(count, EntriesPerPiece) * EntrySize)];
+        Span<byte> piece = buffer[HeaderSize..];
+        BinaryPrimitives.WriteInt16BigEndian(buffer, 1);
+        BinaryPrimitives.WriteInt32BigEndian(buffer[6..], count);
+        uint crc = Crc32C.Compute(buffer[6..HeaderSize]);
+        (long position, int at) = (HeaderSize, 0);
+        foreach (var entry in entries.Count <= MaxProducersWithAllBatches ? entries.OrderBy(e => e.ProducerId) : entries.AsEnumerable())
         {
             int batches = entry.Data.BatchCount;
-            for (int i = batches - Math.Clamp(batches, 1, mostBatches); i < batches; i++, at += EntrySize)
-                WriteEntry(bytes.AsSpan(at, EntrySize), entry, i < 0 ? NoBatch : entry.Data.BatchAt(i));
+            for (int i = batches - CountEntries(entry, entries.Count); i < batches; i++, at += EntrySize)
+            {
+                if (at == piece.Length)
+                {
+                    crc = Crc32C.Append(crc, piece);
+                    writeAt(position, piece);
+                    (position, at) = (position + at, 0);
+                }
+
+                WriteEntry(piece.Slice(at, EntrySize), entry, i < 0 ? NoBatch : entry.Data.BatchAt(i));
+            }
         }
 
-        BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(2), Crc32C.Compute(bytes.AsSpan(6)));
-        return bytes;
+        BinaryPrimitives.WriteUInt32BigEndian(buffer[2..], Crc32C.Append(crc, piece[..at]));
+        if (count > EntriesPerPiece) writeAt(position, piece[..at]);
+        writeAt(0, count > EntriesPerPiece ? buffer[..HeaderSize] : buffer);
+        return position + at;
+    }
+
+    /// <summary>Reads a file in pieces, and drops what is unwanted after each. Otherwise the same as for bytes.</summary>
+    public static bool TryRead(IDiskFile file, List<ProducerEntry> into, Predicate<ProducerEntry>? isUnwanted = null)
+    {
+        long length = file.Length;
+        Span<byte> buffer = new byte[Math.Min(length, HeaderSize + (EntriesPerPiece * EntrySize))];
+        if (file.ReadAt(0, buffer) != buffer.Length || !HasRightHeader(buffer, length)) return false;
+        uint crc = Crc32C.Compute(buffer[6..HeaderSize]);
+        Span<byte> piece = buffer[HeaderSize..];
+        for (long position = HeaderSize; position < length; position += piece.Length)
+        {
+            piece = piece[..(int)Math.Min(piece.Length, length - position)];
+            if (position > HeaderSize && file.ReadAt(position, piece) != piece.Length) return false;
+            crc = Crc32C.Append(crc, piece);
+            ReadEntries(piece, into);
+            if (isUnwanted is not null) into.RemoveAll(isUnwanted);
+        }
+
+        return crc == BinaryPrimitives.ReadUInt32BigEndian(buffer[2..]);
     }
 
     /// <summary>Parses a snapshot. Returns false if it is damaged; then <paramref name="into"/> may have some entries.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, List<ProducerEntry> into)
     {
-        if (bytes.Length < HeaderSize || BinaryPrimitives.ReadInt16BigEndian(bytes) != 1) return false;
-        int count = BinaryPrimitives.ReadInt32BigEndian(bytes[6..]);
-        if (count < 0 || bytes.Length != HeaderSize + ((long)count * EntrySize)) return false;
+        if (!HasRightHeader(bytes, bytes.Length)) return false;
         if (Crc32C.Compute(bytes[6..]) != BinaryPrimitives.ReadUInt32BigEndian(bytes[2..])) return false;
-        for (int i = 0; i < count; i++) ReadEntry(bytes.Slice(HeaderSize + (i * EntrySize), EntrySize), into);
+        ReadEntries(bytes[HeaderSize..], into);
         return true;
+    }
+
+    private static int CountEntries(IReadOnlyCollection<ProducerEntry> entries) => entries.Sum(entry => CountEntries(entry, entries.Count));
+
+    private static int CountEntries(ProducerEntry entry, int producers) =>
+        producers <= MaxProducersWithAllBatches ? Math.Max(1, entry.Data.BatchCount) : 1;
+
+    private static bool HasRightHeader(ReadOnlySpan<byte> start, long length) =>
+        start.Length >= HeaderSize && BinaryPrimitives.ReadInt16BigEndian(start) == 1
+        && length == HeaderSize + ((long)BinaryPrimitives.ReadInt32BigEndian(start[6..]) * EntrySize);
+
+    private static void ReadEntries(ReadOnlySpan<byte> bytes, List<ProducerEntry> into)
+    {
+        for (int at = 0; at < bytes.Length; at += EntrySize) ReadEntry(bytes.Slice(at, EntrySize), into);
     }
 
     private static void WriteEntry(Span<byte> into, ProducerEntry entry, in BatchMetadata batch)

@@ -15,14 +15,11 @@ internal static class ProducerSnapshots
     /// <summary>The largest snapshot that is read. It has about 11 million producers.</summary>
     private const int MaxBytes = 512 << 20;
 
-    public static void Write(LogState state, long offset, ProducerStates producers) =>
-        Write(state, offset, ProducerSnapshot.Write(producers.Entries));
-
-    public static void Write(LogState state, long offset, byte[] bytes)
+    public static void Write(LogState state, long offset, ProducerStates producers)
     {
         using var file = state.Directory.Disk.Open(PathOf(state, offset), DiskOpenMode.OpenOrCreate);
-        file.WriteAt(0, bytes);
-        if (file.Length != bytes.Length) file.Truncate(bytes.Length);
+        long length = ProducerSnapshot.Write(producers.Entries, (position, piece) => file.WriteAt(position, piece));
+        if (file.Length != length) file.Truncate(length);
         state.DirectoryIsDirty = true;
     }
 
@@ -30,8 +27,10 @@ internal static class ProducerSnapshots
         AtomicFile.Write(state.Directory.Disk, PathOf(state, offset), bytes);
 
     /// <summary>Returns the bytes of a snapshot, or null if it is missing or damaged. Needs no lock.</summary>
-    public static byte[]? ReadIfValid(LogState state, long offset) =>
-        Read(state, offset) is { } bytes && ProducerSnapshot.TryRead(bytes, []) ? bytes : null;
+    public static byte[]? ReadIfValid(LogState state, long offset) => IsValid(state, offset) ? Read(state, offset) : null;
+
+    /// <summary>Returns false if a snapshot is missing or damaged. Needs no lock.</summary>
+    public static bool IsValid(LogState state, long offset) => TryRead(state, offset, [], isUnwanted: static _ => true);
 
     /// <summary>Returns the offsets of all snapshots, ascending.</summary>
     public static List<long> List(LogState state)
@@ -49,10 +48,12 @@ internal static class ProducerSnapshots
     public static void Delete(LogState state, long offset) =>
         state.Directory.Disk.DeleteFile(PathOf(state, offset));
 
-    /// <summary>Renames a snapshot to that of another offset if it has exactly these bytes. Returns false if it does not.</summary>
-    public static bool TryRename(LogState state, long from, long to, ReadOnlySpan<byte> bytes)
+    /// <summary>Renames a small snapshot to that of another offset if it has exactly these producers. Returns false if not.</summary>
+    public static bool TryRename(LogState state, long from, long to, ProducerStates producers)
     {
-        if (!bytes.SequenceEqual(Read(state, from))) return false;
+        if (producers.Entries.Count > ProducerSnapshot.EntriesPerPiece) return false;
+        byte[] bytes = ProducerSnapshot.Write(producers.Entries);
+        if (!bytes.AsSpan().SequenceEqual(Read(state, from, bytes.Length))) return false;
         state.Directory.Disk.Rename(PathOf(state, from), PathOf(state, to));
         state.DirectoryIsDirty = true;
         return true;
@@ -94,31 +95,35 @@ internal static class ProducerSnapshots
         var entries = new List<ProducerEntry>();
         try
         {
-            TryRead(state, offset, entries);
+            if (!TryRead(state, offset, entries, isUnwanted: static entry => !entry.Data.InTransaction)) return [];
         }
         catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
         {
             return []; // Its segment has just been deleted.
         }
 
-        return entries.Where(static entry => entry.Data.InTransaction).Select(static entry => entry.ProducerId);
+        return entries.Select(static entry => entry.ProducerId);
     }
 
     /// <summary>Returns the offset of the newest snapshot that can be read, or 0.</summary>
     public static long FindNewest(LogState state, List<long> offsets) =>
-        offsets.FindLast(offset => offset <= LogState.MaxOffset && TryRead(state, offset, []));
+        offsets.FindLast(offset => offset <= LogState.MaxOffset && IsValid(state, offset));
 
     private static string PathOf(LogState state, long offset) =>
         SegmentFiles.Path(state.Path, offset, SegmentFiles.ProducerSnapshot);
 
-    private static bool TryRead(LogState state, long offset, List<ProducerEntry> into) =>
-        Read(state, offset) is { } bytes && ProducerSnapshot.TryRead(bytes, into);
+    private static bool TryRead(LogState state, long offset, List<ProducerEntry> into, Predicate<ProducerEntry>? isUnwanted = null)
+    {
+        if (!state.Directory.Disk.FileExists(PathOf(state, offset))) return false;
+        using IDiskFile file = state.Directory.Disk.Open(PathOf(state, offset), DiskOpenMode.Read);
+        return file.Length <= MaxBytes && ProducerSnapshot.TryRead(file, into, isUnwanted);
+    }
 
-    private static byte[]? Read(LogState state, long offset)
+    private static byte[]? Read(LogState state, long offset, int maxBytes = MaxBytes)
     {
         try
         {
-            return AtomicFile.Read(state.Directory.Disk, PathOf(state, offset), MaxBytes);
+            return AtomicFile.Read(state.Directory.Disk, PathOf(state, offset), maxBytes);
         }
         catch (CheckpointFormatException)
         {

@@ -117,6 +117,7 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
     public void Load(List<ProducerEntry> entries)
     {
         Clear();
+        _entries.EnsureCapacity(entries.Count);
         foreach (var entry in entries)
         {
             _entries[entry.ProducerId] = entry;
@@ -145,6 +146,19 @@ internal sealed class ProducerStates(MemoryAccount memory, StrongBox<long> lastG
         Verifications.Expire(nowMs, expirationMs);
         (int forgotten, _forgotten) = (_forgotten, 0);
         return forgotten;
+    }
+
+    /// <summary>
+    /// Makes room for the object that replaces this one, because the memory may not hold both. Readers still find the open transactions.
+    /// </summary>
+    public void KeepOnlyTransactions()
+    {
+        foreach (var (producerId, entry) in _entries)
+        {
+            if (!entry.Data.InTransaction) _entries.Remove(producerId);
+        }
+
+        Count();
     }
 
     public void Clear()

@@ -83,7 +83,7 @@ internal static class TieredRetention
 
     private static void EnsureSnapshot(LogState state, long offset)
     {
-        if (ProducerSnapshots.ReadIfValid(state, offset) is not null) return;
+        if (ProducerSnapshots.IsValid(state, offset)) return;
         ProducerStates producers = LogTruncation.LoadProducers(state, offset);
         byte[] bytes = ProducerSnapshot.Write(producers.Entries);
         producers.Release();

@@ -44,7 +44,7 @@ internal sealed class DescribeProducersHandler(BlockingPool pool) : SlowHandler<
                 DescribeProducersResponsePartition partition =
                     !indexes.Add(index) ? Refuse(index, ErrorCode.InvalidRequest, NamedTwice)
                     : described >= most ? Refuse(index, ErrorCode.PolicyViolation, tooMany)
-                    : Describe(view, topic.Name, name, index);
+                    : Describe(view, topic.Name, name, index, most);
                 described += partition.ActiveProducers.Count;
                 result.Partitions.Add(partition);
             }
@@ -57,13 +57,22 @@ internal sealed class DescribeProducersHandler(BlockingPool pool) : SlowHandler<
     /// <param name="topic">The name of the topic.</param>
     /// <param name="name">Why the topic is refused. All partitions share the text, because a small request can name very many.</param>
     /// <param name="index">The number of the partition.</param>
-    private static DescribeProducersResponsePartition Describe(BrokerView view, string topic, ApiError name, int index)
+    /// <param name="most">A partition with more producers is refused. They may take half of the heap, so a copy would not fit.</param>
+    private static DescribeProducersResponsePartition Describe(BrokerView view, string topic, ApiError name, int index, int most)
     {
         if (name.IsFailure) return Refuse(index, name.Code, name.Text);
         List<ProducerEntrySummary> producers = [];
+        bool hasTooMany = false;
         ErrorCode error = view.Topics.FindPartition(topic, index, out Partition? partition);
         if (error == ErrorCode.None)
-            error = partition!.UseLogAsReplica(-1, ref producers, static (log, _, ref list) => list.AddRange(log.Producers));
+        {
+            error = partition!.UseLogAsReplica(-1, ref producers, (log, _, ref list) =>
+            {
+                if (!log.Producers.Skip(most).Any()) list.AddRange(log.Producers);
+                else hasTooMany = true;
+            });
+        }
+        if (hasTooMany) return Refuse(index, ErrorCode.PolicyViolation, $"The partition has more than the {most} producers of a response.");
         // Kafka has no message for a partition that is missing in a topic that exists.
         bool hasMessage = error != ErrorCode.None && (error != ErrorCode.UnknownTopicOrPartition || view.Topics.Find(topic) is null);
         return new DescribeProducersResponsePartition
