@@ -35,6 +35,7 @@ public sealed class OffsetCheckpointFile(IDisk disk, string path)
     public Dictionary<TopicPartition, long> Read()
     {
         var offsets = new Dictionary<TopicPartition, long>();
+        string topic = ""; // its partitions share one copy
         Span<Range> fields = stackalloc Range[3];
         foreach ((int i, string line) in TextCheckpoint.ReadLines(disk, Path).Index())
         {
@@ -46,7 +47,8 @@ public sealed class OffsetCheckpointFile(IDisk disk, string path)
                 throw TextCheckpoint.BadEntry(Path, i, line);
             }
 
-            offsets[new TopicPartition(line[fields[0]], partition)] = offset;
+            if (!line.AsSpan(fields[0]).SequenceEqual(topic)) topic = line[fields[0]];
+            offsets[new TopicPartition(topic, partition)] = offset;
         }
 
         return offsets;

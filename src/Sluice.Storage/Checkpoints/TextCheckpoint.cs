@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
@@ -12,6 +13,7 @@ namespace Sluice.Storage.Checkpoints;
 internal static class TextCheckpoint
 {
     private const int MaxLineBytes = 4096;
+    private const int SpareBytes = 32; // for the first two lines
     private const int MaxEntries = 2_000_000; // more than a node has partitions, or a log has leader epochs
 
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -41,8 +43,12 @@ internal static class TextCheckpoint
     /// <summary>Replaces the file durably by version, count and entries.</summary>
     internal static void Write(IDisk disk, string path, int count, StringBuilder entries, string stage = AtomicFile.StageSuffix)
     {
-        string text = string.Create(CultureInfo.InvariantCulture, $"0\n{count}\n{entries}");
-        AtomicFile.Write(disk, path, StrictUtf8.GetBytes(text), stage);
+        // The entries can have many megabytes, so they are copied only once.
+        var bytes = new ArrayBufferWriter<byte>(entries.Length + SpareBytes);
+        StrictUtf8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"0\n{count}\n"), bytes);
+        Encoder encoder = StrictUtf8.GetEncoder();
+        foreach (ReadOnlyMemory<char> chunk in entries.GetChunks()) encoder.Convert(chunk.Span, bytes, flush: false, out _, out _);
+        AtomicFile.Write(disk, path, bytes.WrittenSpan, stage);
     }
 
     /// <summary>Splits a line. Returns false if it does not have exactly as many fields as <paramref name="fields"/>.</summary>

@@ -14,6 +14,11 @@ public sealed class IndexBudget
     /// <summary>About what a segment takes without the entries of its indexes: objects, and the paths of its files.</summary>
     internal const int BytesPerSegment = 2_000;
 
+    private const int UsualPathLength = 60;
+
+    /// <summary>Four files and the folder each have the path. The topic's name is also in the log, and in checkpoints.</summary>
+    private const int BytesPerPathCharacter = 14;
+
     private const int MaxEntries = 16_384;
     private const int MinEntries = 128;
     private const int MaxRefusals = 64;
@@ -64,9 +69,9 @@ public sealed class IndexBudget
     /// <summary>Returns true if a small segment may end, and otherwise counts a refusal.</summary>
     internal bool AdmitsSegment() => _pinned.Admits(0);
 
-    internal void OnSegmentOpened() => _pinned.Add(BytesPerSegment);
+    internal void OnSegmentOpened(string directory) => _pinned.Add(BytesOfSegment(directory));
 
-    internal void OnSegmentReleased() => _pinned.Release(BytesPerSegment);
+    internal void OnSegmentReleased(string directory) => _pinned.Release(BytesOfSegment(directory));
 
     /// <summary>
     /// Notes that an index now takes <paramref name="bytes"/> of memory, and drops others if there are too many. Call it when an index is
@@ -108,6 +113,9 @@ public sealed class IndexBudget
     {
         lock (_gate) Drop(entry);
     }
+
+    private static int BytesOfSegment(string directory) =>
+        BytesPerSegment + (BytesPerPathCharacter * Math.Max(0, directory.Length - UsualPathLength));
 
     private void EvictDown(IndexBudgetEntry? justUsed)
     {

@@ -34,7 +34,7 @@ internal sealed partial class LogSegment
         _directory = directory;
         Damage = new DamagedPlaces(baseOffset);
         _budget = log.IndexBudget;
-        _budget.OnSegmentOpened();
+        _budget.OnSegmentOpened(directory);
         BaseOffset = baseOffset;
         _offsetOfMaxTimestamp = baseOffset;
         SizeBytes = (int)Math.Clamp(found.LogBytes, 0, int.MaxValue);
@@ -208,7 +208,7 @@ internal sealed partial class LogSegment
         Aborted.Entries.Release();
         if (_isReleased) return;
         _isReleased = true;
-        _budget.OnSegmentReleased();
+        _budget.OnSegmentReleased(_directory);
     }
 
     /// <summary>Notes the new paths after the directory or the files were renamed.</summary>
