@@ -30,6 +30,9 @@ public sealed class MemoryAccount
     /// <summary>True if the account has more than a quarter of the whole ledger.</summary>
     public bool IsLarge => UsedBytes > _ledger.LimitBytes / 4;
 
+    /// <summary>True for an account of requests. Its normal needs count as <see cref="MemoryNeed.Brief"/>.</summary>
+    public bool IsBrief { get; set; }
+
     /// <summary>Drops entries until there is room for optional use again. Only caches have it.</summary>
     public Action? Shrink { get; set; }
 
@@ -37,8 +40,11 @@ public sealed class MemoryAccount
     public static MemoryAccount Fixed(long limitBytes = long.MaxValue / 2) => new MemoryLedger(limitBytes).Open("fixed", "", limitBytes);
 
     /// <summary>Returns how much the account could have in all, if no other account changed.</summary>
-    public long LimitBytes(MemoryNeed need = MemoryNeed.Normal) =>
-        Math.Clamp(Math.Max(UsedBytes, MinimumBytes) + _ledger.FreeBytes(need), MinimumBytes, _maximumBytes);
+    public long LimitBytes(MemoryNeed need = MemoryNeed.Normal)
+    {
+        long freeBytes = _ledger.FreeBytes(IsBrief && need == MemoryNeed.Normal ? MemoryNeed.Brief : need);
+        return Math.Clamp(Math.Max(UsedBytes, MinimumBytes) + freeBytes, MinimumBytes, _maximumBytes);
+    }
 
     /// <summary>Returns true if so much more would fit. Within its minimum, an account doesn't look at what all lanes change.</summary>
     public bool HasRoom(long bytes, MemoryNeed need = MemoryNeed.Normal)

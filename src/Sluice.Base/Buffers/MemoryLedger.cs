@@ -45,6 +45,7 @@ public sealed class MemoryLedger(long limitBytes)
     {
         MemoryNeed.Optional => -limitBytes / 4,
         MemoryNeed.Idle => -limitBytes / 16,
+        MemoryNeed.Brief => limitBytes / 16,
         MemoryNeed.Pressing => limitBytes / 12,
         _ => 0,
     };

@@ -12,6 +12,9 @@ public enum MemoryNeed
     /// <summary>New work.</summary>
     Normal,
 
+    /// <summary>What a request holds until its response. It may exceed the ledger by a sixteenth, so that a full node serves.</summary>
+    Brief,
+
     /// <summary>What must go on although somebody else has filled the memory. It may exceed the ledger by a twelfth.</summary>
     Pressing,
 }

@@ -29,7 +29,7 @@ public sealed record MetadataImage
     public long AclAndUserBytes => Security.Rules.HeldBytes + Security.ScramBytes;
 
     /// <summary>The part of <see cref="HeldBytes"/> for settings and quotas.</summary>
-    internal long SettingBytes { get; init; }
+    public long SettingBytes { get; internal init; }
 
     /// <summary>Estimates the memory that a node needs for all that clients have added, with the replicas that it has of it.</summary>
     public long HeldBytes(int nodeId) => MetadataMemory.Of(Topics, nodeId) + SettingBytes + AclAndUserBytes + Security.TokenBytes;

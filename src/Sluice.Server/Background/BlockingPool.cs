@@ -15,6 +15,8 @@ internal sealed class BlockingPool
     private const int QueueLimit = 256;
 
     private readonly Func<int, Worker?> _createWorker;
+    private readonly Lock _largeBatch = new();
+    private readonly long _plainBytes; // of all workers
     private readonly Queue<IPoolWork> _patient = []; // also the lock for both queues
     private readonly Queue<IPoolWork> _batches = [];
     private volatile Worker[] _workers;
@@ -26,14 +28,15 @@ internal sealed class BlockingPool
     public BlockingPool(IScheduler scheduler, int workers, int maxPlainBytes, MemoryAccount requests, Action<Lane, Exception> fault)
     {
         Requests = requests;
+        _plainBytes = (long)workers * maxPlainBytes;
         _workers = new Worker[workers];
         for (int i = 0; i < _workers.Length; i++)
         {
             Lane lane = scheduler.Create(new LaneSettings($"pool-{i}"), PassiveLaneOwner.Instance, transport: null, fault);
-            _workers[i] = new Worker(lane, maxPlainBytes);
+            _workers[i] = new Worker(lane, maxPlainBytes, _largeBatch);
         }
         _inUse = workers;
-        _createWorker = i => scheduler.TryCreate($"pool-{i}", fault) is { } added ? new Worker(added, maxPlainBytes) : null;
+        _createWorker = i => scheduler.TryCreate($"pool-{i}", fault) is { } added ? new Worker(added, maxPlainBytes, _largeBatch) : null;
     }
 
     /// <summary>Requests that wait for a worker, or for their next step.</summary>
@@ -43,6 +46,7 @@ internal sealed class BlockingPool
     public bool TryResize(int workers)
     {
         while (_workers.Length < workers && _createWorker(_workers.Length) is { } added) _workers = [.. _workers, added];
+        foreach (Worker worker in _workers) worker.Scratch.OwnBytes = (int)(_plainBytes / _workers.Length);
         _inUse = Math.Clamp(workers, 1, _workers.Length);
         return _inUse >= workers;
     }
@@ -119,11 +123,11 @@ internal sealed class BlockingPool
     }
 
     /// <summary>A lane and the memory that the work on it can use.</summary>
-    internal sealed class Worker(Lane lane, int maxPlainBytes)
+    internal sealed class Worker(Lane lane, int maxPlainBytes, Lock largeBatch)
     {
         public Lane Lane => lane;
 
-        public BatchScratch Scratch { get; } = new(maxPlainBytes);
+        public BatchScratch Scratch { get; } = new(maxPlainBytes) { LargeBatch = largeBatch };
     }
 
     private sealed class Item(Worker worker, IPoolWork work) : ILaneWork

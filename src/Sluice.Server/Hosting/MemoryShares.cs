@@ -77,11 +77,14 @@ internal sealed class MemoryShares(long heapBytes)
     public MemoryAccount RemoteCache => field ??= Open("remote-cache", 32,
         "Reads from tiered storage fail and are repeated. Look for slow consumers.", maximumBytes: 512 << 20);
 
-    /// <summary>The records of compressed batches while they are checked. All lanes that do so divide this among themselves.</summary>
-    public long PlainBatches => heapBytes / 8;
+    /// <summary>
+    /// The records of compressed batches while they are checked. All lanes that do so divide this among themselves. Batches that need more
+    /// are checked one after the other, up to <see cref="StoredBatch"/>.
+    /// </summary>
+    public long PlainBatches => heapBytes / 16;
 
     /// <summary>One stored batch or its decompressed records, which look-ups and compaction hold as a whole.</summary>
-    public int StoredBatch => (int)Math.Min(BatchRules.MaxDecompressedBytes, PlainBatches / 2);
+    public int StoredBatch => (int)Math.Min(BatchRules.MaxDecompressedBytes, heapBytes / 16);
 
     /// <summary>The closer the segments come to this, the fewer index entries the active ones keep.</summary>
     public long DenseIndexes => heapBytes / 16;
@@ -102,7 +105,12 @@ internal sealed class MemoryShares(long heapBytes)
     public MemoryAccount OpenIndexCache(long maximumBytes) => Open("index-cache", 256, "Indexes are read again.", maximumBytes);
 
     /// <summary>Requests come in bursts, and the burst of one kind must not keep everything else from growing.</summary>
-    private MemoryAccount OpenForRequests(string name, int sureOneIn, string advice) => Open(name, sureOneIn, advice, heapBytes / 8);
+    private MemoryAccount OpenForRequests(string name, int sureOneIn, string advice)
+    {
+        MemoryAccount account = Open(name, sureOneIn, advice, heapBytes / 8);
+        account.IsBrief = true;
+        return account;
+    }
 
     private MemoryAccount Open(string name, int sureOneIn, string advice, long maximumBytes = long.MaxValue) =>
         Ledger.Open(name, advice, heapBytes / sureOneIn, maximumBytes);

@@ -50,15 +50,27 @@ internal static class BatchPreparer
         {
             ref ProducePartition slot = ref operation.Slots[operation.CheckedSlots];
             if (slot.Error != ErrorCode.None) continue;
-            if (workLimit <= 0 || TryCheck(operation, ref slot, nowMs, scratch, finishesBatch ? long.MaxValue : workLimit) is not { } work)
-                return false;
-            workLimit -= work;
+            if (workLimit <= 0) return false;
+            long? work = TryCheck(operation, ref slot, nowMs, scratch, finishesBatch ? long.MaxValue : workLimit, scratch.OwnBytes);
+            if (work is null && !finishesBatch) return false;
+            workLimit -= work ?? CheckLarge(operation, ref slot, nowMs, scratch);
         }
         return true;
     }
 
-    /// <summary>Returns the work that was done, or null if the batch needs more than <paramref name="workLimit"/>.</summary>
-    private static long? TryCheck(ProduceOperation operation, ref ProducePartition slot, long nowMs, BatchScratch scratch, long workLimit)
+    private static long CheckLarge(ProduceOperation operation, ref ProducePartition slot, long nowMs, BatchScratch scratch)
+    {
+        lock (scratch.LargeBatch)
+        {
+            long work = TryCheck(operation, ref slot, nowMs, scratch, long.MaxValue, int.MaxValue)!.Value;
+            scratch.Clear();
+            return work;
+        }
+    }
+
+    /// <summary>Returns the work that was done, or null if the batch needs more work or more bytes than it may have.</summary>
+    private static long? TryCheck(
+        ProduceOperation operation, ref ProducePartition slot, long nowMs, BatchScratch scratch, long workLimit, int maxBytes)
     {
         Partition partition = slot.Partition!;
         Span<byte> bytes = operation.Context.Frame.Span.Slice(slot.RecordsStart, slot.RecordsLength);
@@ -67,8 +79,8 @@ internal static class BatchPreparer
             MaxMessageBytes = Math.Min(partition.Rules.Batches.MaxMessageBytes, partition.Directory?.MaxBatchBytes ?? int.MaxValue),
             NowMs = nowMs,
             ProduceVersion = operation.Context.ApiVersion,
-            MaxPlainBytes = scratch.MaxPlainBytes,
-            CallerDecompressionLimit = (int)Math.Min(workLimit, int.MaxValue),
+            MaxPlainBytes = partition.Directory?.MaxBatchBytes ?? scratch.OwnBytes,
+            CallerDecompressionLimit = (int)Math.Min(workLimit, maxBytes),
         };
         scratch.Plain.Clear();
         BatchVerdict check = BatchValidator.Validate(bytes, rules, scratch.Plain);
@@ -81,8 +93,8 @@ internal static class BatchPreparer
         {
             long plainBytes = Math.Max(scratch.Plain.Length, bytes.Length);
             if (rules.TargetCodec != CompressionType.None) work += CompressionCost * plainBytes;
-            if (work > workLimit) return null;
-            scratch.Compressed.Clear();
+            if (work > workLimit || plainBytes > maxBytes) return null;
+            scratch.Compressed.Clear(rules.MaxPlainBytes);
             ErrorCode error = BatchRecompressor.Recompress(bytes, rules, scratch.Plain, scratch.Compressed);
             if (error != ErrorCode.None) check = new BatchVerdict { Error = error };
             else bytes = Replace(ref slot, scratch.Compressed.Written, operation.Context.Loop.Buffers).Span;

@@ -18,6 +18,7 @@ internal sealed class CopyAppend(ProduceOperation operation, BlockingPool pool) 
     /// <summary>A request may have a million batches, and a log keeps room for as many as it once got together.</summary>
     private const int BatchesPerAppend = 256;
 
+    private long _work; // of this turn
     private int _checkedBytes; // of the partition that is being checked, like the offsets
     private long _firstOffset;
     private long _nextOffset;
@@ -85,16 +86,16 @@ internal sealed class CopyAppend(ProduceOperation operation, BlockingPool pool) 
 
     private bool TryCheckRest(BatchScratch scratch)
     {
-        for (long work = 0; operation.CheckedSlots < operation.Slots.Length; operation.CheckedSlots++, _checkedBytes = 0)
+        for (_work = 0; operation.CheckedSlots < operation.Slots.Length; operation.CheckedSlots++, _checkedBytes = 0)
         {
             ref ProducePartition slot = ref operation.Slots[operation.CheckedSlots];
             while (slot.Error == ErrorCode.None && _checkedBytes < slot.RecordsLength)
             {
-                if (work > BatchPreparer.QuickWorkLimit) return false;
+                if (_work > BatchPreparer.QuickWorkLimit) return false;
                 int before = _checkedBytes;
                 ErrorCode error = CheckNext(in slot, scratch);
                 if (error != ErrorCode.None) slot.Refuse(error);
-                work += error == ErrorCode.None ? _checkedBytes - before + scratch.Plain.Length : BatchPreparer.QuickWorkLimit;
+                _work += error == ErrorCode.None ? _checkedBytes - before + scratch.Plain.Length : BatchPreparer.QuickWorkLimit;
             }
         }
         return true;
@@ -113,8 +114,17 @@ internal sealed class CopyAppend(ProduceOperation operation, BlockingPool pool) 
 
         // Old batches were accepted under the max.message.bytes of their time.
         int maxBytes = (int)Math.Min(slot.Partition!.Rules.Log.SegmentBytes, slot.Partition.Directory?.MaxBatchBytes ?? int.MaxValue);
-        var rules = new BatchRules { MaxMessageBytes = maxBytes, MaxPlainBytes = scratch.MaxPlainBytes };
-        return CopiedBatches.Validate(in batch, in rules, scratch.Plain);
+        int maxPlainBytes = slot.Partition.Directory?.MaxBatchBytes ?? scratch.OwnBytes;
+        var rules = new BatchRules { MaxMessageBytes = maxBytes, MaxPlainBytes = maxPlainBytes };
+        ErrorCode error = CopiedBatches.Validate(in batch, rules with { CallerDecompressionLimit = scratch.OwnBytes }, scratch.Plain);
+        if (error != ErrorCode.MessageTooLarge) return error;
+        lock (scratch.LargeBatch)
+        {
+            error = CopiedBatches.Validate(in batch, in rules, scratch.Plain);
+            _work += scratch.Plain.Length;
+            scratch.Clear();
+            return error;
+        }
     }
 
     private void Submit(int slot, Lane loop)

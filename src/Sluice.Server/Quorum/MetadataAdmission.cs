@@ -31,11 +31,16 @@ internal sealed class MetadataAdmission(MetadataServices services) : IMetadataPu
         return true;
     }
 
-    /// <summary>ACLs and users are pressing, so that whoever has filled the memory can still be locked out.</summary>
+    /// <summary>
+    /// ACLs and users are pressing, so that whoever has filled the memory can still be locked out. So are settings and quotas while there
+    /// are few, because an operator frees memory with them.
+    /// </summary>
     public bool Admits(MetadataImage before, MetadataImage after)
     {
         long bytes = after.HeldBytes(_nodeId);
-        MemoryNeed need = after.AclAndUserBytes > before.AclAndUserBytes ? MemoryNeed.Pressing : MemoryNeed.Normal;
+        bool addsToFewSettings = after.SettingBytes > before.SettingBytes && after.SettingBytes <= services.Memory.MinimumBytes
+            && after.Topics.PartitionCount == before.Topics.PartitionCount;
+        MemoryNeed need = addsToFewSettings || after.AclAndUserBytes > before.AclAndUserBytes ? MemoryNeed.Pressing : MemoryNeed.Normal;
         return bytes <= before.HeldBytes(_nodeId) || services.Memory.Admits(bytes - services.Memory.UsedBytes, need);
     }
 }

@@ -32,7 +32,7 @@ public sealed class MemoryLedgerTests
 
     [Fact]
     public void The_more_pressing_a_need_is_the_more_it_gets() =>
-        Assert.Equal([3_300, 4_200, 4_500, 4_900], Enum.GetValues<MemoryNeed>().Select(_busy.LimitBytes));
+        Assert.Equal([3_300, 4_200, 4_500, 4_800, 4_900], Enum.GetValues<MemoryNeed>().Select(_busy.LimitBytes));
 
     [Fact]
     public void A_single_request_may_always_wait_and_only_refusals_are_counted()

@@ -71,7 +71,7 @@ public sealed class RevocationTests
             });
         }
         while (_alice.AlterTopic("t", ("leader.replication.throttled.replicas", ListReplicas(count += 20))) == ErrorCode.None)
-            Assert.InRange(count, 0, 1000);
+            Assert.InRange(count, 0, 6_000); // a full node still takes the first 128 KiB of settings
 
         _admin.CreateAcls(SteppedAcls.Of("alice", AclOperation.All, "*", denies: true));
 

@@ -1,5 +1,7 @@
 using Sluice.Protocol;
+using Sluice.Protocol.Compression;
 using Sluice.Protocol.Messages;
+using Sluice.Protocol.Records;
 using Sluice.Server.Settings;
 using Sluice.Stepped;
 using Xunit;
@@ -100,6 +102,53 @@ public sealed class SmallHeapTests
         client.FindCoordinator("g");
         FillWithProducers(client);
         Assert.Equal(ErrorCode.None, client.CommitOffset("g", "t", 0, 1));
+    }
+
+    [Fact]
+    public void The_operator_of_a_full_node_can_list_its_groups_and_change_the_settings_that_free_memory()
+    {
+        (_, SteppedClient client) = Start(TinyHeap);
+        client.FindCoordinator("g");
+        for (int i = 0; i < 500; i++) Assert.Equal(ErrorCode.None, client.CommitOffset($"group-{i}", "t", 0, 1));
+        FillWithProducers(client);
+
+        Assert.Equal(500, client.Call<ListGroupsResponse>(ApiKey.ListGroups, 4, new ListGroupsRequest()).Groups.Count);
+        Assert.Equal(ErrorCode.None, client.AlterBrokers(("producer.id.expiration.ms", "3600000")));
+    }
+
+    [Theory]
+    [InlineData(3_000_000, "producer", ErrorCode.None)]
+    [InlineData(3_000_000, "uncompressed", ErrorCode.None)]
+    [InlineData(5_000_000, "producer", ErrorCode.MessageTooLarge)]
+    public void With_many_cores_a_compressed_batch_may_still_take_a_sixteenth_of_the_heap(int bytes, string codec, ErrorCode expected)
+    {
+        SteppedClient client = SteppedNode.Running(options: new() { MemoryBytes = 64 << 20, Loops = 8 }).Connect();
+        client.CreateTopic("t", 1, ("max.message.bytes", "10000000"), ("compression.type", codec));
+        byte[] batch = Batches.Of(new RecordBatchSettings { Codec = CompressionType.Zstd }, Batches.NowMs, new string('x', bytes));
+
+        Assert.Equal(expected, (ErrorCode)client.Produce("t", 0, batch).ErrorCode);
+    }
+
+    [Fact]
+    public void A_partition_with_more_producers_than_fit_into_a_response_is_not_described()
+    {
+        (_, SteppedClient client) = Start(TinyHeap, partitions: 1);
+        for (int producer = 0; producer < 2_700; producer++) Write(client, producer, sequence: 0);
+        var request = new DescribeProducersRequest { Topics = [new() { Name = "t", PartitionIndexes = [0] }] };
+
+        DescribeProducersResponse response = client.Call<DescribeProducersResponse>(ApiKey.DescribeProducers, 0, request);
+        Assert.Equal(ErrorCode.PolicyViolation, (ErrorCode)response.Topics[0].Partitions[0].ErrorCode);
+    }
+
+    [Fact]
+    public void The_paths_of_a_topic_with_a_long_name_are_counted()
+    {
+        const string segments = "sluice_memory_used_bytes{account=\"segments\"}";
+        (SteppedNode node, SteppedClient client) = Start(TinyHeap, partitions: 1);
+        double before = node.Metrics()[segments];
+        client.CreateTopic(new string('t', 240), 10);
+
+        Assert.InRange(node.Metrics()[segments] - before, 10 * 4_000, 10 * 6_000);
     }
 
     [Fact]
