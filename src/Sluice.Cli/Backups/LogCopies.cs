@@ -12,6 +12,9 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
     /// <summary>A leader responds without records while tiered storage is slow. In a long backup, that happens often.</summary>
     private const int MaxEmptyResponses = 10;
 
+    /// <summary>A single one is not trusted, because a wrong guess would leave records out.</summary>
+    private const int EmptyResponsesOfGap = 3;
+
     private readonly ILookup<(string, int), SavedLog> _saved = (previous?.Logs ?? []).ToLookup(static log => (log.TopicId, log.Partition));
     private Dictionary<(Uuid, int), LogCopy> _logs = [];
     private MetadataImage _image = MetadataImage.Empty;
@@ -101,8 +104,26 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
             }
             if (response.ThrottleTimeMs > 0) await Task.Delay(response.ThrottleTimeMs);
             empty = hasMoved || response.ThrottleTimeMs > 0 ? 0 : empty + 1;
+            if (empty >= EmptyResponsesOfGap && TryPassCompactedEnds(response, ends)) empty = 0;
         }
         throw new ClusterChangedException(
             $"{logs[0].Partition} has no batch of format 2 at offset {logs[0].End}, or its tiered storage does not respond.");
+    }
+
+    /// <summary>Older versions of Kafka leave no batch at all where compaction has removed the end of a log.</summary>
+    private bool TryPassCompactedEnds(FetchResponse response, Dictionary<TopicPartition, long> ends)
+    {
+        // Otherwise the limit of the response may have left a partition out.
+        if (response.Responses.Exists(static topic => topic.Partitions.Exists(static one => one.Records is { Length: > 0 }))) return false;
+        bool hasMoved = false;
+        foreach (FetchResponseTopic topic in response.Responses)
+        {
+            foreach (FetchResponsePartition fetched in topic.Partitions)
+            {
+                if (_logs.TryGetValue((topic.TopicId, fetched.PartitionIndex), out LogCopy? log))
+                    hasMoved |= log.TryPassCompactedEnd(Math.Min(ends[log.Partition], fetched.HighWatermark));
+            }
+        }
+        return hasMoved;
     }
 }

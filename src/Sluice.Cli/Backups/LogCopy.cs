@@ -103,6 +103,24 @@ internal sealed class LogCopy(BackupFolder folder, TopicPartition partition, Uui
         return true;
     }
 
+    /// <summary>
+    /// The leader has no batch from here to <paramref name="end"/>. If compaction can be the reason, saves an empty one, so that a restored
+    /// log gives none of these offsets to new records. Returns false otherwise.
+    /// </summary>
+    public bool TryPassCompactedEnd(long end)
+    {
+        if (!isCompacted) return false;
+        if (_mustCompare)
+        {
+            BeginAgain();
+            return true;
+        }
+        if (end <= End) return false;
+        byte[] gap = CopiedBatches.CreateGap(End, (int)Math.Min(end - End, int.MaxValue));
+        RecordBatchEdit.SetOffsetAndEpoch(gap, End, (int)((_lastBatch ?? 0) >> 32));
+        return OnFetched(gap, end);
+    }
+
     public SavedLog Finish(HashSet<long> lateCommits)
     {
         FinishChunk();

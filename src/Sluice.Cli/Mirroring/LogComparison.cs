@@ -36,7 +36,7 @@ internal sealed class LogComparison(MirrorContext context, MirroredPartition log
         long position = state.Map.Last.Source;
         ReportUncopied(state);
         if (position > log.SourceStart && !(state.Mark?.LastOffset >= position - 1))
-            state = state with { Mark = (await ReadFirstAsync(position - 1)).Mark };
+            state = state with { Mark = (await ReadFirstAsync(position - 1))?.Mark ?? state.Mark };
         log.State = state with { SourceId = _sourceId, TargetId = _targetId, TargetEpoch = context.Target.FindEpoch(_partition) };
         log.MarkVerified();
     }
@@ -106,14 +106,18 @@ internal sealed class LogComparison(MirrorContext context, MirroredPartition log
             throw new CommandFailedException($"The topic was deleted and created again on the source.\n{StartAgain}");
         if (state.Map.Last.Source > log.SourceEnd) await ReadAsync(state.Map.Last.Source);
         if (state.Mark is not { } mark || mark.LastOffset < log.SourceStart) return;
-        (BatchFingerprint found, long baseOffset) = await ReadFirstAsync(mark.LastOffset);
-        if (!mark.Allows(found, baseOffset, log.Topic.IsCompacted)) throw Truncated(mark.LastOffset);
-        if (found != mark && await _divergences.FindEndAsync(context.Source, mark.Epoch) <= mark.LastOffset)
+        var first = await ReadFirstAsync(mark.LastOffset);
+        if (first is { } found && !mark.Allows(found.Mark, found.BaseOffset, log.Topic.IsCompacted)) throw Truncated(mark.LastOffset);
+        if (first?.Mark != mark && await _divergences.FindEndAsync(context.Source, mark.Epoch) <= mark.LastOffset)
             throw Truncated(mark.LastOffset);
     }
 
-    private async Task<(BatchFingerprint Mark, long BaseOffset)> ReadFirstAsync(long offset) =>
-        (await ReadAsync(offset)).First ?? throw context.Source.Unavailable(_partition);
+    /// <summary>Returns null if compaction has removed all batches from the offset on.</summary>
+    private async Task<(BatchFingerprint Mark, long BaseOffset)?> ReadFirstAsync(long offset)
+    {
+        FetchedBatches read = await ReadAsync(offset);
+        return read.End > offset ? read.First : throw context.Source.Unavailable(_partition);
+    }
 
     private async Task<FetchedBatches> ReadAsync(long offset) => await context.Source.ReadAsync(_partition, offset, 1)
         ?? throw (offset < await context.Source.FindOffsetAsync(_partition, MirrorSide.Earliest)

@@ -22,6 +22,11 @@ internal sealed class MirrorSide(KafkaClient client, string name)
     private const short MetadataVersion = 7;
     private const int ProduceTimeoutMs = 15_000;
 
+    /// <summary>A single one is not trusted, because a wrong guess would leave records out.</summary>
+    private const int EmptyResponsesOfGap = 3;
+
+    private const int GapWaitMs = 100;
+
     public IAdminClient Admin => client.Admin;
 
     /// <summary>The client for fetches that wait. They would delay all other requests on their connections.</summary>
@@ -123,20 +128,23 @@ internal sealed class MirrorSide(KafkaClient client, string name)
         return positions.All(one => found.ContainsKey(one.TopicPartition)) ? found : throw Unavailable(positions[0].TopicPartition);
     }
 
-    /// <summary>Reads from an offset. Returns null if that is outside of the log.</summary>
+    /// <summary>
+    /// Reads from an offset. Returns null if that is outside of the log. Older versions of Kafka leave no batch at all where compaction has
+    /// removed the end of a log. Then the result has none either, and ends where the log does.
+    /// </summary>
     public async Task<FetchedBatches?> ReadAsync(TopicPartition partition, long offset, int bytes = PartitionBytes)
     {
-        FetchResponsePartition fetched = (await FetchAsync([new(partition.Topic, partition.Partition, offset)], 0, bytes))[partition];
-        if (fetched.ErrorCode == (short)ErrorCode.OffsetOutOfRange) return null;
-        ThrowIfFailed(fetched.ErrorCode, partition);
-        try
+        TopicPartitionOffset[] position = [new(partition.Topic, partition.Partition, offset)];
+        long gapEnd = long.MaxValue;
+        for (int attempt = 1; ; attempt++)
         {
-            var committed = new FetchedBatches(fetched, offset);
-            return committed.End > offset || offset >= fetched.LastStableOffset ? committed : throw Undelivered(partition, offset);
-        }
-        catch (CommandFailedException damaged)
-        {
-            throw new CommandFailedException($"{partition} on the {name}: {damaged.Message}");
+            var fetched = (await (attempt == 1 ? FetchAsync(position, 0, bytes) : FetchAsync(position, GapWaitMs)))[partition];
+            if (fetched.ErrorCode == (short)ErrorCode.OffsetOutOfRange) return null;
+            ThrowIfFailed(fetched.ErrorCode, partition);
+            if (fetched.Records is { Length: > 0 } || offset >= fetched.LastStableOffset) return Decode(fetched, partition, offset);
+            if (attempt == 1 && !await IsCompactedAsync(partition.Topic)) throw Undelivered(partition, offset);
+            gapEnd = Math.Min(gapEnd, fetched.LastStableOffset);
+            if (attempt == EmptyResponsesOfGap) return new FetchedBatches(fetched, gapEnd);
         }
     }
 
@@ -201,6 +209,23 @@ internal sealed class MirrorSide(KafkaClient client, string name)
 
     public NodeLink LinkToLeader(TopicPartition partition) =>
         Link(Brokers.FirstOrDefault(broker => broker.Id == Find(partition)?.Leader) ?? throw Unavailable(partition));
+
+    private async Task<bool> IsCompactedAsync(string topic) =>
+        await Admin.DescribeConfigsAsync([ConfigTarget.Topic(topic)]) is [{ IsSuccess: true } found]
+        && found.EnsureSuccess()["cleanup.policy"].Value?.Contains("compact", StringComparison.Ordinal) == true;
+
+    private FetchedBatches Decode(FetchResponsePartition fetched, TopicPartition partition, long offset)
+    {
+        try
+        {
+            var committed = new FetchedBatches(fetched, offset);
+            return committed.End > offset || offset >= fetched.LastStableOffset ? committed : throw Undelivered(partition, offset);
+        }
+        catch (CommandFailedException damaged)
+        {
+            throw new CommandFailedException($"{partition} on the {name}: {damaged.Message}");
+        }
+    }
 
     private NodeLink Link(BrokerDescription broker) => new(client, broker.Host, broker.Port);
 }

@@ -37,13 +37,18 @@ internal sealed class RecordCopy(MirrorContext context, List<MirroredPartition> 
         // Only the first partition with records is sure to get a large batch, so those that were served go to the back.
         int waitMs = (int)Math.Clamp(context.Options.Interval.TotalMilliseconds, 1, MaxWaitMs);
         var fetched = await context.Source.FetchAsync([.. logs.OrderBy(static log => log.ServedAt).Select(Locate)], waitMs);
-        if (fetched.Values.All(static partition => partition.Records is not { Length: > 0 })) ReportUndelivered(fetched);
+
+        // Only if no partition has got records, it is not the limit of the response that has left one out.
+        bool isEmpty = fetched.Values.All(static partition => partition.Records is not { Length: > 0 });
         List<Load> loads = [];
         foreach (MirroredPartition log in logs)
         {
             try
             {
-                if (Pack(log, fetched[log.Partition]) is { } writes) loads.Add(new Load(log, new(writes)));
+                FetchResponsePartition one = fetched[log.Partition];
+                context.Source.ThrowIfFailed(one.ErrorCode, log.Partition);
+                bool isGap = isEmpty && one.LastStableOffset > log.FetchOffset && await IsCompactedAwayAsync(log, one.LastStableOffset);
+                if (Pack(log, one, isGap ? one.LastStableOffset : log.FetchOffset) is { } writes) loads.Add(new Load(log, new(writes)));
             }
             catch (Exception e) when (log.TryHandle(e))
             {
@@ -58,26 +63,27 @@ internal sealed class RecordCopy(MirrorContext context, List<MirroredPartition> 
             }));
     }
 
-    /// <summary>Call it if no partition has got records. Then it is not the limit of the response that has left one out.</summary>
-    private void ReportUndelivered(Dictionary<TopicPartition, FetchResponsePartition> fetched)
+    /// <summary>Finds out why a fetch has got none of the offsets before <paramref name="end"/>.</summary>
+    private async Task<bool> IsCompactedAwayAsync(MirroredPartition log, long end)
     {
-        if (logs.Find(log => fetched[log.Partition].LastStableOffset > log.FetchOffset) is { } behind)
-            context.Report.OnRetry(context.Source.Undelivered(behind.Partition, behind.FetchOffset).Message);
+        if (log.Topic.IsCompacted && await context.Source.ReadAsync(log.Partition, log.FetchOffset) is { } read)
+            return read.Last is null && read.End >= end;
+        context.Report.OnRetry(context.Source.Undelivered(log.Partition, log.FetchOffset).Message);
+        return false;
     }
 
-    private List<PartitionWrite>? Pack(MirroredPartition log, FetchResponsePartition fetched)
+    private List<PartitionWrite>? Pack(MirroredPartition log, FetchResponsePartition fetched, long from)
     {
-        context.Source.ThrowIfFailed(fetched.ErrorCode, log.Partition);
         log.MarkVerified();
         log.SourceEnd = fetched.HighWatermark;
         CopyState state = log.State!;
-        if (fetched.Records is not { Length: > 0 } && log.FetchOffset == state.Map.Last.Source)
+        if (fetched.Records is not { Length: > 0 } && from == state.Map.Last.Source)
         {
             if (fetched.LastStableOffset == log.FetchOffset && log.FetchOffset < log.InitialSourceEnd)
                 context.Report.OnRetry($"{log.Partition} has an open transaction at offset {log.FetchOffset}.");
             return null;
         }
-        var committed = new FetchedBatches(fetched, log.FetchOffset);
+        var committed = new FetchedBatches(fetched, from);
         if (committed.End == state.Map.Last.Source) return null;
         (log.State, log.ServedAt) = (state with { Mark = committed.Last ?? state.Mark }, Stopwatch.GetTimestamp());
         return state.KeepsGaps
