@@ -12,6 +12,9 @@ internal interface IRaftEvents
     /// <summary>A snapshot of the leader has replaced the log.</summary>
     void OnSnapshotInstalled(StoredSnapshot snapshot);
 
+    /// <summary>Another member has asked for the batch at an offset, and the log has it only damaged.</summary>
+    void OnDamageFound(long offset);
+
     /// <summary>The leader of the quorum has changed. It can be this node, and is −1 if it is unknown.</summary>
     void OnLeaderChanged(int leaderId);
 

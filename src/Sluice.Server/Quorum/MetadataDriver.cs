@@ -188,6 +188,15 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IDisposable
     /// <inheritdoc/>
     void IRaftEvents.OnSnapshotInstalled(StoredSnapshot snapshot) => _committed.Install(snapshot, Lane);
 
+    /// <summary>The image has what was committed, so a snapshot can take the place of the log. Other records are only there.</summary>
+    void IRaftEvents.OnDamageFound(long offset) => Lane.Post(lane =>
+    {
+        if (_hasEnded || offset < _log.StartOffset) return;
+        if (offset >= _committed.ReplayedOffset) throw _log.Damaged();
+        if (_snapshotSchedule.Write(Node.CommittedMembership, lane) is { } id) _raft.Step(RaftInput.SnapshotTaken(id), lane);
+        _snapshotSchedule.DropLogIfContained(offset, lane);
+    });
+
     /// <inheritdoc/>
     void IRaftEvents.OnLeaderChanged(int leaderId)
     {

@@ -189,7 +189,8 @@ internal sealed class MetadataLog : IDisposable
     }
 
     /// <summary>
-    /// Returns whole batches from one offset up to another, at most <paramref name="maxBytes"/> unless the first is larger.
+    /// Returns whole batches from one offset up to another, at most <paramref name="maxBytes"/> unless the first is larger. Returns
+    /// nothing if the first is damaged. Those who fetch check the others, and ask again from there.
     /// </summary>
     public byte[] ReadBatches(long from, long to, int maxBytes)
     {
@@ -199,7 +200,10 @@ internal sealed class MetadataLog : IDisposable
         if (read.Region is not { } region) return [];
         using IFileLease file = region.File;
         var bytes = new byte[region.Length];
-        return file.ReadAt(region.Position, bytes) == bytes.Length ? bytes : throw Damaged();
+        if (file.ReadAt(region.Position, bytes) != bytes.Length) throw Damaged();
+        return RecordBatchView.TryRead(bytes, out RecordBatchView first) && first.ChecksumIsValid && first.Header.BaseOffset <= from
+            ? bytes
+            : [];
     }
 
     /// <summary>
@@ -239,6 +243,9 @@ internal sealed class MetadataLog : IDisposable
     {
         if (_log.AdvanceLogStart(offset)) _log.DeleteOldSegments(nowMs);
     }
+
+    /// <summary>Begins a new segment, so that the present one can be deleted.</summary>
+    public void Roll(long nowMs) => _log.Roll(nowMs);
 
     /// <summary>Moves the list of files that must be deleted later to <paramref name="into"/>.</summary>
     public void TakePendingDeletions(List<PendingDeletion> into) => _log.TakePendingDeletions(into);

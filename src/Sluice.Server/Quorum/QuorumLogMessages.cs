@@ -46,7 +46,7 @@ internal static partial class QuorumLogMessages
         + "in controller.quorum.bootstrap.servers.")]
     public static partial void ControllerNotAdvertised(this ILogger log, int nodeId, string listener);
 
-    [LoggerMessage(281, LogLevel.Error, "The metadata log is damaged at offset {Offset}, so nodes that fetch from there get nothing. "
-        + "Stop this node, so that another controller becomes active.")]
+    [LoggerMessage(281, LogLevel.Error, "The metadata log is damaged at offset {Offset}, so nodes that fetch from there get a snapshot "
+        + "instead. Check the disk of this node.")]
     public static partial void MetadataNotDelivered(this ILogger log, long offset);
 }

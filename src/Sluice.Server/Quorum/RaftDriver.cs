@@ -26,7 +26,7 @@ internal sealed class RaftDriver
     private long _lastCaller;
     private bool _isStepping;
     private bool _flushWanted;
-    private bool _hasReportedDamage;
+    private long _reportedDamage = -1;
 
     /// <param name="log">The metadata log.</param>
     /// <param name="node">The raft node.</param>
@@ -197,12 +197,14 @@ internal sealed class RaftDriver
     {
         if (!_callers.Remove(caller, out RaftCaller? waiting)) return;
         byte[] records = reply is RaftMessage.FetchReply fetch ? _log.ReadBatches(fetch.ReadFrom, fetch.ReadTo, waiting.MaxBytes) : [];
-        if (records.Length == 0 && reply is RaftMessage.FetchReply empty && empty.ReadFrom < empty.ReadTo && !_hasReportedDamage)
-        {
-            _hasReportedDamage = true;
-            _logger.MetadataNotDelivered(empty.ReadFrom);
-        }
+        if (records.Length == 0 && reply is RaftMessage.FetchReply empty && empty.ReadFrom < empty.ReadTo) OnDamage(empty.ReadFrom);
         waiting.Respond(reply, records, FindLeader(reply.LeaderId, waiting.Listener));
+    }
+
+    private void OnDamage(long offset)
+    {
+        if (offset != _reportedDamage) _logger.MetadataNotDelivered(_reportedDamage = offset);
+        _events.OnDamageFound(offset);
     }
 
     /// <summary>Returns the leader with only its address for this listener, because another one may have another protocol.</summary>

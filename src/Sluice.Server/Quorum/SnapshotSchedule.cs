@@ -43,7 +43,13 @@ internal sealed class SnapshotSchedule(
     {
         bool isLarge = committed.BytesSinceSnapshot >= Settings.MaxBytesBetweenSnapshots;
         bool isOld = Settings.MaxSnapshotIntervalMs > 0 && lane.Now.MsSince(_lastSnapshot) >= Settings.MaxSnapshotIntervalMs;
-        if ((!isLarge && !isOld) || lane.Now < _retryAt) return null;
+        return isLarge || isOld ? Write(membership, lane) : null;
+    }
+
+    /// <summary>Writes a snapshot if there is something new and that is possible now, and returns its id.</summary>
+    public OffsetAndEpoch? Write(QuorumMembership membership, Lane lane)
+    {
+        if (lane.Now < _retryAt) return null;
         StoredSnapshot? snapshot;
         try
         {
@@ -64,6 +70,21 @@ internal sealed class SnapshotSchedule(
         return snapshot.Id;
     }
 
+    /// <summary>Lets the log begin behind the newest snapshot, if that contains the record at a damaged offset.</summary>
+    public void DropLogIfContained(long damagedOffset, Lane lane)
+    {
+        if (log.Snapshots.Latest is not { } latest || latest.Offset <= damagedOffset) return;
+        log.Roll(lane.NowMs);
+        log.Snapshots.DeleteBelow(latest.Offset);
+        StartAt(latest, lane);
+    }
+
+    private void StartAt(OffsetAndEpoch earliest, Lane lane)
+    {
+        log.AdvanceStart(earliest.Offset, lane.NowMs);
+        onLogStartAdvanced(RaftInput.LogStartAdvanced(log.StartOffset, earliest));
+    }
+
     private void DeleteOld(Lane lane)
     {
         try
@@ -80,10 +101,7 @@ internal sealed class SnapshotSchedule(
     {
         if (log.Snapshots.DeleteOld(log.SizeBytes, Settings.RetentionBytes, Settings.RetentionMs, lane.NowMs)
             && log.Snapshots.Earliest is { } earliest)
-        {
-            log.AdvanceStart(earliest.Offset, lane.NowMs);
-            onLogStartAdvanced(RaftInput.LogStartAdvanced(log.StartOffset, earliest));
-        }
+            StartAt(earliest, lane);
 
         List<PendingDeletion> renamed = [];
         log.TakePendingDeletions(renamed);

@@ -131,6 +131,37 @@ public sealed class QuorumOverNetworkTests
         Assert.True(cluster.RunUntil(() => cluster.Members.All(one => one == old || one.Metadata!.LeaderId == leader), maxMs: 600));
     }
 
+    [Theory]
+    [InlineData(false, -3)] // in the records of the last batch
+    [InlineData(true, -3)]
+    [InlineData(false, 16)] // in the header of the first
+    public void A_controller_that_needs_a_damaged_batch_of_the_leader_gets_a_snapshot(bool isDynamic, int position)
+    {
+        const string Segment = "/data/__cluster_metadata-0/00000000000000000000.log";
+        SteppedCluster quorum = Run(isDynamic);
+        SteppedMember leader = quorum.Leader!;
+        SteppedMember late = quorum.Members.First(one => one != leader);
+        late.Kill();
+        if (position >= 0)
+        {
+            late.ReplaceDisk();
+
+            // Without an index entry behind a damaged header, the leader can't read its own new records, and stops.
+            while (leader.Disk.Find(Segment)!.Value.Length < 6_000) Change(quorum, 1 + leader.Metadata!.Node.Log.EndOffset);
+        }
+        Change(quorum, 7);
+        leader.Disk.FlipBit(Segment, position >= 0 ? position : leader.Disk.Find(Segment)!.Value.Length + position, 2);
+
+        late.Start();
+
+        Assert.True(quorum.RunUntil(() => QuotaChange.Read(late.Metadata!.Image, User) == 7));
+        leader.Kill();
+        leader.Start();
+        Assert.True(quorum.RunUntil(() => quorum.Leader is not null));
+        Change(quorum, 8);
+        Assert.True(quorum.RunUntil(() => quorum.Members.All(one => QuotaChange.Read(one.Metadata!.Image, User) == 8)));
+    }
+
     private static SteppedCluster Run(bool isDynamic = false, IReadOnlyList<(string, string)>? more = null)
     {
         var quorum = new SteppedCluster(3, seed: 1, isDynamic, more);
