@@ -1,6 +1,7 @@
 using Sluice.Base;
 using Sluice.Server.Partitions;
 using Sluice.Storage.Compaction;
+using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Background;
 
@@ -14,11 +15,11 @@ internal sealed partial class CleanerLane
         _maxDirtyRatio = 0;
         List<Partition> candidates = _cleaner.FindCandidates();
         _awaited = candidates.Count + 1;
-        long expiryNowMs = Services.ExpiryClock.TimeMs(Lane.Now, Lane.NowMs);
+        Func<PartitionLog, long> timeOf = ReadExpiryTime();
         foreach (Partition partition in candidates)
         {
             partition.RunAsWriter(
-                Lane, (log, nowMs) => log.MeasureDirtiness(nowMs, expiryNowMs, !partition.AreAllInSync),
+                Lane, (log, nowMs) => log.MeasureDirtiness(nowMs, timeOf(log), !partition.AreAllInSync),
                 dirtiness => OnMeasured(partition, dirtiness));
         }
 

@@ -24,6 +24,7 @@ internal sealed partial class CleanerLane
     private readonly ActionTimer _timer;
     private readonly List<(Partition Partition, LogDirtiness Dirtiness)> _due = [];
     private readonly Dictionary<Partition, Instant> _postponedAt = [];
+    private readonly ExpiryClock _clockOfStart = new();
     private int _awaited;
     private double _maxDirtyRatio;
     private bool _isWorking;
@@ -51,6 +52,7 @@ internal sealed partial class CleanerLane
     public void Start()
     {
         _isWorking = true;
+        _clockOfStart.EndRound(Lane.Now, Lane.NowMs);
         Continue();
     }
 
@@ -85,13 +87,24 @@ internal sealed partial class CleanerLane
         return _restingSince is { } since ? Settings.BackoffMs - Lane.Now.MsSince(since) : 0;
     }
 
+    /// <summary>
+    /// For minutes after a start, the clock is not trusted and nothing is old. Delete horizons that were set since need not wait for that:
+    /// their time is over when it has passed, whatever the clock said at the start.
+    /// </summary>
+    private Func<PartitionLog, long> ReadExpiryTime()
+    {
+        long trustedMs = Services.ExpiryClock.TimeMs(Lane.Now, Lane.NowMs);
+        long ownMs = trustedMs > 0 ? trustedMs : _clockOfStart.TimeMs(Lane.Now, Lane.NowMs);
+        return log => log.HasOnlyOwnDeadlines ? ownMs : trustedMs;
+    }
+
     private void Begin(Partition partition)
     {
         _partition = partition;
         CompactionLimits limits = Settings.Limits;
         Services.Memory.Add(_tableBytes = limits.MapBytes);
-        long expiryNowMs = Services.ExpiryClock.TimeMs(Lane.Now, Lane.NowMs);
-        partition.RunAsWriter(Lane, (log, nowMs) => log.BeginCompaction(limits, nowMs, expiryNowMs, !partition.AreAllInSync), compaction =>
+        Func<PartitionLog, long> timeOf = ReadExpiryTime();
+        partition.RunAsWriter(Lane, (log, nowMs) => log.BeginCompaction(limits, nowMs, timeOf(log), !partition.AreAllInSync), compaction =>
         {
             if (!ReferenceEquals(_partition, partition))
             {

@@ -61,6 +61,9 @@ internal sealed class CompactionPlan
     /// </summary>
     public bool LowersHorizons { get; private init; }
 
+    /// <summary><see cref="Leftovers.AreOwn"/> of the round before.</summary>
+    public bool HasOwnHorizons { get; private init; }
+
     /// <summary>All aborted transactions of the log, sorted by their first offset.</summary>
     public AbortedTxn[] Aborted { get; }
 
@@ -97,6 +100,7 @@ internal sealed class CompactionPlan
         {
             KeepsMarkers = keepsMarkers,
             ReadsKeys = readsKeys,
+            HasOwnHorizons = left.AreOwn,
             LowersHorizons = left.OutlastRetention(state.Settings),
         };
     }

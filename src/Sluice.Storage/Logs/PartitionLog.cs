@@ -122,6 +122,11 @@ public sealed class PartitionLog : IDisposable
     /// <summary>The newest leader epoch, or −1 if there is none.</summary>
     public int LatestEpoch => _state.Epochs.LatestEpoch;
 
+    /// <summary>
+    /// Writer: true if compaction compares the clock only with times that this process has taken from it. Then it need not be right.
+    /// </summary>
+    public bool HasOnlyOwnDeadlines => _state is { Leftovers.AreOwn: true, Settings.MinCompactionLagMs: 0 };
+
     private bool CanBeCompacted =>
         _state.Settings.IsCompact && !BeginsRemotely && !_state.IsClosed && !_state.Directory.IsOffline && _state.Future is null;
 

@@ -12,7 +12,7 @@ public sealed class IdleLogTests
 {
     private const string LeftoversPath = $"/data/c-0/{LeftoversFile.Name}";
 
-    private readonly SteppedNode _node = SteppedNode.Running(options: SteppedOptions.With(
+    private SteppedNode _node = SteppedNode.Running(options: SteppedOptions.With(
         ("log.cleaner.backoff.ms", "200"), ("log.initial.task.delay.ms", "0"), ("log.retention.check.interval.ms", "500"),
         ("log.cleaner.delete.retention.ms", "20000")));
 
@@ -70,6 +70,26 @@ public sealed class IdleLogTests
         Assert.Equal(rounds, Rounds - before);
         _node.RunFor(15_000);
         Assert.Equal([1], Offsets);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Only_a_horizon_from_before_the_start_waits_until_the_clock_is_trusted(bool restarts)
+    {
+        _node = SteppedNode.Running(
+            options: SteppedOptions.With(("log.cleaner.backoff.ms", "200"), ("log.cleaner.delete.retention.ms", "10000")));
+        Fill(("segment.ms", "100"));
+        _node.RunFor(3_000);
+        if (restarts)
+        {
+            _node.Stop();
+            _node.Start();
+        }
+
+        _node.RunFor(12_000);
+
+        Assert.Equal(restarts, Offsets.Contains(2));
     }
 
     private void Fill(params (string Name, string Value)[] settings)
