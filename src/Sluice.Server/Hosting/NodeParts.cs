@@ -37,12 +37,7 @@ internal sealed class NodeParts
             _flushers.Add(directory, new LogFlusher(seams.Scheduler, directory, RequestFlush, events.OnLaneFailed));
         }
         DirectoryLanes = new DirectoryLanes(seams.Scheduler, directories.Data, settings.Disk.AppendsByLane, events.OnLaneFailed);
-        Housekeeping = new Housekeeping(
-            seams.Scheduler, settings.Disk, directories.Data, () => View.Current.Topics, RequestFlush, seams.Loggers.Logs,
-            events.OnLaneFailed)
-        {
-            ShrinkCaches = seams.Memory.Ledger.ShrinkCaches,
-        };
+        Housekeeping = NodeReplicas.CreateHousekeeping(settings, seams, directories, events, this);
         Tiering = TieredStorage.Create(seams, this, events.OnLaneFailed);
         Cleaner = NodeReplicas.CreateCleaner(seams, events, this);
         Mover = new ReplicaMover(seams.Scheduler, new MoverServices

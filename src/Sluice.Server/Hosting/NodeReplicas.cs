@@ -27,6 +27,15 @@ internal static class NodeReplicas
             OnIsrProposed = (partition, proposal) => parts.IsrProposals.Add(partition, proposal),
         };
 
+    /// <summary>Creates the part that runs the regular tasks.</summary>
+    public static Housekeeping CreateHousekeeping(
+        BrokerSettings settings, NodeSeams seams, LogDirectories directories, NodeEvents events, NodeParts parts) =>
+        new(seams.Scheduler, settings.Disk, directories.Data, () => parts.View.Current.Topics, parts.RequestFlush, seams.Loggers.Logs,
+            events.OnLaneFailed)
+        {
+            ShrinkCaches = seams.Memory.Ledger.ShrinkCaches,
+        };
+
     /// <summary>Creates the part that compacts the logs.</summary>
     public static LogCleaner CreateCleaner(NodeSeams seams, NodeEvents events, NodeParts parts) => new(seams.Scheduler, new CleanerServices
     {

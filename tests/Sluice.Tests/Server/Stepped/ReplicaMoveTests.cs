@@ -70,10 +70,7 @@ public sealed class ReplicaMoveTests : IDiskFaults
         Move("/b");
         _node.RunUntil(() => Place == "/b");
 
-        var partition = new ListOffsetsRequestPartition { Timestamp = long.MaxValue, CurrentLeaderEpoch = -1 };
-        var topic = new ListOffsetsRequestTopic { Name = Topic, Partitions = [partition] };
-        var request = new ListOffsetsRequest { ReplicaId = -1, Topics = [topic] };
-        Assert.Equal(-1, _client.Call<ListOffsetsResponse>(ApiKey.ListOffsets, 11, request).Topics[0].Partitions[0].Offset);
+        Assert.Equal(-1, _client.FindOffset(Topic, 0, timestampMs: long.MaxValue));
     }
 
     [Fact]
