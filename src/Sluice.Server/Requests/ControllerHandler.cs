@@ -44,8 +44,12 @@ internal abstract class ControllerHandler<TRequest, TResponse>(MetadataDriver dr
 
     /// <summary>Returns the message and the throttle time for an error with which a whole request is refused.</summary>
     protected static (string? Message, int ThrottleTimeMs) Explain(ErrorCode error) => error == ControllerWork.NoMemory
-        ? ("A node has no memory for more partitions. Delete unused topics, add brokers, or give them more memory.", NoMemoryThrottleMs)
+        ? ("A node has no memory for this change, and its log says what has taken it. Delete unused topics, or add memory.",
+            NoMemoryThrottleMs)
         : (null, 0);
+
+    /// <summary>Returns the message for an API that has one for every error.</summary>
+    protected static string? MessageOf(ErrorCode error) => Explain(error).Message ?? error.Message();
 
     /// <summary>
     /// Removes the parts of a request that the caller has no permission for. Returns what adds their errors to the response. Both the

@@ -45,7 +45,7 @@ internal sealed class AlterClientQuotasHandler(MetadataDriver driver)
     }
 
     protected override AlterClientQuotasResponse Refuse(AlterClientQuotasRequest request, ErrorCode error) =>
-        new() { Entries = [.. request.Entries.Select(entry => Result(entry, error, error.Message()))] };
+        new() { Entries = [.. request.Entries.Select(entry => Result(entry, error, MessageOf(error)))] };
 
     private static AlterClientQuotasResponseEntry Result(AlterClientQuotasRequestEntry entry, ErrorCode error, string? message) => new()
     {

@@ -42,7 +42,7 @@ internal sealed class AlterConfigsHandler(MetadataDriver driver)
     }
 
     protected override AlterConfigsResponse Refuse(AlterConfigsRequest request, ErrorCode error) =>
-        new() { Responses = [.. request.Resources.Select(resource => Result(resource, error, error.Message()))] };
+        new() { Responses = [.. request.Resources.Select(resource => Result(resource, error, MessageOf(error)))] };
 
     protected override Action<AlterConfigsResponse> TakeDenied(Access access, AlterConfigsRequest request)
     {

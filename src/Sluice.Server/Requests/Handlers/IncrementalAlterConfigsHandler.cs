@@ -45,7 +45,7 @@ internal sealed class IncrementalAlterConfigsHandler(MetadataDriver driver)
     }
 
     protected override IncrementalAlterConfigsResponse Refuse(IncrementalAlterConfigsRequest request, ErrorCode error) =>
-        new() { Responses = [.. request.Resources.Select(resource => Result(resource, error, error.Message()))] };
+        new() { Responses = [.. request.Resources.Select(resource => Result(resource, error, MessageOf(error)))] };
 
     protected override Action<IncrementalAlterConfigsResponse> TakeDenied(Access access, IncrementalAlterConfigsRequest request)
     {
