@@ -35,6 +35,9 @@ internal sealed class PartitionObjects(RemoteTier tier, string path)
     /// <summary>Only for a segment that has passed <see cref="RequireIntact"/>.</summary>
     public void MarkDone(SegmentName name) => WriteMark(name + ObjectNames.Done, ObjectNames.ReadBackBytes);
 
+    /// <summary>Throws if the mark of a segment is gone. Without it, no later listing counts the segment.</summary>
+    public void RequireDone(SegmentName name) => tier.Store.Read(path + name + ObjectNames.Done, 0, stackalloc byte[1]);
+
     public void Write(StartMark mark) => WriteMark(mark.ToString(), bytes: 1);
 
     public void Delete(StartMark mark) => tier.Store.Delete(path + mark);

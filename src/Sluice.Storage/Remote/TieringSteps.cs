@@ -134,6 +134,7 @@ public sealed class TieringSteps(RemoteLog log)
             if (!trustsMarks || !segment.WasReadBack || segment.Failures > 0)
                 log.Objects.RequireIntact(segment, trailer, piece.BaseOffset, pieceEnd);
             CopyComparison.RequireSame(log, piece, trailer, chain.LogVersion);
+            log.Objects.RequireDone(segment.Name); // between its ends, the listing may be hours old
             _comparedEnd = pieceEnd;
         }
 

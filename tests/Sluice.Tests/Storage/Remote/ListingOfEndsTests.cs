@@ -66,6 +66,26 @@ public sealed class ListingOfEndsTests : IDisposable
         Assert.Contains($"no object with offset {offset} ", failure.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(ObjectNames.Segment, false)]
+    [InlineData(ObjectNames.Done, false)]
+    [InlineData(ObjectNames.Done, true)]
+    public void A_segment_stays_on_the_disk_if_an_object_of_its_copy_was_lost_between_the_ends(string suffix, bool trustsMarks)
+    {
+        _leader.Append(Segments(35)).Lead(1);
+        _store.Delete(_store.Objects.Keys.Single(
+            key => key.Contains($"/{45:D20}_", StringComparison.Ordinal) && key.EndsWith(suffix, StringComparison.Ordinal)));
+        Assert.False(_leader.LeadOneRound(1));
+        _leader.Log.Remote!.WantedLocalStart = 70;
+
+        Assert.Throws<FileNotFoundException>(() => _leader.Steps.CompareCopies(trustsMarks));
+        _leader.Steps.DeleteLocal(TieredLog.NowMs);
+
+        Assert.Equal(45, _leader.Log.LocalStartOffset);
+        Assert.True(_leader.LeadOneRound(1));
+        Assert.Equal((new string('1', 70), 70), (_leader.DeleteLocal().ReadAll(), _leader.Log.LocalStartOffset));
+    }
+
     [Fact]
     public void A_gap_that_a_reader_has_found_stops_uploads_until_it_is_closed()
     {
