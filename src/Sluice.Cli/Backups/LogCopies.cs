@@ -12,9 +12,6 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
     /// <summary>A leader responds without records while tiered storage is slow. In a long backup, that happens often.</summary>
     private const int MaxEmptyResponses = 10;
 
-    /// <summary>A single one is not trusted, because a wrong guess would leave records out.</summary>
-    private const int EmptyResponsesOfGap = 3;
-
     private readonly ILookup<(string, int), SavedLog> _saved = (previous?.Logs ?? []).ToLookup(static log => (log.TopicId, log.Partition));
     private Dictionary<(Uuid, int), LogCopy> _logs = [];
     private MetadataImage _image = MetadataImage.Empty;
@@ -48,20 +45,24 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
     private static IEnumerable<TopicImage> ListTopics(MetadataImage image) =>
         image.Topics.ByName.Values.Where(static topic => IsSaved(topic.Name));
 
+    private static Task<FetchResponse> FetchAsync(NodeLink link, List<LogCopy> logs, Func<LogCopy, FetchRequestPartition> ask) =>
+        link.FetchAsync(logs.Take(MaxPartitionsPerFetch).GroupBy(
+            static log => log.TopicId, ask, static (id, all) => new FetchRequestTopic { TopicId = id, Partitions = [.. all] }));
+
+    private static bool HasRecords(FetchResponse response) =>
+        response.Responses.Exists(static topic => topic.Partitions.Exists(static one => one.Records is { Length: > 0 }));
+
     private bool Covers(TopicImage topic) => _logs.ContainsKey((topic.Id, topic.Partitions.Length - 1));
 
     private PartitionImage FindState(LogCopy log) => _image.Topics.Partition(log.TopicId, log.Partition.Partition)!;
 
     private async Task FindLogsAsync(MetadataImage image)
     {
-        HashSet<string> compacted = [];
+        Dictionary<string, (bool IsCompacted, bool MayLackEnd)> kinds = [];
         foreach (TopicImage[] topics in ListTopics(image).Where(topic => !Covers(topic)).Chunk(MaxPartitionsPerFetch))
         {
             foreach (var one in await client.Admin.DescribeConfigsAsync(topics.Select(static topic => ConfigTarget.Topic(topic.Name))))
-            {
-                if (one.EnsureSuccess()["cleanup.policy"].Value?.Contains("compact", StringComparison.Ordinal) == true)
-                    compacted.Add(one.Item.Name);
-            }
+                kinds[one.Item.Name] = (CompactedEnds.IsCompacted(one.EnsureSuccess()), CompactedEnds.ArePossible(one.EnsureSuccess()));
         }
         Dictionary<(Uuid, int), LogCopy> logs = [];
         foreach (TopicImage topic in ListTopics(image))
@@ -70,7 +71,8 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
             {
                 if (!_logs.TryGetValue((topic.Id, i), out LogCopy? log))
                 {
-                    log = new LogCopy(folder, new TopicPartition(topic.Name, i), topic.Id, compacted.Contains(topic.Name));
+                    (bool isCompacted, bool mayLackEnd) = kinds.GetValueOrDefault(topic.Name);
+                    log = new LogCopy(folder, new TopicPartition(topic.Name, i), topic.Id, isCompacted) { MayLackEnd = mayLackEnd };
                     if (_saved[(topic.Id.ToString(), i)].FirstOrDefault() is { } saved) log.Continue(saved);
                 }
                 logs[(topic.Id, i)] = log;
@@ -88,10 +90,7 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
         {
             logs.RemoveAll(log => log.HasReached(ends[log.Partition]));
             if (logs.Count == 0) return;
-            FetchResponse response = await link.FetchAsync(logs.Take(MaxPartitionsPerFetch).GroupBy(
-                static log => log.TopicId,
-                static log => log.CreateFetch(),
-                static (id, partitions) => new FetchRequestTopic { TopicId = id, Partitions = [.. partitions] }));
+            FetchResponse response = await FetchAsync(link, logs, static log => log.CreateFetch());
             bool hasMoved = false;
             foreach (FetchResponseTopic topic in response.Responses)
             {
@@ -104,24 +103,26 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
             }
             if (response.ThrottleTimeMs > 0) await Task.Delay(response.ThrottleTimeMs);
             empty = hasMoved || response.ThrottleTimeMs > 0 ? 0 : empty + 1;
-            if (empty >= EmptyResponsesOfGap && TryPassCompactedEnds(response, ends)) empty = 0;
+            if (empty >= CompactedEnds.EmptyResponses && !HasRecords(response) && await TryPassCompactedEndsAsync(link, logs, ends))
+                empty = 0;
         }
         throw new ClusterChangedException(
             $"{logs[0].Partition} has no batch of format 2 at offset {logs[0].End}, or its tiered storage does not respond.");
     }
 
-    /// <summary>Older versions of Kafka leave no batch at all where compaction has removed the end of a log.</summary>
-    private bool TryPassCompactedEnds(FetchResponse response, Dictionary<TopicPartition, long> ends)
+    private async Task<bool> TryPassCompactedEndsAsync(NodeLink link, List<LogCopy> logs, Dictionary<TopicPartition, long> ends)
     {
-        // Otherwise the limit of the response may have left a partition out.
-        if (response.Responses.Exists(static topic => topic.Partitions.Exists(static one => one.Records is { Length: > 0 }))) return false;
+        if (!logs.Exists(static log => log.MayLackEnd)) return false;
+        FetchResponse response = await FetchAsync(link, logs, log => log.CreateFetch(ends[log.Partition] - 1));
+        if (HasRecords(response) || response.ThrottleTimeMs > 0) return false; // Then a limit may have left a partition out.
         bool hasMoved = false;
         foreach (FetchResponseTopic topic in response.Responses)
         {
             foreach (FetchResponsePartition fetched in topic.Partitions)
             {
-                if (_logs.TryGetValue((topic.TopicId, fetched.PartitionIndex), out LogCopy? log))
-                    hasMoved |= log.TryPassCompactedEnd(Math.Min(ends[log.Partition], fetched.HighWatermark));
+                if (!_logs.TryGetValue((topic.TopicId, fetched.PartitionIndex), out LogCopy? log)) continue;
+                NodeLink.ThrowIfFailed(fetched.ErrorCode, log.Partition.ToString());
+                if (fetched.HighWatermark >= ends[log.Partition]) hasMoved |= log.TryPassCompactedEnd(ends[log.Partition]);
             }
         }
         return hasMoved;

@@ -26,6 +26,9 @@ internal sealed class LogCopy(BackupFolder folder, TopicPartition partition, Uui
 
     public Uuid TopicId => topicId;
 
+    /// <summary>See <see cref="CompactedEnds.ArePossible"/>.</summary>
+    public bool MayLackEnd { get; init; }
+
     public long End { get; private set; }
 
     public long CopiedBytes { get; private set; }
@@ -71,11 +74,11 @@ internal sealed class LogCopy(BackupFolder folder, TopicPartition partition, Uui
 
     public bool HasReached(long end) => End >= end && !_mustCompare;
 
-    public FetchRequestPartition CreateFetch() => new()
+    public FetchRequestPartition CreateFetch(long? offset = null) => new()
     {
         Partition = partition.Partition,
         CurrentLeaderEpoch = _leaderEpoch,
-        FetchOffset = _mustCompare ? End - 1 : End,
+        FetchOffset = offset ?? (_mustCompare ? End - 1 : End),
         PartitionMaxBytes = NodeLink.FetchBytes,
     };
 
@@ -109,7 +112,7 @@ internal sealed class LogCopy(BackupFolder folder, TopicPartition partition, Uui
     /// </summary>
     public bool TryPassCompactedEnd(long end)
     {
-        if (!isCompacted) return false;
+        if (!MayLackEnd) return false;
         if (_mustCompare)
         {
             BeginAgain();

@@ -22,9 +22,6 @@ internal sealed class MirrorSide(KafkaClient client, string name)
     private const short MetadataVersion = 7;
     private const int ProduceTimeoutMs = 15_000;
 
-    /// <summary>A single one is not trusted, because a wrong guess would leave records out.</summary>
-    private const int EmptyResponsesOfGap = 3;
-
     private const int GapWaitMs = 100;
 
     public IAdminClient Admin => client.Admin;
@@ -129,8 +126,8 @@ internal sealed class MirrorSide(KafkaClient client, string name)
     }
 
     /// <summary>
-    /// Reads from an offset. Returns null if that is outside of the log. Older versions of Kafka leave no batch at all where compaction has
-    /// removed the end of a log. Then the result has none either, and ends where the log does.
+    /// Reads from an offset. Returns null if that is outside of the log. In one of the <see cref="CompactedEnds"/>, the result has no
+    /// batch, and ends where the log does.
     /// </summary>
     public async Task<FetchedBatches?> ReadAsync(TopicPartition partition, long offset, int bytes = PartitionBytes)
     {
@@ -142,9 +139,13 @@ internal sealed class MirrorSide(KafkaClient client, string name)
             if (fetched.ErrorCode == (short)ErrorCode.OffsetOutOfRange) return null;
             ThrowIfFailed(fetched.ErrorCode, partition);
             if (fetched.Records is { Length: > 0 } || offset >= fetched.LastStableOffset) return Decode(fetched, partition, offset);
-            if (attempt == 1 && !await IsCompactedAsync(partition.Topic)) throw Undelivered(partition, offset);
+            if (attempt == 1 && !await MayLackEndAsync(partition.Topic)) throw Undelivered(partition, offset);
             gapEnd = Math.Min(gapEnd, fetched.LastStableOffset);
-            if (attempt == EmptyResponsesOfGap) return new FetchedBatches(fetched, gapEnd);
+            if (attempt < CompactedEnds.EmptyResponses) continue;
+            var last = (await FetchAsync([new(partition.Topic, partition.Partition, gapEnd - 1)], GapWaitMs))[partition];
+            ThrowIfFailed(last.ErrorCode, partition);
+            bool isGap = last.Records is not { Length: > 0 } && last.LastStableOffset >= gapEnd;
+            return isGap ? new FetchedBatches(last, gapEnd) : throw Undelivered(partition, offset);
         }
     }
 
@@ -210,9 +211,9 @@ internal sealed class MirrorSide(KafkaClient client, string name)
     public NodeLink LinkToLeader(TopicPartition partition) =>
         Link(Brokers.FirstOrDefault(broker => broker.Id == Find(partition)?.Leader) ?? throw Unavailable(partition));
 
-    private async Task<bool> IsCompactedAsync(string topic) =>
+    private async Task<bool> MayLackEndAsync(string topic) =>
         await Admin.DescribeConfigsAsync([ConfigTarget.Topic(topic)]) is [{ IsSuccess: true } found]
-        && found.EnsureSuccess()["cleanup.policy"].Value?.Contains("compact", StringComparison.Ordinal) == true;
+        && CompactedEnds.ArePossible(found.EnsureSuccess());
 
     private FetchedBatches Decode(FetchResponsePartition fetched, TopicPartition partition, long offset)
     {

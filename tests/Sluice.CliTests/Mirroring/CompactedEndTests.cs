@@ -1,3 +1,4 @@
+using Sluice.Cli.Backups;
 using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Segments;
@@ -41,6 +42,18 @@ public sealed class CompactedEndTests : MirrorPair
         ProgramResult result = RunningCommand.Run($"{Command(Old, New)} --until-caught-up --timeout 300ms");
 
         Assert.Equal(5, result.ExitCode);
+    }
+
+    [Fact]
+    public async Task Empty_responses_for_a_tiered_topic_are_no_gap_even_if_it_inherits_compaction()
+    {
+        await SetAsync(Old, Topic, ConfigChange.Set("cleanup.policy", "compact,delete"));
+        var topic = (await Admin(Old).DescribeConfigAsync(ConfigTarget.Topic(Topic), Token)).ToDictionary();
+        Assert.True(CompactedEnds.ArePossible(topic));
+
+        topic["remote.storage.enable"] = topic["remote.storage.enable"] with { Value = "true" };
+
+        Assert.False(CompactedEnds.ArePossible(topic));
     }
 
     protected override void Configure(TestClusterOptions options, bool isOld)

@@ -15,7 +15,7 @@ public sealed class CompactedEndTests : IDisposable
     {
         var folder = new BackupFolder(_directory.Path);
         folder.Lock().Dispose();
-        var log = new LogCopy(folder, new("orders", 0), new Uuid(7, 7), isCompacted);
+        var log = new LogCopy(folder, new("orders", 0), new Uuid(7, 7), isCompacted) { MayLackEnd = isCompacted };
         byte[] first = ControlRecord.BuildMarker(1, 0, isCommit: true, 0, 0);
         RecordBatchEdit.SetOffsetAndEpoch(first, 0, 4);
         log.OnLeaderKnown(epoch: 5, start: 0, end: 20);
