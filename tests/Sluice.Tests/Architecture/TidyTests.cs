@@ -14,7 +14,7 @@ public sealed class TidyTests
     ];
 
     private static readonly string[] Nameless =
-        ["LICENSE", "campaign", "package", ".ci/run", "Dockerfile", ".dockerignore", "deploy/systemd/sluice.service"];
+        ["LICENSE", "campaign", "package", ".ci/run", ".ci/lint", "Dockerfile", ".dockerignore", "deploy/systemd/sluice.service"];
 
     /// <summary>Messages that Apache Kafka encoded. The file can't be smaller.</summary>
     private static readonly string[] Large = ["tests/Sluice.Tests/Protocol/golden-messages.tsv.gz"];

@@ -1,0 +1,55 @@
+# Builds what users install, for a tag such as v0.3.0, and keeps it with the run. It publishes nothing.
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+jobs:
+  version:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+      - name: Compare the tag with the version
+        run: |
+          grep -qF "<Version>${GITHUB_REF_NAME#v}</Version>" Directory.Build.props \
+            || { echo "The tag $GITHUB_REF_NAME is not the Version in Directory.Build.props. Change one of them."; exit 1; }
+
+  packages:
+    needs: version
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      - run: sudo apt-get update && sudo apt-get install -y gcc-aarch64-linux-gnu zlib1g-dev zip
+      - run: ./package all
+      - run: dotnet pack Sluice.slnx -c Release -p:ContinuousIntegrationBuild=true -p:PackageOutputPath="$PWD/artifacts/packages"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: archives-and-packages
+          path: artifacts/
+          if-no-files-found: error
+
+  image:
+    needs: version
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - run: docker build --tag "sluice:${GITHUB_REF_NAME#v}" .
+      - run: docker run --rm "sluice:${GITHUB_REF_NAME#v}" sluice version
+      - run: docker save --output sluice-image.tar "sluice:${GITHUB_REF_NAME#v}"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: image
+          path: sluice-image.tar
+          if-no-files-found: error
