@@ -30,7 +30,8 @@ public sealed partial class ReleasedNamesTests
         "settings",
         from section in ReadSections("settings")
         from name in Setting().Matches(section.Text)
-        select $"{(section.Heading == "Settings without effect" ? "Brokers" : section.Heading)}: {name.Groups[1].Value}");
+        let scope = section.Heading.StartsWith("Settings ", StringComparison.Ordinal) ? "Brokers" : section.Heading
+        select $"{scope}: {name.Groups[1].Value}");
 
     [Fact]
     public void No_metric_of_a_node_has_lost_its_name_its_type_or_a_label() => Release.AssertNoneIsGone(
@@ -73,7 +74,8 @@ public sealed partial class ReleasedNamesTests
     [GeneratedRegex(@"^ {4,10}(-.*?)(  |$)", RegexOptions.Multiline)]
     private static partial Regex Flags();
 
-    [GeneratedRegex(@"^[|*] `(.+?)`", RegexOptions.Multiline)]
+    /// <summary>Each name in the first column of a table.</summary>
+    [GeneratedRegex(@"(?<=^\| (?:`[^`]+`, )*)`([^`]+)`", RegexOptions.Multiline)]
     private static partial Regex Setting();
 
     [GeneratedRegex(@"""((sluice|messaging)\.[a-z_.]+)""")]
