@@ -206,7 +206,7 @@ public sealed class ShardHostTests : IDisposable
 
         for (int i = 0; i < 1_000; i++) notes.Write(new ShardNote(NoteKind.AssignmentPostponed, "group"), _fixture.Loop.Now);
 
-        Assert.Contains("share of the memory", Assert.Single(_log.Lines), StringComparison.Ordinal);
+        Assert.Contains("the account groups", Assert.Single(_log.Lines), StringComparison.Ordinal);
     }
 
     [Fact]
