@@ -29,14 +29,6 @@ internal static class SteppedRequests
         return result.TopicId;
     }
 
-    /// <summary>Returns the first offset with at least this timestamp, or −1.</summary>
-    public static long FindOffset(this SteppedClient client, string topic, int partition, long timestampMs)
-    {
-        var asked = new ListOffsetsRequestPartition { PartitionIndex = partition, Timestamp = timestampMs, CurrentLeaderEpoch = -1 };
-        var request = new ListOffsetsRequest { ReplicaId = -1, Topics = [new() { Name = topic, Partitions = [asked] }] };
-        return client.Call<ListOffsetsResponse>(ApiKey.ListOffsets, 11, request).Topics[0].Partitions[0].Offset;
-    }
-
     /// <summary>Deletes a topic.</summary>
     public static void DeleteTopic(this SteppedClient client, string name)
     {
