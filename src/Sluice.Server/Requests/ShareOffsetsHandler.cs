@@ -23,7 +23,7 @@ internal abstract class ShareOffsetsHandler<TRequest, TResponse>(GroupCoordinato
                 context, (shard, to, decision) => Decide(shard, to, request, decision), error => Refuse(request, error), onDone)
             {
                 AllowsTopic = view.AccessOf(context).AllowsTopic,
-            Mistake = GroupRequests.CheckId(GroupOf(request)),
+                Mistake = GroupRequests.CheckId(GroupOf(request)),
             },
             responses => context.Respond(responses[0]),
             coordinator.Lanes.RequestsToMany);
