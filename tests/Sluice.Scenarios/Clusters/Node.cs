@@ -137,7 +137,7 @@ internal sealed class Node : IDisposable
     {
         if (HeapMiB is not { } limit) return ("KAFKA_HEAP_OPTS", "-Xmx512M");
         if (IsApache) return ("KAFKA_HEAP_OPTS", $"-Xmx{limit}m -XX:+ExitOnOutOfMemoryError");
-        return ("DOTNET_GCHeapHardLimit", $"0x{(long)limit << 20:X}");
+        return ("DOTNET_GCHeapHardLimit", $"{(long)limit << 20:X}"); // the native program ignores a number that begins with 0x
     }
 
     private void Signal(string name) => Shell.Run($"kill -{name} {_process!.Id}");
