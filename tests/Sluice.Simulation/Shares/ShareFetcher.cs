@@ -171,6 +171,8 @@ internal sealed class ShareFetcher(ClusterWorld world, SimulatedShareGroup group
 
     private void OnAcknowledged(Delivery delivery, short error)
     {
+        // As in Kafka, a leader that has lost its state of a partition knows it only if it is in the session.
+        if ((ErrorCode)error == ErrorCode.UnknownTopicOrPartition && !_fetched.Contains(delivery.Partition)) return;
         if (!IsSuccess(error, ErrorCode.InvalidRecordState, ErrorCode.InvalidRequest, ErrorCode.CoordinatorNotAvailable)) return;
         Visit visit = VisitOf(delivery.Partition);
         World.Tally.Count(delivery.Sent == AcknowledgementType.Renew ? Counter.Renewals : Counter.ConfirmedAcknowledgements);
