@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using System.Text.Unicode;
 
 namespace Sluice.Base.Text;
 
@@ -12,8 +11,7 @@ namespace Sluice.Base.Text;
 /// \ at the end of a line       continues it; white space at the start of the next line is dropped
 /// \t \n \r \f \uXXXX \x        escapes, in keys and values; any other \x is x itself
 /// </code>
-/// Lines end with \n, \r or \r\n. If a key occurs twice, the last value counts. The bytes are UTF-8 if that is valid, else ISO-8859-1
-/// as in Java.
+/// Lines end with \n, \r or \r\n. If a key occurs twice, the last value counts. <see cref="TextFile"/> decodes the bytes.
 /// </summary>
 public static class JavaProperties
 {
@@ -57,12 +55,8 @@ public static class JavaProperties
         return Encoding.ASCII.GetBytes(text.ToString());
     }
 
-    /// <summary>Returns a file's text. Some Windows editors write a byte order mark, which would become a part of the first key.</summary>
-    public static string Decode(ReadOnlySpan<byte> content)
-    {
-        while (content.StartsWith("\uFEFF"u8)) content = content[3..];
-        return Utf8.IsValid(content) ? Encoding.UTF8.GetString(content) : Encoding.Latin1.GetString(content);
-    }
+    /// <inheritdoc cref="TextFile.Decode"/>
+    public static string Decode(ReadOnlySpan<byte> content) => TextFile.Decode(content);
 
     private static int KeyEnd(string line)
     {

@@ -58,7 +58,7 @@ public abstract class Config : IEnumerable<KeyValuePair<string, string>>
         return config;
     }
 
-    /// <summary>Reads a Java properties file in UTF-8 or ISO-8859-1. <see cref="Check"/> finds unknown names and wrong values.</summary>
+    /// <summary>Reads a Java properties file in Unicode or ISO-8859-1. <see cref="Check"/> finds unknown names and wrong values.</summary>
     public static TConfig FromFile<TConfig>(string path) where TConfig : Config, new() =>
         Parse<TConfig>(JavaProperties.Decode(File.ReadAllBytes(path)));
 

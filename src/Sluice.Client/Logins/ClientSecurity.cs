@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Sluice.Base;
+using Sluice.Base.Text;
 using Sluice.Configuration;
 using Sluice.Security;
 using Sluice.Security.Sasl;
@@ -69,6 +70,6 @@ internal sealed record ClientSecurity(ClientCertificates? Certificates, ISaslCre
 
         static bool IsPem(string file) => Path.GetExtension(file) is ".pem" or ".crt";
 
-        static byte[] ReadLines(string file) => [.. File.ReadAllBytes(file), (byte)'\n'];
+        static byte[] ReadLines(string file) => [.. TextFile.ToUtf8(File.ReadAllBytes(file)), (byte)'\n'];
     }
 }

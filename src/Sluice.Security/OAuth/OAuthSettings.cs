@@ -1,6 +1,6 @@
 using System.Collections.ObjectModel;
 using System.Globalization;
-using System.Text;
+using Sluice.Base.Text;
 using Sluice.Security.Sasl;
 
 namespace Sluice.Security.OAuth;
@@ -43,7 +43,7 @@ public sealed class OAuthSettings(SecurityConfig config)
         string path = Text(name) ?? throw new SecurityConfigException(name, $"{name} is missing. Set it to the path of the file.");
         try
         {
-            return Encoding.UTF8.GetString(config.ReadFile(path)).Trim();
+            return TextFile.Decode(config.ReadFile(path)).Trim();
         }
         catch (IOException)
         {

@@ -1,3 +1,4 @@
+using Sluice.Base.Text;
 using Sluice.Security.Sasl;
 using Sluice.Security.Tls;
 
@@ -78,7 +79,7 @@ public sealed class ProviderEndpoint
     {
         try
         {
-            if (IsFile) return _config.ReadFile(_url.LocalPath);
+            if (IsFile) return TextFile.ToUtf8(_config.ReadFile(_url.LocalPath));
             var request = new ProviderRequest
             {
                 Url = _url,

@@ -1,4 +1,4 @@
-using System.Text;
+using Sluice.Base.Text;
 
 namespace Sluice.Security.Sasl;
 
@@ -18,7 +18,7 @@ public static class JaasFile
         IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>> sections;
         try
         {
-            sections = JaasEntry.ParseFile(Encoding.UTF8.GetString(readFile(path)));
+            sections = JaasEntry.ParseFile(TextFile.Decode(readFile(path)));
         }
         catch (Exception failure) when (failure is IOException or SecurityConfigException)
         {

@@ -1,6 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Text;
+using Sluice.Base.Text;
 
 namespace Sluice.Security.Tls;
 
@@ -31,6 +32,9 @@ internal sealed class StoreSource
         }
 
         if (Content.Length > MaxBytes) throw Problem($"It has more than {MaxBytes >> 20} MiB.");
+
+        // The other formats are binary, and must stay as they are.
+        if (!PemBlock.IsIn(Content) && TextFile.ToUtf8(Content) is var text && PemBlock.IsIn(text)) Content = text;
     }
 
     public byte[] Content { get; }
