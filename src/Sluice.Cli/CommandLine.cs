@@ -29,6 +29,7 @@ internal static class CommandLine
         int code = ExitCode.Ok;
         try
         {
+            if (isTool || ServerCommand.IsPlain(args)) terminal.EscapeControlCharacters();
             code = isTool ? KafkaTools.Run(args[0], args[1..], terminal)
                 : ServerCommand.IsPlain(args) ? ServerCommand.Run(args[1], [], null, terminal)
                 : RunOwn(args, terminal);
@@ -36,6 +37,7 @@ internal static class CommandLine
         catch (Exception e)
         {
             bool isWanted = e is OutputClosedException || (e is OperationCanceledException && terminal.Signal != 0);
+            terminal.EscapeControlCharacters();
             if (!isWanted) code = terminal.Fail(ErrorMessage.Of(e));
         }
 
@@ -57,7 +59,9 @@ internal static class CommandLine
         }
         try
         {
-            if (UsageErrors.Find(parsed, words) is { } mistake) throw CommandFailedException.Usage(mistake);
+            string? mistake = UsageErrors.Find(parsed, words);
+            if (mistake is not null || command is not FriendlyCommand) terminal.EscapeControlCharacters();
+            if (mistake is not null) throw CommandFailedException.Usage(mistake);
             return command is FriendlyCommand friendly
                 ? friendly.Run(parsed, terminal)
                 : ((SynchronousCommandLineAction)command.Action!).Invoke(parsed);

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.RegularExpressions;
 using Sluice.Base.Text;
 using Sluice.Security;
@@ -51,7 +50,7 @@ internal sealed partial class ConfigProviders(IReadOnlyDictionary<string, string
     {
         Package + "FileConfigProvider" => FindProperty(Read(provider, path), key),
         Package + "DirectoryConfigProvider" => path.Length > 0 && Path.GetFileName(key) == key
-            ? Encoding.UTF8.GetString(Read(provider, Path.Join(path, key)))
+            ? TextFile.Decode(Read(provider, Path.Join(path, key)))
             : throw new CommandFailedException("It needs a directory, a colon, and the name of a file in it."),
         Package + "EnvVarConfigProvider" => path.Length == 0
             ? GetVariable($"{provider}.param.allowlist.pattern", key)

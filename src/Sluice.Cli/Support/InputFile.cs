@@ -1,3 +1,5 @@
+using Sluice.Base.Text;
+
 namespace Sluice.Cli.Support;
 
 /// <summary>Reads a file that the user has named. If that fails, the message names the file and the reason.</summary>
@@ -8,6 +10,9 @@ internal static class InputFile
 
     /// <summary>Reads the whole file. It may be a pipe, such as <c>/dev/stdin</c>.</summary>
     public static byte[] ReadAllBytes(string path) => Explain(path, ReadToEnd);
+
+    /// <summary>Reads the whole file as text, in any encoding that <see cref="TextFile"/> knows.</summary>
+    public static string ReadText(string path) => TextFile.Decode(ReadAllBytes(path));
 
     /// <summary>Opens the file. Other programs may go on writing or delete it.</summary>
     public static FileStream Open(string path) =>

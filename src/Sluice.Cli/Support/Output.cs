@@ -7,10 +7,10 @@ internal class Output(TextWriter output, TextWriter error)
     public static Output Nowhere { get; } = new(TextWriter.Null, TextWriter.Null);
 
     /// <summary>Standard output.</summary>
-    public TextWriter Out { get; } = output;
+    public TextWriter Out { get; protected set; } = output;
 
     /// <summary>Standard error.</summary>
-    public TextWriter Error { get; } = error;
+    public TextWriter Error { get; protected set; } = error;
 
     /// <summary>Writes a warning to standard error. Never throws.</summary>
     public void Warn(string message) => TryWrite(Error, $"warning: {message}");

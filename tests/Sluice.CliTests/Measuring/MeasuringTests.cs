@@ -62,11 +62,11 @@ public sealed class MeasuringTests
     [InlineData("\n\na\n\n", "|a|")]
     [InlineData("a\r\nb", "a\r|b")]
     public void A_payload_file_is_split_as_in_Java(string content, string values) =>
-        Assert.Equal(values.Split('|'), PayloadFile.Split(Encoding.UTF8.GetBytes(content), @"\n").Select(Encoding.UTF8.GetString));
+        Assert.Equal(values.Split('|'), PayloadFile.Split(content, @"\n").Select(Encoding.UTF8.GetString));
 
     [Fact]
     public void The_delimiter_of_a_payload_file_is_a_pattern_of_Java() =>
-        Assert.Equal(["a", "b"], PayloadFile.Split("a.*b"u8.ToArray(), @"\Q.*\E").Select(Encoding.UTF8.GetString));
+        Assert.Equal(["a", "b"], PayloadFile.Split("a.*b", @"\Q.*\E").Select(Encoding.UTF8.GetString));
 
     [Fact]
     public void The_producer_reports_intervals_and_the_steady_state()

@@ -19,6 +19,31 @@ public sealed class LineReaderTests
         for (int piece = 1; piece <= input.Length + 1; piece++) Assert.Equal(expected, await ReadAllAsync(input, piece, breaksAtReturn));
     }
 
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    [InlineData("utf-32")]
+    public async Task A_marked_text_becomes_UTF8_however_it_arrives(string encoding)
+    {
+        byte[] input = Encoding.GetEncoding(encoding).GetBytes("\uFEFF上😀\r\n\r\n커피");
+        for (int piece = 1; piece <= input.Length; piece++)
+            Assert.Equal("[上😀][][커피]", await ReadAllAsync(new LineReader(new Pieces(input, piece))));
+    }
+
+    [Theory]
+    [InlineData(@"a\x0Db\x0D", "[a][b]")]
+    [InlineData(@"\x00\x0Db", "[\0\rb]")]
+    [InlineData(@"\xFF\xFEa\x0A", "[\uFFFD\uFFFDa]")]
+    [InlineData(@"a\x0A\x0Ab\x0D\x0A\x0D\x0A\x0A", "[a][][b]")]
+    [InlineData(@"\x0A", "[]")]
+    public async Task Only_text_is_cut_at_returns_and_only_the_last_blank_lines_are_left_out(string escaped, string expected)
+    {
+        byte[] input = Replay.Escapes.Encode(Replay.Escapes.FromLines([escaped + @"\c"]));
+        for (int piece = 1; piece <= input.Length; piece++)
+            Assert.Equal(expected, await ReadAllAsync(new LineReader(new Pieces(input, piece)) { SkipsBlankEnd = true }));
+    }
+
     [Fact]
     public async Task A_line_may_be_longer_than_the_buffer()
     {
@@ -42,7 +67,11 @@ public sealed class LineReaderTests
     private static async Task<string> ReadAllAsync(string text, int piece, bool breaksAtReturn)
     {
         using var input = new Pieces(Encoding.UTF8.GetBytes(text), piece);
-        var lines = new LineReader(input) { BreaksAtReturn = breaksAtReturn };
+        return await ReadAllAsync(new LineReader(input) { BreaksAtReturn = breaksAtReturn });
+    }
+
+    private static async Task<string> ReadAllAsync(LineReader lines)
+    {
         var all = new StringBuilder();
         while (await lines.FillAsync(CancellationToken.None))
         {

@@ -35,6 +35,26 @@ public sealed class TableTests
         Assert.Equal("{\"at\":\"2026-01-01T08:00:00.000Z\"}\n", Table.OfDetails(("at", Cell.Time(time))).Format(OutputFormat.Jsonl));
     }
 
+    [Theory]
+    [InlineData("=1+1", "'=1+1")]
+    [InlineData(" @SUM(1,2)", "\"' @SUM(1,2)\"")]
+    [InlineData("-2+3", "'-2+3")]
+    [InlineData("+49", "'+49")]
+    [InlineData("a;=1", "\"a;=1\"")]
+    [InlineData("-1", "-1")]
+    public void A_spreadsheet_finds_no_formula_in_CSV(string text, string cell) =>
+        Assert.Equal($"name,lag\n{cell},-1\n", new Table("name", "lag").Add(text, -1).Format(OutputFormat.Csv));
+
+    [Theory]
+    [InlineData("커피", 4)]
+    [InlineData("\u110F\u1165\u1111\u1175", 4)]
+    [InlineData("ｶﾌｶ、", 5)]
+    [InlineData("cafe\u0301", 4)]
+    [InlineData("👩\u200D👧🇰🇷❤\uFE0F", 6)]
+    public void Columns_stay_aligned_behind_wide_letters(string name, int width) => Assert.Equal(
+        $"NAME     N\n{name}{new string(' ', 7 - width)}  1\nlongest  2\n",
+        new Table("name", "n").Add(name, 1).Add("longest", 2).Format(OutputFormat.Table));
+
     [Fact]
     public void No_format_lets_control_characters_through() => Assert.All(Enum.GetValues<OutputFormat>(), static format =>
         Assert.DoesNotContain(new Table("name").Add("a\e[2J\u009B\r\t\u007F").Format(format), static c => char.IsControl(c) && c != '\n'));

@@ -18,7 +18,7 @@ internal sealed class ConfigCheck : FriendlyCommand
     {
         Add(_file);
         Remarks = "KAFKA_… variables count as they do for 'sluice server'. The exit code is 1 if it finds an error.\n"
-            + "Key stores and JAAS entries are only read when a node starts.";
+            + "Key stores and JAAS entries that can't be used on this machine are warnings.";
         Examples = [new("Check a file before a restart", "sluice config check server.properties")];
     }
 
@@ -42,7 +42,8 @@ internal sealed class ConfigCheck : FriendlyCommand
             BrokerSettings settings = SettingsLoader.LoadFile(file, [], Output.Nowhere);
             IEnumerable<SettingProblem> unused = settings.WithoutEffect.Select(name =>
                 new SettingProblem(name, "This version of Sluice does nothing with it.", settings.Properties.OriginOf(name)));
-            return ([], [.. settings.Warnings, .. unused, .. CheckSingleNode(settings)]);
+            SettingProblem[] slips = [.. SettingSlips.FindInText(settings.Properties), .. SettingSlips.FindOverruled(file)];
+            return ([], [.. settings.Warnings, .. slips, .. SettingSlips.FindInFiles(settings), .. unused, .. CheckSingleNode(settings)]);
         }
         catch (SettingsException e)
         {

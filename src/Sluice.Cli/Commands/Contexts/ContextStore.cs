@@ -27,7 +27,7 @@ internal sealed class ContextStore(Func<string, string?> getVariable)
     public string? FindChosen() => getVariable(Variable) is { Length: > 0 } name ? name : FindCurrent();
 
     public string? FindCurrent() =>
-        _folder is not null && File.Exists(CurrentFile) && File.ReadAllText(CurrentFile).Trim() is { Length: > 0 } name ? name : null;
+        _folder is not null && File.Exists(CurrentFile) && InputFile.ReadText(CurrentFile).Trim() is { Length: > 0 } name ? name : null;
 
     public bool Has(string name) => _folder is not null && File.Exists(GetPath(name));
 

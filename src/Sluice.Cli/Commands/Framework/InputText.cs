@@ -15,6 +15,15 @@ internal static class InputText
         ("TiB", 1L << 40), ("K", 1L << 10), ("M", 1L << 20), ("G", 1L << 30), ("T", 1L << 40),
     ];
 
+    private static readonly string[] DateForms =
+    [
+        "yyyy-MM-dd",
+        .. from gap in (string[])["'T'", " "]
+           from clock in (string[])["HH:mm", "HH:mm:ss.FFFFFFF"]
+           from zone in (string[])["K", " K", "zz"]
+           select $"yyyy-MM-dd{gap}{clock}{zone}",
+    ];
+
     /// <summary>Parses a text such as "500ms", "90s", "1.5h" or "7d".</summary>
     public static TimeSpan ParseDuration(string flag, string text) =>
         ParseMilliseconds(text) is { } ms && ms < TimeSpan.MaxValue.TotalMilliseconds
@@ -37,11 +46,15 @@ internal static class InputText
         // Shorter numbers are more likely years or seconds, which would silently mean 1970.
         if (text.Length is 12 or 13 && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long ms))
             return DateTimeOffset.FromUnixTimeMilliseconds(ms);
-        string[] forms = ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
-        return DateTimeOffset.TryParseExact(text, forms, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out DateTimeOffset time)
+        return TryParseDate(text, out DateTimeOffset time)
             ? time < DateTimeOffset.UnixEpoch ? DateTimeOffset.UnixEpoch : time
             : throw CommandFailedException.Usage($"{flag}: \"{text}\" is not a time. Write one such as @2026-01-01T10:00 or @-1h.");
     }
+
+    /// <summary>Parses a date that begins with its year, with or without a time. Databases write a space in place of the T.</summary>
+    public static bool TryParseDate(string text, out DateTimeOffset time) => DateTimeOffset.TryParseExact(
+        text.Trim().Replace(" UTC", "Z", StringComparison.Ordinal),
+        DateForms, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out time);
 
     /// <summary>Parses the values of a repeated flag, each with numbers and commas, such as "0,1". The result is sorted.</summary>
     public static int[] ParseNumbers(string flag, IEnumerable<string>? texts) =>

@@ -61,6 +61,8 @@ internal static class UsageErrors
     {
         ("--from-beginning", "consume" or "tail") => "Leave it out: reading begins at the start, unless --from or a group says otherwise.",
         ("-o" or "--output", "consume" or "tail") => "Use --json or --format.",
+        ("--zookeeper" or "--broker-list" or "--brokers", _) when FindOption(command, "-b") is not null =>
+            "Name a broker with --bootstrap-server HOST:PORT.",
         ("--topic" or "-t", _) when command.Arguments.Any(static one => one.Name == "TOPIC") => "Write the topic without a flag.",
         ("--group" or "-g", _) when command.Arguments.Any(static one => one.Name == "GROUP") => "Write the group without a flag.",
         _ => null,

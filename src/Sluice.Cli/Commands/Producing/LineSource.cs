@@ -14,6 +14,9 @@ internal sealed record LineSource(IAsyncEnumerable<ReadOnlyMemory<byte>> Lines)
     /// <summary>The size of all lines with their breaks, if it is known.</summary>
     public long? Bytes { get; init; }
 
+    /// <summary>The file that has the lines, or null.</summary>
+    public string? Path { get; init; }
+
     /// <summary>True if a person types the lines.</summary>
     public bool IsTyped { get; init; }
 
@@ -23,7 +26,11 @@ internal sealed record LineSource(IAsyncEnumerable<ReadOnlyMemory<byte>> Lines)
             Count = values.Length,
         };
 
-    public static LineSource OfStream(Stream input) => new(ReadAsync(input)) { Bytes = input.CanSeek ? input.Length : null };
+    /// <param name="input">A file or standard input.</param>
+    /// <param name="lines">Reads it.</param>
+    /// <param name="say">Tells the user what was not taken as it was written.</param>
+    public static LineSource OfStream(Stream input, LineReader lines, Action<string> say) =>
+        new(ReadAsync(lines, say)) { Bytes = input.CanSeek ? input.Length : null };
 
     /// <param name="template">Makes the lines.</param>
     /// <param name="count">How many there are, or null for no end.</param>
@@ -36,12 +43,13 @@ internal sealed record LineSource(IAsyncEnumerable<ReadOnlyMemory<byte>> Lines)
     }
 
     private static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
-        Stream input, [EnumeratorCancellation] CancellationToken stop = default)
+        LineReader lines, Action<string> say, [EnumeratorCancellation] CancellationToken stop = default)
     {
-        var lines = new LineReader(input);
         while (await lines.FillAsync(stop))
         {
             while (lines.TryRead(out ReadOnlyMemory<byte> line)) yield return line;
         }
+        if (lines is { BreaksAtReturn: true, LineNumber: > 1 }) say("Each carriage return has ended a line. With --raw, none does.");
+        if (lines.HadBlankEnd) say("The blank lines at the end are no records. --raw would send them.");
     }
 }

@@ -3,6 +3,7 @@ using System.Text;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Commands.Records;
+using Sluice.Cli.Support.Terminals;
 
 namespace Sluice.Cli.Commands.Producing;
 
@@ -35,6 +36,11 @@ internal sealed class ProduceCommand : FriendlyCommand
 
     private readonly Option<string?> _file = new("--file") { HelpName = "FILE", Description = "Takes the lines from a file." };
 
+    private readonly Option<bool> _raw = new("--raw")
+    {
+        Description = "Takes the input as bytes between line feeds. Marks, UTF-16, returns and blank last lines stay as they are.",
+    };
+
     private readonly Option<bool> _json = new("--json")
     {
         Description = "Each line is a record as 'sluice consume --json' prints it. Its key, value, headers and timestamp are kept.",
@@ -61,9 +67,8 @@ internal sealed class ProduceCommand : FriendlyCommand
     {
         Add(_topic);
         Add(_values);
-        Option[] options =
-            [_key, _separator, _headers, _partition, _file, _json, _tombstone, _count, _template, _sending.Rate, _sending.Compression];
-        foreach (Option option in options) Add(option);
+        Option[] options = [_key, _separator, _headers, _partition, _file, _raw, _json, _tombstone, _count, _template];
+        foreach (Option option in options.Append(_sending.Rate).Append(_sending.Compression)) Add(option);
         Examples =
         [
             new("Send one record with a key and a header", "sluice produce orders 'two coffees' -k alice -H source:shop"),
@@ -135,7 +140,10 @@ internal sealed class ProduceCommand : FriendlyCommand
         if (isMadeUp) return LineSource.OfTemplate(new LineTemplate(template ?? "{n}"), count);
         if (deletedKey is not null) return LineSource.OfValues(deletedKey);
         if (values.Length > 0) return LineSource.OfValues(values);
-        return LineSource.OfStream(file ?? run.Terminal.Input) with { IsTyped = file is null && run.Terminal.IsInputInteractive };
+        Stream input = file ?? run.Terminal.Input;
+        bool isTyped = file is null && run.Terminal.IsInputInteractive;
+        var lines = new LineReader(input) { IsRaw = run.Get(_raw), SkipsBlankEnd = !run.Get(_raw) && !isTyped };
+        return LineSource.OfStream(input, lines, run.Say) with { IsTyped = isTyped, Path = file is null ? null : run.Get(_file) };
     }
 
     private string DescribeLine(CommandRun run) => run.Get(_json) ? "a record such as {\"key\":\"a\",\"value\":\"b\"}"

@@ -26,11 +26,13 @@ internal sealed class RecordMaker(string topic)
     /// <summary>True if a line is the key of a record without a value.</summary>
     public bool IsTombstone { get; init; }
 
-    /// <summary>Returns a record that is valid until the next call, or null for a blank line between lines of JSON.</summary>
+    /// <summary>Returns a record that is valid until the next call, or null for a blank line where that can be no record.</summary>
     /// <exception cref="FormatException">The line has the wrong form.</exception>
     public Record? Make(ReadOnlyMemory<byte> line)
     {
-        if (IsJson && !line.Span.ContainsAnyExcept(" \t"u8)) return null;
+        if (IsJson && line.Span.StartsWith("\uFEFF"u8)) line = line[3..];
+        if (!line.Span.ContainsAnyExcept(" \t"u8) && (IsJson || (KeySeparator is not null && line.Span.IndexOf(KeySeparator) < 0)))
+            return null;
         Record record = IsJson ? _json.Read(topic, line)
             : IsTombstone ? new(topic, line, null)
             : KeySeparator is null ? new(topic, null, line)

@@ -44,7 +44,8 @@ internal sealed class RecordSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemo
         catch (Exception e) when (e is FormatException or KafkaException or IOException or CommandFailedException)
         {
             int code = Failures.Explain(e)?.Code ?? ExitCode.Failed;
-            Fail(new($"Line {_lines + 1} was not sent, nor any after it. {e.Message}") { Code = code });
+            string file = source.Path is null ? "" : $" of {source.Path}";
+            Fail(new($"Line {_lines + 1}{file} was not sent, nor any after it. {e.Message}") { Code = code });
         }
         Task flushed = producer.FlushAsync();
         await flushed.WaitAsync(LongFlush).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

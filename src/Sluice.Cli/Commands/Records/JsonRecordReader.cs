@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
 using System.Text.Json;
+using Sluice.Cli.Commands.Framework;
 using Record = Sluice.ProducerRecord<System.ReadOnlyMemory<byte>?, System.ReadOnlyMemory<byte>?>;
 
 namespace Sluice.Cli.Commands.Records;
@@ -92,9 +93,17 @@ internal sealed class JsonRecordReader
     private static DateTimeOffset? ReadTime(ref Utf8JsonReader json) => json.TokenType switch
     {
         JsonTokenType.Null => null,
-        JsonTokenType.String when json.TryGetDateTimeOffset(out DateTimeOffset time) && time >= DateTimeOffset.UnixEpoch => time,
+        JsonTokenType.String => ParseTime(ref json) is var time && time >= DateTimeOffset.UnixEpoch ? time : throw OutOfRange(),
         JsonTokenType.Number when json.TryGetInt64(out long ms) && ms >= 0 && ms <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() =>
             DateTimeOffset.FromUnixTimeMilliseconds(ms),
-        _ => throw new FormatException("The timestamp must be from the years 1970 to 9999, such as \"2026-01-01T10:00:00Z\"."),
+        _ => throw OutOfRange(),
     };
+
+    private static DateTimeOffset ParseTime(ref Utf8JsonReader json) =>
+        json.TryGetDateTimeOffset(out DateTimeOffset time) || InputText.TryParseDate(json.GetString()!, out time)
+            ? time
+            : throw new FormatException($"The timestamp \"{json.GetString()}\" is not written like \"2026-01-31T10:00:00Z\".");
+
+    private static FormatException OutOfRange() =>
+        new("The timestamp must be from the years 1970 to 9999, such as \"2026-01-01T10:00:00Z\", or whole milliseconds since 1970.");
 }

@@ -60,6 +60,13 @@ internal static class HumanText
         return safe.ToString();
     }
 
+    /// <summary>Also escapes the marks that end a line or turn its direction around. They would swap a table's columns.</summary>
+    public static string EscapeForPeople(string text) => text.Any(IsOverride)
+        ? string.Concat(Escape(text).Select(static c => IsOverride(c) ? $@"\u{(int)c:X4}" : $"{c}"))
+        : Escape(text);
+
+    private static bool IsOverride(char c) => c is (>= '\u2028' and <= '\u202E') or (>= '\u2066' and <= '\u2069');
+
     private static string Join(int large, string largeUnit, int small, string smallUnit) =>
         small == 0 ? $"{large} {largeUnit}" : $"{large} {largeUnit} {small} {smallUnit}";
 }

@@ -2,6 +2,7 @@ namespace Sluice.Cli.Support.Terminals;
 
 /// <summary>
 /// Reads lines of any length as bytes, without allocating for each. A line ends with <c>\n</c>, <c>\r\n</c> or the end of the input.
+/// Text that has no <c>\n</c> at all is cut at <c>\r</c>. The input is read through <see cref="Utf8Input"/>.
 /// </summary>
 /// <example><code>
 /// while (await lines.FillAsync(stop))
@@ -11,7 +12,13 @@ namespace Sluice.Cli.Support.Terminals;
 /// </code></example>
 internal sealed class LineReader(Stream input)
 {
-    private byte[] _buffer = new byte[64 * 1024];
+    private const int FirstBufferBytes = 64 * 1024;
+
+    /// <summary>More blank lines than this are not held back, or an endless stream of them would fill the memory.</summary>
+    private const int MaxBlankBytes = 1024;
+
+    private readonly Utf8Input _text = new(input);
+    private byte[] _buffer = new byte[FirstBufferBytes];
     private int _start;
     private int _end;
     private int _searched; // The bytes after _start that are known to have no line break.
@@ -19,7 +26,16 @@ internal sealed class LineReader(Stream input)
     private bool _hasEnded;
 
     /// <summary>True if a <c>\r</c> alone ends a line too, as in Java.</summary>
-    public bool BreaksAtReturn { get; init; }
+    public bool BreaksAtReturn { get; set; }
+
+    /// <summary>True to take the input as bytes, of which only <c>\n</c> has a meaning.</summary>
+    public bool IsRaw { get; init; }
+
+    /// <summary>True to leave out the blank lines that follow the last line. So a blank line waits for what comes behind it.</summary>
+    public bool SkipsBlankEnd { get; init; }
+
+    /// <summary>True if blank lines were left out.</summary>
+    public bool HadBlankEnd { get; private set; }
 
     /// <summary>The number of the line that was read last. The first is 1.</summary>
     public long LineNumber { get; private set; }
@@ -33,16 +49,19 @@ internal sealed class LineReader(Stream input)
             _followsReturn = false;
         }
         ReadOnlySpan<byte> rest = _buffer.AsSpan(_start.._end);
+        line = default;
+        if (HoldsBack(rest)) return false;
+        if (LineNumber == 0 && !IsRaw && (_hasEnded || rest.Length == FirstBufferBytes) && HasOnlyReturns(rest))
+            (BreaksAtReturn, _searched) = (true, 0);
         int found = BreaksAtReturn ? rest[_searched..].IndexOfAny("\n\r"u8) : rest[_searched..].IndexOf((byte)'\n');
         if (found < 0 && (rest.IsEmpty || !_hasEnded))
         {
             _searched = rest.Length;
-            line = default;
             return false;
         }
 
         int length = found < 0 ? rest.Length : _searched + found;
-        line = _buffer.AsMemory(_start, found >= 0 && rest[..length] is [.., (byte)'\r'] ? length - 1 : length);
+        line = _buffer.AsMemory(_start, found >= 0 && !IsRaw && rest[..length] is [.., (byte)'\r'] ? length - 1 : length);
         _followsReturn = found >= 0 && rest[length] == '\r';
         _start += found < 0 ? length : length + 1;
         _searched = 0;
@@ -58,12 +77,26 @@ internal sealed class LineReader(Stream input)
         if (!_hasEnded)
         {
             MakeRoom();
-            int count = await Task.Run(() => input.Read(_buffer.AsSpan(_end)), stop).WaitAsync(stop);
+            int count = await Task.Run(() => Read(_buffer.AsSpan(_end)), stop).WaitAsync(stop);
             _end += count;
             _hasEnded = count == 0;
         }
         return _start < _end;
     }
+
+    /// <summary>Other control characters show that the bytes are binary, where a return means nothing.</summary>
+    private static bool HasOnlyReturns(ReadOnlySpan<byte> start) => start.Contains((byte)'\r')
+        && !start.ContainsAnyInRange((byte)0, (byte)'\b') && !start.ContainsAnyInRange((byte)'\n', (byte)'\f')
+        && !start.ContainsAnyInRange((byte)('\r' + 1), (byte)(' ' - 1));
+
+    private bool HoldsBack(ReadOnlySpan<byte> rest)
+    {
+        if (!SkipsBlankEnd || LineNumber == 0 || rest.Length is 0 or > MaxBlankBytes || rest.ContainsAnyExcept("\r\n"u8)) return false;
+        if (_hasEnded) (_start, HadBlankEnd) = (_end, true);
+        return true;
+    }
+
+    private int Read(Span<byte> into) => IsRaw ? input.Read(into) : _text.Read(into);
 
     private void MakeRoom()
     {

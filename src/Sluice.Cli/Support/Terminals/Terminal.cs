@@ -1,5 +1,6 @@
-using System.Text;
+using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Sluice.Base.Text;
 
 namespace Sluice.Cli.Support.Terminals;
 
@@ -18,6 +19,7 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
 
     private StopSignals? _signals;
     private CancellationToken _stop;
+    private Stream? _escapingOut;
 
     /// <summary>Standard input.</summary>
     public Stream Input { get; init; } = Stream.Null;
@@ -26,7 +28,7 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     /// Standard output for bytes, without a buffer. It throws <see cref="OutputClosedException"/> when its reader has gone, as after
     /// <c>| head</c>. <see cref="Output.Out"/> ignores that, so that a change of the cluster is not left half done.
     /// </summary>
-    public Stream RawOut { get; init; } = Stream.Null;
+    public Stream RawOut { get => _escapingOut ?? field; init; } = Stream.Null;
 
     /// <summary>True if a person types the input.</summary>
     public bool IsInputInteractive { get; init; }
@@ -107,12 +109,22 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     public string ReadLine()
     {
         List<byte> line = [];
-        while (Input.ReadByte() is >= 0 and not '\n' and int next)
+        while (!TextFile.EndsLine(CollectionsMarshal.AsSpan(line)) && Input.ReadByte() is >= 0 and int next)
         {
             if (line.Count == MaxLineBytes) throw CommandFailedException.Usage("The line on standard input is too long.");
             line.Add((byte)next);
         }
-        return Encoding.UTF8.GetString([.. line]).TrimEnd('\r');
+        return TextFile.Decode([.. line]).Split('\r', '\n')[0];
+    }
+
+    /// <summary>
+    /// From now on, a terminal shows control characters instead of obeying them. Pipes and files get all as it is. This is for commands
+    /// that neither paint nor draw.
+    /// </summary>
+    public void EscapeControlCharacters()
+    {
+        if (IsOutInteractive) (Out, _escapingOut) = (new EscapingWriter(Out), new EscapingStream(RawOut));
+        if (IsErrorInteractive) Error = new EscapingWriter(Error);
     }
 
     private async Task ExplainStopAsync(TimeSpan patience)

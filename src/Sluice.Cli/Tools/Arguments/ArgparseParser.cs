@@ -64,7 +64,7 @@ internal static class ArgparseParser
         return Complete(parts[0], flags, static flag => flag.Name) switch
         {
             [ToolFlag only] => (only, parts.ElementAtOrDefault(1)),
-            [] => throw Unrecognized(argument),
+            [] => throw Unrecognized(argument, RemovedFlags.Explain(parts[0], flags)),
             var several => throw new ToolUsageException(
                 $"ambiguous option: --{parts[0]} could match {string.Join(", ", several.Select(static flag => $"--{flag.Name}"))}"),
         };
@@ -98,5 +98,6 @@ internal static class ArgparseParser
 
     private static bool IsFlag(string argument) => argument is ['-', _, ..] && argument.AsSpan(1).ContainsAnyExceptInRange('0', '9');
 
-    private static ToolUsageException Unrecognized(string argument) => new($"unrecognized arguments: '{argument}'");
+    private static ToolUsageException Unrecognized(string argument, string advice = "") =>
+        new($"unrecognized arguments: '{argument}'{advice}");
 }

@@ -46,6 +46,7 @@ internal static class JoptSimpleParser
 
     private static ToolUsageException Unknown(string name, ToolFlag[] flags)
     {
+        if (RemovedFlags.Explain(name, flags) is [_, ..] advice) return new($"{name} is not a recognized option{advice}");
         string? meant = NearestName.Find(name, flags.Select(static flag => flag.Name));
         return new ToolUsageException($"{name} is not a recognized option{(meant is null ? "" : $"\nDid you mean --{meant}?")}");
     }

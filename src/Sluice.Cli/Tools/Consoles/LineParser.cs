@@ -46,6 +46,9 @@ internal sealed class LineParser
 
     public string Topic { get; }
 
+    /// <summary>True if a blank line can't be a record.</summary>
+    public bool NeedsSeparator => (_hasKey || _hasHeaders) && !_ignoresErrors;
+
     /// <summary>Returns the record of a line. It is valid until the next call.</summary>
     /// <exception cref="CommandFailedException">A separator is missing.</exception>
     public ProducerRecord<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?> Parse(ReadOnlyMemory<byte> line, long number)

@@ -30,7 +30,10 @@ internal sealed class LineSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory
 
     private async Task<int> ReadAndSendAsync(CancellationToken stop)
     {
-        var lines = new LineReader(terminal.Input) { BreaksAtReturn = true };
+        var lines = new LineReader(terminal.Input)
+        {
+            BreaksAtReturn = true, SkipsBlankEnd = parser.NeedsSeparator && !terminal.IsInputInteractive,
+        };
         DeliveryHandler onDelivery = OnDelivery;
         Prompt();
         while (await lines.FillAsync(stop))

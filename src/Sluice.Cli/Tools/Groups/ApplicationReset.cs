@@ -92,6 +92,7 @@ internal sealed class ApplicationReset(IAdminClient admin, ToolArguments argumen
         var positions = (await _queries.FindCommittedAsync(_id)).UnionBy(ends, static one => one.Key).ToDictionary();
         var scenario = new ResetScenario(_queries, new GroupArguments(arguments, GroupKind.Streams), terminal) { IsOfApplication = true };
         TopicPartitionOffset[] offsets = await scenario.PlanAsync(_id, inputs, positions);
+        scenario.WarnOfOtherGroups(_id);
         if (!inputs.ToHashSet().SetEquals(offsets.Select(static one => one.TopicPartition)))
             throw new CommandFailedException("The file must have a line for each partition of the input topics, and for no other.");
         foreach (TopicPartitionOffset one in offsets) Say($"Topic: {one.Topic} Partition: {one.Partition} Offset: {one.Offset.Value}");

@@ -22,6 +22,7 @@ internal sealed class ResetAction(GroupQueries queries, GroupArguments request, 
                 : request.Values("delete-internal-topic");
             plans.Add(new Plan(group.Item, offsets ?? [], topics));
         }
+        scenario.WarnOfOtherGroups(groups);
         if (request.Has("execute")) await CommitAsync(plans);
 
         GroupOffset[] rows =

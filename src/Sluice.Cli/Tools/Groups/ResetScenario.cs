@@ -1,4 +1,5 @@
 using Sluice.Cli.Support.Java;
+using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Tools.Arguments;
 
 namespace Sluice.Cli.Tools.Groups;
@@ -12,7 +13,7 @@ internal sealed class ResetScenario(GroupQueries queries, GroupArguments request
     private readonly long _number = request.Number("to-offset") ?? request.Number("shift-by") ?? 0;
 
     /// <summary>The file is read once for all groups, because it may be a pipe.</summary>
-    private GroupOffset[]? _file;
+    private ResetRow[]? _file;
 
     /// <summary>True for <c>kafka-streams-application-reset</c>, which has a default scenario and its own words.</summary>
     public bool IsOfApplication { get; init; }
@@ -41,6 +42,17 @@ internal sealed class ResetScenario(GroupQueries queries, GroupArguments request
         if (name == "to-current" && !partitions.Any(committed.ContainsKey))
             order = order.InHashOrder(JavaOrder.HashOf, JavaOrder.CapacityOfCopy(order.Length));
         return [.. order.Select(partition => new TopicPartitionOffset(partition.Topic, partition.Partition, offsets[partition]))];
+    }
+
+    /// <summary>Names the rows of the file that belong to none of the groups that were planned.</summary>
+    public void WarnOfOtherGroups(params string[] groups)
+    {
+        foreach (ResetRow[] rows in (_file ?? []).GroupBy(static row => row.Target.Group).ExceptBy(groups, static rows => rows.Key)
+            .Select(static rows => rows.ToArray()))
+        {
+            string count = HumanText.FormatCount(rows.Length, "row");
+            output.Warn($"The group \"{rows[0].Target.Group}\" is not being reset. Left out {count} for it, from {rows[0].Place} on.");
+        }
     }
 
     private long Shift(TopicPartition partition, IReadOnlyDictionary<TopicPartition, long> committed) =>
@@ -72,9 +84,15 @@ internal sealed class ResetScenario(GroupQueries queries, GroupArguments request
     private Dictionary<TopicPartition, long> ReadFile(string group)
     {
         _file ??= ResetCsv.Read(request.FirstValue("from-file"), request.Groups is [string only] ? only : null);
-        if (Array.Exists(_file, static line => line.Offset < 0)) throw new ToolUsageException("Invalid negative offset");
+        if (Array.Find(_file, static row => row.Target.Offset < 0) is { } negative)
+            throw new ToolUsageException($"Invalid negative offset\nIt is in {negative.Place}.");
         Dictionary<TopicPartition, long> offsets = [];
-        foreach (GroupOffset line in _file.Where(line => line.Group == group)) offsets[line.Partition] = line.Offset;
+        foreach ((string place, GroupOffset target) in _file.Where(row => row.Target.Group == group))
+        {
+            if (offsets.TryGetValue(target.Partition, out long earlier) && earlier != target.Offset)
+                output.Warn($"{place} replaces the offset {earlier} that an earlier line has for {target.Partition}.");
+            offsets[target.Partition] = target.Offset;
+        }
         if (offsets.Count == 0) GroupActions.WriteError(output, $"No reset plan for group {group} found");
         return offsets;
     }

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Java;
@@ -39,7 +38,7 @@ internal static class LeaderElectionTool
     {
         Check(arguments);
         ElectionType type = ReadType(arguments.Value("election-type")!);
-        TopicPartition[]? partitions = arguments.Value("path-to-json-file") is { } path ? ReadFile(path)
+        TopicPartition[]? partitions = arguments.Value("path-to-json-file") is { } path ? ReadFile(path, terminal)
             : arguments.Value("topic") is { } topic ? [new TopicPartition(topic, arguments.Number<int>("partition")!.Value)]
             : null;
         await using KafkaClient kafka = ToolClient.Create<ClientConfig>(ReadProperties(arguments, terminal), terminal);
@@ -82,9 +81,9 @@ internal static class LeaderElectionTool
         .SetDefault("request.timeout.ms", "15000");
 
     /// <summary>Returns the partitions in the order in which Kafka's tool asks for them, because that shows in its output.</summary>
-    private static TopicPartition[] ReadFile(string path)
+    private static TopicPartition[] ReadFile(string path, Output output)
     {
-        JsonElement list = JavaJson.Parse(Encoding.UTF8.GetString(InputFile.ReadAllBytes(path))).FindField("partitions")
+        JsonElement list = JavaJson.Parse(JsonFile.Read(path, output)).FindField("partitions")
             ?? throw new CommandFailedException("Replica election data is missing \"partitions\" field");
         TopicPartition[] partitions = [.. list.GetItems().Select(JavaJson.ReadPartition)];
         if (partitions.FindRepeated(JavaOrder.HashOf) is [_, ..] repeated)

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Numerics;
-using System.Text;
 using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Java;
 using Sluice.Cli.Tools.Arguments;
@@ -44,12 +43,12 @@ internal sealed class ReassignArguments(ToolArguments arguments)
 
     public int[] ReadBrokers(string flag) => [.. JavaStrings.Split(ReadText(flag), ',').Select(Parse<int>)];
 
-    public string ReadFile(string flag)
+    public string ReadFile(string flag, Output output)
     {
         string path = ReadText(flag);
         try
         {
-            return Encoding.UTF8.GetString(InputFile.ReadAllBytes(path));
+            return JsonFile.Read(path, output);
         }
         catch (CommandFailedException e)
         {

@@ -105,9 +105,8 @@ internal static class ReassignTool
     {
         var actions = new ReassignActions(cluster, output);
         if (action == "list") return actions.ListAsync();
-        if (action == "generate")
-            return actions.GenerateAsync(values.ReadFile(TopicsFile), values.ReadBrokers("broker-list"), !values.Has("disable-rack-aware"));
-        string text = values.ReadFile(PlanFile);
+        string text = values.ReadFile(action == "generate" ? TopicsFile : PlanFile, output);
+        if (action == "generate") return actions.GenerateAsync(text, values.ReadBrokers("broker-list"), !values.Has("disable-rack-aware"));
         var execution = new ReassignExecution(cluster, output.Out)
         {
             IsAdditional = values.Has("additional"),

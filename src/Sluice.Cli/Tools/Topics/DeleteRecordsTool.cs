@@ -22,7 +22,7 @@ internal static class DeleteRecordsTool
     private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
     {
         await using KafkaClient client = ToolClient.Create(arguments, terminal);
-        IReadOnlyList<TopicPartitionOffset> offsets = OffsetFile.Parse(InputFile.ReadAllBytes(arguments.Value("offset-json-file")!));
+        IReadOnlyList<TopicPartitionOffset> offsets = OffsetFile.Parse(JsonFile.Read(arguments.Value("offset-json-file")!, terminal));
         terminal.Out.WriteLine("Executing records delete operation");
         var results = await DeleteAsync(client.Admin, offsets, terminal);
         terminal.Out.WriteLine("Records delete operation completed:");

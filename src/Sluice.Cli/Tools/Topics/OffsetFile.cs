@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using Sluice.Cli.Support.Java;
 
@@ -9,9 +8,9 @@ internal static class OffsetFile
 {
     public const string Example = """{"partitions": [{"topic": "orders", "partition": 0, "offset": 100}]}""";
 
-    public static IReadOnlyList<TopicPartitionOffset> Parse(byte[] json)
+    public static IReadOnlyList<TopicPartitionOffset> Parse(string json)
     {
-        JsonElement root = ParseJson(Encoding.UTF8.GetString(json));
+        JsonElement root = ParseJson(json);
         if (root.FindField("version")?.ReadInt() is { } version and not 1)
             throw new CommandFailedException($"Not supported version field value {version}");
         JsonElement partitions = root.FindField("partitions") ?? throw new CommandFailedException("Missing partitions field");

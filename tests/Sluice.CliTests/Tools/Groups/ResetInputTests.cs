@@ -42,14 +42,34 @@ public sealed class ResetInputTests
     public void An_exported_file_is_read_back()
     {
         GroupOffset[] offsets = [new("say \"a, b\"", new("a-topic-with-a-rather-long-name", 1), 7), new("plain", new("t", 0), 0)];
-        Assert.Equal(offsets, ResetCsv.Parse(ResetCsv.Format(offsets, hasGroups: true) + "\n", onlyGroup: null));
-        Assert.Equal(offsets[1..], ResetCsv.Parse(ResetCsv.Format(offsets[1..], hasGroups: false), "plain"));
+        Assert.Equal(offsets, Parse(ResetCsv.Format(offsets, hasGroups: true) + "\n", onlyGroup: null));
+        Assert.Equal(offsets[1..], Parse(ResetCsv.Format(offsets[1..], hasGroups: false), "plain"));
     }
 
     [Theory]
-    [InlineData("t,0", "g")]
-    [InlineData("t,0,x", "g")]
-    [InlineData("t,0,5", null)]
-    public void A_line_that_lacks_something_is_refused(string line, string? onlyGroup) =>
-        Assert.Throws<CommandFailedException>(() => ResetCsv.Parse(line, onlyGroup));
+    [InlineData("g,t,0,11\r\ng,t,1,12\r\n\r\n,,,\r\n")]
+    [InlineData("t,0,11\rt,1,12")]
+    [InlineData("t,0,11,\ng, t, 1, 12")]
+    [InlineData("sep=;\n\"g\";\"t\";\"0\";\"11\"\ng;t;1;12")]
+    [InlineData("GROUP\tTOPIC\tPARTITION\tNEW-OFFSET\ng\tt\t0\t11\ng\tt\t1\t12")]
+    [InlineData("#TYPE Selected.Row\n\"offset\",\"partition\",\"topic\"\n11,0,t\n12,1,t")]
+    [InlineData("topic;group;partition;offset;note\nt;g;0;11;a, b\nt;g;1;12;")]
+    public void A_file_of_a_spreadsheet_gives_the_same_rows(string text) =>
+        Assert.Equal([new("g", new("t", 0), 11), new GroupOffset("g", new("t", 1), 12)], Parse(text, "g"));
+
+    [Theory]
+    [InlineData("t,0", "g", 1)]
+    [InlineData("t,0,x", "g", 1)]
+    [InlineData("t,0,5", null, 1)]
+    [InlineData("t,0,\"1,100\"\nt,1,12", "g", 1)]
+    [InlineData("t,1,12\n\nt,0,1,100", "g", 3)]
+    [InlineData("t;0;1,1E+06", "g", 1)]
+    [InlineData("topic,partition,offset\nt,0,1,100", "g", 2)]
+    [InlineData("consumer,topic,partition,offset\nother,t,0,1", "g", 1)]
+    public void A_row_that_is_not_clear_is_refused_with_its_line(string text, string? onlyGroup, int line) => Assert.StartsWith(
+        $"line {line} of plan.csv, because", Assert.Throws<CommandFailedException>(() => Parse(text, onlyGroup)).Message,
+        StringComparison.Ordinal);
+
+    private static IEnumerable<GroupOffset> Parse(string text, string? onlyGroup) =>
+        ResetCsv.Parse(text, "plan.csv", onlyGroup).Select(static row => row.Target);
 }

@@ -1,11 +1,4 @@
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
-using Sluice.Base;
-using Sluice.Base.Lanes;
 using Sluice.Cli.Hosting;
-using Sluice.Security;
-using Sluice.Server.Network.Authentication;
-using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
 
 namespace Sluice.Cli.Commands.Doctor.Migration;
@@ -40,15 +33,9 @@ internal sealed class NodeSurvey(MigrationReport report)
 
     private void CheckSecurity(BrokerSettings settings)
     {
-        using var scheduler = new ThreadScheduler(TimeProvider.System);
-        var loggers = new NodeLoggers(NullLogger.Instance, LogLevel.None);
-        var seams = new NodeSeams(Machine.Disk(settings), Machine.Transport(settings), scheduler, new SystemRandom(), loggers)
-        {
-            Java = new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable)),
-        };
         try
         {
-            foreach (string reason in SecurityTrial.FindMissingLogins(settings, seams))
+            foreach (string reason in SecurityRehearsal.FindMissingLogins(settings))
                 report.Add(Finding.Problem(MigrationReport.Security, reason, "Sluice could not log in at other nodes. Change it first."));
             report.Pass(MigrationReport.Security, "Sluice can load what the listeners need for TLS and SASL.");
         }

@@ -17,11 +17,11 @@ internal static class AlignedRows
         for (int column = 0; column < table.Columns.Count; column++)
         {
             string[] texts = [.. rows.Select(row => row[column].FormatForPeople())];
-            int width = texts.Max(static text => text.Length);
+            int width = texts.Max(static text => TextWidth.Measure(text));
             bool isNumber = rows.Any(row => row[column].Value is long or double);
             for (int i = 0; i < rows.Length; i++)
             {
-                int padding = width - texts[i].Length;
+                int padding = width - TextWidth.Measure(texts[i]);
                 lines[i].Append(' ', isNumber ? padding : 0).Append(colors.Paint(texts[i], rows[i][column].Tint));
                 lines[i].Append(' ', isNumber ? 0 : padding).Append(Gap);
             }

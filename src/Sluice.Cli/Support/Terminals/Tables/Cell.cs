@@ -53,5 +53,5 @@ internal readonly record struct Cell
     };
 
     /// <summary>Returns what people see. It has no control characters.</summary>
-    public string FormatForPeople() => HumanText.Escape(Text ?? (FormatExact() is { Length: > 0 } exact ? exact : "-"));
+    public string FormatForPeople() => HumanText.EscapeForPeople(Text ?? (FormatExact() is { Length: > 0 } exact ? exact : "-"));
 }

@@ -15,7 +15,7 @@ internal enum OutputFormat
     /// <summary>An object for each row, each on one line.</summary>
     Jsonl,
 
-    /// <summary>As <see cref="Plain"/>, but with commas and the quotes of RFC 4180.</summary>
+    /// <summary>As <see cref="Plain"/>, but with commas, the quotes of RFC 4180, and an apostrophe before formulas.</summary>
     Csv,
 
     /// <summary>Only the values of the first column, each once.</summary>

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Sluice.Cli.Support.Terminals.Tables;
 
 /// <summary>The result of a command, from which every <see cref="OutputFormat"/> is made.</summary>
@@ -34,11 +36,18 @@ internal sealed class Table(params string[] columns)
     private static string EndLine(string line) => line + "\n";
 
     private static string Quote(string text) =>
-        text.AsSpan().ContainsAny(',', '"') ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text;
+        text.AsSpan().ContainsAny(',', '"', ';') ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text;
 
     private static string FormatExact(Cell cell) => HumanText.Escape(cell.FormatExact());
 
-    private static string FormatCsv(Cell[] row) => string.Join(',', row.Select(FormatExact).Select(Quote));
+    private static string FormatCsv(Cell[] row) => string.Join(',', row.Select(FormatExact).Select(Defuse).Select(Quote));
+
+    /// <summary>A spreadsheet would run a cell that begins like a formula. Behind an apostrophe, it is text. A number stays one.</summary>
+    private static string Defuse(string text) =>
+        text.AsSpan().TrimStart() is ['=' or '+' or '-' or '@' or '＝' or '＋' or '－' or '＠', ..] && !IsNumber(text) ? $"'{text}" : text;
+
+    private static bool IsNumber(string text) =>
+        text is ['-', >= '0' and <= '9', ..] && double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
 
     private IEnumerable<string> FormatLines(OutputFormat format, Colors colors) => format switch
     {

@@ -1,0 +1,26 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Sluice.Base;
+using Sluice.Base.Lanes;
+using Sluice.Security;
+using Sluice.Server.Network.Authentication;
+using Sluice.Server.Runtime;
+using Sluice.Server.Settings;
+
+namespace Sluice.Cli.Hosting;
+
+/// <summary>Runs the <see cref="SecurityTrial"/> with the files and variables of this machine.</summary>
+internal static class SecurityRehearsal
+{
+    /// <inheritdoc cref="SecurityTrial.FindMissingLogins"/>
+    public static string[] FindMissingLogins(BrokerSettings settings)
+    {
+        using var scheduler = new ThreadScheduler(TimeProvider.System);
+        var loggers = new NodeLoggers(NullLogger.Instance, LogLevel.None);
+        var seams = new NodeSeams(Machine.Disk(settings), Machine.Transport(settings), scheduler, new SystemRandom(), loggers)
+        {
+            Java = new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable)),
+        };
+        return [.. SecurityTrial.FindMissingLogins(settings, seams)];
+    }
+}
