@@ -32,6 +32,10 @@ internal static class Commands
 
     public static DbCommand With(this DbCommand command, string name, bool value) => command.With(name, DbType.Boolean, value);
 
+    public static DbCommand With(this DbCommand command, StoredEvent added) => command
+        .With("@topic", added.Topic).With("@key", added.Key).With("@value", added.Value).With("@headers", added.Headers)
+        .With("@hash", added.KeyHash);
+
     /// <summary>Runs the command, disposes of it, and returns how many rows it has changed.</summary>
     public static async Task<int> RunAsync(this DbCommand command, CancellationToken cancellationToken)
     {

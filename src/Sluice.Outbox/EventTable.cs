@@ -11,7 +11,7 @@ internal sealed class EventTable(OutboxOptions options)
     public const int MaxBatchBytes = 8 << 20;
 
     private const int MaxCount = 100_000;
-    private const string Columns = "topic, key, value, headers, key_hash, sequence, error, blocks_topic";
+    private const string Columns = "topic, e.key, value, headers, key_hash, sequence, error, blocks_topic";
 
     private readonly string _table = $"{options.TablePrefix}_outbox";
     private readonly SqlDialect _sql = options.Dialect;
@@ -21,21 +21,16 @@ internal sealed class EventTable(OutboxOptions options)
     /// key are in the order of the commits, and whoever sees an event also sees the unpublished ones before it.
     /// </summary>
     public Task InsertAsync(DbTransaction transaction, StoredEvent added, CancellationToken cancellationToken) =>
-        transaction.CreateCommand($"""
-            insert into {_table} (topic, key, value, headers, key_hash, added_ms)
-            select @topic, @key, @value, @headers, @hash, {_sql.NowMs} {_sql.FromLock}
-            """)
-            .With("@topic", added.Topic).With("@key", added.Key).With("@value", added.Value).With("@headers", added.Headers)
-            .With("@hash", added.KeyHash).RunAsync(cancellationToken);
+        _sql.InsertEventAsync(transaction, options.TablePrefix, added, cancellationToken);
 
     /// <summary>Reads the first events that have not failed and don't wait for one that has.</summary>
     public Task<List<StoredEvent>> ReadNewAsync(DbConnection connection, int limit, CancellationToken cancellationToken)
     {
         string query = $"""
-            select {Columns} from {_table} e
+            select {Columns} from {_table} e {_sql.BySequence}
             where failed_ms is null
                 and topic not in (select topic from {_table} where failed_ms is not null and blocks_topic)
-                and (select 1 from {_table} f where f.failed_ms is not null and f.key_hash = e.key_hash limit 1) is null
+                and (select 1 from {_table} f where {_sql.HasFailedWithKey} limit 1) is null
             order by sequence limit {limit}
             """;
         return ReadAsync(connection, query, cancellationToken);
@@ -43,21 +38,23 @@ internal sealed class EventTable(OutboxOptions options)
 
     /// <summary>Reads the events whose failure is longest ago. The earlier events of their keys are all acknowledged.</summary>
     public Task<List<StoredEvent>> ReadFailedAsync(DbConnection connection, int limit, CancellationToken cancellationToken) => ReadAsync(
-        connection, $"select {Columns} from {_table} where failed_ms is not null order by failed_ms limit {limit}", cancellationToken);
+        connection, $"select {Columns} from {_table} e where failed_ms is not null order by failed_ms limit {limit}", cancellationToken);
 
     public Task DeleteAsync(DbConnection connection, IEnumerable<StoredEvent> events, CancellationToken cancellationToken) =>
-        connection.CreateCommand($"{_sql.UseIndexes} delete from {_table} where {Among(events)}").RunAsync(cancellationToken);
+        _sql.DeleteEventsAsync(connection, _table, events.Select(e => e.Sequence), cancellationToken);
 
     public Task MarkFailedAsync(
         DbConnection connection, IEnumerable<StoredEvent> events, SendFailure failure, CancellationToken cancellationToken) =>
-        connection.CreateCommand($"update {_table} set failed_ms = {_sql.NowMs}, error = @error, blocks_topic = @all where {Among(events)}")
-            .With("@error", failure.Error).With("@all", failure.BlocksTopic).RunAsync(cancellationToken);
+        connection.CreateCommand($"""
+            {_sql.Preamble} update {_table} {_sql.BySequence}
+            set failed_ms = {_sql.NowMs}, error = @error, blocks_topic = @all where {Among(events)}
+            """).With("@error", failure.Error).With("@all", failure.BlocksTopic).RunAsync(cancellationToken);
 
     public async Task<OutboxStatus> GetStatusAsync(CancellationToken cancellationToken)
     {
         using DbConnection connection = await options.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         using DbCommand command = connection.CreateCommand($"""
-            {_sql.UseIndexes} select
+            {_sql.Preamble} select
                 (select count(*) from (select 1 from {_table} order by sequence limit {MaxCount}) pending),
                 coalesce((select {_sql.NowMs} - added_ms from {_table} order by sequence limit 1), 0),
                 (select count(*) from (select 1 from {_table} where failed_ms is not null limit {MaxCount}) failed),
@@ -77,7 +74,7 @@ internal sealed class EventTable(OutboxOptions options)
     private async Task<List<StoredEvent>> ReadAsync(DbConnection connection, string query, CancellationToken cancellationToken)
     {
         List<StoredEvent> events = [];
-        using DbCommand command = connection.CreateCommand(_sql.UseIndexes + query);
+        using DbCommand command = connection.CreateCommand(_sql.Preamble + query);
         using DbDataReader row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
         for (long bytes = 0; bytes < MaxBatchBytes && await row.ReadAsync(cancellationToken).ConfigureAwait(false);)
         {

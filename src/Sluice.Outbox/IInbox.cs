@@ -12,7 +12,7 @@ public interface IInbox
     /// <returns>False if the event was processed before.</returns>
     Task<bool> TryAddAsync(DbTransaction transaction, string consumer, string eventId, CancellationToken cancellationToken = default);
 
-    /// <summary>Does what <see cref="TryAddAsync"/> does for each id in turn, with one statement for many of them.</summary>
+    /// <summary>Does what <see cref="TryAddAsync"/> does for each id in turn, with one round trip for many of them.</summary>
     /// <returns>The results, in the order of the ids.</returns>
     Task<bool[]> TryAddAllAsync(
         DbTransaction transaction, string consumer, IReadOnlyList<string> eventIds, CancellationToken cancellationToken = default);

@@ -9,6 +9,7 @@ internal sealed class Inbox(OutboxOptions options) : IInbox
     private const int IdsAtOnce = 200;
 
     private readonly string _table = $"{options.TablePrefix}_inbox";
+    private readonly SqlDialect _sql = options.Dialect;
 
     public async Task<bool> TryAddAsync(
         DbTransaction transaction, string consumer, string eventId, CancellationToken cancellationToken = default) =>
@@ -20,18 +21,12 @@ internal sealed class Inbox(OutboxOptions options) : IInbox
         ArgumentException.ThrowIfNullOrEmpty(consumer);
         if (eventIds.Any(string.IsNullOrEmpty))
             throw new ArgumentException("An event has no id. Check that it was published through an outbox.", nameof(eventIds));
+        _sql.CheckInboxText(consumer, nameof(consumer));
+        foreach (string id in eventIds) _sql.CheckInboxText(id, nameof(eventIds));
         HashSet<string> added = [];
         // The ids are sorted, so that two calls with the same events can't deadlock.
         foreach (string[] ids in eventIds.Order(StringComparer.Ordinal).Chunk(IdsAtOnce))
-        {
-            string rows = string.Join(',', ids.Select((_, i) => $"(@consumer, @id{i}, {options.Dialect.NowMs})"));
-            using DbCommand insert = transaction.CreateCommand(
-                $"insert into {_table} (consumer, event_id, added_ms) values {rows} on conflict do nothing returning event_id");
-            insert.With("@consumer", consumer);
-            for (int i = 0; i < ids.Length; i++) insert.With($"@id{i}", ids[i]);
-            using DbDataReader row = await insert.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-            while (await row.ReadAsync(cancellationToken).ConfigureAwait(false)) added.Add(row.GetString(0));
-        }
+            added.UnionWith(await _sql.AddToInboxAsync(transaction, _table, consumer, ids, cancellationToken).ConfigureAwait(false));
         return [.. eventIds.Select(added.Remove)];
     }
 
@@ -39,10 +34,8 @@ internal sealed class Inbox(OutboxOptions options) : IInbox
     public async Task<bool> DeleteOldAsync(CancellationToken cancellationToken)
     {
         using DbConnection connection = await options.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-        DbCommand delete = connection.CreateCommand($"""
-            delete from {_table} where (consumer, event_id) in
-                (select consumer, event_id from {_table} where added_ms < {options.Dialect.NowMs} - @retention limit {RowsAtOnce})
-            """).With("@retention", (long)options.InboxRetention.TotalMilliseconds);
+        DbCommand delete = connection.CreateCommand(_sql.DeleteOldIds(_table, RowsAtOnce))
+            .With("@retention", (long)options.InboxRetention.TotalMilliseconds);
         return await delete.RunAsync(cancellationToken).ConfigureAwait(false) == RowsAtOnce;
     }
 }

@@ -44,6 +44,10 @@ public sealed class OutboxOptions
     /// <example><code>options.UsePostgreSql(NpgsqlDataSource.Create(connectionString))</code></example>
     public OutboxOptions UsePostgreSql(DbDataSource database) => Use(database, SqlDialect.PostgreSql);
 
+    /// <summary>Keeps the events in MySQL from 8.0, or MariaDB from 10.6. The outbox doesn't dispose of the data source.</summary>
+    /// <example><code>options.UseMySql(new MySqlDataSource(connectionString))</code></example>
+    public OutboxOptions UseMySql(DbDataSource database) => Use(database, new MySqlDialect());
+
     /// <summary>Keeps the events in SQLite. The outbox doesn't dispose of the data source.</summary>
     /// <example><code>options.UseSqlite(SqliteFactory.Instance.CreateDataSource("Data Source=shop.db"))</code></example>
     public OutboxOptions UseSqlite(DbDataSource database) => Use(database, SqlDialect.Sqlite);
@@ -53,13 +57,13 @@ public sealed class OutboxOptions
     public string GetSchemaScript()
     {
         Validate();
-        return Schema.GetScript(Dialect, TablePrefix);
+        return Dialect.CreateTables(TablePrefix);
     }
 
     internal void Validate()
     {
         List<ConfigProblem> problems = [];
-        Require(Database is not null, nameof(Database), "chosen with UsePostgreSql or UseSqlite");
+        Require(Database is not null, nameof(Database), "chosen with UsePostgreSql, UseMySql or UseSqlite");
         Require(IsName(TablePrefix), nameof(TablePrefix), "1 to 40 lower-case letters, digits and '_', beginning with a letter");
         Require(MaxEventBytes > 0, nameof(MaxEventBytes), "positive");
         Require(BatchSize is > 0 and <= 10_000, nameof(BatchSize), "between 1 and 10,000");

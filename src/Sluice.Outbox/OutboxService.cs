@@ -27,8 +27,8 @@ internal sealed class OutboxService(
         catch (DbException failure)
         {
             throw new InvalidOperationException(
-                "SLU5205 The outbox could not create its tables. Check the database, and that UsePostgreSql or UseSqlite fits it. If a "
-                    + $"migration creates them, set CreateTables to false. {failure.Message}",
+                "SLU5205 The outbox could not create its tables. Check the database, and that UsePostgreSql, UseMySql or UseSqlite fits "
+                    + $"it. If a migration creates them, set CreateTables to false. {failure.Message}",
                 failure);
         }
     }

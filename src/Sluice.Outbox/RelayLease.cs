@@ -20,13 +20,8 @@ internal sealed class RelayLease(OutboxOptions options, ILogger log)
     {
         using DbConnection connection = await options.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         long startMs = Environment.TickCount64, durationMs = (long)options.LeaseDuration.TotalMilliseconds;
-        string now = options.Dialect.NowMs;
-        // A renewal in the future means that the database's clock was set back. The lease of a dead relay must not last that much longer.
-        bool isOwner = await connection.CreateCommand($"""
-            insert into {_table} as held (id, owner, renewed_ms, expires_ms) values (1, @owner, {now}, {now} + @duration)
-            on conflict (id) do update set owner = excluded.owner, renewed_ms = excluded.renewed_ms, expires_ms = excluded.expires_ms
-            where held.owner = excluded.owner or held.expires_ms <= excluded.renewed_ms or held.renewed_ms > excluded.expires_ms
-            """).With("@owner", _owner).With("@duration", durationMs).RunAsync(cancellationToken).ConfigureAwait(false) == 1;
+        bool isOwner = await connection.CreateCommand(options.Dialect.RenewLease(_table))
+            .With("@owner", _owner).With("@duration", durationMs).RunAsync(cancellationToken).ConfigureAwait(false) > 0;
         bool wasOwner = Interlocked.Exchange(ref _heldUntilMs, isOwner ? startMs + durationMs : 0) != 0;
         if (isOwner && !wasOwner) log.BecameRelay(_owner);
         if (wasOwner && !isOwner) log.LostLease();
@@ -38,7 +33,7 @@ internal sealed class RelayLease(OutboxOptions options, ILogger log)
     {
         if (Interlocked.Exchange(ref _heldUntilMs, 0) == 0) return;
         using DbConnection connection = await options.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-        await connection.CreateCommand($"delete from {_table} where owner = @owner").With("@owner", _owner)
+        await connection.CreateCommand($"{options.Dialect.Preamble} delete from {_table} where owner = @owner").With("@owner", _owner)
             .RunAsync(cancellationToken).ConfigureAwait(false);
     }
 }

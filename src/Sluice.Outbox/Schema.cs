@@ -2,7 +2,7 @@ using System.Data.Common;
 
 namespace Sluice.Outbox;
 
-/// <summary>The tables of an outbox.</summary>
+/// <summary>The tables of an outbox. Those for MySQL are in <see cref="MySqlDialect"/>.</summary>
 internal static class Schema
 {
     private const long CreationLock = 0x536C75696365; // "Sluice"

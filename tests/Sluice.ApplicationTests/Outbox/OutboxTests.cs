@@ -218,6 +218,19 @@ public abstract class OutboxTests
     }
 
     [Fact]
+    public async Task The_inbox_tells_apart_what_differs_only_in_case_accents_spaces_or_emojis()
+    {
+        await using Shop shop = await OpenAsync();
+        var inbox = (await shop.StartAsync(options => options.RunRelay = false)).Services.GetRequiredService<IInbox>();
+        string[] texts = ["a", "A", "ä", "a ", "가", "각", "😀", "😁", "'\\", $"{new string('a', 1499)}1", $"{new string('a', 1499)}2"];
+        await using DbTransaction transaction = await shop.BeginAsync();
+
+        Assert.DoesNotContain(false, await inbox.TryAddAllAsync(transaction, "billing", texts));
+        Assert.DoesNotContain(true, await inbox.TryAddAllAsync(transaction, "billing", texts));
+        foreach (string consumer in texts) Assert.True(await inbox.TryAddAsync(transaction, consumer, "1"));
+    }
+
+    [Fact]
     public async Task Nothing_can_be_added_after_a_rollback()
     {
         await using Shop shop = await OpenAsync();

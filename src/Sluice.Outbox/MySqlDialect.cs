@@ -1,0 +1,155 @@
+using System.Data.Common;
+using System.Text;
+
+namespace Sluice.Outbox;
+
+/// <summary>The SQL that both MySQL 8 and MariaDB 10 understand. It relies on no default of the server or the session.</summary>
+/// <remarks>
+/// The preamble keeps the relay from reading what is not committed, from locking gaps in which writers insert, and from leaving a
+/// transaction open. The time is taken in UTC, because a local time can be ambiguous.
+/// </remarks>
+internal sealed record MySqlDialect() : SqlDialect(
+    Sequence: "bigint not null auto_increment primary key",
+    Bytes: "longblob",
+    NowMs: "(timestampdiff(microsecond, '1970-01-01', utc_timestamp(6)) div 1000)",
+    FromLock: "",
+    Preamble: "set autocommit = 1; set transaction isolation level read committed;",
+    FindTable: "select 1 from information_schema.tables where table_schema = database() and table_name = @name")
+{
+    /// <summary>Consumer and id together must fit into the 3,072 bytes of an index.</summary>
+    private const int MaxInboxTextBytes = 1500;
+
+    /// <summary>Keys share this many locks, so that their table has a limit and needs no cleaning. All versions must agree on it.</summary>
+    private const long LockCount = 1 << 22;
+
+    private const string Savepoint = "sluice_needs_a_transaction";
+
+    /// <summary>
+    /// After a deadlock, or a statement such as <c>create table</c>, the server has ended the transaction, and the driver doesn't know.
+    /// Each further statement would commit by itself. But then the savepoint ends at once too, and its release fails.
+    /// </summary>
+    private const string RequireTransaction = $"savepoint {Savepoint}; release savepoint {Savepoint};";
+
+    public override string BySequence => "force index (primary)";
+
+    public override string HasFailedWithKey => "f.failed_hash = e.key_hash";
+
+    /// <summary>
+    /// Each statement commits by itself, so it creates a table with its indexes, and the table whose presence is checked comes last.
+    /// Ids are bytes, because collations ignore case, accents or trailing spaces. <c>failed_hash</c> stands in for a partial index.
+    /// </summary>
+    public override string CreateTables(string prefix) => $"""
+        create table if not exists {prefix}_outbox (
+            sequence {Sequence},
+            topic varchar(249) not null,
+            `key` {Bytes},
+            value {Bytes},
+            headers {Bytes} not null,
+            key_hash bigint,
+            added_ms bigint not null,
+            failed_ms bigint,
+            error mediumtext,
+            blocks_topic boolean not null default false,
+            failed_hash bigint as (if(failed_ms is null, null, key_hash)) stored,
+            index failed (failed_ms),
+            index blocked (failed_hash)) engine = InnoDB character set utf8mb4 collate utf8mb4_bin;
+        create table if not exists {prefix}_locks (id integer primary key) engine = InnoDB;
+        create table if not exists {prefix}_inbox (
+            consumer varbinary({MaxInboxTextBytes}) not null,
+            event_id varbinary({MaxInboxTextBytes}) not null,
+            added_ms bigint not null,
+            primary key (consumer, event_id),
+            index added (added_ms)) engine = InnoDB row_format = dynamic;
+        create table if not exists {prefix}_relay (
+            id integer primary key,
+            owner varchar(400) not null,
+            renewed_ms bigint not null,
+            expires_ms bigint not null) engine = InnoDB character set utf8mb4 collate utf8mb4_bin;
+        """;
+
+    /// <summary>The lock of the key is a row, because the named locks of MySQL don't end with a transaction.</summary>
+    public override async Task InsertEventAsync(
+        DbTransaction transaction, string prefix, StoredEvent added, CancellationToken cancellationToken)
+    {
+        string takeLock = added.KeyHash is null ? "" : $"insert into {prefix}_locks (id) values (@lock) on duplicate key update id = id;";
+        try
+        {
+            await transaction.CreateCommand($"""
+                {RequireTransaction} {takeLock}
+                insert into {prefix}_outbox (topic, `key`, value, headers, key_hash, added_ms)
+                values (@topic, @key, @value, @headers, @hash, {NowMs})
+                """).With(added).With("@lock", added.KeyHash & (LockCount - 1)).RunAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (DbException failure) when (IsOutsideTransaction(failure))
+        {
+            throw DescribeEnd(failure);
+        }
+    }
+
+    /// <summary>
+    /// Each row has its own statement. For a list, the server may scan the table even with a hint, and then waits for each row that an open
+    /// transaction has added.
+    /// </summary>
+    public override async Task DeleteEventsAsync(
+        DbConnection connection, string table, IEnumerable<long> sequences, CancellationToken cancellationToken)
+    {
+        using DbTransaction transaction =
+            await connection.BeginTransactionAsync(System.Data.IsolationLevel.ReadCommitted, cancellationToken).ConfigureAwait(false);
+        await transaction.CreateCommand(string.Concat(sequences.Select(sequence => $"delete from {table} where sequence = {sequence};")))
+            .RunAsync(cancellationToken).ConfigureAwait(false);
+        await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public override string RenewLease(string table) => $"""
+        {Preamble}
+        insert ignore into {table} (id, owner, renewed_ms, expires_ms) values (1, @owner, {NowMs}, {NowMs} + @duration);
+        update {table} set owner = @owner, renewed_ms = {NowMs}, expires_ms = {NowMs} + @duration
+        where id = 1 and (owner = @owner or expires_ms <= {NowMs} or renewed_ms > {NowMs} + @duration)
+        """;
+
+    public override void CheckInboxText(string text, string parameter)
+    {
+        int bytes = Encoding.UTF8.GetByteCount(text);
+        if (bytes <= MaxInboxTextBytes) return;
+        throw new ArgumentException(
+            $"SLU5207 In MySQL, the inbox takes a consumer or an id of at most {MaxInboxTextBytes:N0} bytes, and this one has {bytes:N0}. "
+                + "Pass a hash of it.",
+            parameter);
+    }
+
+    /// <summary>MySQL can't say which rows of a statement were new, so each id has its own.</summary>
+    public override async Task<List<string>> AddToInboxAsync(
+        DbTransaction transaction, string table, string consumer, string[] ids, CancellationToken cancellationToken)
+    {
+        using DbCommand insert = transaction.CreateCommand(RequireTransaction + string.Concat(ids.Select((_, i) =>
+            $"insert ignore into {table} (consumer, event_id, added_ms) values (@consumer, @id{i}, {NowMs}); select row_count();")));
+        insert.With("@consumer", Encoding.UTF8.GetBytes(consumer));
+        for (int i = 0; i < ids.Length; i++) insert.With($"@id{i}", Encoding.UTF8.GetBytes(ids[i]));
+        try
+        {
+            List<string> added = [];
+            using DbDataReader row = await insert.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+            foreach (string id in ids)
+            {
+                await row.ReadAsync(cancellationToken).ConfigureAwait(false);
+                if (row.GetInt64(0) == 1) added.Add(id);
+                await row.NextResultAsync(cancellationToken).ConfigureAwait(false);
+            }
+            return added;
+        }
+        catch (DbException failure) when (IsOutsideTransaction(failure))
+        {
+            throw DescribeEnd(failure);
+        }
+    }
+
+    public override string DeleteOldIds(string table, int limit) =>
+        $"{Preamble} delete from {table} where added_ms < {NowMs} - @retention order by added_ms limit {limit}";
+
+    private static bool IsOutsideTransaction(DbException failure) => failure.Message.Contains(Savepoint, StringComparison.Ordinal);
+
+    private static InvalidOperationException DescribeEnd(DbException failure) => new(
+        "SLU5206 The database has already ended this transaction, so nothing was added. A deadlock rolls a transaction back, and a "
+            + "statement such as CREATE TABLE commits it. Begin a new one.",
+        failure);
+}
