@@ -14,7 +14,7 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
                 .ConfigureAwait(false);
             brokers = running.Keys.Order();
         }
-        var request = new DescribeLogDirsRequest { Topics = null };
+        var request = new DescribeLogDirsRequest { Topics = null, IncludeTiered = true };
         return await calls.RunForEachAsync(brokers, (open, token) => DescribeAsync(open, request, token), cancellationToken)
             .ConfigureAwait(false);
     }
@@ -24,6 +24,7 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
     {
         var request = new DescribeLogDirsRequest
         {
+            IncludeTiered = true,
             Topics =
             [
                 .. partitions.Distinct().GroupBy(static one => one.Topic).Select(static topic => new DescribeLogDirsRequestTopic
@@ -100,7 +101,10 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
             from topic in directory.Topics
             from one in topic.Partitions
             let partition = new TopicPartition(topic.Name, one.PartitionIndex)
-            select new ReplicaDescription(partition, one.PartitionSize, one.OffsetLag, one.IsFutureKey);
+            select new ReplicaDescription(partition, one.PartitionSize, one.OffsetLag, one.IsFutureKey)
+            {
+                TieredBytes = one.TieredSize < 0 ? null : one.TieredSize,
+            };
         return new LogDirectoryDescription(directory.LogDir, [.. replicas])
         {
             Error = AdminErrors.OfBroker($"use the directory {directory.LogDir}", directory.ErrorCode),

@@ -4,6 +4,7 @@ request DescribeLogDirs key 35 v1-5 flexible v2+
     Topic       string
     Partitions  []int32
   IncludeStorage  bool  v2+ tag21324  # only Sluice
+  IncludeTiered   bool  v2+ tag21325  # only Sluice
 
 response DescribeLogDirs key 35 v1-5 flexible v2+
   ThrottleTimeMs  int32
@@ -18,6 +19,7 @@ response DescribeLogDirs key 35 v1-5 flexible v2+
         PartitionSize   int64
         OffsetLag       int64
         IsFutureKey     bool
+        TieredSize      int64  v2+ tag21325  # only Sluice, and only if the request has IncludeTiered; -1 if it is not known
     TotalBytes   int64         v4+ =-1
     UsableBytes  int64         v4+ =-1
     IsCordoned   bool          v5+

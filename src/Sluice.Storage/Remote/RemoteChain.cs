@@ -73,6 +73,15 @@ internal sealed class RemoteChain
     /// </summary>
     public bool Replaces(SegmentName incomplete) => incomplete.EndOffset <= (incomplete.Author.IsRepair ? StartOffset : CopiedEnd);
 
+    /// <summary>Returns the bytes of the segments that have offsets in a range. It looks only at the few that have none.</summary>
+    public long MeasureBetween(long start, long end)
+    {
+        long bytes = SizeBytes;
+        for (int i = 0; i < Count && _pieces[i].EndOffset <= start; i++) bytes -= _pieces[i].Segment.Name.RecordBytes;
+        for (int i = Count - 1; i >= 0 && _pieces[i].BaseOffset >= end; i--) bytes -= _pieces[i].Segment.Name.RecordBytes;
+        return bytes;
+    }
+
     /// <summary>Returns null if the store does not have the offset.</summary>
     public RemotePiece? Find(long offset) =>
         SortedSearch.FirstAbove(_pieces, offset, static one => one.EndOffset) is var at && at < Count && _pieces[at].BaseOffset <= offset

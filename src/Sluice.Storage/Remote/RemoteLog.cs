@@ -33,6 +33,9 @@ public sealed class RemoteLog
         }
     }
 
+    /// <summary>The bytes of the log that only the store has. Null if there are some, but the store was not listed yet.</summary>
+    public long? RemoteOnlyBytes => _state.BeginsRemotely ? Chain?.MeasureBetween(_state.LogStartOffset, _state.LocalStartOffset) : 0;
+
     internal LogState State => _state;
 
     internal PartitionObjects Objects { get; }

@@ -1,10 +1,11 @@
+using Sluice.Inspection;
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Records;
 
 namespace Sluice.WebConsole.Messages;
 
 /// <summary>Finds messages in a batch. Only those that are returned are copied.</summary>
-internal sealed class BatchSearch(MessageFilter filter, Excerpt excerpt, ScanBudget budget)
+internal sealed class BatchSearch(MessageFilter filter, Excerpt excerpt, ScanBudget budget, InternalTopicDecoder? decoder)
 {
     /// <summary>A few kilobytes may decompress to gigabytes.</summary>
     public const int MaxPlainBytes = 16 << 20;
@@ -12,18 +13,15 @@ internal sealed class BatchSearch(MessageFilter filter, Excerpt excerpt, ScanBud
     public ScanBudget Budget => budget;
 
     /// <summary>Adds the last matches that are in the range, the last one first. Returns the part of the range that is left.</summary>
-    public OffsetRange Search(ReadOnlySpan<byte> bytes, OffsetRange range, int wanted, Queue<Message> found)
+    public OffsetRange SearchBackwards(ReadOnlySpan<byte> bytes, OffsetRange range, int wanted, Queue<Message> found)
     {
         if (!RecordBatchView.TryRead(bytes, out RecordBatchView batch) || batch.Header.BaseOffset >= range.End) return range;
         OffsetRange rest = range with { End = Math.Max(range.Start, batch.Header.BaseOffset) };
         using var plain = new BoundedBuffer(MaxPlainBytes);
-        RecordReader records = default;
-        CodecStatus status = batch.ChecksumIsValid ? batch.OpenRecords(plain, out records) : CodecStatus.Malformed;
-        budget.Bytes += status == CodecStatus.TooLarge ? MaxPlainBytes : plain.Length;
+        CodecStatus status = Open(batch, plain, out RecordReader records);
         if (status != CodecStatus.Ok || FindOffsets(records, range, wanted, out long time) is not { } offsets)
         {
-            budget.Copies++;
-            found.Enqueue(new Message(range.Partition, rest.End, batch.Header.MaxTimestamp) { Problem = Explain(batch.Header, status) });
+            found.Enqueue(StandIn(batch.Header, status, range));
             return rest;
         }
 
@@ -31,7 +29,7 @@ internal sealed class BatchSearch(MessageFilter filter, Excerpt excerpt, ScanBud
         while (offsets.TryPeek(out long next) && records.Read())
         {
             if (records.Offset != next) continue;
-            copies.Push(excerpt.Copy(range.Partition, in records));
+            copies.Push(excerpt.Copy(range.Partition, in records, decoder));
             offsets.Dequeue();
         }
         budget.Copies += copies.Count;
@@ -41,10 +39,54 @@ internal sealed class BatchSearch(MessageFilter filter, Excerpt excerpt, ScanBud
         return range with { End = oldest.Offset, Time = oldest.Time };
     }
 
+    /// <summary>Adds the first matches that are in the range. Returns the part of the range that is left.</summary>
+    public OffsetRange SearchForwards(ReadOnlySpan<byte> bytes, OffsetRange range, int wanted, Queue<Message> found)
+    {
+        if (!RecordBatchView.TryRead(bytes, out RecordBatchView batch) || batch.Header.NextOffset <= range.Start) return range;
+        OffsetRange rest = range with { Start = Math.Min(range.End, batch.Header.NextOffset) };
+        if (batch.Header.BaseOffset >= range.End) return rest;
+        using var plain = new BoundedBuffer(MaxPlainBytes);
+        CodecStatus status = Open(batch, plain, out RecordReader records);
+        List<Message> copies = [];
+        long time = range.Time;
+        while (status == CodecStatus.Ok && copies.Count < wanted && records.Read() && records.Offset < range.End)
+        {
+            time = records.Timestamp;
+            if (records.Offset >= range.Start && filter.Matches(in records, decoder))
+                copies.Add(excerpt.Copy(range.Partition, in records, decoder));
+        }
+        if (status != CodecStatus.Ok || records.IsMalformed)
+        {
+            found.Enqueue(StandIn(batch.Header, status, range));
+            return rest;
+        }
+        budget.Copies += copies.Count;
+        foreach (Message copy in copies) found.Enqueue(copy);
+        return rest with { Start = copies.Count < wanted ? rest.Start : copies[^1].Offset + 1, Time = time };
+    }
+
     private static string Explain(RecordBatchHeader batch, CodecStatus status) =>
         $"The batch with the offsets {batch.BaseOffset} to {batch.LastOffset} " + (status == CodecStatus.TooLarge
             ? $"has more than {MaxPlainBytes >> 20} MiB when it is decompressed. Read it with \"sluice consume\"."
             : "is damaged. Look at it with \"sluice kafka-dump-log\".");
+
+    private CodecStatus Open(RecordBatchView batch, BoundedBuffer plain, out RecordReader records)
+    {
+        records = default;
+        CodecStatus status = batch.ChecksumIsValid ? batch.OpenRecords(plain, out records) : CodecStatus.Malformed;
+        budget.Bytes += status == CodecStatus.TooLarge ? MaxPlainBytes : plain.Length;
+        return status;
+    }
+
+    /// <summary>Returns the message that stands for a batch whose records can't be shown.</summary>
+    private Message StandIn(RecordBatchHeader batch, CodecStatus status, OffsetRange range)
+    {
+        budget.Copies++;
+        return new Message(range.Partition, Math.Max(range.Start, batch.BaseOffset), batch.MaxTimestamp)
+        {
+            Problem = Explain(batch, status),
+        };
+    }
 
     /// <summary>Returns the offsets of the last matches, or null if a record is malformed.</summary>
     private Queue<long>? FindOffsets(RecordReader records, OffsetRange range, int wanted, out long firstTime)
@@ -54,7 +96,7 @@ internal sealed class BatchSearch(MessageFilter filter, Excerpt excerpt, ScanBud
         while (records.Read() && records.Offset < range.End)
         {
             first ??= records.Timestamp;
-            if (records.Offset < range.Start || !filter.Matches(in records)) continue;
+            if (records.Offset < range.Start || !filter.Matches(in records, decoder)) continue;
             if (offsets.Count == wanted) offsets.Dequeue();
             offsets.Enqueue(records.Offset);
         }

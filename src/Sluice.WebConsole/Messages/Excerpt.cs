@@ -1,8 +1,12 @@
+using Sluice.Inspection;
 using Sluice.Protocol.Records;
 
 namespace Sluice.WebConsole.Messages;
 
-/// <summary>Which bytes of a record are copied. They are counted through the key, the value and the headers, in this order.</summary>
+/// <summary>
+/// Which bytes of a record are copied. They are counted through the key, the value, the headers, the decoded key and the decoded value, in
+/// this order.
+/// </summary>
 internal readonly record struct Excerpt(int SkipBytes, int MaxBytes, int MaxFieldBytes, int MaxHeaders)
 {
     /// <summary>What a list shows.</summary>
@@ -10,7 +14,7 @@ internal readonly record struct Excerpt(int SkipBytes, int MaxBytes, int MaxFiel
 
     public static Excerpt Part(int skipBytes, int maxBytes) => new(skipBytes, maxBytes, maxBytes, 10_000);
 
-    public Message Copy(int partition, in RecordReader record)
+    public Message Copy(int partition, in RecordReader record, InternalTopicDecoder? decoder)
     {
         (int skip, int left, int most) = (SkipBytes, MaxBytes, MaxFieldBytes);
         Field? key = record.KeyIsNull ? null : Cut(record.Key);
@@ -19,9 +23,12 @@ internal readonly record struct Excerpt(int SkipBytes, int MaxBytes, int MaxFiel
         RecordHeaderReader header = record.Headers;
         while (headers.Count < MaxHeaders && header.Read())
             headers.Add(new MessageHeader(Cut(header.Key), header.ValueIsNull ? null : Cut(header.Value)));
+        var content = new Content(in record, decoder);
         return new Message(partition, record.Offset, record.Timestamp)
         {
             Key = key, Value = value, Headers = headers, HeaderCount = record.HeaderCount,
+            DecodedKey = content.IsDecoded ? Cut(content.Key) : null,
+            DecodedValue = content.IsDecoded && value is not null ? Cut(content.Value) : null,
         };
 
         Field Cut(ReadOnlySpan<byte> bytes)

@@ -1,7 +1,7 @@
 namespace Sluice.WebConsole.Messages;
 
 /// <summary>What a scan has found, and how far it got.</summary>
-/// <param name="Messages">The newest comes first.</param>
+/// <param name="Messages">The newest comes first, unless the query asks for the oldest.</param>
 /// <param name="Cursor">Where the next scan goes on, or null if nothing is left.</param>
 /// <param name="Scanned">The number of offsets that are done. Offsets also count markers and records that were compacted away.</param>
 /// <param name="Remaining">The number of offsets that the cursor stands for.</param>

@@ -3,7 +3,7 @@ namespace Sluice.WebConsole.Messages;
 /// <summary>Turns the query of a call into ranges of offsets, and scans them.</summary>
 internal static class MessageQueries
 {
-    /// <summary>With more partitions, it pays to ask which of them have the newest messages.</summary>
+    /// <summary>With more partitions, it pays to ask which of them have the first messages of the list.</summary>
     private const int FewPartitions = 8;
 
     /// <summary>So many offsets behind the end of a time range are always searched for messages that came late.</summary>
@@ -13,6 +13,7 @@ internal static class MessageQueries
     {
         var filter = new MessageFilter(call);
         int limit = (int)call.Number("limit", 50, 1, 200);
+        bool forwards = ReadsForwards(call);
         if (call.Query("cursor") is { Length: > 0 } cursor) return await ScanAsync(Cursor.Read(logs.Id, cursor));
 
         // The high watermarks come first, so that records which arrive in between are not taken for an open transaction.
@@ -33,15 +34,14 @@ internal static class MessageQueries
             if (later <= FewOffsets) later = 0;
             else ranges = [.. ranges.Zip(ends, static (one, end) => one with { End = end })];
         }
-        if (ranges.Length > FewPartitions)
-        {
-            Dictionary<int, long> newest = await logs.FindTimesAsync(ranges, OffsetSpec.MaxTimestamp);
-            ranges = [.. ranges.Select(one => one with { Time = newest.GetValueOrDefault(one.Partition, one.Time) })];
-        }
+        ranges = await GuessTimesAsync(logs, ranges, forwards ? filter.Since ?? 0 : null);
         return await ScanAsync(ranges) with { Position = Cursor.Write(logs.Id, all), Later = later };
 
-        Task<MessagePage> ScanAsync(OffsetRange[] some) =>
-            new MessageScan(logs, new BatchSearch(filter, Excerpt.Preview, ScanBudget.ForPage(call.Time))).RunAsync(some, limit);
+        Task<MessagePage> ScanAsync(OffsetRange[] some)
+        {
+            var search = new BatchSearch(filter, Excerpt.Preview, ScanBudget.ForPage(call.Time), logs.Decoder);
+            return new MessageScan(logs, search) { ReadsForwards = forwards }.RunAsync(some, limit);
+        }
     }
 
     public static async Task<Message> FindAsync(Call call, TopicLogs logs, Excerpt excerpt)
@@ -50,11 +50,26 @@ internal static class MessageQueries
         long offset = call.Number("offset", 0, 0, long.MaxValue - 1);
         if (await logs.FindRangesAsync() is not [var range])
             throw new ProblemException(503, "The partition has no leader. Try again when its broker is back.");
-        var search = new BatchSearch(new MessageFilter(call), excerpt, ScanBudget.ForPage(call.Time));
+        var search = new BatchSearch(new MessageFilter(call), excerpt, ScanBudget.ForPage(call.Time), logs.Decoder);
         var reader = new BackwardReader(logs, search, range with { Start = offset, End = Math.Min(range.End, offset + 1) });
         await reader.ReadAsync(1);
         Message message = reader.Take() ?? throw new ProblemException(
             404, $"There is no message at {place}. It may have been deleted or compacted away, or was never committed.");
         return message.Problem is null ? message : throw new ProblemException(422, message.Problem);
+    }
+
+    private static bool ReadsForwards(Call call) => call.Query("order") switch
+    {
+        null or "" or "newest" => false,
+        "oldest" => true,
+        _ => throw new ProblemException(400, "The argument order must be newest or oldest."),
+    };
+
+    /// <summary>Gives each range the time of its first message from <paramref name="since"/> on, or else that of its newest one.</summary>
+    private static async Task<OffsetRange[]> GuessTimesAsync(TopicLogs logs, OffsetRange[] ranges, long? since)
+    {
+        OffsetSpec at = since is { } time ? OffsetSpec.At(DateTimeOffset.FromUnixTimeMilliseconds(time)) : OffsetSpec.MaxTimestamp;
+        Dictionary<int, long> times = ranges.Length > FewPartitions ? await logs.FindTimesAsync(ranges, at) : [];
+        return [.. ranges.Select(one => one with { Time = times.GetValueOrDefault(one.Partition, since ?? one.Time) })];
     }
 }

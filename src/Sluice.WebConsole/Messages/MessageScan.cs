@@ -1,8 +1,8 @@
 namespace Sluice.WebConsole.Messages;
 
 /// <summary>
-/// Merges partitions, the newest message first. Each partition is read strictly by its offsets, and times only decide whose turn it is. So
-/// one range for each partition says exactly what is left, however disorderly the times are.
+/// Merges partitions, the newest or the oldest message first. Each partition is read strictly by its offsets, and times only decide whose
+/// turn it is. So one range for each partition says exactly what is left, however disorderly the times are.
 /// </summary>
 internal sealed class MessageScan(TopicLogs logs, BatchSearch search)
 {
@@ -16,16 +16,18 @@ internal sealed class MessageScan(TopicLogs logs, BatchSearch search)
     /// </summary>
     public bool SkipsUnread { get; init; }
 
+    public bool ReadsForwards { get; init; }
+
     public async Task<MessagePage> RunAsync(OffsetRange[] ranges, int limit)
     {
-        BackwardReader[] readers = [.. ranges.Where(static one => one.Count > 0).Select(one => new BackwardReader(logs, search, one))];
-        var turns = new PriorityQueue<BackwardReader, (long, int)>(readers.Select(static one => (one, Rank(one))));
+        RangeReader[] readers = [.. ranges.Where(static one => one.Count > 0).Select(CreateReader)];
+        var turns = new PriorityQueue<RangeReader, (long, int)>(readers.Select(static one => (one, Rank(one))));
         List<Message> messages = [];
         bool hasRead = false;
 
         // Of many partitions, most add little to a page. Copying a whole page of each would spend the budget before the first message.
         int share = SkipsUnread ? limit : Math.Min(limit, 2 + (3 * limit / Math.Max(1, readers.Length)));
-        while (messages.Count < limit && _failures.Count < MaxFailures && turns.TryDequeue(out BackwardReader? reader, out _))
+        while (messages.Count < limit && _failures.Count < MaxFailures && turns.TryDequeue(out RangeReader? reader, out _))
         {
             if (reader.Take() is { } message) messages.Add(message);
             else if (!hasRead || !search.Budget.IsSpent)
@@ -43,8 +45,11 @@ internal sealed class MessageScan(TopicLogs logs, BatchSearch search)
         return CreatePage(ranges, readers, messages);
     }
 
+    private RangeReader CreateReader(OffsetRange range) =>
+        ReadsForwards ? new ForwardReader(logs, search, range) : new BackwardReader(logs, search, range);
+
     /// <summary>A partition that can't be read hides no others. Its offsets stay in the cursor, and don't count as scanned.</summary>
-    private async Task<bool> TryReadAsync(BackwardReader reader, int wanted)
+    private async Task<bool> TryReadAsync(RangeReader reader, int wanted)
     {
         try
         {
@@ -58,7 +63,7 @@ internal sealed class MessageScan(TopicLogs logs, BatchSearch search)
         }
     }
 
-    private MessagePage CreatePage(OffsetRange[] ranges, BackwardReader[] readers, List<Message> messages)
+    private MessagePage CreatePage(OffsetRange[] ranges, RangeReader[] readers, List<Message> messages)
     {
         OffsetRange[] rest = [.. readers.Select(static one => one.Rest).Where(static one => one.Count > 0)];
         long remaining = rest.Sum(static one => one.Count);
@@ -68,6 +73,5 @@ internal sealed class MessageScan(TopicLogs logs, BatchSearch search)
         return new MessagePage(messages, cursor, scanned, remaining, deleted, search.Budget.Bytes) { Notes = [.. logs.Notes.Distinct()] };
     }
 
-    /// <summary>The complement reverses the order and, unlike the negation, can't overflow.</summary>
-    private static (long, int) Rank(BackwardReader reader) => (~reader.Rest.Time, reader.Rest.Partition);
+    private static (long, int) Rank(RangeReader reader) => (reader.Rank, reader.Rest.Partition);
 }

@@ -4,7 +4,7 @@ namespace Sluice.WebConsole.Messages;
 /// <param name="Partition">The partition.</param>
 /// <param name="Start">The first offset.</param>
 /// <param name="End">The offset behind the last one.</param>
-/// <param name="Time">The time that the last message probably has. It only decides when the partition gets its turn.</param>
+/// <param name="Time">The time that the next message probably has. It only decides when the partition gets its turn.</param>
 internal readonly record struct OffsetRange(int Partition, long Start, long End, long Time = OffsetRange.LastTime)
 {
     /// <summary>The end of the year 9999.</summary>

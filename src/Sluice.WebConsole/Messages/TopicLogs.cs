@@ -1,3 +1,5 @@
+using Sluice.Inspection;
+
 namespace Sluice.WebConsole.Messages;
 
 /// <summary>
@@ -10,6 +12,9 @@ internal sealed class TopicLogs(IAdminClient admin, TopicDescription topic, Canc
     public const int MaxPartitions = 2000;
 
     public Uuid Id => topic.Id;
+
+    /// <summary>Null unless this is an internal topic.</summary>
+    public InternalTopicDecoder? Decoder { get; } = InternalTopicDecoder.For(topic.Name);
 
     /// <summary>The partitions that are wanted and have a leader.</summary>
     public List<int> Partitions { get; } = [];

@@ -6,5 +6,8 @@ namespace Sluice.WebConsole.Topics;
 internal sealed record TopicPage(TopicRow Topic, string Id, TopicPage.Partition[] Partitions, GroupRow[] Groups, Freshness Freshness)
 {
     internal sealed record Partition(
-        int Id, int? Leader, IReadOnlyList<int> Replicas, IReadOnlyList<int> InSync, long? Start, long? End, long? SizeBytes);
+        int Id, int? Leader, IReadOnlyList<int> Replicas, IReadOnlyList<int> InSync, long? Start, long? End, long? SizeBytes)
+    {
+        public long? TieredBytes { get; init; }
+    }
 }

@@ -13,6 +13,7 @@ internal static class TopicsApi
         routes.Get("topics/{topic}", TopicsJson.Default.TopicPage, DescribeAsync);
         routes.Change("POST", "topics", CreateAsync);
         routes.Change("POST", "topics/{topic}/partitions", AddPartitionsAsync);
+        routes.Change("POST", "topics/{topic}/deletions", DeleteRecordsAsync);
         routes.Change("DELETE", "topics/{topic}", DeleteAsync);
     }
 
@@ -72,7 +73,10 @@ internal static class TopicsApi
     }
 
     private static TopicPage.Partition Describe(PartitionDescription partition, PartitionContents contents) =>
-        new(partition.Id, partition.Leader, partition.Replicas, partition.InSync, contents.Start, contents.End, contents.SizeBytes);
+        new(partition.Id, partition.Leader, partition.Replicas, partition.InSync, contents.Start, contents.End, contents.TotalBytes)
+        {
+            TieredBytes = contents.TieredBytes,
+        };
 
     private static async Task CreateAsync(Call call)
     {
@@ -103,10 +107,21 @@ internal static class TopicsApi
         await call.Watch.ShowAsync(snapshot => !snapshot.Topics.ContainsKey(name), call.Cancellation);
     }
 
-    /// <summary>Apache Kafka would even add partitions to such a topic, which breaks its coordinators.</summary>
-    private static async Task RefuseInternalAsync(Call call, string name)
+    private static async Task DeleteRecordsAsync(Call call)
     {
-        if ((await call.Admin.DescribeTopicAsync(name, call.Cancellation)).IsInternal)
+        string name = call.Path("topic");
+        RecordDeletion deletion = await call.ReadAsync(TopicsJson.Default.RecordDeletion);
+        TopicPartitionOffset[] cuts = deletion.ListCuts(name);
+        call.Audit($"delete the records of {name} before {string.Join(", ", cuts.Select(static one => $"{one.Partition}:{one.Offset}"))}");
+        await deletion.RunAsync(call.Admin, await RefuseInternalAsync(call, name), call.Cancellation);
+    }
+
+    /// <summary>Apache Kafka would even add partitions to such a topic, which breaks its coordinators.</summary>
+    private static async Task<TopicDescription> RefuseInternalAsync(Call call, string name)
+    {
+        TopicDescription topic = await call.Admin.DescribeTopicAsync(name, call.Cancellation);
+        if (topic.IsInternal)
             throw new ProblemException(409, $"The console leaves \"{name}\" as it is, because the cluster keeps its own state in it.");
+        return topic;
     }
 }

@@ -10,4 +10,5 @@ namespace Sluice.WebConsole.Topics;
 [JsonSerializable(typeof(TopicPage))]
 [JsonSerializable(typeof(TopicCreation))]
 [JsonSerializable(typeof(PartitionCount))]
+[JsonSerializable(typeof(RecordDeletion))]
 internal sealed partial class TopicsJson : JsonSerializerContext;

@@ -83,7 +83,9 @@ internal sealed class TopicReader(Reading reading, IEnumerable<TopicDescription>
             foreach (ReplicaDescription replica in directories.SelectMany(static directory => directory.Replicas))
             {
                 used += replica.SizeBytes;
-                if (!replica.IsFuture && FindLeader(replica.Partition) == broker) At(replica.Partition).SizeBytes = replica.SizeBytes;
+                if (replica.IsFuture || FindLeader(replica.Partition) != broker) continue;
+                ref PartitionContents contents = ref At(replica.Partition);
+                (contents.SizeBytes, contents.TieredBytes) = (replica.SizeBytes, replica.TieredBytes);
             }
         }
 

@@ -2,9 +2,12 @@ using Sluice.Inspection;
 
 namespace Sluice.WebConsole.Watching;
 
-/// <summary>A topic in a list. Records are counted by their offsets, and the size is that of the leaders' copies.</summary>
+/// <summary>A topic in a list. Records are counted by their offsets. The size is that of the leaders' copies and tiered storage.</summary>
 internal sealed record TopicRow(string Name, bool IsInternal, int Partitions, int ReplicationFactor, long? Records, long? SizeBytes)
 {
+    /// <summary>The part of the size that is only in tiered storage.</summary>
+    public long? TieredBytes { get; init; }
+
     public double? RecordsPerSecond { get; init; }
 
     public int Groups { get; init; }
@@ -26,8 +29,9 @@ internal sealed record TopicRow(string Name, bool IsInternal, int Partitions, in
         topic.Contents.Length,
         topic.Description.Partitions is [var first, ..] ? first.Replicas.Count : 0,
         topic.Sum(static one => one.End - one.Start),
-        topic.Sum(static one => one.SizeBytes))
+        topic.Sum(static one => one.TotalBytes))
     {
+        TieredBytes = topic.Sum(static one => one.TieredBytes),
         RecordsPerSecond = recordsPerSecond,
         Groups = groups.Count,
         Lag = groups.Max(static group => group.Lag),

@@ -23,6 +23,39 @@ public sealed class MessagePagingTests
     }
 
     [Theory]
+    [InlineData(3)]
+    [InlineData(20)]
+    public async Task Pages_go_forwards_from_the_start_an_offset_or_a_time(int partitions)
+    {
+        await using TestConsole console = await StartAsync(partitions + 1);
+        await console.WriteAsync(Numbers(200, partitions, size: 2000));
+        (string, int)[] cases = [("", 0), ("fromOffset=4", 4 * partitions), ($"since={Start + 101}", 101)];
+        foreach ((string query, int first) in cases)
+        {
+            List<Message> found = await console.ReadAllAsync($"order=oldest&limit=17&{query}");
+            Assert.Equal(string.Join(' ', Enumerable.Range(first, 200 - first)), found.JoinValues());
+        }
+        Assert.Equal("5 6 7", (await console.ReadAllAsync($"order=oldest&since={Start + 5}&until={Start + 7}")).JoinValues());
+        Assert.Equal("19 119 190", (await console.ReadPageAsync("order=oldest&text=19&limit=3")).Messages.JoinValues());
+    }
+
+    [Fact]
+    public async Task Reading_forwards_counts_what_was_deleted_meanwhile_and_never_what_was_not_read()
+    {
+        await using TestConsole console = await StartAsync(2);
+        await console.WriteAsync(Numbers(8, 2));
+        console.Cluster.Faults.On(ApiKey.Fetch).Times(1).FailWith(ErrorCode.KafkaStorageError);
+
+        MessagePage first = await console.ReadPageAsync("order=oldest");
+        await console.Kafka.Admin.DeleteRecordsAsync([new TopicPartitionOffset("t", 0, 3)]);
+        MessagePage second = await console.ReadPageAsync($"order=oldest&cursor={first.Cursor}");
+
+        Assert.Equal(("1 3 5 7", 4, 4), (first.Messages.JoinValues(), first.Scanned, first.Remaining));
+        Assert.StartsWith("Partition 0 could not be read from the offset 0 on.", Assert.Single(first.Notes), StringComparison.Ordinal);
+        Assert.Equal(("6", 1, 3, null), (second.Messages.JoinValues(), second.Scanned, second.Deleted, second.Cursor));
+    }
+
+    [Theory]
     [InlineData("delete")]
     [InlineData("compact")]
     [Trait("Category", "Slow")]
@@ -53,9 +86,14 @@ public sealed class MessagePagingTests
 
         // The cleaner may still be at work, so the comparison needs a time in which it removes nothing.
         (int, long)[] expected;
-        List<Message> found;
-        do (expected, found) = (await ConsumeAsync(), await console.ReadAllAsync("limit=23"));
+        List<Message> found, forwards;
+        do
+        {
+            expected = await ConsumeAsync();
+            (found, forwards) = (await console.ReadAllAsync("limit=23"), await console.ReadAllAsync("limit=23&order=oldest"));
+        }
         while (expected.Length != (await ConsumeAsync()).Length);
+        Assert.Equal(expected.Order(), forwards.OrderBy(one => one.Partition).Select(one => (one.Partition, one.Offset)));
         Assert.Equal(expected, found.OrderByDescending(one => one.Partition).Select(one => (one.Partition, one.Offset)));
 
         async Task<(int, long)[]> ConsumeAsync() =>
@@ -155,6 +193,8 @@ public sealed class MessagePagingTests
         Assert.InRange(page.Scanned, 1, 8);
         List<Message> rest = await console.ReadAllAsync("key=k", page.Cursor);
         Assert.Equal([(1, true), (0, false)], rest.Select(one => ((int)one.Offset, one.Problem is not null)));
+        List<Message> forwards = await console.ReadAllAsync("key=k&order=oldest&toOffset=2");
+        Assert.Equal([(0, false), (1, true)], forwards.Select(one => ((int)one.Offset, one.Problem is not null)));
     }
 
     [Fact]
@@ -179,6 +219,7 @@ public sealed class MessagePagingTests
         [
             ("missing/messages", 404), ("t/messages?partition=1", 404), ("t/message?partition=0&offset=3", 404),
             ("t/messages?cursor=!", 400), ($"t/messages?cursor={cursor![..32]}", 400), ($"u/messages?cursor={cursor}", 409),
+            ("t/messages?order=up", 400), ("t/messages?fields=a=", 400),
         ];
         foreach ((string path, int status) in cases) Assert.Equal(status, (await console.TryAsync("GET", $"topics/{path}")).Status);
         Assert.Equal(["t", "u"], await console.Kafka.Admin.ListTopicsAsync());

@@ -26,7 +26,7 @@ internal sealed class TopicContents(
 
     public long? GetEnd(TopicPartition partition) => Find(ends, partition);
 
-    /// <summary>The bytes of the leader's copy.</summary>
+    /// <summary>The bytes of the leader's copy, with those that are only in tiered storage.</summary>
     public long? GetSize(TopicPartition partition) => Find(sizes, partition);
 
     /// <summary>The number of offsets. There are fewer records where compaction or transactions have left gaps.</summary>
@@ -55,8 +55,9 @@ internal sealed class TopicContents(
         {
             foreach (ReplicaDescription replica in (broker.Value ?? []).SelectMany(static directory => directory.Replicas))
             {
-                if (!replica.IsFuture && leaders.GetValueOrDefault(replica.Partition, -1) == broker.Item)
-                    sizes[replica.Partition] = replica.SizeBytes;
+                if (replica is not { IsFuture: false, TieredBytes: { } tiered }) continue;
+                if (leaders.GetValueOrDefault(replica.Partition, -1) == broker.Item)
+                    sizes[replica.Partition] = replica.SizeBytes + tiered;
             }
         }
         return sizes;

@@ -1,5 +1,5 @@
-using Sluice.Cli.Support.LogFiles;
 using Sluice.Coordination.Shards;
+using Sluice.Inspection;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
 

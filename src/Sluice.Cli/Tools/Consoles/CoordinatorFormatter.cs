@@ -1,6 +1,6 @@
-using Sluice.Cli.Support.LogFiles;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Coordination.Shards;
+using Sluice.Inspection;
 using Sluice.Protocol.Wire;
 
 namespace Sluice.Cli.Tools.Consoles;

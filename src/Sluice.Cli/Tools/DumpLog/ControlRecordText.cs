@@ -1,4 +1,4 @@
-using Sluice.Cli.Support.LogFiles;
+using Sluice.Inspection;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
 using Sluice.Protocol.Wire;

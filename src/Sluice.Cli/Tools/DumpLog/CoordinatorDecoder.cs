@@ -1,6 +1,6 @@
 using Sluice.Cli.Support.LogFiles;
 using Sluice.Coordination.Shards;
-using Sluice.Protocol.Messages;
+using Sluice.Inspection;
 using Sluice.Protocol.Wire;
 
 namespace Sluice.Cli.Tools.DumpLog;
@@ -32,30 +32,6 @@ internal static class CoordinatorDecoder
     private static string FormatKey(CoordinatorRecord record) =>
         $$"""{"type":"{{record.Type}}","data":{{RecordJson.Format((IFieldList)record.Key, 0)}}}""";
 
-    private static string FormatValue(CoordinatorRecord record)
-    {
-        if (record.Value is null) return "<DELETE>";
-        bool hasConsumers = record.Value is GroupMetadataValue { ProtocolType: "consumer" };
-        string data = RecordJson.Format((IFieldList)record.Value, record.ValueVersion, hasConsumers ? FormatMemberField : null);
-        return $$"""{"version":"{{record.ValueVersion}}","data":{{data}}}""";
-    }
-
-    /// <summary>Consumers choose these bytes freely, so they may be malformed. Newer versions only add fields at the end.</summary>
-    private static string? FormatMemberField(string name, byte[] bytes)
-    {
-        (IMessage message, short highest) = name == "subscription"
-            ? ((IMessage)new ConsumerProtocolSubscription(), ConsumerProtocolSubscription.HighestVersion)
-            : (new ConsumerProtocolAssignment(), ConsumerProtocolAssignment.HighestVersion);
-        try
-        {
-            var reader = new WireReader(bytes);
-            short version = Math.Clamp(reader.ReadInt16(), (short)0, highest);
-            message.Read(ref reader, version);
-            return RecordJson.Format((IFieldList)message, version);
-        }
-        catch (WireFormatException)
-        {
-            return null;
-        }
-    }
+    private static string FormatValue(CoordinatorRecord record) =>
+        CoordinatorLog.FormatValue(record) is { } data ? $$"""{"version":"{{record.ValueVersion}}","data":{{data}}}""" : "<DELETE>";
 }

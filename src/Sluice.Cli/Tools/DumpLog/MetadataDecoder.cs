@@ -1,5 +1,6 @@
 using Sluice.Cli.Support.Java;
 using Sluice.Cli.Support.LogFiles;
+using Sluice.Inspection;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;

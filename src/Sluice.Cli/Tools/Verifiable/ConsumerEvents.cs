@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Sluice.Cli.Support.Java;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Tools.Verifiable;
 
@@ -99,6 +99,6 @@ internal sealed class ConsumerEvents(EventLog events)
         json.WritePropertyName(name);
         if (bytes is null) json.WriteNullValue();
         else if (!bytes.AsSpan().ContainsAnyExceptInRange((byte)0, (byte)'~')) json.WriteStringValue(bytes);
-        else json.WriteRawValue(JavaText.QuoteJson(Encoding.UTF8.GetString(bytes)));
+        else json.WriteRawValue(JsonLiterals.Quote(Encoding.UTF8.GetString(bytes)));
     }
 }

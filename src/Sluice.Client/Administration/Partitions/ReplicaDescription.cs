@@ -5,4 +5,11 @@ namespace Sluice;
 /// <param name="SizeBytes">The size of its files.</param>
 /// <param name="OffsetLag">How many records it is behind: the leader, or the copy that it will replace.</param>
 /// <param name="IsFuture">True for a copy that will replace the one in another directory of the broker.</param>
-public sealed record ReplicaDescription(TopicPartition Partition, long SizeBytes, long OffsetLag, bool IsFuture);
+public sealed record ReplicaDescription(TopicPartition Partition, long SizeBytes, long OffsetLag, bool IsFuture)
+{
+    /// <summary>
+    /// The size of the older records that are only in tiered storage, and so not in <see cref="SizeBytes"/>. It is null while the broker
+    /// has not listed the store. Apache Kafka doesn't tell it, so there it is 0.
+    /// </summary>
+    public long? TieredBytes { get; init; } = 0;
+}

@@ -25,7 +25,7 @@ internal sealed class DescribeLogDirsHandler(
         NamedPartitions? wanted = request.Topics is null ? null : new();
         foreach (DescribeLogDirsRequestTopic topic in request.Topics ?? []) wanted!.Of(topic.Topic).UnionWith(topic.Partitions);
         var response = new DescribeLogDirsResponse();
-        foreach (LogDirectory directory in directories) response.Results.Add(Describe(directory, view, wanted));
+        foreach (LogDirectory directory in directories) response.Results.Add(Describe(directory, view, wanted, request.IncludeTiered));
         if (request.IncludeStorage) response.Storage = repairs.Describe(view);
         context.Respond(response);
     }
@@ -33,7 +33,7 @@ internal sealed class DescribeLogDirsHandler(
     protected override DescribeLogDirsResponse Refuse(DescribeLogDirsRequest request, ErrorCode error) =>
         new() { ErrorCode = (short)error };
 
-    private DescribeLogDirsResponseResult Describe(LogDirectory directory, BrokerView view, NamedPartitions? wanted)
+    private DescribeLogDirsResponseResult Describe(LogDirectory directory, BrokerView view, NamedPartitions? wanted, bool wantsTiered)
     {
         var result = new DescribeLogDirsResponseResult { LogDir = directory.Path, TotalBytes = -1, UsableBytes = -1 };
         if (directory.IsOffline)
@@ -46,19 +46,20 @@ internal sealed class DescribeLogDirsHandler(
         if (spaces[directory].Last is { } space) (result.TotalBytes, result.UsableBytes) = (space.TotalBytes, space.UsableBytes);
         foreach (HostedTopic topic in wanted?.Topics.Select(name => view.Topics.Find(name)).OfType<HostedTopic>() ?? view.Topics.Topics)
         {
-            List<DescribeLogDirsResponsePartition> partitions = Describe(directory, topic, wanted);
+            List<DescribeLogDirsResponsePartition> partitions = Describe(directory, topic, wanted, wantsTiered);
             if (partitions.Count > 0) result.Topics.Add(new DescribeLogDirsResponseTopic { Name = topic.Name, Partitions = partitions });
         }
         return result;
     }
 
-    private static List<DescribeLogDirsResponsePartition> Describe(LogDirectory directory, HostedTopic topic, NamedPartitions? wanted)
+    private static List<DescribeLogDirsResponsePartition> Describe(
+        LogDirectory directory, HostedTopic topic, NamedPartitions? wanted, bool wantsTiered)
     {
         List<DescribeLogDirsResponsePartition> partitions = [];
         for (int i = 0; i < topic.PartitionCount; i++)
         {
             if (topic[i] is not { } partition || wanted?.Contains(partition.Name) == false) continue;
-            var replica = new ReplicaInDirectory(directory);
+            var replica = new ReplicaInDirectory(directory, wantsTiered);
             partition.UseLog(ref replica, static (log, _, ref r) => r.Read(log));
             if (replica.Described is not { } described) continue;
             described.PartitionIndex = i;
@@ -68,7 +69,7 @@ internal sealed class DescribeLogDirsHandler(
     }
 
     /// <summary>A replica in one directory: the log itself, or its copy while it is being moved there.</summary>
-    private struct ReplicaInDirectory(LogDirectory directory)
+    private struct ReplicaInDirectory(LogDirectory directory, bool wantsTiered)
     {
         public DescribeLogDirsResponsePartition? Described { get; private set; }
 
@@ -78,6 +79,7 @@ internal sealed class DescribeLogDirsHandler(
             {
                 long lag = Math.Max(0, log.HighWatermark - log.LogEndOffset);
                 Described = new DescribeLogDirsResponsePartition { PartitionSize = log.SizeBytes, OffsetLag = lag };
+                if (wantsTiered && log.BeginsRemotely) Described.TieredSize = log.Remote?.RemoteOnlyBytes ?? -1;
             }
             else if (log.Future is { } copy && copy.Target == directory)
             {

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.IO.Compression;
-using Sluice.Cli.Support.LogFiles;
 using Sluice.Cli.Tools.Consoles;
 using Sluice.Coordination.Shards;
+using Sluice.Inspection;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
 using Xunit;

@@ -4,6 +4,7 @@ import { Button, Search, TextField } from "../ui";
 
 const labels = {
   text: "Text",
+  fields: "Fields",
   key: "Key",
   header: "Header",
   partition: "Partition",
@@ -59,6 +60,17 @@ export function Filters({ filter, onSearch, children }: { filter: Filter; onSear
       </div>
       {isOpen && (
         <div className="card filter-fields">
+          <TextField
+            {...bind("fields")}
+            className="mono"
+            placeholder='customer.city = "New York" and total > 10'
+            hint={
+              <>
+                Fields of a JSON value or key. Compare with <code>=</code>, <code>!=</code>, <code>&lt;</code>, <code>&lt;=</code>,{" "}
+                <code>&gt;</code>, <code>&gt;=</code>, or <code>~</code> for a part of a text.
+              </>
+            }
+          />
           <TextField {...bind("key")} placeholder="The whole key" />
           <TextField {...bind("header")} placeholder="name or name=value" />
           <TextField {...bind("since")} type="datetime-local" step="any" />

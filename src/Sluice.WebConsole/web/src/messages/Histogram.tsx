@@ -2,11 +2,19 @@ import { useState, type KeyboardEvent } from "react";
 import { format, setParams, useApi } from "../lib";
 import type { Filter } from "./Filters";
 import { topicApi } from "./message";
-import type { Spans } from "./types";
+import type { Order, Spans } from "./types";
 
-/** Shows messages over time. A jump only sets the end of the list; the bars keep their times unless the range has a start too. */
-export function Histogram({ topic, filter: { partition, since, until }, isLive }: { topic: string; filter: Filter; isLive: boolean }) {
-  const { data, error } = useApi<Spans>(topicApi(topic, "histogram"), { partition, since, until: since && until }, isLive ? 30_000 : 0);
+interface Props {
+  topic: string;
+  filter: Filter;
+  order: Order;
+  isLive: boolean;
+}
+
+/** Shows messages over time. A jump only sets where the list begins; the bars keep their times unless the range has its other end too. */
+export function Histogram({ topic, filter: { partition, since, until }, order, isLive }: Props) {
+  const range = order === "oldest" ? { since: until && since, until } : { since, until: since && until };
+  const { data, error } = useApi<Spans>(topicApi(topic, "histogram"), { partition, ...range }, isLive ? 30_000 : 0);
   const [pointed, setPointed] = useState<number>();
   if (error) return error.status >= 500 && <p className="muted">The histogram is missing. {error.message}</p>;
   if (!data) return <div className="card histogram" />;
@@ -19,7 +27,9 @@ export function Histogram({ topic, filter: { partition, since, until }, isLive }
   const timeOf = (span: number) => start + span * stepMs;
   const showTime = stepMs < 1000 ? format.exactTime : format.time;
   const description = `${showTime(timeOf(current))}: ${isEstimate ? "about" : "up to"} ${format.plural(counts[current], "message")}`;
-  const jump = (span: number) => setParams({ until: timeOf(span + 1) - 1, late: null, tail: null });
+  const jump = (span: number) =>
+    setParams(order === "oldest" ? { since: timeOf(span) } : { until: timeOf(span + 1) - 1, late: null, tail: null });
+  const isOutside = (span: number) => (until !== "" && timeOf(span) > Number(until)) || timeOf(span + 1) <= Number(since);
 
   function onKeyDown(event: KeyboardEvent) {
     const target = { ArrowLeft: current - 1, ArrowDown: current - 1, ArrowRight: current + 1, ArrowUp: current + 1, Home: 0, End: last }[
@@ -51,7 +61,7 @@ export function Histogram({ topic, filter: { partition, since, until }, isLive }
           <div
             key={span}
             data-pointed={pointed !== undefined && span === current}
-            data-later={until !== "" && timeOf(span) > Number(until)}
+            data-outside={isOutside(span)}
             onMouseEnter={() => setPointed(span)}
             onClick={() => jump(span)}
           >

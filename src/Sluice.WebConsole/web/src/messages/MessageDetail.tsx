@@ -1,19 +1,31 @@
 import { useState } from "react";
 import { change, format, navigate, topicPath } from "../lib";
+import { DeleteRecordsDialog } from "../topics/DeleteRecordsDialog";
 import { Button, CopyButton, FormDialog, Notice, toast } from "../ui";
 import { decode, formats, indentJson, isCut, loadedSize } from "./decode";
 import { isWhole, loadWhole, makeDraft, messagePath, topicApi } from "./message";
+import { chooseFields, dumpBytes, present } from "./present";
 import type { Field, Message, Receipt } from "./types";
 
 /** A browser needs seconds to lay out more. Copying and exporting get everything. */
 const maxShownCharacters = 1 << 20;
 
-export function MessageDetail({ topic, preview, keyAs, valueAs }: { topic: string; preview: Message; keyAs: string; valueAs: string }) {
+interface Props {
+  topic: string;
+  isInternal: boolean;
+  preview: Message;
+  keyAs: string;
+  valueAs: string;
+}
+
+export function MessageDetail({ topic, isInternal, preview, keyAs, valueAs }: Props) {
   const [message, setMessage] = useState(preview);
   const [error, setError] = useState<Error>();
   const [confirms, setConfirms] = useState(false);
-  const { partition, offset, key, value, headers, headerCount } = message;
-  const show = (field: Field | null) => (field ? decode(field).text + (isCut(field) ? "…" : "") : <i className="muted">null</i>);
+  const [deleting, setDeleting] = useState(false);
+  const { partition, offset, headers, headerCount } = message;
+  const { key, value } = chooseFields(message, keyAs, valueAs);
+  const show = (field: Field | null) => (field ? showHeader(field) + (isCut(field) ? "…" : "") : <i className="muted">null</i>);
   const edit = (whole: Message) => navigate(topicPath(topic, "produce"), { state: makeDraft(whole) });
 
   function withWhole(use: (whole: Message) => void) {
@@ -28,8 +40,8 @@ export function MessageDetail({ topic, preview, keyAs, valueAs }: { topic: strin
 
   return (
     <div className="message-detail">
-      {key && <Content title="Key" field={key} as={keyAs} />}
-      {value && <Content title="Value" field={value} as={valueAs} />}
+      {key && <Content title="Key" field={key} stored={message.key!} as={keyAs} />}
+      {value && <Content title="Value" field={value} stored={message.value!} as={valueAs} />}
       {headerCount > 0 && (
         <div>
           <strong>Headers</strong>{" "}
@@ -51,14 +63,26 @@ export function MessageDetail({ topic, preview, keyAs, valueAs }: { topic: strin
             Load the rest
           </Button>
         )}
-        <Button changes onClick={() => setConfirms(true)}>
-          Send again
-        </Button>
-        <Button changes onClick={() => withWhole(edit)}>
-          Edit and send
-        </Button>
+        {!isInternal && (
+          <>
+            <Button changes onClick={() => setConfirms(true)}>
+              Send again
+            </Button>
+            <Button changes onClick={() => withWhole(edit)}>
+              Edit and send
+            </Button>
+          </>
+        )}
         <CopyButton label="Copy link" text={location.origin + messagePath(topic, message, { keyAs, valueAs })} />
+        {!isInternal && (
+          <div className="actions">
+            <Button kind="quiet" icon="erase" changes onClick={() => setDeleting(true)}>
+              Delete older records
+            </Button>
+          </div>
+        )}
       </div>
+      {deleting && <DeleteRecordsDialog topic={topic} before={message} onClose={() => setDeleting(false)} />}
       {confirms && (
         <FormDialog title="Send this message again?" submit="Send" onSubmit={sendAgain} onClose={() => setConfirms(false)}>
           <p>
@@ -71,23 +95,41 @@ export function MessageDetail({ topic, preview, keyAs, valueAs }: { topic: strin
   );
 }
 
-function Content({ title, field, as }: { title: string; field: Field; as: string }) {
-  const { text, format: found } = decode(field, as);
-  const shown = found === "json" && text.length < maxShownCharacters ? indentJson(text) : text;
+/** A header has one line, in which only some of its bytes must not pass for all. */
+function showHeader(field: Field) {
+  const { text, schemaId } = present(field);
+  return schemaId === undefined ? text : decode(field).text;
+}
+
+function Content({ title, field, stored, as }: { title: string; field: Field; stored: Field; as: string }) {
+  const { text, format: found, schemaId, words } = present(field, as);
+  const indented = found === "json" && text.length < maxShownCharacters ? indentJson(text) : text;
+  const shown = found === "hex" ? dumpBytes(field, maxShownCharacters) : indented;
   const labelOf = (name: string) => formats.find(one => one.value === name)?.label;
   const facts = [
+    schemaId !== undefined && `Schema ${schemaId}`,
     as && as !== found && as !== "auto" && !isCut(field) ? `${labelOf(found)}, not ${labelOf(as)}` : labelOf(found),
-    isCut(field) ? `the first ${format.bytes(loadedSize(field))} of ${format.bytes(field.size)}` : format.bytes(field.size),
+    field !== stored && `decoded from ${format.bytes(stored.size)}`,
+    isCut(field)
+      ? `the first ${format.bytes(loadedSize(field))} of ${format.bytes(field.size)}`
+      : field === stored && format.bytes(field.size),
     shown.length > maxShownCharacters && "too long to show in full; copy or export it",
   ];
+  const copy = schemaId === undefined ? decode(field, as).text : text;
   return (
     <div>
       <div className="toolbar">
         <strong>{title}</strong>
         <small>{facts.filter(Boolean).join(" · ")}</small>
-        {!isCut(field) && <CopyButton label={`Copy ${title.toLowerCase()}`} text={text} />}
+        {!isCut(field) && <CopyButton label={`Copy ${title.toLowerCase()}`} text={copy} />}
       </div>
-      <pre role="group" aria-label={title} tabIndex={0}>
+      {words && (
+        <pre role="group" aria-label={`Readable text in the ${title.toLowerCase()}`} tabIndex={0}>
+          <small>Readable text </small>
+          {words.slice(0, maxShownCharacters)}
+        </pre>
+      )}
+      <pre role="group" aria-label={title} tabIndex={0} data-format={found}>
         {shown.slice(0, maxShownCharacters)}
       </pre>
     </div>

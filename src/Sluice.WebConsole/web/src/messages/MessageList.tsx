@@ -5,10 +5,19 @@ import { formats } from "./decode";
 import type { Filter } from "./Filters";
 import { exportMessages } from "./message";
 import { MessageTable } from "./MessageTable";
+import type { Order } from "./types";
 import { useMessages } from "./useMessages";
 
-export function MessageList({ topic, filter, isLive }: { topic: string; filter: Filter; isLive: boolean }) {
-  const { runs, notes, totals, loading, live, error, loadMore } = useMessages(topic, filter, isLive);
+interface Props {
+  topic: string;
+  isInternal: boolean;
+  filter: Filter;
+  order: Order;
+  isLive: boolean;
+}
+
+export function MessageList({ topic, isInternal, filter, order, isLive }: Props) {
+  const { runs, notes, totals, loading, live, error, loadMore } = useMessages(topic, { ...filter, order }, isLive);
   const [tail] = useParam("tail");
   const [keyAs, setKeyAs] = useParam("keyAs", "auto");
   const [valueAs, setValueAs] = useParam("valueAs", "auto");
@@ -33,7 +42,7 @@ export function MessageList({ topic, filter, isLive }: { topic: string; filter: 
   function save() {
     if (exporting === true) return;
     setExporting(true);
-    exportMessages(topic, messages).then(() => setExporting(false), setExporting);
+    exportMessages(topic, order === "oldest" ? messages : messages.toReversed()).then(() => setExporting(false), setExporting);
   }
 
   return (
@@ -71,6 +80,8 @@ export function MessageList({ topic, filter, isLive }: { topic: string; filter: 
       {!isEmpty ? (
         <MessageTable
           topic={topic}
+          isInternal={isInternal}
+          order={order}
           runs={runs}
           loading={loading}
           loadMore={loadMore}

@@ -1,12 +1,20 @@
 import { Fragment, memo, useState, type MouseEvent } from "react";
 import { format, preferences, setParams, useParam } from "../lib";
 import { Badge, Button } from "../ui";
-import { decode, isCut } from "./decode";
 import { MessageDetail } from "./MessageDetail";
-import type { Field, Message } from "./types";
+import { chooseFields } from "./present";
+import { DecodedKey, Preview } from "./Preview";
+import type { Message, Order } from "./types";
 import type { Run } from "./useMessages";
 
+interface Rows {
+  topic: string;
+  isInternal: boolean;
+  startsOpen: boolean;
+}
+
 interface Paging {
+  order: Order;
   loading: boolean;
   loadMore: (run: Run) => void;
 }
@@ -16,12 +24,12 @@ const columns = ["Time", "Partition", "Offset", "Key", "Value", "Size"];
 /** Whoever looks closer at a row doesn't want it to move away. */
 const pauseTail = () => new URLSearchParams(location.search).get("tail") === "live" && setParams({ tail: "paused" });
 
-export function MessageTable({ topic, runs, startsOpen, ...paging }: { topic: string; runs: Run[]; startsOpen: boolean } & Paging) {
+export function MessageTable({ topic, isInternal, runs, startsOpen, ...paging }: { runs: Run[] } & Rows & Paging) {
   return (
     <div className="table">
       <div className="table-scroll" role="group" aria-label="Messages" tabIndex={0}>
-        <table className="messages">
-          <caption className="visually-hidden">Messages, the newest first</caption>
+        <table className="messages" data-internal={isInternal}>
+          <caption className="visually-hidden">Messages, the {paging.order} first</caption>
           <thead>
             <tr>
               {columns.map(title => (
@@ -35,7 +43,7 @@ export function MessageTable({ topic, runs, startsOpen, ...paging }: { topic: st
             {runs.map(run => (
               <Fragment key={run.id}>
                 {run.messages.map((message, index) => (
-                  <Row key={index} topic={topic} message={message} startsOpen={startsOpen} />
+                  <Row key={index} topic={topic} isInternal={isInternal} message={message} startsOpen={startsOpen} />
                 ))}
                 <Gap run={run} {...paging} />
               </Fragment>
@@ -47,12 +55,14 @@ export function MessageTable({ topic, runs, startsOpen, ...paging }: { topic: st
   );
 }
 
-const Row = memo(function Row({ topic, message, startsOpen }: { topic: string; message: Message; startsOpen: boolean }) {
+const Row = memo(function Row({ topic, isInternal, message, startsOpen }: { message: Message } & Rows) {
   const [isOpen, setIsOpen] = useState(startsOpen);
   const [keyAs] = useParam("keyAs");
   const [valueAs] = useParam("valueAs");
   preferences.use();
-  const { time, partition, offset, key, value, problem } = message;
+  const { time, partition, offset, problem } = message;
+  const { key, value } = chooseFields(message, keyAs, valueAs);
+  const Key = key === message.key ? Preview : DecodedKey;
 
   function toggle(event: MouseEvent) {
     if (getSelection()?.type === "Range" && !(event.target as Element).closest("button")) return;
@@ -70,34 +80,25 @@ const Row = memo(function Row({ topic, message, startsOpen }: { topic: string; m
         </td>
         <td className="numeric">{partition}</td>
         <td className="numeric">{offset}</td>
-        <td>{key ? <Preview field={key} as={keyAs} /> : <span className="muted">–</span>}</td>
+        <td>{key ? <Key field={key} as={keyAs} /> : <span className="muted">–</span>}</td>
         <td>
           {problem ? <Badge tone="bad">Batch not shown</Badge> : value ? <Preview field={value} as={valueAs} /> : <Badge>Tombstone</Badge>}
         </td>
-        <td className="numeric muted">{format.bytes(value?.size)}</td>
+        <td className="numeric muted">{format.bytes(message.value?.size)}</td>
       </tr>
       {isOpen && (
         <tr className="detail">
-          <td colSpan={columns.length}>{problem ?? <MessageDetail topic={topic} preview={message} keyAs={keyAs} valueAs={valueAs} />}</td>
+          <td colSpan={columns.length}>
+            {problem ?? <MessageDetail topic={topic} isInternal={isInternal} preview={message} keyAs={keyAs} valueAs={valueAs} />}
+          </td>
         </tr>
       )}
     </>
   );
 });
 
-function Preview({ field, as }: { field: Field; as: string }) {
-  if (field.size === 0) return <Badge>Empty</Badge>;
-  const { text, format } = decode(field, as);
-  return (
-    <>
-      {format === "hex" && <small>hex </small>}
-      <code>{text.length > 200 || isCut(field) ? `${text.slice(0, 200)}…` : text}</code>
-    </>
-  );
-}
-
 /** Says what is missing below a run. The button stays when all is loaded, so that it keeps the focus. */
-function Gap({ run, loading, loadMore }: { run: Run } & Paging) {
+function Gap({ run, order, loading, loadMore }: { run: Run } & Paging) {
   const [wasUsed, setWasUsed] = useState(false);
   const missing = run.remaining + run.passed;
   const isOfTail = run.id > 0;
@@ -115,7 +116,7 @@ function Gap({ run, loading, loadMore }: { run: Run } & Paging) {
         <div className="toolbar">
           {(run.cursor || wasUsed) && (
             <Button aria-disabled={loading || !run.cursor} onClick={load}>
-              {isOfTail ? "Load skipped" : "Load older"}
+              {isOfTail ? "Load skipped" : order === "oldest" ? "Load newer" : "Load older"}
             </Button>
           )}
           {missing === 0 && wasUsed && "Nothing more to load. "}

@@ -1,14 +1,25 @@
 import { useState } from "react";
-import { href, useAddress, useParam, useShortcut } from "../lib";
-import { Button } from "../ui";
+import { href, setParams, useAddress, useParam, useShortcut } from "../lib";
+import { deletions } from "../topics/DeleteRecordsDialog";
+import { Button, Select } from "../ui";
 import { Filters, readFilter } from "./Filters";
 import { Histogram } from "./Histogram";
 import { MessageList } from "./MessageList";
 import "./messages.css";
 
-export function MessagesTab({ topic }: { topic: string }) {
+const orders = [
+  { value: "newest", label: "Newest first" },
+  { value: "oldest", label: "Oldest first" },
+];
+
+export function MessagesTab({ topic, isInternal }: { topic: string; isInternal: boolean }) {
   const filter = readFilter(useAddress().searchParams);
   const [tail, setTail] = useParam("tail");
+  // Whoever names a start wants to read from there.
+  const usualOrder = filter.fromOffset || filter.since ? "oldest" : "newest";
+  const [chosenOrder] = useParam("order", usualOrder);
+  const order = chosenOrder === "oldest" && !tail ? "oldest" : "newest";
+  const deleted = deletions.use();
   const [loads, setLoads] = useState(0);
   const hasEnd = Boolean(filter.until || filter.toOffset);
   const isLive = tail === "live" && !hasEnd;
@@ -19,6 +30,12 @@ export function MessagesTab({ topic }: { topic: string }) {
   return (
     <div className="stack">
       <Filters filter={filter} onSearch={reload}>
+        <Select
+          label="Order"
+          options={orders}
+          value={order}
+          onChange={to => setParams({ order: to === usualOrder ? null : to, tail: null })}
+        />
         <Button onClick={reload}>Refresh</Button>
         <Button
           kind="primary"
@@ -31,8 +48,15 @@ export function MessagesTab({ topic }: { topic: string }) {
           {isLive ? "Pause" : tail === "paused" ? "Resume" : "Live tail"}
         </Button>
       </Filters>
-      <Histogram key={loads} topic={topic} filter={filter} isLive={isLive} />
-      <MessageList key={href(topic, { ...filter, loads })} topic={topic} filter={filter} isLive={isLive} />
+      <Histogram key={loads} topic={topic} filter={filter} order={order} isLive={isLive} />
+      <MessageList
+        key={href(topic, { ...filter, order, loads, deleted })}
+        topic={topic}
+        isInternal={isInternal}
+        filter={filter}
+        order={order}
+        isLive={isLive}
+      />
     </div>
   );
 }

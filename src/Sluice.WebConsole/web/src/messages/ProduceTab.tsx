@@ -4,10 +4,13 @@ import { Button, Checkbox, Form, Link, Notice, Select, TextArea, TextField } fro
 import { formats } from "./decode";
 import { messagePath, topicApi } from "./message";
 import "./messages.css";
+import { showLetters } from "./present";
 import type { Draft, DraftField, Receipt } from "./types";
 
 const blank: DraftField = { text: "", format: "text" };
 const writable = formats.filter(({ value }) => ["text", "json", "hex"].includes(value));
+
+const isSame = (one: DraftField, other: DraftField) => one.text === other.text && (one.format === "hex") === (other.format === "hex");
 
 export function ProduceTab({ topic }: { topic: string }) {
   const [original] = useState(passedState as Draft | undefined);
@@ -15,10 +18,15 @@ export function ProduceTab({ topic }: { topic: string }) {
   const [value, setValue] = useState(original?.value ?? blank);
   const [headers, setHeaders] = useState(original?.headers ?? []);
   const [tombstone, setTombstone] = useState(original?.value === null);
-  const [partition, setPartition] = useState("");
+  const [chosenPartition, setPartition] = useState<string>();
   const [count, setCount] = useState("1");
   const [receipt, setReceipt] = useState<Receipt>();
   const readOnly = useSession()?.readOnly;
+  // Other producers choose other partitions for a key, so a replacement must go where the original is.
+  const keepsPartition = original && chosenPartition === undefined && isSame(key, original.key ?? blank);
+  const partition = keepsPartition ? String(original.partition) : (chosenPartition ?? "");
+  // Until the value is edited, it keeps its bytes.
+  const shownValue = value === original?.value && value.format === "json" ? showLetters(value.text) : value.text;
 
   async function send() {
     setReceipt(undefined);
@@ -55,7 +63,7 @@ export function ProduceTab({ topic }: { topic: string }) {
               label="Value"
               rows={6}
               disabled={tombstone}
-              value={value.text}
+              value={shownValue}
               onChange={text => setValue({ ...value, text })}
               onKeyDown={onKeyDown}
               hint="Ctrl+Enter sends. In the format JSON, it is checked first."
@@ -76,7 +84,15 @@ export function ProduceTab({ topic }: { topic: string }) {
           />
           <HeaderFields headers={headers} onChange={setHeaders} />
           <div className="field-row">
-            <TextField label="Partition" type="number" min={0} placeholder="Chosen by the key" value={partition} onChange={setPartition} />
+            <TextField
+              label="Partition"
+              type="number"
+              min={0}
+              placeholder="Chosen by the key"
+              hint={keepsPartition && "That of the original, unless you change the key."}
+              value={partition}
+              onChange={setPartition}
+            />
             <TextField label="Number of messages" type="number" required min={1} max={1000} value={count} onChange={setCount} />
           </div>
         </Form>

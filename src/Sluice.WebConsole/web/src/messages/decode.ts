@@ -40,7 +40,7 @@ export function indentJson(json: string): string {
   });
 }
 
-function isJson(text: string) {
+export function isJson(text: string) {
   try {
     JSON.parse(text);
     return true;
@@ -49,7 +49,7 @@ function isJson(text: string) {
   }
 }
 
-function readBytes(field: Field) {
+export function readBytes(field: Field) {
   const binary = atob(field.bytes);
   return new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
 }

@@ -7,8 +7,8 @@ export const topicApi = (topic: string, part: string) => `topics/${encodeURIComp
 export const messagePath = (topic: string, { partition, offset }: Place, formats = {}) =>
   href(topicPath(topic, "messages"), { partition, fromOffset: offset, toOffset: offset, ...formats });
 
-const listFields = ({ key, value, headers }: Message) =>
-  [key, value, ...headers.flatMap(header => [header.key, header.value])].filter(field => field !== null);
+const listFields = ({ key, value, headers, decodedKey, decodedValue }: Message) =>
+  [key, value, ...headers.flatMap(header => [header.key, header.value]), decodedKey, decodedValue].filter(field => field !== null);
 
 export const isWhole = (message: Message) => message.headers.length === message.headerCount && !listFields(message).some(isCut);
 
@@ -32,10 +32,10 @@ export async function loadWhole(topic: string, message: Message): Promise<Messag
   return whole;
 }
 
-/** Saves messages as `sluice consume --json` prints them. The oldest comes first, so that `sluice produce --json` keeps their order. */
-export async function exportMessages(topic: string, newestFirst: Message[]) {
+/** Saves messages as `sluice consume --json` prints them. The oldest must come first, so that `sluice produce --json` keeps their order. */
+export async function exportMessages(topic: string, oldestFirst: Message[]) {
   const lines = [];
-  for (const message of newestFirst.toReversed()) {
+  for (const message of oldestFirst) {
     if (message.problem) throw new Error(`Nothing was exported. ${message.problem}`);
     lines.push(`${writeLine(topic, await loadWhole(topic, message))}\n`);
   }
@@ -61,13 +61,14 @@ function writeLine(topic: string, { partition, offset, time, key, value, headers
 }
 
 /** Fills the form for producing. Text that its fields or its placeholders would change becomes hex. */
-export function makeDraft({ key, value, headers }: Message): Draft {
+export function makeDraft({ partition, key, value, headers }: Message): Draft {
   const write = (field: Field | null, lineEnds = /[\r\n]/) => {
     if (!field) return null;
     const decoded = decode(field);
     return lineEnds.test(decoded.text) || /\{\{(uuid|now|seq)\}\}/.test(decoded.text) ? decode(field, "hex") : decoded;
   };
   return {
+    partition,
     key: write(key),
     value: write(value, /\r/),
     headers: headers.map(header => ({ key: decode(header.key, "text").text, value: write(header.value) })),

@@ -17,6 +17,9 @@ export interface Message extends Place {
   value: Field | null;
   headers: { key: Field; value: Field | null }[];
   headerCount: number;
+  /** Records of internal topics are also there as JSON. */
+  decodedKey: Field | null;
+  decodedValue: Field | null;
   /** If it is set, this stands for a whole batch that can't be shown. */
   problem: string | null;
 }
@@ -33,6 +36,8 @@ export interface MessagePage {
   notes: string[];
 }
 
+export type Order = "newest" | "oldest";
+
 export interface Spans {
   start: number;
   stepMs: number;
@@ -46,6 +51,7 @@ export interface DraftField {
 }
 
 export interface Draft {
+  partition: number;
   key: DraftField | null;
   value: DraftField | null;
   headers: { key: string; value: DraftField | null }[];

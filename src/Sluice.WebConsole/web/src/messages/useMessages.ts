@@ -33,7 +33,7 @@ export function useMessages(topic: string, filter: Query, isLive: boolean) {
     try {
       for (let scans = 0, limit = pageSize; scans === 0 || (cursor && limit > 0 && scans < maxScans); scans++) {
         const page = await get<MessagePage>(topicApi(topic, "messages"), { ...filter, cursor, limit }, signal);
-        if (cursor) setRuns(old => old.map(run => (run.id === id ? extend(run, page) : run)));
+        if (cursor) onNextPage(id, page);
         else onFirstPage(page);
         cursor = page.cursor;
         limit -= page.messages.length;
@@ -49,6 +49,11 @@ export function useMessages(topic: string, filter: Query, isLive: boolean) {
     position.current = page.position;
     setNotes(page.notes);
     setRuns([{ ...page, id: 0, passed: 0 }]);
+  }
+
+  function onNextPage(id: number, page: MessagePage) {
+    setNotes(old => [...new Set([...old, ...page.notes])]);
+    setRuns(old => old.map(run => (run.id === id ? extend(run, page) : run)));
   }
 
   function onTail(page: MessagePage) {

@@ -1,6 +1,7 @@
 import { useState } from "react";
 import { change, cli, distance, format, type Offset } from "../lib";
 import { Badge, Button, FormDialog, Freshness, Link, Notice, Table, TextField, toast, type Column } from "../ui";
+import { withTiered } from "./columns";
 import type { Partition, TopicDetails, TopicRow } from "./types";
 
 const figure = (title: string, value: (partition: Partition) => Offset | null): Column<Partition> => ({
@@ -41,7 +42,13 @@ export function PartitionsTab({ topic, id, partitions, freshness }: TopicDetails
           )}
         </div>
       </div>
-      <Table caption={`Partitions of ${topic.name}`} columns={columns} rows={partitions} rowKey={partition => partition.id} pageSize={50} />
+      <Table
+        caption={`Partitions of ${topic.name}`}
+        columns={withTiered(columns, partitions)}
+        rows={partitions}
+        rowKey={partition => partition.id}
+        pageSize={50}
+      />
       <Freshness of={freshness} />
       {adding && <AddPartitionsDialog topic={topic} onClose={() => setAdding(false)} />}
     </>

@@ -6,13 +6,14 @@ import { ProduceTab } from "../messages/ProduceTab";
 import { Settings } from "../settings/Settings";
 import { Button, Loaded, Page, Stat, Stats, Tabs } from "../ui";
 import { TopicHealth } from "./columns";
+import { DeleteRecordsDialog } from "./DeleteRecordsDialog";
 import { DeleteTopicDialog } from "./DeleteTopicDialog";
 import { GroupsTab } from "./GroupsTab";
 import { PartitionsTab } from "./PartitionsTab";
 import type { TopicDetails, TopicRow } from "./types";
 
 const tabs: { id: string; label: string; draw: (details: TopicDetails) => ReactNode }[] = [
-  { id: "messages", label: "Messages", draw: ({ topic }) => <MessagesTab topic={topic.name} /> },
+  { id: "messages", label: "Messages", draw: ({ topic }) => <MessagesTab topic={topic.name} isInternal={topic.isInternal} /> },
   { id: "produce", label: "Produce", draw: ({ topic }) => <ProduceTab topic={topic.name} /> },
   { id: "partitions", label: "Partitions", draw: details => <PartitionsTab {...details} /> },
   { id: "groups", label: "Groups", draw: details => <GroupsTab {...details} /> },
@@ -22,7 +23,7 @@ const tabs: { id: string; label: string; draw: (details: TopicDetails) => ReactN
 
 export function TopicPage({ topic, tab }: { topic: string; tab?: string }) {
   const details = useApi<TopicDetails>(`topics/${encodeURIComponent(topic)}`);
-  const [deleting, setDeleting] = useState(false);
+  const [deleting, setDeleting] = useState<"records" | "topic">();
   const current = tabs.find(({ id }) => id === tab) ?? tabs[0];
   const row = details.data?.topic;
 
@@ -37,9 +38,14 @@ export function TopicPage({ topic, tab }: { topic: string; tab?: string }) {
       actions={
         row &&
         !row.isInternal && (
-          <Button kind="quiet" icon="trash" changes onClick={() => setDeleting(true)}>
-            Delete topic
-          </Button>
+          <>
+            <Button kind="quiet" icon="erase" changes onClick={() => setDeleting("records")}>
+              Delete records
+            </Button>
+            <Button kind="quiet" icon="trash" changes onClick={() => setDeleting("topic")}>
+              Delete topic
+            </Button>
+          </>
         )
       }
     >
@@ -56,7 +62,10 @@ export function TopicPage({ topic, tab }: { topic: string; tab?: string }) {
           </>
         )}
       </Loaded>
-      {row && deleting && <DeleteTopicDialog topic={row} onDeleted={() => navigate("/topics")} onClose={() => setDeleting(false)} />}
+      {deleting === "records" && <DeleteRecordsDialog topic={topic} onClose={() => setDeleting(undefined)} />}
+      {row && deleting === "topic" && (
+        <DeleteTopicDialog topic={row} onDeleted={() => navigate("/topics")} onClose={() => setDeleting(undefined)} />
+      )}
     </Page>
   );
 }
@@ -65,7 +74,11 @@ function Figures({ topic }: { topic: TopicRow }) {
   return (
     <Stats>
       <Stat label="Records" value={format.count(topic.records)} />
-      <Stat label="Size" value={format.bytes(topic.sizeBytes)} />
+      <Stat
+        label="Size"
+        value={format.bytes(topic.sizeBytes)}
+        note={topic.tieredBytes ? `${format.bytes(topic.tieredBytes)} of it tiered` : null}
+      />
       <Stat label="Produced" value={format.rate(topic.recordsPerSecond)} />
       <Stat label="Partitions" value={format.count(topic.partitions)} />
       <Stat label="Replicas" value={topic.replicationFactor} />

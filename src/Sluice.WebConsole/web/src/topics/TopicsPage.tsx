@@ -1,7 +1,7 @@
 import { useState } from "react";
 import { cli, format, useApi, useList, useParam, type Paged } from "../lib";
 import { actionsColumn, Button, Checkbox, Freshness, Loaded, Page, Search, Table, type Column } from "../ui";
-import { topicColumns } from "./columns";
+import { topicColumns, withTiered } from "./columns";
 import { CreateTopic, NoTopics } from "./CreateTopic";
 import { DeleteTopicDialog } from "./DeleteTopicDialog";
 import type { TopicRow } from "./types";
@@ -31,7 +31,7 @@ export function TopicsPage() {
           <>
             <Table
               caption="Topics"
-              columns={[...topicColumns, actions]}
+              columns={[...withTiered(topicColumns, items), actions]}
               rows={items}
               rowKey={topic => topic.name}
               list={list}

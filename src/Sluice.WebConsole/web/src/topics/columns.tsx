@@ -22,6 +22,12 @@ export const topicColumns: Column<TopicRow>[] = [
   { title: "Worst lag", sort: "lag", numeric: true, cell: topic => format.count(topic.lag) },
 ];
 
+/** Adds the part of the size that is only in tiered storage, if any row has some. */
+export function withTiered<T extends Pick<TopicRow, "tieredBytes">>(columns: Column<T>[], rows: T[]): Column<T>[] {
+  const tiered: Column<T> = { title: "Of it tiered", numeric: true, cell: row => format.bytes(row.tieredBytes) };
+  return rows.some(row => row.tieredBytes) ? columns.flatMap(column => (column.title === "Size" ? [column, tiered] : column)) : columns;
+}
+
 export function TopicHealth({ topic: { warnings, isFailing } }: { topic: TopicRow }) {
   return warnings.length === 0 ? (
     <Badge tone="good">In sync</Badge>

@@ -9,6 +9,8 @@ export interface TopicRow {
   replicationFactor: number;
   records: number | null;
   sizeBytes: number | null;
+  /** The part of the size that is only in tiered storage. */
+  tieredBytes: number | null;
   recordsPerSecond: number | null;
   groups: number;
   lag: number | null;
@@ -25,6 +27,8 @@ export interface Partition {
   start: Offset | null;
   end: Offset | null;
   sizeBytes: number | null;
+  /** The part of the size that is only in tiered storage. */
+  tieredBytes: number | null;
 }
 
 export interface TopicDetails {

@@ -13,6 +13,7 @@ const paths = {
   plus: "M8 3v10M3 8h10",
   close: "M4 4l8 8M12 4l-8 8",
   trash: "M2.5 4h11M6 4V2h4v2M4 4l.5 10h7L12 4",
+  erase: "M5.5 3.5H14v9H5.5L1.5 8zM7.5 6l4 4M11.5 6l-4 4",
   check: "M3 8.5l3.5 3.5L13 4.5",
   warning: "M8 2l6.5 11.5h-13zM8 6.5V9M8 11.2v.1",
   info: "M8 14A6 6 0 108 2a6 6 0 000 12zM8 8v3M8 5.2v.1",

@@ -1,13 +1,14 @@
 using Sluice.Coordination.Shards;
+using Sluice.Protocol.Messages;
 using Sluice.Protocol.Wire;
 
-namespace Sluice.Cli.Support.LogFiles;
+namespace Sluice.Inspection;
 
 /// <summary>
 /// Reads the records of a coordinator's topic with the broker's codec. A broker skips a value of an unknown version. Here it is an error,
 /// and all errors have the words of Kafka's tools.
 /// </summary>
-internal static class CoordinatorLog
+public static class CoordinatorLog
 {
     /// <summary>Returns the type of the record with this key, even if it is unknown.</summary>
     public static short ReadType(ReadOnlySpan<byte> key) => ReadPrefix(key, "key");
@@ -25,6 +26,15 @@ internal static class CoordinatorLog
             ?? throw new WireFormatException($"Found an unknown record version {version} for {type} type");
     }
 
+    /// <summary>Returns the fields of the value as JSON, with subscriptions and assignments decoded, or null for a tombstone.</summary>
+    public static string? FormatValue(CoordinatorRecord record)
+    {
+        bool hasConsumers = record.Value is GroupMetadataValue { ProtocolType: "consumer" };
+        return record.Value is IFieldList value
+            ? RecordJson.Format(value, record.ValueVersion, hasConsumers ? FormatMemberField : null)
+            : null;
+    }
+
     private static short ReadPrefix(ReadOnlySpan<byte> bytes, string part) => bytes.Length >= sizeof(short)
         ? new WireReader(bytes).ReadInt16()
         : throw new WireFormatException($"Could not read version from {part}'s buffer.");
@@ -39,6 +49,25 @@ internal static class CoordinatorLog
         catch (WireFormatException e)
         {
             throw new WireFormatException($"Could not read record with version {version} from {part}'s buffer due to: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Consumers choose these bytes freely, so they may be malformed. Newer versions only add fields at the end.</summary>
+    private static string? FormatMemberField(string name, byte[] bytes)
+    {
+        (IMessage message, short highest) = name == "subscription"
+            ? ((IMessage)new ConsumerProtocolSubscription(), ConsumerProtocolSubscription.HighestVersion)
+            : (new ConsumerProtocolAssignment(), ConsumerProtocolAssignment.HighestVersion);
+        try
+        {
+            var reader = new WireReader(bytes);
+            short version = Math.Clamp(reader.ReadInt16(), (short)0, highest);
+            message.Read(ref reader, version);
+            return RecordJson.Format((IFieldList)message, version);
+        }
+        catch (WireFormatException)
+        {
+            return null;
         }
     }
 }

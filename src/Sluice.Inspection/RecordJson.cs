@@ -1,16 +1,15 @@
 using System.Collections;
 using System.Globalization;
 using System.Text;
-using Sluice.Cli.Support.Java;
 using Sluice.Protocol.Wire;
 
-namespace Sluice.Cli.Support.LogFiles;
+namespace Sluice.Inspection;
 
 /// <summary>
 /// Formats a persisted record as the JSON of Kafka's tools. <c>Utf8JsonWriter</c> cannot do that, because it escapes more characters and
 /// writes fractions in another way.
 /// </summary>
-internal sealed class RecordJson
+public sealed class RecordJson
 {
     private readonly StringBuilder _json = new();
     private readonly short _version;
@@ -57,11 +56,11 @@ internal sealed class RecordJson
         switch (value)
         {
             case null: _json.Append("null"); break;
-            case bool flag: _json.Append(JavaText.Format(flag)); break;
-            case double number when double.IsFinite(number): _json.Append(JavaText.Format(number)); break;
-            case double number: _json.Append(JavaText.QuoteJson(JavaText.Format(number))); break;
-            case string or Uuid: _json.Append(JavaText.QuoteJson(value.ToString()!)); break;
-            case byte[] bytes: _json.Append(JavaText.QuoteJson(Convert.ToBase64String(bytes))); break;
+            case bool flag: _json.Append(flag ? "true" : "false"); break;
+            case double number when double.IsFinite(number): _json.Append(JsonLiterals.FormatFloat(number)); break;
+            case double number: _json.Append(JsonLiterals.Quote(JsonLiterals.FormatFloat(number))); break;
+            case string or Uuid: _json.Append(JsonLiterals.Quote(value.ToString()!)); break;
+            case byte[] bytes: _json.Append(JsonLiterals.Quote(Convert.ToBase64String(bytes))); break;
             case IFieldList record: WriteObject(record); break;
             case IList items: WriteArray(items); break;
             default: _json.Append(CultureInfo.InvariantCulture, $"{value}"); break;

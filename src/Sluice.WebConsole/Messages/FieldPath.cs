@@ -1,0 +1,105 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+
+namespace Sluice.WebConsole.Messages;
+
+/// <summary>
+/// Finds a field in JSON, and tests what it holds. The path has names with dots between them, and a name may have dots of its own. An array
+/// stands for each of its elements, unless the path chooses one, as in <c>items[0].price</c>.
+/// </summary>
+internal sealed class FieldPath
+{
+    /// <summary>A zero byte and a schema id.</summary>
+    private const int FrameBytes = 5;
+
+    private readonly byte[] _path; // with a dot behind each name
+    private readonly byte[]? _lastName;
+    private readonly Func<JsonTokenType, ReadOnlySpan<byte>, bool> _test;
+    private bool? _result;
+
+    /// <param name="path">It may begin with <c>$.</c> or a dot, as in JSONPath and jq.</param>
+    /// <param name="test">Gets the kind of a value, and its text without quotes and escapes.</param>
+    public FieldPath(string path, Func<JsonTokenType, ReadOnlySpan<byte>, bool> test)
+    {
+        string[] names = [.. path.Split(['.', '[', ']']).Where(static name => name is not ("" or "$" or "*"))];
+        _path = Encoding.UTF8.GetBytes(string.Concat(names.Select(static name => name + '.')));
+        _lastName = names.Where(static name => !name.All(char.IsAsciiDigit)).Select(Encoding.UTF8.GetBytes).LastOrDefault();
+        _test = test;
+    }
+
+    /// <summary>Returns whether any value of the field passes the test, or null if there is no such field.</summary>
+    public bool? Test(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes is [0, _, _, _, _, ..]) bytes = bytes[FrameBytes..];
+        if (bytes.StartsWith(Encoding.UTF8.Preamble)) bytes = bytes[Encoding.UTF8.Preamble.Length..];
+
+        // The reader throws for what is no JSON, which would take far longer than these looks.
+        if (bytes.Trim(" \t\r\n"u8) is not ([(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'])) return null;
+        if (!bytes.Contains((byte)'\\') && bytes.IndexOf(_lastName) < 0) return null;
+        _result = null;
+        var json = new Utf8JsonReader(bytes, new JsonReaderOptions { MaxDepth = 200 });
+        try
+        {
+            json.Read();
+            Visit(ref json, _path);
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            // What came before the flaw counts, such as the fields before a NaN.
+        }
+        return _result;
+    }
+
+    /// <summary>Returns false if the path does not begin with the name. Otherwise it takes the name away.</summary>
+    private static bool TryFollow(scoped ReadOnlySpan<byte> name, ref ReadOnlySpan<byte> path)
+    {
+        if (!path.StartsWith(name) || !path[name.Length..].StartsWith((byte)'.')) return false;
+        path = path[(name.Length + 1)..];
+        return true;
+    }
+
+    /// <summary>Returns the text of a token. If it had escapes, the caller must return the array to the pool.</summary>
+    private static ReadOnlySpan<byte> ReadText(scoped ref Utf8JsonReader json, out byte[]? rented)
+    {
+        rented = json.ValueIsEscaped ? ArrayPool<byte>.Shared.Rent(json.ValueSpan.Length) : null;
+        return rented is null ? json.ValueSpan : rented.AsSpan(0, json.CopyString(rented));
+    }
+
+    private void Visit(ref Utf8JsonReader json, scoped ReadOnlySpan<byte> path)
+    {
+        if (path.IsEmpty)
+        {
+            _result = _test(json.TokenType, ReadText(ref json, out byte[]? rented));
+            if (rented is not null) ArrayPool<byte>.Shared.Return(rented);
+        }
+        if (json.TokenType == JsonTokenType.StartArray) VisitElements(ref json, path);
+        else if (json.TokenType == JsonTokenType.StartObject) VisitMembers(ref json, path);
+    }
+
+    private void VisitElements(ref Utf8JsonReader json, scoped ReadOnlySpan<byte> path)
+    {
+        bool choosesOne = int.TryParse(
+            path[..Math.Max(0, path.IndexOf((byte)'.'))], NumberStyles.None, CultureInfo.InvariantCulture, out int chosen);
+        if (choosesOne) path = path[(path.IndexOf((byte)'.') + 1)..];
+        for (int index = 0; _result != true && json.Read() && json.TokenType != JsonTokenType.EndArray; index++)
+        {
+            if (!choosesOne || index == chosen) Visit(ref json, path);
+            else json.Skip();
+        }
+    }
+
+    private void VisitMembers(ref Utf8JsonReader json, scoped ReadOnlySpan<byte> path)
+    {
+        while (_result != true && json.Read() && json.TokenType != JsonTokenType.EndObject)
+        {
+            ReadOnlySpan<byte> rest = path;
+            bool isOnPath = TryFollow(ReadText(ref json, out byte[]? rented), ref rest);
+            if (rented is not null) ArrayPool<byte>.Shared.Return(rented);
+            json.Read();
+            if (isOnPath) Visit(ref json, rest);
+            else json.Skip();
+        }
+    }
+}
