@@ -43,6 +43,11 @@ public abstract class Lane
     /// <summary>Stops a timer, if it is armed. Only this lane may call it.</summary>
     public abstract void Disarm(LaneTimer timer);
 
+    /// <summary>Says that the peer of this step needs long for its next request, so that it is cheaper to sleep than to spin.</summary>
+    public virtual void ExpectPause()
+    {
+    }
+
     /// <summary>Posts a delegate, from any thread. Returns false if the mailbox is full.</summary>
     public bool TryPost(Action<Lane> work) => TryPost(new Call(work));
 

@@ -66,6 +66,8 @@ internal abstract class MailboxLane(
 
     public override void Disarm(LaneTimer timer) => _wheel.Disarm(timer);
 
+    public override void ExpectPause() => EventsOfOnePeer = 0;
+
     /// <summary>How many of the last events belong to the same peer as the very last one, without another in between.</summary>
     protected long EventsOfOnePeer { get; private set; }
 

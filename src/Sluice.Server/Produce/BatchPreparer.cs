@@ -25,6 +25,9 @@ internal static class BatchPreparer
     /// </summary>
     public const long QuickWorkLimit = 8 << 20;
 
+    /// <summary>To fill and compress a batch of this size takes a producer longer than it takes to wake the loop.</summary>
+    private const int PauseBatchBytes = 2 * 1024;
+
     /// <summary>Compressed batches up to this size always get a try on the loop. Larger ones get it if their cost allows.</summary>
     private const int SmallBatchBytes = 64 * 1024;
 
@@ -50,6 +53,7 @@ internal static class BatchPreparer
         foreach (ref readonly ProducePartition slot in operation.Slots)
         {
             if (slot.Error != ErrorCode.None || slot.Header.Codec == CompressionType.None) continue;
+            if (slot.RecordsLength >= PauseBatchBytes) operation.Context.Loop.Lane.ExpectPause();
             if (slot.RecordsLength <= SmallBatchBytes) continue;
             long cost = (long)slot.RecordsLength * CostPerByte(slot.Header.Codec);
             stepCost += cost;
