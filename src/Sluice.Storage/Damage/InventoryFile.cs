@@ -14,7 +14,8 @@ namespace Sluice.Storage.Damage;
 /// <code>
 /// topic   | CRC-32C of the topic's id, for a folder whose partition.metadata is damaged
 /// segment | base offset | end offset | bytes | CRC-32C of the transaction index
-/// closed  | the same for the active segment at the last clean stop | CRC-32C of the leader epochs
+/// offsets | base offset | bytes | the sum of the last offsets of its batches, behind the line of a segment of a compacted log
+/// closed  | as a segment, for the active segment at the last clean stop | CRC-32C of the leader epochs
 /// epoch   | a leader epoch with flushed records | its first offset | the epoch before it, or itself
 /// damage  | first offset | end offset | 1 if it is certain, or 0
 /// replay  | the offset from which producers and transactions must be computed again
@@ -78,7 +79,8 @@ internal sealed class InventoryFile
         Line(directory, "topic", Crc32C.Compute(Encoding.ASCII.GetBytes($"{topicId}")));
 
     public static string LineOf(LogState state, ListedSegment one) =>
-        Line(state.Directory, "segment", one.BaseOffset, one.EndOffset, one.SizeBytes, one.AbortedSum);
+        Line(state.Directory, "segment", one.BaseOffset, one.EndOffset, one.SizeBytes, one.AbortedSum)
+        + (one.OffsetSum is { } sum ? Line(state.Directory, "offsets", one.BaseOffset, one.SizeBytes, sum) : "");
 
     public static string LineOf(LogState state, (ListedSegment Active, uint EpochSum) closed) => Line(
         state.Directory, "closed", closed.Active.BaseOffset, closed.Active.EndOffset, closed.Active.SizeBytes, closed.Active.AbortedSum,
@@ -116,6 +118,9 @@ internal sealed class InventoryFile
         {
             case ("segment", [var first, var end, <= int.MaxValue and var size, var sum]):
                 return Segments.TryAdd(first, new ListedSegment(first, end, (int)size, (uint)sum));
+            case ("offsets", [var first, var size, var sum]) when Segments.TryGetValue(first, out var listed) && listed.SizeBytes == size:
+                Segments[first] = listed with { OffsetSum = (uint)sum };
+                return true;
             case ("closed", [var first, var end, <= int.MaxValue and var size, var sum, var epochSum]):
                 bool isFirst = Closed is null;
                 Closed = (new ListedSegment(first, end, (int)size, (uint)sum), (uint)epochSum);

@@ -18,6 +18,13 @@ internal sealed class ReadCheck
     {
         (_segment, _offset, _wantedBytes) = (segment, offset, wantedBytes);
 
+        // Only all of its batches together can be compared with the sum of their offsets.
+        if (segment is { OffsetSum: not null, SizeBytes: <= MaxAheadBytes })
+        {
+            (_wantedBytes, _nextOffset) = (int.MaxValue, segment.BaseOffset);
+            return;
+        }
+
         // Only the batch before can show that an offset is too low. So the check begins one entry earlier than the search.
         int searched = Math.Clamp(segment.Segment.Offsets.PositionFor(offset), 0, segment.SizeBytes);
         From = Math.Clamp(segment.Segment.Offsets.PositionBefore(searched), 0, searched);

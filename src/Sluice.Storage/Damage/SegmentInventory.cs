@@ -162,8 +162,10 @@ internal sealed class SegmentInventory(LogState state)
     {
         LogSegment segment = state.Segments[index];
         uint sum = segment.Aborted.ComputeSum();
-        if (index < state.Segments.Count - 1) segment.Aborted.Entries.Checksum = sum;
-        return new ListedSegment(segment.BaseOffset, state.Segments.EndOffset(index, state.LogEndOffset), segment.SizeBytes, sum);
+        var listed = new ListedSegment(segment.BaseOffset, state.Segments.EndOffset(index, state.LogEndOffset), segment.SizeBytes, sum);
+        if (index == state.Segments.Count - 1) return listed;
+        segment.Aborted.Entries.Checksum = sum;
+        return state.Settings.IsCompact ? listed with { OffsetSum = segment.OffsetSum } : listed;
     }
 
     private void Append(string lines)

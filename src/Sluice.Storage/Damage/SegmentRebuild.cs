@@ -154,7 +154,8 @@ public sealed class SegmentRebuild : IDisposable
     /// </summary>
     private void DoubtCompaction(bool isSame)
     {
-        if (!_isCompacted || isSame || Lost.Count > 0 || !Array.Exists(_ranges, static range => range.IsCertain)) return;
+        bool wasDamaged = _faults.Length > 0 || Array.Exists(_ranges, static range => range.IsCertain);
+        if (!_isCompacted || isSame || Lost.Count > 0 || !wasDamaged) return;
         LogState state = _old.State;
         using (state.Lock.EnterScope())
         {

@@ -16,6 +16,7 @@ internal sealed class SegmentView
         (State, Segment, Folder, _version) = (state, state.Segments[index], state.Path, state.Version);
         (SizeBytes, EndOffset) = (Segment.SizeBytes, state.Segments.EndOffset(index, logEnd ?? state.LogEndOffset));
         (IsSealed, MustReachEnd) = (index < state.Segments.Count - 1, Segment.MustReachEnd);
+        OffsetSum = Segment.Listed is { } listed && listed.SizeBytes == SizeBytes ? listed.OffsetSum : null;
         ReadOnlySpan<EpochEntry> epochs = state.Epochs.Entries;
         while (epochs.Length > 1 && epochs[1].StartOffset <= BaseOffset) epochs = epochs[1..];
         while (epochs.Length > 1 && epochs[^1].StartOffset >= EndOffset) epochs = epochs[..^1];
@@ -39,6 +40,9 @@ internal sealed class SegmentView
 
     /// <inheritdoc cref="LogSegment.MustReachEnd"/>
     public bool MustReachEnd { get; }
+
+    /// <inheritdoc cref="ListedSegment.OffsetSum"/>
+    public uint? OffsetSum { get; }
 
     /// <summary>Under the lock: false if the log has dropped or cut the segment since. Then its files prove nothing.</summary>
     public bool IsCurrent => !State.IsClosed && State.Version == _version && State.Segments.IndexOf(Segment) >= 0;

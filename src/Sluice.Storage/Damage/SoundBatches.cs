@@ -6,7 +6,8 @@ namespace Sluice.Storage.Damage;
 
 /// <summary>
 /// Reads the batches of a segment that are right, and notes what lies between them. This is the one rule for what is damage. A checksum
-/// covers neither the first offset of a batch nor its leader epoch, so these must fit to the batches around it.
+/// covers neither the first offset of a batch nor its leader epoch, so these must fit to the batches around it, and the
+/// offsets of a compacted segment to the sum in the inventory.
 /// </summary>
 internal sealed class SoundBatches : IDisposable
 {
@@ -22,6 +23,7 @@ internal sealed class SoundBatches : IDisposable
     private bool _isInFault;
     private (int Epoch, int Count) _odd; // the last batches, if they have the same epoch and the log has another one for them
     private long? _looseFrom; // where the offsets begin that the last batch may really have, if it followed no other directly
+    private uint? _sumLeft; // what the offsets of the remaining batches must add up to
     private bool _isLooseBehindFault;
     private bool _isAtEnd;
 
@@ -37,6 +39,7 @@ internal sealed class SoundBatches : IDisposable
             OnDamage = () => _isInFault = true,
         };
         Run = new SoundRun(position, position, nextOffset, nextOffset);
+        _sumLeft = position == 0 ? segment.OffsetSum : null;
     }
 
     public BatchEntry Current => _batches.Current;
@@ -79,6 +82,7 @@ internal sealed class SoundBatches : IDisposable
                 continue;
             }
 
+            _sumLeft -= (uint)batch.LastOffset;
             EndLoose(batch.BaseOffset, _isInFault);
             (_looseFrom, _isLooseBehindFault) = (_isInFault || batch.BaseOffset > Run.EndOffset ? Run.EndOffset : null, _isInFault);
             if (_isInFault) AddFault(batch.Position, batch.BaseOffset, isCertain: true);
@@ -97,6 +101,7 @@ internal sealed class SoundBatches : IDisposable
         EndLoose(_segment.EndOffset, _isInFault || isShort || _isLooseBehindFault);
         if (_isInFault || isShort) AddFault(_segment.SizeBytes, _segment.EndOffset, isCertain: true);
         else Run = Run with { EndOffset = _segment.EndOffset };
+        if (_sumLeft > 0 && !HasSkipped) Faults.Add(new DamagedRange(_segment.BaseOffset, _segment.EndOffset, IsCertain: false));
         return false;
     }
 

@@ -33,6 +33,7 @@ internal sealed partial class LogSegment
         }
 
         _bytesSinceEntry += size;
+        OffsetSum += (uint)lastOffset;
         SizeBytes += size;
     }
 
@@ -41,7 +42,7 @@ internal sealed partial class LogSegment
     /// </summary>
     public void PassOver(int bytes, long? nextOffset)
     {
-        SizeBytes += bytes;
+        (SizeBytes, OffsetSum) = (SizeBytes + bytes, null);
         if (nextOffset is not { } offset) return;
         Offsets.Append(offset, SizeBytes);
         _bytesSinceEntry = 0;
@@ -118,7 +119,7 @@ internal sealed partial class LogSegment
         Activate();
         if (Aborted.Entries.Exists) Aborted.Entries.Save();
 
-        (SizeBytes, HasWrongAborted) = (0, false);
+        (SizeBytes, OffsetSum, HasWrongAborted) = (0, 0, false);
         _bytesSinceEntry = 0;
         _firstTimestampMs = -1;
         _maxTimestampMs = -1;

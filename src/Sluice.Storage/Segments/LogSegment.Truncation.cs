@@ -59,6 +59,7 @@ internal sealed partial class LogSegment
         Offsets.TruncateTo(cut.EndOffset);
         Times.TruncateTo(cut.EndOffset);
         Aborted.TruncateTo(cut.EndOffset);
+        if (cut.SizeBytes != SizeBytes) OffsetSum = cut.SizeBytes == 0 ? 0 : null;
         SizeBytes = cut.SizeBytes;
         Sound.OnCut(SizeBytes, cut.EndOffset);
         MustReachEnd = false;

@@ -49,12 +49,18 @@ internal sealed partial class LogSegment
             Entries(log, path, SegmentFiles.TransactionIndex, TransactionIndex.EntrySize, found.TransactionIndexBytes));
         _timestampsLoaded = _isTimestampConfirmed = SizeBytes == 0;
         _recent = new RecentBytes(SizeBytes);
+        OffsetSum = SizeBytes == 0 ? 0 : null;
     }
 
     public long BaseOffset { get; }
 
     /// <summary>The bytes that count. The file may be longer while an append is being written or after one has failed.</summary>
     public int SizeBytes { get; set; }
+
+    /// <summary>
+    /// The sum of the last offsets of its batches, if this process has indexed them all. Beside a gap, nothing else confirms an offset.
+    /// </summary>
+    public uint? OffsetSum { get; private set; }
 
     public long CreatedMs { get; init; }
 

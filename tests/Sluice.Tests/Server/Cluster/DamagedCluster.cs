@@ -76,12 +76,12 @@ internal sealed class DamagedCluster
         WaitUntilSound();
     }
 
-    /// <summary>Writes one record with a key of its own, and begins no segment.</summary>
-    public void WriteWithKey()
+    /// <summary>Writes one record with a key, by default one of its own, and begins no segment.</summary>
+    public void WriteWithKey(int? key = null)
     {
         int offset = Written.Count;
         using var batch = new RecordBatchBuilder(new RecordBatchSettings());
-        batch.Append(Batches.NowMs, BitConverter.GetBytes(offset), Encoding.UTF8.GetBytes($"value {offset}"));
+        batch.Append(Batches.NowMs, BitConverter.GetBytes(key ?? offset), Encoding.UTF8.GetBytes($"value {offset}"));
         Assert.Equal(0, Leader().Connect().Produce(Topic, 0, batch.Build()).ErrorCode);
         Written.Add((offset, $"value {offset}"));
     }

@@ -1,0 +1,71 @@
+using Sluice.Stepped;
+using Sluice.Storage.Damage;
+using Xunit;
+using static Sluice.Tests.Server.Cluster.DamagedCluster;
+
+namespace Sluice.Tests.Server.Cluster;
+
+/// <summary>In a compacted log, no neighbour confirms the offset of a batch beside a gap.</summary>
+public sealed class CompactedDamageTests
+{
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_offset_that_changes_within_a_gap_is_repaired(bool isFoundByReader)
+    {
+        DamagedCluster cluster = Compact(replicas: 3);
+        SteppedMember harmed = cluster.Replicas[1];
+        byte[] sound = Read(harmed, 0);
+
+        cluster.Restart(harmed, () => Flip(harmed, 0, position: 7));
+        cluster.WaitUntilSound();
+        if (isFoundByReader) Assert.DoesNotContain((1, "value 0"), Batches.Read(harmed.Connect().Fetch(Topic, 0, 0).Records));
+        else Scrub(harmed);
+
+        cluster.WaitFor(() => cluster.CountLines("Found damage") > 0);
+        cluster.WaitUntilSound();
+        Assert.Equal(sound, Read(harmed, 0));
+    }
+
+    [Fact]
+    public void The_only_replica_goes_on_serving_records_whose_offsets_nobody_can_correct()
+    {
+        DamagedCluster cluster = Compact(replicas: 1);
+        SteppedMember only = cluster.Replicas[0];
+
+        cluster.Restart(only, () => Flip(only, 0, position: 7));
+        Scrub(only);
+
+        cluster.WaitUntilSound();
+        Assert.Equal([(1, "value 0"), (3, "value 3"), (4, "value 4")], Batches.Read(only.Connect().Fetch(Topic, 0, 0).Records));
+    }
+
+    [Fact]
+    public void A_compacted_log_without_damage_is_not_repaired()
+    {
+        DamagedCluster cluster = Compact(replicas: 3);
+        SteppedMember member = cluster.Replicas[1];
+
+        cluster.Restart(member, static () => { });
+        Scrub(member);
+
+        Assert.False(Replica(member).Log!.NeedsRepair);
+    }
+
+    private static void Scrub(SteppedMember member)
+    {
+        using SegmentCheck check = Replica(member).Log!.BeginCheck(0)!;
+        check.Step(int.MaxValue);
+    }
+
+    /// <summary>The first segment keeps the offsets 0, 3 and 4.</summary>
+    private static DamagedCluster Compact(short replicas)
+    {
+        var cluster = new DamagedCluster(replicas, ("cleanup.policy", "compact"), ("min.cleanable.dirty.ratio", "0"));
+        foreach (int key in (int[])[0, 1, 1, 1, 2]) cluster.WriteWithKey(key);
+        cluster.WaitUntilSound();
+        cluster.Roll();
+        cluster.WaitFor(() => Array.TrueForAll(cluster.Replicas, static one => Replica(one).Log!.CleanerOffset == PerSegment));
+        return cluster;
+    }
+}
