@@ -31,7 +31,14 @@ jobs:
         with:
           node-version: 22
       - run: sudo apt-get update && sudo apt-get install -y gcc-aarch64-linux-gnu zlib1g-dev zip
+      # Ubuntu's libzstd is too old to be linked into the native programs.
+      - run: >-
+          docker run --rm --volume /opt/zstd:/opt/zstd debian:13-slim sh -c
+          'dpkg --add-architecture arm64 && apt-get update && apt-get install -y --no-install-recommends libzstd-dev:amd64 libzstd-dev:arm64
+          && cd /usr && cp --parents include/zstd.h lib/*/libzstd.a /opt/zstd'
       - run: ./package all
+        env:
+          ZstdFolder: /opt/zstd
       - run: dotnet pack Sluice.slnx -c Release -p:ContinuousIntegrationBuild=true -p:PackageOutputPath="$PWD/artifacts/packages"
       - uses: actions/upload-artifact@v4
         with:
