@@ -91,7 +91,7 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
                 return;
             }
 
-            if (batch.LastOffset >= OffsetLimit) return;
+            if (batch.LastOffset >= OffsetLimit || (HasOtherReplicas && NextOffset >= FlushedEnd && HasLostEpoch(batch, batches))) return;
             HasGaps |= batch.BaseOffset > NextOffset && batch.LeaderEpoch >= 0 && !_isBehindDamage;
             ProducerReplay.Apply(batches.Beginning, producers, new TransactionIndexTarget(segment.Aborted));
             RecoverEpoch(batch, batches);
@@ -130,6 +130,15 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
             return true;
         }
         return false;
+    }
+
+    /// <summary>True if a batch has a damaged leader epoch, and lies between two epochs. Only other replicas know its own.</summary>
+    private bool HasLostEpoch(in BatchEntry batch, BatchStream batches)
+    {
+        int known = state.Epochs.EpochAt(batch.LastOffset);
+        if (known < 0 || known == batch.LeaderEpoch || batch.LeaderEpoch == -1 || batch.LastOffset < EpochsEnd) return false;
+        int next = batches.PeekNext()?.LeaderEpoch ?? -1;
+        return next > known && EpochReplay.IsOutOfLine(known, batch.LeaderEpoch, next);
     }
 
     private bool BeginsSegment(long offset) => state.Segments[Math.Max(0, state.Segments.FloorIndex(offset))].BaseOffset == offset;

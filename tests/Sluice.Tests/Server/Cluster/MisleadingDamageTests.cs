@@ -97,6 +97,26 @@ public sealed class MisleadingDamageTests
     }
 
     [Fact]
+    public void A_recovery_does_not_guess_the_damaged_epoch_of_a_batch_between_two_epochs()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(6);
+        cluster.Restart(cluster.Leader(), static () => { });
+        cluster.WaitUntilSound();
+        SteppedMember harmed = cluster.Replicas.First(one => one != cluster.Leader());
+        byte[] oldEpochs = AtomicFile.Read(harmed.Disk, Epochs)!;
+        cluster.Write(3);
+
+        harmed.Kill();
+        AtomicFile.Write(harmed.Disk, Epochs, oldEpochs);
+        Flip(harmed, 6, position: 15, bit: 3);
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
     public void A_recovery_takes_no_leader_epoch_from_one_damaged_batch()
     {
         DamagedCluster cluster = WriteInTwoEpochs();
