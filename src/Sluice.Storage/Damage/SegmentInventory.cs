@@ -49,24 +49,7 @@ internal sealed class SegmentInventory(LogState state)
     /// <summary>Adds the leader epochs and the segments that were flushed, unless their ends are lost.</summary>
     public void List()
     {
-        if (!IsKept) return;
-        int last;
-        var lines = new StringBuilder();
-        using (state.Lock.EnterScope())
-        {
-            last = LastFlushed;
-            if (HasUnlistedEpoch) AddEpochs(lines, _epochsEnd, state.RecoveryPoint);
-        }
-
-        for (int i = 0; i <= last; i++)
-        {
-            LogSegment segment = state.Segments[i];
-            if (!IsUnlisted(segment)) continue;
-            segment.Listed = Describe(i);
-            lines.Append(InventoryFile.LineOf(state, segment.Listed.Value));
-        }
-
-        Append(lines.ToString());
+        if (IsKept) Append(ListFlushed());
     }
 
     /// <summary>Returns true if the file says that the log was closed with this end.</summary>
@@ -75,12 +58,12 @@ internal sealed class SegmentInventory(LogState state)
     /// <summary>Adds the end of a log that is flushed and closed.</summary>
     public void OnClosed()
     {
-        List();
         if (!IsKept) return;
+        string lines = ListFlushed();
         (ListedSegment, uint) closed = (Describe(state.Segments.Count - 1), InventoryFile.SumOf(state.Epochs.Entries));
-        if (closed == _closed) return;
+        if (closed != _closed) lines += InventoryFile.LineOf(state, closed);
         _closed = closed;
-        Append(InventoryFile.LineOf(state, closed));
+        Append(lines);
     }
 
     /// <summary>Takes out some segments, before they are deleted or replaced.</summary>
@@ -145,6 +128,28 @@ internal sealed class SegmentInventory(LogState state)
     }
 
     private static bool IsUnlisted(LogSegment segment) => segment is { Listed: null, HasWrongAborted: false, MustReachEnd: false };
+
+    /// <summary>Returns the lines for the leader epochs and segments that were flushed. They count as listed from now on.</summary>
+    private string ListFlushed()
+    {
+        int last;
+        var lines = new StringBuilder();
+        using (state.Lock.EnterScope())
+        {
+            last = LastFlushed;
+            if (HasUnlistedEpoch) AddEpochs(lines, _epochsEnd, state.RecoveryPoint);
+        }
+
+        for (int i = 0; i <= last; i++)
+        {
+            LogSegment segment = state.Segments[i];
+            if (!IsUnlisted(segment)) continue;
+            segment.Listed = Describe(i);
+            lines.Append(InventoryFile.LineOf(state, segment.Listed.Value));
+        }
+
+        return lines.ToString();
+    }
 
     /// <summary>Under the lock: lists the epochs that begin between two offsets.</summary>
     private void AddEpochs(StringBuilder lines, long firstOffset, long endOffset)

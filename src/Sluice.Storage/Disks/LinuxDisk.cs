@@ -27,10 +27,13 @@ public sealed class LinuxDisk : IDisk
     public bool DirectoryExists(string path) => Follow(path) is { IsDirectory: true };
 
     /// <inheritdoc/>
-    public DiskEntry? Find(string path) =>
-        PathCalls.Stat(path, out _) != Errno.None && PathCalls.StatLink(path, out FileStat link) == Errno.None && link.IsLink
+    public DiskEntry? Find(string path)
+    {
+        if (PathCalls.Stat(path, out FileStat stat) == Errno.None) return Entry(Path.GetFileName(path), stat);
+        return PathCalls.StatLink(path, out FileStat link) == Errno.None && link.IsLink
             ? Entry(Path.GetFileName(path), link) with { IsBrokenLink = true }
             : Follow(path);
+    }
 
     /// <summary>Returns null also for a link that leads nowhere.</summary>
     private static DiskEntry? Follow(string path)
