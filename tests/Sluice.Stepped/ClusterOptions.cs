@@ -8,6 +8,9 @@ internal sealed record ClusterOptions
     /// <summary>At one in so many released locks, other lanes run before the caller goes on. 0: never.</summary>
     public int InterleaveOneIn { get; init; }
 
+    /// <inheritdoc cref="SteppedOptions.HasWindowsRules"/>
+    public bool HasWindowsRules { get; init; }
+
     /// <summary>The memory that the node with an id believes to have.</summary>
     public Func<int, long> MemoryBytesOf { get; init; } = static _ => 1L << 30;
 

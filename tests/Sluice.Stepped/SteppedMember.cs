@@ -7,7 +7,9 @@ using Sluice.Server.Hosting.Formatting;
 using Sluice.Server.Quorum;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Disks.Reopening;
 using Xunit;
 
 namespace Sluice.Stepped;
@@ -27,6 +29,7 @@ internal sealed class SteppedMember : ISteppedHost
     private readonly Prng _random;
     private BrokerSettings _settings;
     private INode? _node;
+    private ReopeningDisk? _windowsDisk;
 
     public SteppedMember(SteppedCluster cluster, int id, IReadOnlyList<(string Name, string Value)> properties, Prng random)
     {
@@ -86,7 +89,9 @@ internal sealed class SteppedMember : ISteppedHost
     {
         Process = new SteppingProcess(_cluster.Scheduler);
         Prng random = _random.Stream($"{Host}-life-{Life}");
-        var seams = new NodeSeams(Disk, _cluster.Network.Host(Host), Process, random, new NodeLoggers(_cluster.Log, LogLevel.Trace))
+        if (_cluster.Options.HasWindowsRules) _windowsDisk = new ReopeningDisk(new WindowsRules(Disk));
+        IDisk disk = (IDisk?)_windowsDisk ?? Disk;
+        var seams = new NodeSeams(disk, _cluster.Network.Host(Host), Process, random, new NodeLoggers(_cluster.Log, LogLevel.Trace))
         {
             LoopLimit = 1,
             MemoryBytes = _cluster.Options.MemoryBytesOf(Id),
@@ -193,7 +198,8 @@ internal sealed class SteppedMember : ISteppedHost
     /// <inheritdoc cref="SteppedNode.InterleaveAtDisk"/>
     private void InterleaveAtDisk()
     {
-        if (!LeafLock.IsAnyHeldByCurrentThread) _cluster.Scheduler.Interleave?.Invoke();
+        if (!LeafLock.IsAnyHeldByCurrentThread && _windowsDisk?.IsLockedByCurrentThread != true)
+            _cluster.Scheduler.Interleave?.Invoke();
     }
 
     private static string VotersOf(SteppedCluster cluster) => string.Join(',', cluster.VoterIds.Select(

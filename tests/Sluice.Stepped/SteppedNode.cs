@@ -11,6 +11,7 @@ using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Disks.Reopening;
 using Xunit;
 
 namespace Sluice.Stepped;
@@ -34,6 +35,7 @@ internal sealed class SteppedNode : ISteppedHost
     private readonly LockWatch? _watch;
     private ulong _trace = Fnv.Start;
     private Exception? _failure;
+    private ReopeningDisk? _windowsDisk;
 
     public SteppedNode(ulong seed = 1, SteppedOptions? options = null)
     {
@@ -115,7 +117,8 @@ internal sealed class SteppedNode : ISteppedHost
     {
         _failure = null;
         int life = Life;
-        var seams = new NodeSeams((IDisk?)Meter ?? Disk, Network.Host(HostName), Scheduler, _random.Stream($"life-{Life}"),
+        if (_options.HasWindowsRules) _windowsDisk = new ReopeningDisk(new WindowsRules(Disk));
+        var seams = new NodeSeams(_windowsDisk ?? (IDisk?)Meter ?? Disk, Network.Host(HostName), Scheduler, _random.Stream($"life-{Life}"),
             new NodeLoggers(Log, LogLevel.Trace))
         {
             LoopLimit = _options.Loops,
@@ -234,7 +237,8 @@ internal sealed class SteppedNode : ISteppedHost
     /// <summary>While a thread holds a leaf lock, no other lane may run: it could need the lock, and would wait for the disk.</summary>
     internal void InterleaveAtDisk()
     {
-        if (!LeafLock.IsAnyHeldByCurrentThread) Scheduler.Interleave?.Invoke();
+        if (!LeafLock.IsAnyHeldByCurrentThread && _windowsDisk?.IsLockedByCurrentThread != true)
+            Scheduler.Interleave?.Invoke();
     }
 
     private void EndLife()

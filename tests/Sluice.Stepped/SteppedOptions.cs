@@ -43,6 +43,9 @@ internal sealed record SteppedOptions
     /// </summary>
     public int InterleaveOneIn { get; init; }
 
+    /// <summary>The node's disk has the <see cref="WindowsRules"/>, and the node uses it as it does on Windows.</summary>
+    public bool HasWindowsRules { get; init; }
+
     /// <summary>Disk errors to inject; used only with <see cref="WatchesLocks"/>.</summary>
     public IDiskFaults? Faults { get; init; }
 

@@ -8,6 +8,7 @@ using Sluice.CloudStores;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Disks.Reopening;
 using Sluice.Storage.Remote;
 
 namespace Sluice.Cli.Hosting;
@@ -18,7 +19,8 @@ internal static class Machine
     private const string ReceiveBuffer = "socket.receive.buffer.bytes";
 
     /// <summary>Creates the disk that <c>sluice.log.disk</c> names.</summary>
-    public static IDisk Disk(BrokerSettings settings) => settings.Disk.Disk == OwnSettings.Linux ? new LinuxDisk() : new PortableDisk();
+    public static IDisk Disk(BrokerSettings settings) =>
+        settings.Disk.Disk == OwnSettings.Linux ? new LinuxDisk() : new ReopeningDisk(new PortableDisk { Pause = Thread.Sleep });
 
     /// <summary>The libraries for clouds are loaded only if this is called.</summary>
     public static IRemoteStore OpenCloudStore(StoreAddress address) => new CloudStore(address);

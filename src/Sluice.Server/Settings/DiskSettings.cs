@@ -103,11 +103,14 @@ public sealed record DiskSettings
 
     /// <summary>
     /// Returns the absolute path of a directory. Sluice separates its parts by '/' on every system; Windows accepts that too.
+    /// A path such as <c>/data</c> stays without a drive, so that nodes in memory have the same paths everywhere.
     /// </summary>
     internal static string FullPath(string path)
     {
         string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, WorkingDirectory ?? AppContext.BaseDirectory));
-        return OperatingSystem.IsWindows() ? full.Replace('\\', '/') : full;
+        if (!OperatingSystem.IsWindows()) return full;
+        if (path is ['/', not ('/' or '\\'), ..]) full = $"/{full[Path.GetPathRoot(full)!.Length..].TrimStart('\\')}";
+        return full.Replace('\\', '/');
     }
 
     private static string? FindWorkingDirectory()

@@ -30,7 +30,7 @@ public static class AtomicFile
         }
 
         disk.Rename(staged, path);
-        disk.SyncDirectory(Path.GetDirectoryName(path) ?? "/");
+        disk.SyncDirectory(DiskPaths.ParentOf(path) ?? "/");
     }
 
     /// <summary>

@@ -21,7 +21,7 @@ public enum DiskFailure
     /// <summary>The process has too many open files.</summary>
     OutOfDescriptors,
 
-    /// <summary>The path has a name that is longer than the file system allows.</summary>
+    /// <summary>The path has a name that the file system does not allow, usually because of its length.</summary>
     NameTooLong,
 
     /// <summary>There is not enough memory to read a file.</summary>

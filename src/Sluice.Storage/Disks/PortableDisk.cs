@@ -1,17 +1,25 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Sluice.Base.Linux;
+using Sluice.Base.Windows;
 
 namespace Sluice.Storage.Disks;
 
 /// <summary>
 /// The disk of a machine that does not run Linux. It uses the calls of the base class library, and system calls where the library hides
-/// errors. It has no state, so any lane may call it. docs/platforms.md lists what Windows cannot do, such as renaming a directory in which
-/// a file is open.
+/// errors. It has no state, so any lane may call it. Windows refuses to rename much of what is open, so a node uses it through a
+/// <see cref="Reopening.ReopeningDisk"/>. Other programs, such as virus scanners, have files open for moments; it waits for those.
 /// </summary>
 public sealed class PortableDisk : IDisk
 {
     private const int MaxLinks = 40;
+    private const int MaxPauseMs = 100;
+
+    /// <summary>How long it waits for a file that seems to be in use.</summary>
+    private const int PatienceMs = 5_000;
+
+    /// <summary>Waits for some milliseconds, which looks like a slow disk to the caller. Without it, nothing is tried again.</summary>
+    public Action<int>? Pause { get; init; }
 
     /// <inheritdoc/>
     public bool CanAllocate => false;
@@ -26,8 +34,8 @@ public sealed class PortableDisk : IDisk
             DiskOpenMode.CreateNew => (FileMode.CreateNew, FileAccess.ReadWrite),
             _ => (FileMode.OpenOrCreate, FileAccess.ReadWrite),
         };
-        return Called("open", path,
-            () => new PortableFile(File.OpenHandle(path, how, access, FileShare.ReadWrite | FileShare.Delete), path));
+        return Repeated("open", path, PortableFailure.IsUnshared,
+            () => new PortableFile(File.OpenHandle(Native(path), how, access, FileShare.ReadWrite | FileShare.Delete), path));
     }
 
     /// <inheritdoc/>
@@ -39,9 +47,9 @@ public sealed class PortableDisk : IDisk
     /// <inheritdoc/>
     public DiskEntry? Find(string path) => Called<DiskEntry?>("stat", path, () =>
     {
-        var file = new FileInfo(path);
+        var file = new FileInfo(Native(path));
         if (!IsThere(file)) return null;
-        return (file.Attributes & FileAttributes.Directory) != 0 ? Entry(new DirectoryInfo(path)) : Entry(file);
+        return (file.Attributes & FileAttributes.Directory) != 0 ? Entry(new DirectoryInfo(Native(path))) : Entry(file);
     });
 
     /// <inheritdoc/>
@@ -51,9 +59,12 @@ public sealed class PortableDisk : IDisk
     public IReadOnlyList<DiskEntry> List(string directory, string prefix) => Called("list", directory, () =>
     {
         var entries = new List<DiskEntry>();
-        foreach (FileSystemInfo found in new DirectoryInfo(directory).EnumerateFileSystemInfos())
+        foreach (FileSystemInfo found in new DirectoryInfo(Native(directory)).EnumerateFileSystemInfos())
         {
             if (!found.Name.StartsWith(prefix, StringComparison.Ordinal)) continue;
+
+            // The listings of NTFS have a copy of each length, which is old while the file is open, and may be so after a power cut.
+            if (OperatingSystem.IsWindows()) found.Refresh();
             if (IsThere(found)) entries.Add(Entry(found) with { FileId = found is DirectoryInfo ? IdOf(found) : null });
         }
 
@@ -65,27 +76,27 @@ public sealed class PortableDisk : IDisk
     public void DenyOthers(string path) => FileModes.DenyOthers(path);
 
     /// <inheritdoc/>
-    public void CreateDirectory(string path) => Called("mkdir", path, () => Directory.CreateDirectory(path));
+    public void CreateDirectory(string path) => Called("mkdir", path, () => Directory.CreateDirectory(Native(path)));
 
     /// <inheritdoc/>
-    public void Rename(string from, string to) => Called("rename", from, () =>
+    public void Rename(string from, string to) => Repeated("rename", from, PortableFailure.MayBeInUse, () =>
     {
-        if (DirectoryExists(from)) Directory.Move(from, to);
-        else File.Move(from, to, overwrite: true);
+        if (DirectoryExists(from)) Directory.Move(Native(from), Native(to));
+        else File.Move(Native(from), Native(to), overwrite: true);
         return 0;
     });
 
     /// <inheritdoc/>
-    public void DeleteFile(string path) => Called("delete", path, () =>
+    public void DeleteFile(string path) => Repeated("delete", path, PortableFailure.MayBeInUse, () =>
     {
-        if (FileExists(path)) File.Delete(path);
+        if (FileExists(path)) File.Delete(Native(path));
         return 0;
     });
 
     /// <inheritdoc/>
-    public void DeleteDirectory(string path) => Called("delete", path, () =>
+    public void DeleteDirectory(string path) => Repeated("delete", path, PortableFailure.MayBeInUse, () =>
     {
-        if (DirectoryExists(path)) Directory.Delete(path, recursive: true);
+        if (DirectoryExists(path)) Directory.Delete(Native(path), recursive: true);
         return 0;
     });
 
@@ -95,8 +106,8 @@ public sealed class PortableDisk : IDisk
         try
         {
             // The library would remove a link, whatever is behind it.
-            if (new DirectoryInfo(directory).LinkTarget is not null) return false;
-            Directory.Delete(directory, recursive: false);
+            if (new DirectoryInfo(Native(directory)).LinkTarget is not null) return false;
+            Directory.Delete(Native(directory), recursive: false);
             return true;
         }
         catch (Exception thrown) when (PortableFailure.IsOne(thrown))
@@ -115,7 +126,13 @@ public sealed class PortableDisk : IDisk
     /// <inheritdoc/>
     public DiskSpace Space(string path) => Called("statvfs", path, () =>
     {
-        var volume = new DriveInfo(OperatingSystem.IsWindows() ? Path.GetPathRoot(path)! : path);
+        if (OperatingSystem.IsWindows())
+        {
+            (long totalBytes, long usableBytes) = WindowsCalls.MeasureVolume(Native(path));
+            return new DiskSpace(totalBytes, usableBytes);
+        }
+
+        var volume = new DriveInfo(path);
         return new DiskSpace(volume.TotalSize, volume.AvailableFreeSpace);
     });
 
@@ -129,7 +146,7 @@ public sealed class PortableDisk : IDisk
         FileStream? held = null;
         try
         {
-            held = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
+            held = new FileStream(Native(path), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
             if (!OperatingSystem.IsMacOS()) held.Lock(0, long.MaxValue);
             return held;
         }
@@ -144,6 +161,26 @@ public sealed class PortableDisk : IDisk
             throw PortableFailure.From(thrown, "lock", path);
         }
     }
+
+    private static string Native(string path) => OperatingSystem.IsWindows() ? WindowsNames.Literal(path) : path;
+
+    private T Repeated<T>(string operation, string path, Func<Exception, bool> passes, Func<T> call) => Called(operation, path, () =>
+    {
+        int waitedMs = 0;
+        while (true)
+        {
+            try
+            {
+                return call();
+            }
+            catch (Exception thrown) when (Pause is not null && waitedMs < PatienceMs && passes(thrown))
+            {
+                int pauseMs = Math.Clamp(waitedMs, 1, MaxPauseMs);
+                Pause(pauseMs);
+                waitedMs += pauseMs;
+            }
+        }
+    });
 
     private static T Called<T>(string operation, string path, Func<T> call)
     {

@@ -75,7 +75,7 @@ public sealed class FlushWork
     private void SyncNames(string directory)
     {
         _disk.SyncDirectory(directory);
-        if (Path.GetDirectoryName(directory) is { Length: > 0 } parent) _disk.SyncDirectory(parent);
+        if (DiskPaths.ParentOf(directory) is { Length: > 0 } parent) _disk.SyncDirectory(parent);
     }
 
     private static void FlushLog(LeasedFile log)

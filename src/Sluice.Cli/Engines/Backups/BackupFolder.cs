@@ -16,7 +16,7 @@ internal sealed class BackupFolder(string path)
     private const string PartSuffix = ".part";
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    private readonly PortableDisk _disk = new();
+    private readonly PortableDisk _disk = new() { Pause = Thread.Sleep };
     private readonly string _chunks = Path.Combine(path, "chunks");
 
     /// <summary>Creates the folder, and keeps other writers out.</summary>
@@ -85,7 +85,7 @@ internal sealed class BackupFolder(string path)
             file.Write(json);
             file.Flush(flushToDisk: true);
         }
-        File.Move(part, Path.Combine(path, manifest.Name + Suffix));
+        _disk.Rename(part, Path.Combine(path, manifest.Name + Suffix));
         _disk.SyncDirectory(path);
     }
 
@@ -117,7 +117,7 @@ internal sealed class BackupFolder(string path)
             chunk = new Chunk(Convert.ToHexStringLower(SHA256.HashData(file)), file.Length, end);
             file.Flush(flushToDisk: true);
         }
-        File.Move(part, Path.Combine(_chunks, chunk.Hash), overwrite: true);
+        _disk.Rename(part, Path.Combine(_chunks, chunk.Hash));
         return chunk;
     }
 

@@ -82,6 +82,7 @@ internal sealed class AlterReplicaLogDirsHandler(
         bool isTooLong = name.Topic.Length > PartitionDirectoryName.MaxLength
             || PartitionDirectoryName.For(name, PartitionDirectoryKind.Future, Uuid.Zero).Length > PartitionDirectoryName.MaxLength;
         if (isTooLong) return ErrorCode.InvalidTopicException;
+        path = path.Replace(Path.DirectorySeparatorChar, '/');
         if (!view.Settings.Disk.LogDirs.Contains(path)) return ErrorCode.LogDirNotFound;
         LogDirectory? target = directories.FirstOrDefault(directory => directory.Path == path);
         if (target is not { IsOffline: false }) return ErrorCode.KafkaStorageError;

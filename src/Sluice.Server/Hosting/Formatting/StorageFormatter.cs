@@ -93,9 +93,9 @@ public sealed class StorageFormatter(
     public void CreateDurably(string directory)
     {
         var parents = new List<string>();
-        for (string? at = directory; at is not null && !disk.DirectoryExists(at); at = Path.GetDirectoryName(at))
+        for (string? at = directory; at is not null && !disk.DirectoryExists(at); at = DiskPaths.ParentOf(at))
         {
-            if (Path.GetDirectoryName(at) is { } parent) parents.Add(parent);
+            if (DiskPaths.ParentOf(at) is { } parent) parents.Add(parent);
         }
         disk.CreateDirectory(directory);
         foreach (string parent in parents)

@@ -17,6 +17,10 @@ internal sealed class MemoryDirectory : MemoryNode
     internal MemoryNode? Find(ReadOnlySpan<char> name) =>
         _entries.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out MemoryNode? node) ? node : null;
 
+    internal string? FindIgnoringCase(string name) => _entries.ContainsKey(name)
+        ? name
+        : _entries.Keys.FirstOrDefault(other => other.Equals(name, StringComparison.OrdinalIgnoreCase));
+
     internal List<KeyValuePair<string, MemoryNode>> Sorted()
     {
         List<KeyValuePair<string, MemoryNode>> sorted = [.. _entries];

@@ -10,6 +10,7 @@ namespace Sluice.Storage.Disks.Memory;
 public sealed class MemoryDisk(TimeProvider time) : IDisk
 {
     private readonly HashSet<MemoryNode> _locked = [];
+    private readonly Dictionary<MemoryNode, int> _handles = []; // how often each file is open
     private MemoryDirectory _root = new();
     private long _sequence;
     private long _usedBytes;
@@ -71,6 +72,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
             if (node is not null && mode == DiskOpenMode.CreateNew) throw Failed("open", path, DiskFailure.Exists);
             if (node is null && mode is DiskOpenMode.Read or DiskOpenMode.ReadWrite) throw Failed("open", path, DiskFailure.NotFound);
             var file = (MemoryFile)(node ?? Created(parent, name, new MemoryFile()));
+            _handles[file] = _handles.GetValueOrDefault(file) + 1;
             return new MemoryDiskFile(this, file, path, mode != DiskOpenMode.Read, _boot);
         }
     }
@@ -312,6 +314,27 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
         if (boot != _boot) throw new DiskException(operation, path, "the machine has crashed since it was opened", DiskFailure.Io);
     }
 
+    internal void OnClosed(MemoryFile file, int boot)
+    {
+        if (boot == _boot && --_handles[file] == 0) _handles.Remove(file);
+    }
+
+    /// <summary>Returns true if the path is a file that is open or locked, or a folder with such a file anywhere below it.</summary>
+    internal bool IsInUse(string path)
+    {
+        lock (Gate) return Node(path) is { } found && IsUsed(found);
+
+        bool IsUsed(MemoryNode node) => node is MemoryDirectory folder
+            ? folder.Sorted().Exists(entry => IsUsed(entry.Value))
+            : _handles.ContainsKey(node) || _locked.Contains(node);
+    }
+
+    /// <summary>Returns the name in a folder that differs from this one at most in case, or null.</summary>
+    internal string? FindIgnoringCase(string folder, string name)
+    {
+        lock (Gate) return (Node(folder) as MemoryDirectory)?.FindIgnoringCase(name);
+    }
+
     /// <summary>Returns how far the file may grow if <paramref name="end"/> is wanted.</summary>
     internal long RoomUpTo(MemoryFile file, long end)
     {
@@ -368,6 +391,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
     {
         _boot++;
         _locked.Clear();
+        _handles.Clear();
         _usedBytes = Occupied(_root);
     }
 

@@ -158,7 +158,14 @@ internal sealed class MemoryDiskFile(MemoryDisk disk, MemoryFile file, string pa
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _isClosed = true;
+    public void Dispose()
+    {
+        lock (disk.Gate)
+        {
+            if (!_isClosed) disk.OnClosed(file, boot);
+            _isClosed = true;
+        }
+    }
 
     /// <summary>Every slice is an unsynced change of its own, because a vectored write may tear between any two bytes.</summary>
     private void Write(long position, ReadOnlySpan<byte> bytes)
@@ -172,7 +179,7 @@ internal sealed class MemoryDiskFile(MemoryDisk disk, MemoryFile file, string pa
 
     private void Live(string operation)
     {
-        if (_isClosed) throw new DiskException(operation, path, "the file is closed", DiskFailure.Io);
+        if (_isClosed) throw new DiskException(operation, path, "the file is closed", DiskFailure.Io) { IsOfClosedFile = true };
         disk.CheckBoot(boot, operation, path);
     }
 

@@ -9,6 +9,8 @@ public sealed unsafe class FileCallsTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
 
+    public FileCallsTests() => Assert.SkipUnless(OperatingSystem.IsLinux(), "These are calls of Linux.");
+
     public void Dispose() => _directory.Dispose();
 
     [Fact]

@@ -1,6 +1,5 @@
+using Microsoft.Win32.SafeHandles;
 using Sluice.Base.Buffers;
-using Sluice.Base.Linux;
-using Xunit;
 
 namespace Sluice.Tests.Base.Transports;
 
@@ -8,26 +7,25 @@ namespace Sluice.Tests.Base.Transports;
 internal sealed class TestFile : IFileLease
 {
     private readonly byte[] _bytes;
+    private readonly SafeFileHandle _handle;
 
     public TestFile(string path, int length)
     {
         _bytes = new byte[length];
         for (int i = 0; i < length; i++) _bytes[i] = (byte)((i * 31) + (i >> 8));
-        SysResult opened = FileCalls.Open(path, OpenFlags.ReadWrite | OpenFlags.Create);
-        Assert.True(opened.Ok, opened.Message);
-        Descriptor = (int)opened.Value;
-        Assert.True(FileCalls.WriteAt(Descriptor, _bytes, 0).Ok);
+        File.WriteAllBytes(path, _bytes);
+        _handle = File.OpenHandle(path);
     }
 
-    public int Descriptor { get; }
+    public int Descriptor => OperatingSystem.IsWindows() ? -1 : (int)_handle.DangerousGetHandle();
 
     public byte[] Expected(int position, int length) => _bytes[position..(position + length)];
 
-    public int ReadAt(long position, Span<byte> into) => (int)FileCalls.ReadAt(Descriptor, into, position).Value;
+    public int ReadAt(long position, Span<byte> into) => RandomAccess.Read(_handle, into, position);
 
     public bool IsCached(long position, long length) => true;
 
     public IFileLease Share() => this;
 
-    public void Dispose() => FileCalls.Close(Descriptor);
+    public void Dispose() => _handle.Dispose();
 }

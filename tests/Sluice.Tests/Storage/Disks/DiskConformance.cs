@@ -11,6 +11,8 @@ public abstract class DiskConformance
 
     protected abstract string Root { get; }
 
+    protected virtual bool IgnoresCase => false;
+
     [Fact]
     public void Written_bytes_can_be_read()
     {
@@ -139,11 +141,12 @@ public abstract class DiskConformance
     [Fact]
     public void A_listing_is_sorted_and_distinguishes_files_and_directories()
     {
+        string capital = IgnoresCase ? "C" : "B";
         Put($"{Root}/b", "12");
-        Put($"{Root}/B", "1");
+        Put($"{Root}/{capital}", "1");
         Disk.CreateDirectory($"{Root}/a");
         IReadOnlyList<DiskEntry> entries = Disk.List(Root);
-        Assert.Equal(["B", "a", "b"], entries.Select(e => e.Name));
+        Assert.Equal([capital, "a", "b"], entries.Select(e => e.Name));
         Assert.Equal([false, true, false], entries.Select(e => e.IsDirectory));
         Assert.Equal([1L, 0L, 2L], entries.Select(e => e.Length));
         Fails(DiskFailure.NotFound, () => Disk.List($"{Root}/no"));

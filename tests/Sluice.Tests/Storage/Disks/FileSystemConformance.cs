@@ -11,6 +11,8 @@ public abstract class FileSystemConformance : DiskConformance, IDisposable
 
     protected override string Root => _folder.Path;
 
+    protected override bool IgnoresCase => !OperatingSystem.IsLinux();
+
     public void Dispose()
     {
         _folder.Dispose();
@@ -45,6 +47,8 @@ public abstract class FileSystemConformance : DiskConformance, IDisposable
     [Fact]
     public void A_failed_flush_throws()
     {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has /dev/full.");
+
         // The flush of .NET ignores this error. For such a device, fsync returns EINVAL.
         using IDiskFile full = Disk.Open("/dev/full", DiskOpenMode.ReadWrite);
         Assert.Throws<DiskException>(full.Flush);
@@ -53,6 +57,7 @@ public abstract class FileSystemConformance : DiskConformance, IDisposable
     [Fact]
     public void A_full_disk_is_distinguished_from_other_failures()
     {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has /dev/full.");
         using IDiskFile full = Disk.Open("/dev/full", DiskOpenMode.ReadWrite);
         DiskException thrown = Assert.Throws<DiskException>(() => full.WriteAt(0, [1]));
         Assert.Equal(DiskFailure.Full, thrown.Failure);

@@ -6,6 +6,8 @@ namespace Sluice.Tests.Storage.Disks;
 
 public sealed class LinuxDiskTests : FileSystemConformance
 {
+    public LinuxDiskTests() => Assert.SkipUnless(OperatingSystem.IsLinux(), "This disk uses the calls of Linux.");
+
     protected override IDisk Disk { get; } = new LinuxDisk();
 
     [Fact]

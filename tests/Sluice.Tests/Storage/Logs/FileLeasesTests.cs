@@ -136,7 +136,7 @@ public sealed class FileLeasesTests
     public void Three_thousand_partitions_need_few_descriptors()
     {
         using var folder = new TemporaryFolder();
-        var leases = new FileLeases(new LinuxDisk(), 128);
+        var leases = new FileLeases(OperatingSystem.IsLinux() ? new LinuxDisk() : new PortableDisk(), 128);
         LeasedFile[] files = [.. Enumerable.Range(0, 3000).Select(i => leases.Create($"{folder.Path}/{i}"))];
         for (int i = 0; i < files.Length; i++)
         {
@@ -161,7 +161,7 @@ public sealed class FileLeasesTests
     public void Reads_are_right_while_files_are_closed_and_deleted()
     {
         using var folder = new TemporaryFolder();
-        var leases = new FileLeases(new LinuxDisk(), 4);
+        var leases = new FileLeases(OperatingSystem.IsLinux() ? new LinuxDisk() : new PortableDisk(), 4);
         const int Count = 24;
         LeasedFile[] files = [.. Enumerable.Range(0, Count).Select(i => leases.Create($"{folder.Path}/{i}"))];
         for (int i = 0; i < Count; i++)
