@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text;
 using Sluice.Base.Linux;
 using Sluice.Cli.Hosting;
 
@@ -15,7 +16,16 @@ internal sealed class NodeProcess
     {
         Node = node;
         _output = output;
-        var start = new ProcessStartInfo(Environment.ProcessPath!) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(Environment.ProcessPath!)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
+            StandardErrorEncoding = Encoding.UTF8,
+        };
+
+        // Windows has no signal for a single process.
+        if (OperatingSystem.IsWindows()) (start.RedirectStandardInput, start.Environment[ServerCommand.UntilEofVariable]) = (true, "1");
 
         // With "dotnet sluice.dll", the program is the first argument.
         bool isHosted = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet";
@@ -34,11 +44,11 @@ internal sealed class NodeProcess
 
     public int ProcessId => _process.Id;
 
-    /// <summary>Asks the node to stop, if it still runs. On Windows, the process is killed.</summary>
+    /// <summary>Asks the node to stop, if it still runs.</summary>
     public void Stop()
     {
         if (_process.HasExited) return;
-        if (OperatingSystem.IsWindows()) _process.Kill();
+        if (OperatingSystem.IsWindows()) _process.StandardInput.Close();
         else UnixCalls.RequestEnd(_process.Id);
     }
 

@@ -8,6 +8,9 @@ namespace Sluice.Cli.Commands.Nodes;
 /// <summary><c>sluice server FILE</c>: starts a node with the settings of Kafka's <c>server.properties</c>.</summary>
 internal static class ServerCommand
 {
+    /// <summary>If this is set, the node stops when its input ends. <see cref="NodeProcess"/> needs that on Windows.</summary>
+    public const string UntilEofVariable = "SLUICE_UNTIL_EOF";
+
     private const string Name = "server";
 
     public static Command Create(Output output)
@@ -43,6 +46,7 @@ internal static class ServerCommand
     {
         StartProfile.Begin();
         StopSignals signals = StopSignals.Listen();
+        if (Environment.GetEnvironmentVariable(UntilEofVariable) is not null) signals.StopAtEndOf(Console.OpenStandardInput());
         var run = new BrokerRun(signals, LogLevels.Choose(logLevel, Environment.GetEnvironmentVariable), output)
         {
             // The container image sets this to the words of Kafka's log for which other programs wait.

@@ -102,7 +102,7 @@ internal sealed class UpCommand(Output output)
         {
             // With --ephemeral, directories that --override names are not deleted.
             DataRemark = temporary is null ? ", --ephemeral to forget"
-                : settings.Disk.AllDirs.All(directory => directory == temporary.Path) ? ", deleted at the end"
+                : settings.Disk.AllDirs.All(directory => Path.GetFullPath(directory) == temporary.Path) ? ", deleted at the end"
                 : "",
             Hints = Hints(settings.Listeners.BrokerListeners.First()),
         };

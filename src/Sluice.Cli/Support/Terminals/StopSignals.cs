@@ -35,15 +35,24 @@ internal sealed class StopSignals(TimeProvider time, Action<int> leaveAtOnce)
             beforeLeaving?.Invoke();
             Environment.Exit(code);
         });
-        signals.Register(PosixSignal.SIGTERM, signals.OnSignal);
         signals.Register(PosixSignal.SIGINT, signals.OnSignal);
+        if (OperatingSystem.IsWindows())
+        {
+            // These are .NET's names for Ctrl-Break, the closing of the window, and the shutdown of the machine.
+            signals.Register(PosixSignal.SIGQUIT, signals.OnSignal);
+            signals.Register(PosixSignal.SIGHUP, signals.OnLastSignal);
+            signals.Register(PosixSignal.SIGTERM, signals.OnLastSignal);
+            return signals;
+        }
+
+        signals.Register(PosixSignal.SIGTERM, signals.OnSignal);
         signals.Register(PosixSignal.SIGHUP, signals.OnSignal);
 
         // A JVM prints its threads when it gets SIGQUIT, and operators of Kafka rely on it. At least it must not end the node.
         signals.Register(PosixSignal.SIGQUIT, _ => { });
 
         // Without this, a write beyond the limit for files (ulimit -f) ends the process without a word. With it, the write fails.
-        if (!OperatingSystem.IsWindows()) signals.Register((PosixSignal)FileSizeExceeded, _ => { });
+        signals.Register((PosixSignal)FileSizeExceeded, _ => { });
         return signals;
     }
 
@@ -105,6 +114,13 @@ internal sealed class StopSignals(TimeProvider time, Action<int> leaveAtOnce)
 
         stop?.Invoke();
         if (isPressedAgain) leaveAtOnce(ExitCode.Signalled + number);
+    }
+
+    /// <summary>Windows ends the process as soon as this returns, and else after some seconds. So the stop itself has to end it.</summary>
+    private void OnLastSignal(PosixSignal signal)
+    {
+        OnSignal(signal);
+        Thread.Sleep(Timeout.Infinite);
     }
 
     private void Register(PosixSignal signal, Action<PosixSignal> handle)

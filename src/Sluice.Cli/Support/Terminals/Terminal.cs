@@ -68,11 +68,14 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     {
         bool isUnix = !OperatingSystem.IsWindows();
         if (isUnix) UnixTerminal.FillClosedStreams();
-        TextWriter output = isUnix ? UnixTerminal.OpenWriter(UnixTerminal.OutDescriptor) : Console.Out;
-        return new(output, isUnix ? UnixTerminal.OpenWriter(UnixTerminal.ErrorDescriptor) : Console.Error)
+        return new(
+            isUnix ? UnixTerminal.OpenWriter(UnixTerminal.OutDescriptor) : WindowsTerminal.OpenWriter(WindowsTerminal.OutStream),
+            isUnix ? UnixTerminal.OpenWriter(UnixTerminal.ErrorDescriptor) : WindowsTerminal.OpenWriter(WindowsTerminal.ErrorStream))
         {
-            Input = isUnix && UnixTerminal.Find(UnixTerminal.InputDescriptor) < 0 ? Stream.Null : OpenInput(),
-            RawOut = isUnix ? new UnixOutputStream(UnixTerminal.Find(UnixTerminal.OutDescriptor)) : Console.OpenStandardOutput(),
+            Input = isUnix ? OpenUnixInput() : WindowsTerminal.OpenInput(),
+            RawOut = isUnix
+                ? new UnixOutputStream(UnixTerminal.Find(UnixTerminal.OutDescriptor))
+                : WindowsTerminal.OpenOutput(WindowsTerminal.OutStream, ignoresClosedPipe: false),
             IsInputInteractive = !Console.IsInputRedirected,
             IsOutInteractive = !Console.IsOutputRedirected,
             IsErrorInteractive = !Console.IsErrorRedirected,
@@ -147,7 +150,11 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     }
 
     /// <summary>On Unix, <see cref="Console"/> edits typed lines itself, and shows a second time what was typed ahead.</summary>
-    private static Stream OpenInput() => Console.IsInputRedirected || OperatingSystem.IsWindows()
-        ? Console.OpenStandardInput()
-        : new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0);
+    private static Stream OpenUnixInput()
+    {
+        if (UnixTerminal.Find(UnixTerminal.InputDescriptor) < 0) return Stream.Null;
+        return Console.IsInputRedirected
+            ? Console.OpenStandardInput()
+            : new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0);
+    }
 }
