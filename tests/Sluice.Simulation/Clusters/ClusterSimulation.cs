@@ -31,13 +31,14 @@ internal sealed class ClusterSimulation : IDisposable
     private readonly ClusterTiering? _tiering;
     private ClusterClients? _clients; // once the topic exists
 
-    private ClusterSimulation(ulong seed, bool isTraced, bool isTiered)
+    private ClusterSimulation(ulong seed, bool isTraced, bool isWindows, bool isTiered)
     {
         var random = new Prng(seed, "turns");
         bool hasTransactions = new Prng(seed, "transactions").NextInt(3) > 0;
         bool hasShares = !hasTransactions && new Prng(seed, "shares").NextInt(2) == 0;
         _plan = new ClusterPlan(random, hasAcls: new Prng(seed, "acls").NextInt(6) == 0, hasTransactions, hasShares, isTiered: isTiered);
-        var cluster = new SteppedCluster(_plan.Nodes, seed, _plan.IsDynamic, _plan.Settings, _plan.Options, _plan.RolesOf);
+        var cluster = new SteppedCluster(
+            _plan.Nodes, seed, _plan.IsDynamic, _plan.Settings, _plan.Options with { HasWindowsRules = isWindows }, _plan.RolesOf);
         _world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running }) { IsTiered = isTiered };
         if (isTiered) _tiering = new ClusterTiering(_world);
         _partitions = [.. Enumerable.Range(0, _plan.Partitions).Select(i => new ClusterPartition(ClusterPlan.Topic, i,
@@ -52,9 +53,9 @@ internal sealed class ClusterSimulation : IDisposable
     }
 
     /// <summary>Runs a seed. Never throws: whatever goes wrong is part of the result.</summary>
-    public static SimulationResult Run(ulong seed, bool isTraced = false, bool isTiered = false)
+    public static SimulationResult Run(ulong seed, bool isTraced, bool isWindows, bool isTiered = false)
     {
-        using var simulation = new ClusterSimulation(seed, isTraced, isTiered);
+        using var simulation = new ClusterSimulation(seed, isTraced, isWindows, isTiered);
         ClusterWorld world = simulation._world;
         Exception? failure = null;
         try

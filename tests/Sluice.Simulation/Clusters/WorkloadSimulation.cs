@@ -39,10 +39,11 @@ internal abstract class WorkloadSimulation
 
     /// <summary>Runs a seed. Never throws: whatever goes wrong is part of the result.</summary>
     protected static SimulationResult Run(
-        ulong seed, bool isTraced, Prng random, ClusterPlan plan, Func<ClusterWorld, WorkloadSimulation> create)
+        ulong seed, bool isTraced, bool isWindows, Prng random, ClusterPlan plan, Func<ClusterWorld, WorkloadSimulation> create)
     {
         (string, string)[] settings = [.. plan.Settings, ("broker.session.timeout.ms", $"{1000 + random.NextInt(1500)}")];
-        var cluster = new SteppedCluster(plan.Nodes, seed, plan.IsDynamic, settings, plan.Options, plan.RolesOf);
+        var cluster = new SteppedCluster(
+            plan.Nodes, seed, plan.IsDynamic, settings, plan.Options with { HasWindowsRules = isWindows }, plan.RolesOf);
         using var world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running });
         try
         {

@@ -43,12 +43,12 @@ internal sealed class DamageSimulation : WorkloadSimulation
     protected override bool IsDone =>
         _producer.IsDone && _readers.All(static one => one.HasReadAll) && _transactions is not { AreDone: false };
 
-    public static SimulationResult Run(ulong seed, bool isTraced)
+    public static SimulationResult Run(ulong seed, bool isTraced, bool isWindows)
     {
         var random = new Prng(seed, "damage");
         var plan = new ClusterPlan(random, hasAcls: false, hasTransactions: random.NextInt(4) == 0, hasShares: false, isDamaged: true);
-        return Run(seed, isTraced, random, plan, world => new DamageSimulation(world, plan, new ClusterPartition(ClusterPlan.Topic, 0,
-            new PartitionModel($"{ClusterPlan.Topic}-0", plan.HasRetention, world.Tally)
+        return Run(seed, isTraced, isWindows, random, plan, world => new DamageSimulation(world, plan, new ClusterPartition(
+            ClusterPlan.Topic, 0, new PartitionModel($"{ClusterPlan.Topic}-0", plan.HasRetention, world.Tally)
             {
                 IsCompact = plan.IsCompact, MayRepeat = plan.HasWildClocks,
             })));

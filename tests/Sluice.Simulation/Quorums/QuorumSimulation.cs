@@ -29,7 +29,7 @@ internal sealed class QuorumSimulation : IDisposable
     private readonly Prng _random;
     private readonly ClusterWorld _world;
 
-    private QuorumSimulation(ulong seed, bool isTraced, bool hidesDamage)
+    private QuorumSimulation(ulong seed, bool isTraced, bool isWindows, bool hidesDamage)
     {
         _random = new Prng(seed, "turns");
         _comeBack = _random.NextInt(4) == 0;
@@ -37,7 +37,7 @@ internal sealed class QuorumSimulation : IDisposable
         _quorum = new SteppedCluster(
             _random.NextInt(5) == 0 ? 5 : 3, seed, isDynamic: _random.NextInt(3) > 0,
             [.. DrawSettings(_random), ("controller.quorum.auto.join.enable", _comeBack ? "true" : "false")],
-            new ClusterOptions { InterleaveOneIn = _random.NextInt(3) == 0 ? 20 : 0 });
+            new ClusterOptions { InterleaveOneIn = _random.NextInt(3) == 0 ? 20 : 0, HasWindowsRules = isWindows });
         _world = new ClusterWorld(_quorum, _random, new Trace(isTraced), new Tally { Phase = LifePhase.Running });
         _checker = new QuorumChecker(_quorum, _world.Tally);
         _faults = new ClusterFaults(_world, new Prng(seed, "faults"), LossRule.Unflushed, hasWildClocks: true);
@@ -48,9 +48,9 @@ internal sealed class QuorumSimulation : IDisposable
     }
 
     /// <summary>Runs a seed. Never throws: whatever goes wrong is part of the result.</summary>
-    public static SimulationResult Run(ulong seed, bool isTraced = false, bool hidesDamage = false)
+    public static SimulationResult Run(ulong seed, bool isTraced, bool isWindows, bool hidesDamage)
     {
-        using var simulation = new QuorumSimulation(seed, isTraced, hidesDamage);
+        using var simulation = new QuorumSimulation(seed, isTraced, isWindows, hidesDamage);
         Exception? failure = null;
         try
         {

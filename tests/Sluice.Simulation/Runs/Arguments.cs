@@ -18,6 +18,7 @@ internal sealed record Arguments
         --failures N      go on until so many seeds have failed (default 1)
         --with FAULTS     add faults that the node does not survive yet: a list of
                           Interleaving, NoDiskUnderLocks, Directories, Checkpoints, HiddenDamage
+        --windows         give the disks of all seeds the rules of Windows, which one seed in seven has anyway
         --quorum          simulate several controllers instead of one node
         --cluster         simulate several brokers and controllers
         --damage          simulate a cluster with few clients, whose files are damaged often
@@ -32,6 +33,8 @@ internal sealed record Arguments
 
     /// <summary>The option that chooses the simulation, or an empty string for one node.</summary>
     public string Kind { get; init; } = "";
+
+    public bool ForcesWindows { get; init; }
 
     public long Seeds { get; init; } = long.MaxValue;
 
@@ -48,15 +51,17 @@ internal sealed record Arguments
     public int MostFailures { get; init; } = 1;
 
     /// <summary>Runs a seed of the simulation that was asked for.</summary>
-    public SimulationResult RunSeed(ulong seed, bool isTraced = false) => Kind switch
+    public SimulationResult RunSeed(ulong seed, bool isTraced = false) => RunSeed(seed, isTraced, ForcesWindows || seed % 7 == 3);
+
+    private SimulationResult RunSeed(ulong seed, bool isTraced, bool isWindows) => Kind switch
     {
-        "--quorum" => QuorumSimulation.Run(seed, isTraced, HardFaults.HasFlag(HardFaults.HiddenDamage)),
-        "--cluster" => ClusterSimulation.Run(seed, isTraced),
-        "--damage" => DamageSimulation.Run(seed, isTraced),
-        "--transactions" => TransactionSimulation.Run(seed, isTraced),
-        "--tiering" => ClusterSimulation.Run(seed, isTraced, isTiered: true),
-        "--shares" => ShareSimulation.Run(seed, isTraced),
-        _ => Simulation.Run(seed, HardFaults, isTraced),
+        "--quorum" => QuorumSimulation.Run(seed, isTraced, isWindows, HardFaults.HasFlag(HardFaults.HiddenDamage)),
+        "--cluster" => ClusterSimulation.Run(seed, isTraced, isWindows),
+        "--damage" => DamageSimulation.Run(seed, isTraced, isWindows),
+        "--transactions" => TransactionSimulation.Run(seed, isTraced, isWindows),
+        "--tiering" => ClusterSimulation.Run(seed, isTraced, isWindows, isTiered: true),
+        "--shares" => ShareSimulation.Run(seed, isTraced, isWindows),
+        _ => Simulation.Run(seed, HardFaults, isTraced, isWindows),
     };
 
     public HardFaults HardFaults { get; init; } = HardFaults.Usual;
@@ -67,9 +72,9 @@ internal sealed record Arguments
         var arguments = new Arguments();
         while (words.Length > 0)
         {
-            if (words[0] is "--quiet" or "--quorum" or "--cluster" or "--damage" or "--transactions" or "--shares" or "--tiering")
+            if (arguments.WithFlag(words[0]) is { } flagged)
             {
-                arguments = words[0] == "--quiet" ? arguments with { IsQuiet = true } : arguments with { Kind = words[0] };
+                arguments = flagged;
                 words = words[1..];
                 continue;
             }
@@ -109,4 +114,12 @@ internal sealed record Arguments
         }
         return arguments;
     }
+
+    private Arguments? WithFlag(string word) => word switch
+    {
+        "--quiet" => this with { IsQuiet = true },
+        "--windows" => this with { ForcesWindows = true },
+        "--quorum" or "--cluster" or "--damage" or "--transactions" or "--shares" or "--tiering" => this with { Kind = word },
+        _ => null,
+    };
 }

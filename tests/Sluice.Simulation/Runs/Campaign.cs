@@ -60,6 +60,7 @@ internal sealed class Campaign(Arguments arguments, TextWriter output)
         string[] words = ["--batch", $"{seeds}", "--from", $"{from}", "--with", $"{arguments.HardFaults}"];
         foreach (string word in words) start.ArgumentList.Add(word);
         if (arguments.Kind.Length > 0) start.ArgumentList.Add(arguments.Kind);
+        if (arguments.ForcesWindows) start.ArgumentList.Add("--windows");
         start.ArgumentList.Add("--seconds");
         start.ArgumentList.Add(((long)Math.Min(seconds, int.MaxValue)).ToString(CultureInfo.InvariantCulture));
         start.ArgumentList.Add("--failures");

@@ -48,6 +48,7 @@ internal sealed class SeedBatch(Arguments arguments, TextWriter output)
         output.WriteLine($"FAILED seed {seed}: {what}");
         string with = arguments.HardFaults == HardFaults.Usual ? "" : $" --with \"{arguments.HardFaults}\"";
         if (arguments.Kind.Length > 0) with = $" {arguments.Kind}";
+        if (arguments.ForcesWindows) with += " --windows";
         output.WriteLine($"  repeat: dotnet run -c Release --project tests/Sluice.Simulation -- --seed {seed}{with}");
     }
 }

@@ -24,7 +24,7 @@ internal sealed class Simulation : IDisposable
     private readonly LogComparison _comparison;
     private readonly Prng _random;
 
-    private Simulation(ulong seed, HardFaults hardFaults, bool isTraced)
+    private Simulation(ulong seed, HardFaults hardFaults, bool isTraced, bool isWindows)
     {
         var tally = new Tally();
         SimulationOptions options = SimulationOptions.Draw(new Prng(seed, "options"), hardFaults);
@@ -41,6 +41,7 @@ internal sealed class Simulation : IDisposable
             CutsStreams = options.CutsStreams,
             MaxChunkBytes = Math.Max(options.MaxChunkBytes, options.LargestValueBytes / LargestValueInChunks),
             Faults = plan,
+            HasWindowsRules = isWindows,
             InterleaveOneIn = options.InterleaveOneIn,
             ForbidsDiskUnderLocks = false, // the plan checks it, because the node may catch the exception of a failed assertion
         });
@@ -54,9 +55,9 @@ internal sealed class Simulation : IDisposable
     }
 
     /// <summary>Runs a seed. Never throws: whatever goes wrong is part of the result.</summary>
-    public static SimulationResult Run(ulong seed, HardFaults hardFaults, bool isTraced = false)
+    public static SimulationResult Run(ulong seed, HardFaults hardFaults, bool isTraced, bool isWindows)
     {
-        using var simulation = new Simulation(seed, hardFaults, isTraced);
+        using var simulation = new Simulation(seed, hardFaults, isTraced, isWindows);
         Exception? failure = null;
         try
         {

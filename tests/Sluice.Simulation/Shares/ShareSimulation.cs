@@ -24,11 +24,11 @@ internal sealed class ShareSimulation : WorkloadSimulation
 
     protected override bool IsDone => _shares.AreDone;
 
-    public static SimulationResult Run(ulong seed, bool isTraced)
+    public static SimulationResult Run(ulong seed, bool isTraced, bool isWindows)
     {
         var random = new Prng(seed, "shares");
         var plan = new ClusterPlan(random, hasAcls: false, hasTransactions: false, hasShares: true, isOneNode: random.NextInt(3) == 0);
-        return Run(seed, isTraced, random, plan, world => new ShareSimulation(world, plan));
+        return Run(seed, isTraced, isWindows, random, plan, world => new ShareSimulation(world, plan));
     }
 
     protected override void RunWithAimedFaults(int milliseconds)

@@ -28,11 +28,11 @@ internal sealed class TransactionSimulation : WorkloadSimulation
 
     protected override bool IsDone => _transactions.AreDone;
 
-    public static SimulationResult Run(ulong seed, bool isTraced)
+    public static SimulationResult Run(ulong seed, bool isTraced, bool isWindows)
     {
         var random = new Prng(seed, "transactions");
         var plan = new ClusterPlan(random, hasAcls: false, hasTransactions: true, hasShares: false, isOneNode: random.NextInt(3) == 0);
-        return Run(seed, isTraced, random, plan, world => new TransactionSimulation(world, plan));
+        return Run(seed, isTraced, isWindows, random, plan, world => new TransactionSimulation(world, plan));
     }
 
     protected override void RunWithAimedFaults(int milliseconds)
