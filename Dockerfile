@@ -14,7 +14,10 @@ RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev z
 COPY --from=zstd /opt/zstd/ /opt/zstd/
 WORKDIR /source
 COPY . .
-RUN dotnet publish src/Sluice.Cli -c Release -p:RunAnalyzers=false -p:RequireConsole=true -p:ZstdFolder=/opt/zstd -o /out
+# For a processor without AVX2: --build-arg INSTRUCTIONS=x86-64-v2
+ARG INSTRUCTIONS
+RUN dotnet publish src/Sluice.Cli -c Release -p:RunAnalyzers=false -p:RequireConsole=true -p:ZstdFolder=/opt/zstd -o /out \
+    ${INSTRUCTIONS:+-p:IlcInstructionSet=$INSTRUCTIONS}
 
 # The C library must be at least as new as that of the build.
 FROM debian:13-slim
