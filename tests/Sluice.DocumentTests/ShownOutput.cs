@@ -22,7 +22,11 @@ internal static class ShownOutput
             if (index == lines.Length) return null;
             end = Math.Max(end, index + 1);
         }
-        return shown.Has("exact") && found.Count != lines.Length - start ? null : end;
+
+        // On a busy machine, any command may say what it waits for.
+        bool hasOthers = Enumerable.Range(0, lines.Length).Skip(start)
+            .Any(index => !found.Contains(index) && !lines[index].StartsWith("Waiting for ", StringComparison.Ordinal));
+        return shown.Has("exact") && hasOthers ? null : end;
     }
 
     /// <summary>Tables are aligned on a terminal and have tabs elsewhere, so all gaps count as one blank.</summary>

@@ -36,6 +36,7 @@ internal sealed class LinksCommand : FriendlyCommand
         if (run.Get(_folder).Length == 0 || run.Get(_program) == "") throw CommandFailedException.Usage("A path is empty.");
         string folder = Path.TrimEndingDirectorySeparator(Directory.CreateDirectory(run.Get(_folder)).FullName);
         string program = Path.GetFullPath(run.Get(_program) ?? FindThisProgram());
+        if (!File.Exists(program)) run.Warn($"{program} doesn't exist, so the names start nothing yet.");
         string kind = run.Get(_kind) ?? (OperatingSystem.IsLinux() ? Link : OperatingSystem.IsWindows() ? Batch : Shell);
 
         // A folder that has the program too can be moved.

@@ -30,7 +30,8 @@ internal sealed class MirrorCommand : FriendlyCommand
     private readonly Option<short?> _replicas =
         Define<short?>("--replicas", "Replicas of new topics (default: as on the source, but at most one for each broker).", "N");
 
-    public MirrorCommand() : base("mirror", "Copies topics, settings, ACLs and group positions to another cluster.", SharedFlags.Output)
+    public MirrorCommand()
+        : base("mirror", "Copies topics, settings, ACLs and group positions to another cluster.", SharedFlags.Output | SharedFlags.DryRun)
     {
         _from.Required = _to.Required = true;
         foreach (Option option in (Option[])[_from, _to, _fromConfig, _toConfig, _topics, _notTopics, _groups, _notGroups]) Add(option);
@@ -38,6 +39,7 @@ internal sealed class MirrorCommand : FriendlyCommand
         Examples =
         [
             new("Copy a cluster, and keep following it", "sluice mirror --from kafka:9092 --to sluice:9092"),
+            new("See what it would create and copy", "sluice mirror --from kafka:9092 --to sluice:9092 --dry-run"),
             new("Copy the rest after its clients have stopped", "sluice mirror --from kafka:9092 --to sluice:9092 --until-caught-up"),
             new("Copy back what was written since then", "sluice mirror --from sluice:9092 --to kafka:9092"),
         ];
@@ -49,6 +51,7 @@ internal sealed class MirrorCommand : FriendlyCommand
         {
             CopiesSettings = !run.Get(_noConfigs),
             CopiesAcls = !run.Get(_noAcls),
+            IsDryRun = run.IsDryRun,
             Appends = run.Get(_append),
             EndsWhenCaughtUp = run.Get(_once),
             Replicas = run.Get(_replicas),
@@ -59,12 +62,13 @@ internal sealed class MirrorCommand : FriendlyCommand
             throw CommandFailedException.Usage("--replicas and --interval must be above 0.");
         if (IsList(run.Get(_topics)) || IsList(run.Get(_notTopics)))
             throw CommandFailedException.Usage($"No topic has a comma in its name.\n{NameFilter.Example}");
+        if (run.Get(_timeout) is not null && !options.EndsWhenCaughtUp) run.Warn("--timeout has no effect without --until-caught-up.");
         await using KafkaClient source = await ConnectAsync(run, _from, _fromConfig);
         await using KafkaClient fetcher = await ConnectAsync(run, _from, _fromConfig);
         await using KafkaClient target = await ConnectAsync(run, _to, _toConfig);
-        var context = new MirrorContext(
-            new(source, "source") { Fetcher = fetcher }, new(target, "target"), options, new(run), run.Terminal.ListenForStop());
-        return await new Mirror(context).RunAsync();
+        CancellationToken stop = run.IsDryRun ? CancellationToken.None : run.Terminal.ListenForStop();
+        var context = new MirrorContext(new(source, "source") { Fetcher = fetcher }, new(target, "target"), options, new(run), stop);
+        return await (run.IsDryRun ? new MirrorPreview(context, run).RunAsync() : new Mirror(context).RunAsync());
     }
 
     /// <summary>MirrorMaker takes lists with commas. In a pattern for topics, a comma has a use only in a count such as {1,3}.</summary>
@@ -83,6 +87,7 @@ internal sealed class MirrorCommand : FriendlyCommand
             .Remove(ChosenCluster.AddressSetting).Set(ChosenCluster.AddressSetting, isAddress ? name : null);
         ChosenCluster chosen = ChosenCluster.Choose(properties, isAddress ? null : name, run.Terminal.GetVariable);
         chosen.Properties.SetDefault("client.id", "sluice-mirror");
+        run.Terminal.Waits.For($"the cluster at {chosen.Address}");
         return chosen.ConnectAsync<ClientConfig>(run.Terminal);
     }
 }

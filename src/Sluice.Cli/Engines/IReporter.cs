@@ -11,6 +11,9 @@ internal interface IReporter
 
     void Print(Table table);
 
+    /// <inheritdoc cref="Support.Terminals.Waits.For(string)"/>
+    IDisposable WaitFor(string what);
+
     /// <returns>The failure's exit code.</returns>
     int Report(CommandFailedException failure);
 

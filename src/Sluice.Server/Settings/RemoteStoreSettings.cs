@@ -4,8 +4,9 @@ using Sluice.Storage.Remote;
 namespace Sluice.Server.Settings;
 
 /// <summary>Reads where the store of tiered storage is. Kafka leaves these settings to a Java plug-in.</summary>
-internal static class RemoteStoreSettings
+public static class RemoteStoreSettings
 {
+    /// <summary>The setting that names the store.</summary>
     public const string Url = "sluice.remote.storage.url";
     private const string Endpoint = "sluice.remote.storage.endpoint";
     private const string Region = "sluice.remote.storage.region";
@@ -19,8 +20,27 @@ internal static class RemoteStoreSettings
     private const string Enable = "remote.log.storage.system.enable";
     private const string Plugin = "remote.log.storage.manager.class.name";
 
+    /// <summary>Reads a store that is not that of a node. Of the settings, only those that say how to reach a store count.</summary>
+    /// <param name="url">Takes the place of <see cref="Url"/>.</param>
+    /// <param name="settings">The settings, with their origins.</param>
+    /// <exception cref="SettingsException">The URL or one of those settings is wrong.</exception>
+    public static StoreAddress Read(string url, IEnumerable<RawSetting> settings)
+    {
+        var properties = new ServerProperties();
+        foreach (RawSetting one in settings.Where(static one => IsOfStore(one.Name))) properties.Set(one.Name, one.Value, one.Origin);
+        properties.Set(Url, url, "default");
+        properties.Set(Enable, "true", "default");
+        var reader = new SettingReader(properties);
+        StoreAddress? address = Read(reader, ProcessRoles.Broker);
+        SettingProblem[] problems = [.. reader.Problems.Where(static problem => IsOfStore(problem.Setting))];
+        return problems is [] ? address! : throw new SettingsException(problems);
+    }
+
+    /// <summary>True for the settings that say where a store is, and how to log in.</summary>
+    public static bool IsOfStore(string name) => name.StartsWith("sluice.remote.storage.", StringComparison.Ordinal);
+
     /// <summary>Returns null if the node uses no store. Messages don't show URLs, because people put secrets into them.</summary>
-    public static StoreAddress? Read(SettingReader settings, ProcessRoles roles)
+    internal static StoreAddress? Read(SettingReader settings, ProcessRoles roles)
     {
         if (!roles.HasFlag(ProcessRoles.Broker)) return null;
         if (!settings.Boolean(Enable))

@@ -34,6 +34,7 @@ internal sealed class AclGrant : FriendlyCommand
         await using KafkaClient client = await run.ConnectAsync();
         Acl[] added = [.. wanted.Except(await client.Admin.ListAclsAsync(new AclFilter { Principal = wanted[0].Principal }))];
         run.Print(AclText.ToTable(added));
+        await AclEffects.WarnOfDenialsAsync(run, client.Admin, wanted);
         if (added.Length == 0) return run.Finish("These ACLs exist already.");
         string count = HumanText.FormatCount(added.Length, "ACL");
         if (run.IsDryRun) return run.Finish($"Would create {count}.");

@@ -31,6 +31,7 @@ internal sealed class AclRevoke : FriendlyCommand
         if (acls.Length == 0)
             throw CommandFailedException.NotFound("There are no such ACLs.\n'sluice acl check' shows which ones decide an operation.");
         run.Print(AclText.ToTable(acls));
+        await AclEffects.WarnOfOtherGrantsAsync(run, client.Admin, acls);
         string count = HumanText.FormatCount(acls.Length, "ACL");
         if (run.IsDryRun) return run.Finish($"Would delete {count}.");
         run.Confirm($"This deletes {count} of {acls[0].Principal}.");

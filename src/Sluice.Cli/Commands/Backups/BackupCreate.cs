@@ -9,8 +9,13 @@ namespace Sluice.Cli.Commands.Backups;
 /// <summary><c>sluice backup create</c>.</summary>
 internal sealed class BackupCreate : FriendlyCommand
 {
-    private readonly Argument<string> _folder = BackupCommands.CreateFolderArgument();
+    private readonly BackupPlace _place;
     private readonly Option<bool> _full = new("--full") { Description = "Copies all records again, and not only the new ones." };
+
+    private readonly Option<bool> _skipsOffline = new("--skip-offline")
+    {
+        Description = "Doesn't wait for partitions without a leader. They stay as in the last backup, and the exit code is 6.",
+    };
 
     private readonly Option<int?> _keep = new("--keep")
     {
@@ -32,12 +37,13 @@ internal sealed class BackupCreate : FriendlyCommand
 
     public BackupCreate() : base("create", "Saves topics, records, the offsets of groups, users, ACLs and quotas.", SharedFlags.Cluster)
     {
-        Add(_folder);
-        foreach (Option option in (Option[])[_keep, _full, _controllerConfig, _metadataDirectory]) Add(option);
+        _place = new BackupPlace(this);
+        foreach (Option option in (Option[])[_keep, _full, _skipsOffline, _controllerConfig, _metadataDirectory]) Add(option);
         Examples =
         [
             new("Save what is new since the last backup", "sluice backup create /mnt/backups"),
             new("Keep only the last 48 backups", "sluice backup create /mnt/backups --keep 48"),
+            new("Save to Amazon S3", "sluice backup create s3://shop-backups/kafka"),
         ];
     }
 
@@ -46,19 +52,27 @@ internal sealed class BackupCreate : FriendlyCommand
         (string? login, string? directory) = (run.Get(_controllerConfig), run.Get(_metadataDirectory));
         InputText.AllowOne((_controllerConfig.Name, login is not null), (_metadataDirectory.Name, directory is not null));
         if (run.Get(_keep) < 1) throw CommandFailedException.Usage("--keep must be at least 1.");
-        BackupFolder folder = BackupCommands.Open(run.Get(_folder));
+        using IBackupFiles files = _place.Open(run);
+        var folder = new BackupFolder(files);
         await using KafkaClient client = await run.ConnectAsync(showsWarnings: false);
         await using KafkaClient? controllers = login is null ? null : new ClientProperties().AddFile(login)
             .Set(ChosenCluster.AddressSetting, run.ChooseCluster().Address).CreateClient<ClientConfig>(Output.Nowhere);
         string clusterId = (await client.Admin.DescribeClusterAsync()).Id;
 
+        using IDisposable waiting = run.Terminal.Waits.For($"the backups in {files.Name}");
         using IDisposable held = folder.Lock();
         Manifest? previous = Enumerable.Reverse(folder.List()).Select(folder.TryRead).FirstOrDefault(one => one?.ClusterId == clusterId);
         if (previous?.Time > DateTimeOffset.UtcNow)
             throw new CommandFailedException($"The backup {previous.Name} is from the future. Correct the clock, or delete that file.");
-        var logs = new LogCopies(client, folder, run.Get(_full) ? null : previous);
+        using var work = new LongWork(run.Terminal, "the copy of the records", HumanText.FormatCount);
+        var logs = new LogCopies(client, folder, run.Get(_full) ? null : previous) { Work = work, SkipsOffline = run.Get(_skipsOffline) };
         var metadata = new MetadataCopy(client.Admin, controllers ?? client, clusterId, directory);
-        Manifest manifest = await new ClusterCopy(client.Admin, metadata, logs, folder).RunAsync(clusterId, run.Warn);
+        Manifest manifest = await new ClusterCopy(client.Admin, metadata, logs, folder).RunAsync(clusterId, warning =>
+        {
+            work.Clear();
+            run.Warn(warning);
+        });
+        work.Dispose();
         new RestorePlan(folder, manifest, []).CreateMetadata(keepsOldRecords: false); // It throws if a restore would.
         folder.Write(manifest);
         run.Say($"Created the backup {manifest.Name} with {HumanText.FormatSize(manifest.Chunks.Sum(static chunk => chunk.Bytes))}. "

@@ -8,11 +8,11 @@ namespace Sluice.Cli.Commands.Backups;
 /// <summary><c>sluice backup list</c>.</summary>
 internal sealed class BackupList : FriendlyCommand
 {
-    private readonly Argument<string> _folder = BackupCommands.CreateFolderArgument();
+    private readonly BackupPlace _place;
 
     public BackupList() : base("list", "Lists the backups in a folder, the oldest first.", SharedFlags.Output)
     {
-        Add(_folder);
+        _place = new BackupPlace(this);
         Examples =
         [
             new("See which times can be restored", "sluice backup list /mnt/backups"),
@@ -22,7 +22,8 @@ internal sealed class BackupList : FriendlyCommand
 
     protected override Task<int> RunAsync(CommandRun run)
     {
-        BackupFolder folder = BackupCommands.Open(run.Get(_folder));
+        using IBackupFiles files = _place.Open(run);
+        var folder = new BackupFolder(files);
         var table = new Table("name", "time", "cluster", "partitions", "groups", "size");
         int code = ExitCode.Ok;
         foreach (string name in folder.Choose(null))

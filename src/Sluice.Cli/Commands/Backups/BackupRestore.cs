@@ -13,7 +13,7 @@ namespace Sluice.Cli.Commands.Backups;
 /// <summary><c>sluice backup restore</c>.</summary>
 internal sealed class BackupRestore : FriendlyCommand
 {
-    private readonly Argument<string> _folder = BackupCommands.CreateFolderArgument();
+    private readonly BackupPlace _place;
     private readonly Argument<string> _file = new("FILE") { Description = "The server.properties of the new node." };
     private readonly Option<string?> _backup = Text("--backup", "NAME", "Restores this backup, and not the newest.");
     private readonly Option<string?> _time = Text("--to-time", "TIME", "Restores the last backup up to a time, such as 2026-01-01T10:00.");
@@ -27,7 +27,7 @@ internal sealed class BackupRestore : FriendlyCommand
 
     public BackupRestore() : base("restore", "Fills the empty directories of a node, in place of kafka-storage format.", SharedFlags.None)
     {
-        Add(_folder);
+        _place = new BackupPlace(this);
         Add(_file);
         foreach (Option one in (Option[])[_backup, _time, _brokers, _clusterId, _keepsRecords, _standalone, _controllers, _joins]) Add(one);
         Add(_isLate);
@@ -42,7 +42,8 @@ internal sealed class BackupRestore : FriendlyCommand
     {
         InputText.AllowOne((_standalone.Name, run.Get(_standalone)),
             (_controllers.Name, run.Get(_controllers) is not null), (_joins.Name, run.Get(_joins)));
-        BackupFolder folder = BackupCommands.Open(run.Get(_folder));
+        using IBackupFiles files = _place.Open(run);
+        var folder = new BackupFolder(files);
         Manifest manifest = ChooseBackup(run, folder);
         var plan = new RestorePlan(folder, manifest, InputText.ParseNumbers(_brokers.Name, run.Get(_brokers) is { } ids ? [ids] : []));
         if (run.Get(_clusterId) is not null && run.Get(_backup) is null)
@@ -51,7 +52,8 @@ internal sealed class BackupRestore : FriendlyCommand
         Check(settings, plan);
 
         int replicas = 0;
-        var logs = new LogRestore(folder, plan, Machine.Disk(settings), manifest.Time.ToUnixTimeMilliseconds());
+        using var work = new LongWork(run.Terminal, "the records of the backup", HumanText.FormatSize);
+        var logs = new LogRestore(folder, plan, Machine.Disk(settings), manifest.Time.ToUnixTimeMilliseconds()) { Work = work };
         var request = new FormatRequest
         {
             ClusterId = run.Get(_clusterId) ?? plan.ClusterId,
@@ -63,6 +65,7 @@ internal sealed class BackupRestore : FriendlyCommand
         };
         if (!run.Get(_isLate)) RequireUnusedStore(run, settings, request.ClusterId);
         DevelopmentStorage.CreateFormatter(settings).Format(request, TextWriter.Null);
+        work.Clear();
 
         run.Say($"Restored node {settings.NodeId} from the backup {manifest.Name}, with {HumanText.FormatCount(replicas, "replica")}.");
         BackupCommands.WarnOfDoubt(run, manifest);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Engines.Backups;
+using Sluice.Cli.Support.Terminals;
 using Sluice.Metadata.Records;
 
 namespace Sluice.Cli.Commands.Backups;
@@ -8,12 +9,12 @@ namespace Sluice.Cli.Commands.Backups;
 /// <summary><c>sluice backup verify</c>.</summary>
 internal sealed class BackupVerify : FriendlyCommand
 {
-    private readonly Argument<string> _folder = BackupCommands.CreateFolderArgument();
+    private readonly BackupPlace _place;
     private readonly Option<string?> _backup = new("--backup") { Description = "Checks only this backup.", HelpName = "NAME" };
 
     public BackupVerify() : base("verify", "Reads all files of the backups, and compares their checksums.", SharedFlags.None)
     {
-        Add(_folder);
+        _place = new BackupPlace(this);
         Add(_backup);
         Examples =
         [
@@ -24,7 +25,8 @@ internal sealed class BackupVerify : FriendlyCommand
 
     protected override Task<int> RunAsync(CommandRun run)
     {
-        BackupFolder folder = BackupCommands.Open(run.Get(_folder));
+        using IBackupFiles files = _place.Open(run);
+        var folder = new BackupFolder(files);
         HashSet<Chunk> intact = [];
         int code = ExitCode.Ok;
         foreach (string name in folder.Choose(run.Get(_backup)))
@@ -33,11 +35,7 @@ internal sealed class BackupVerify : FriendlyCommand
             {
                 Manifest manifest = folder.Read(name);
                 new RestorePlan(folder, manifest, []).CreateMetadata(keepsOldRecords: false);
-                foreach (Chunk chunk in manifest.Chunks.Where(chunk => !intact.Contains(chunk)))
-                {
-                    folder.Read(chunk);
-                    intact.Add(chunk);
-                }
+                ReadChunks(run, folder, manifest, intact);
                 run.Say($"The backup {name} is intact.");
                 BackupCommands.WarnOfDoubt(run, manifest);
             }
@@ -48,5 +46,18 @@ internal sealed class BackupVerify : FriendlyCommand
         }
         if (code != ExitCode.Ok) run.Say("'sluice backup create --full' makes a backup that needs none of the old files.");
         return Task.FromResult(code);
+    }
+
+    private static void ReadChunks(CommandRun run, BackupFolder folder, Manifest manifest, HashSet<Chunk> intact)
+    {
+        using var work = new LongWork(run.Terminal, $"the files of the backup {manifest.Name}", HumanText.FormatSize);
+        Chunk[] unread = [.. manifest.Chunks.Where(chunk => !intact.Contains(chunk))];
+        work.Expect(unread.Sum(static chunk => chunk.Bytes));
+        foreach (Chunk chunk in unread)
+        {
+            folder.Read(chunk);
+            intact.Add(chunk);
+            work.Add(chunk.Bytes);
+        }
     }
 }

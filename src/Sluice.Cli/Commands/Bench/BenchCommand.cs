@@ -69,7 +69,7 @@ internal sealed class BenchCommand : FriendlyCommand
     protected override async Task<int> RunAsync(CommandRun run)
     {
         BenchLoad load = ReadLoad(run);
-        ChosenCluster cluster = run.ChooseCluster();
+        ChosenCluster cluster = run.ChooseCluster() with { Waits = null };
         cluster.Properties.Set("allow.auto.create.topics", "false").Set("enable.auto.commit", "false");
         await using KafkaClient reading = await cluster.ConnectAsync<ConsumerConfig>(run.Terminal);
         if (run.Get(_topic) is { } existing)

@@ -59,6 +59,7 @@ internal sealed class AcceptLossCommand : FriendlyCommand
 
         // The leader comes first, so that the followers copy its gap. They give up only what they lack besides.
         watch.Failed.Clear();
+        using IDisposable waiting = run.Terminal.Waits.For($"the brokers to rewrite {partition}");
         await GiveUpAsync(client.Admin, watch, partition, broker => broker == state.Leader);
         await GiveUpAsync(client.Admin, watch, partition, static _ => true);
         return run.Finish($"{partition} has no damage any more. Consumers skip the offsets that were lost.");

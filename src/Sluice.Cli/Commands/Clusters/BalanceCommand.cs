@@ -61,7 +61,9 @@ internal sealed class BalanceCommand : FriendlyCommand
         if (moves.Length > 0) run.Confirm($"This changes the replicas of {HumanText.FormatCount(moves.Length, "partition")}.");
 
         // Until here, Ctrl-C simply ends the process.
-        await new ClusterBalancer(cluster, progress, run, run.Terminal.ListenForStop()).RunAsync(state.UnderWay, moves, rate);
+        CancellationToken stop = run.Terminal.ListenForStop();
+        using IDisposable waiting = run.Terminal.Waits.For("the replicas to be copied");
+        await new ClusterBalancer(cluster, progress, run, stop).RunAsync(state.UnderWay, moves, rate);
         progress.Clear();
         if (moves.Length + state.UnderWay.Length > 0) run.Terminal.Out.WriteLine("Done.");
         return ExitCode.Ok;

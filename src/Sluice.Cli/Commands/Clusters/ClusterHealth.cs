@@ -100,7 +100,7 @@ internal sealed class ClusterHealth : FriendlyCommand
 
     private async Task<int> WatchAsync(CommandRun run, TimeSpan? timeout)
     {
-        ChosenCluster cluster = run.ChooseCluster();
+        ChosenCluster cluster = run.ChooseCluster() with { Waits = null };
         CancellationToken stop = run.Terminal.ListenForStop();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         if (timeout is { TotalMilliseconds: < int.MaxValue } time) limit.CancelAfter(time);

@@ -80,6 +80,7 @@ internal sealed class ScrubCommand : FriendlyCommand
     {
         CancellationToken stop = run.Terminal.ListenForStop();
         using var progress = new ProgressBar(run.Terminal, HumanText.FormatSize);
+        using IDisposable waiting = run.Terminal.Waits.For("the brokers to check their records");
         try
         {
             watch.LeaveOutFailed(await admin.StartScrubAsync(watch.Brokers.Keys, id, topic, stop));
@@ -95,7 +96,7 @@ internal sealed class ScrubCommand : FriendlyCommand
             }
             while (scrubs.Any(static scrub => !scrub.IsDone));
             progress.Clear();
-            if (watch.Damage.Any(static one => !one.Damage.IsBeyondRepair)) run.Say("Waiting for the repairs.");
+            using IDisposable repairing = run.Terminal.Waits.For("the repairs");
             await watch.WaitForRepairsAsync(static (_, damage) => !damage.IsBeyondRepair, stop);
             return true;
         }

@@ -27,7 +27,13 @@ internal static class SettingChanges
     public static async Task ApplyAsync(CommandRun run, IAdminClient admin, ConfigTarget target, ConfigChange[] changes)
     {
         IReadOnlyDictionary<string, ConfigValue> settings = await ReadAsync(admin, target);
+        await UnknownSettings.RefuseAsync(admin, target, changes, settings);
         await admin.AlterConfigAsync(target, changes, validateOnly: true);
+        if (target.Type == ConfigTargetType.Topic)
+        {
+            int replicas = (await admin.FindTopicAsync(target.Name)).Partitions.Min(static one => (int?)one.Replicas.Count) ?? int.MaxValue;
+            IdleSettings.Warn(run, changes, name => settings.GetValueOrDefault(name)?.Value, replicas);
+        }
         if (Array.Find(changes, IsRisky) is { } risky && !run.IsConfirmed && await MayHaveRecordsAsync(run, admin, target))
         {
             string risk = $"With this change of {risky.Name}, records of {Describe(target)} may be deleted sooner.";

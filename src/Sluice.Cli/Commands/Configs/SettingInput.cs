@@ -17,7 +17,7 @@ internal static class SettingInput
             .. (unset ?? []).Distinct().Select(ConfigChange.Reset),
         ];
 
-        // Only the cluster can refuse a name, because it may be newer or have plugins. But brokers accept any name without a word.
+        // Only the cluster knows whether a name is wrong, because it may be newer or have plugins. See UnknownSettings.
         foreach (ConfigChange change in changes.Where(change => Find(target, change.Name) is null))
         {
             string hint = HumanText.Suggest(change.Name, ListNames(ToScope(target)));

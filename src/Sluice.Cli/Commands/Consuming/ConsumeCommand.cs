@@ -114,6 +114,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
         IsolationLevel isolation = readsCommitted ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted;
         ReadingPlan plan = await ReadingPlan.FindAsync(client.Admin, partitions, from, until, run.Get(_group), isolation);
         if (!plan.HasGroupOffsets && run.Get(_group) is { } group) await client.Admin.RefuseShareGroupAsync(group);
+        if (plan is { HasGroupOffsets: false, Doubt: { } doubt }) run.Warn(doubt);
         if (plan.HasGroupOffsets && run.Get(_from) is not null)
             run.Warn("--from has no effect where the group has offsets. 'sluice group reset' moves them.");
         if (Follows(run) && run.Terminal.IsErrorInteractive) run.Say("Following the end. Ctrl-C stops.");

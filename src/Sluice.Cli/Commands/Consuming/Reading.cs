@@ -17,18 +17,19 @@ internal sealed class Reading(
     IConsumer<byte[]?, byte[]?> consumer, ReadingPlan plan, RecordPrinter printer, GroupProgress? group, CommandRun run, StallWatch stalls)
 {
     private const int TicksPerCommit = 20;
-    private const int TicksUntilNote = 100;
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan StallPause = TimeSpan.FromSeconds(3);
 
     private readonly RecordEnds _ends = new(printer.Output);
+    private volatile bool _isWriting;
     private bool _hasUnwritten; // the consumer has returned records that have not gone out
 
     /// <summary>Reads, and commits at the end, also after a failure.</summary>
     public async Task RunAsync(TopicWatch topics)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(run.Terminal.ListenForStop());
+        using IDisposable waiting = run.Terminal.Waits.For(DescribeWait, progress: () => printer.ReadCount);
         Task watching = WatchAsync(end);
         Task guarding = plan.Ends is null ? Task.CompletedTask : topics.RunAsync(end);
         Task checking = CheckStallsAsync(end);
@@ -56,6 +57,14 @@ internal sealed class Reading(
         if (checking.IsFaulted) await checking;
     }
 
+    private string? DescribeWait()
+    {
+        if (_isWriting) return null;
+        TopicPartition[] assigned = [.. consumer.Assignment];
+        if (assigned is []) return "partitions. The group is rebalancing, or its other members have all of them";
+        return plan.Ends is null ? null : $"records of {string.Join(", ", assigned.Select(static one => one.Topic).Distinct())}";
+    }
+
     private async Task CheckStallsAsync(CancellationTokenSource end)
     {
         try
@@ -79,6 +88,7 @@ internal sealed class Reading(
         await foreach (var batch in consumer.ConsumeBatchesAsync(new BatchOptions { MaxWait = TimeSpan.Zero }, stop))
         {
             _ends.Clear();
+            _isWriting = true;
             try
             {
                 for (int i = 0; i < batch.Count && !printer.IsFull; i++) Take(batch[i]);
@@ -86,6 +96,7 @@ internal sealed class Reading(
             }
             finally
             {
+                _isWriting = false;
                 if (group is not null) AddFlushed(batch, group);
             }
             if (printer.IsFull || HasReachedEnd()) return;
@@ -122,8 +133,6 @@ internal sealed class Reading(
         {
             if (HasReachedEnd()) await end.CancelAsync();
             if (group is not null && ticks % TicksPerCommit == 0) await group.CommitAsync(consumer);
-            if (ticks == TicksUntilNote && consumer.Assignment.Count == 0 && run.Terminal.IsErrorInteractive)
-                run.Say("Waiting for partitions. Other members of the group may have all of them. Ctrl-C stops.");
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed record ReadingPlan(
     /// <summary>The partitions in which an open transaction keeps the plan from reaching the end.</summary>
     public IReadOnlyList<TopicPartition> HeldBack { get; private init; } = [];
 
+    /// <summary>Why the positions that the user has named leave nothing to read, or null.</summary>
+    public string? Doubt { get; private init; }
+
     /// <summary>The number of offsets to pass, or null if there is no end. Not every offset has a record.</summary>
     public long? Length => Ends?.Sum(end => Math.Max(0, end.Value - Starts[end.Key]));
 
@@ -34,6 +37,9 @@ internal sealed record ReadingPlan(
         if (ends is not null) await RefuseBeyondEndAsync(admin, [.. committed.Where(one => one.Offset.Value > ends[one.TopicPartition])]);
         return new ReadingPlan(starts, ends, committed.Count)
         {
+            Doubt = ends is not null && first.All(one => ends[one.Partition] < one.Offset)
+                ? "--until is before --from in each partition."
+                : from.ExplainOvershoot(first, DateTimeOffset.UtcNow),
             HeldBack = [.. written.Where(one => one.End > ends![one.Partition]).Select(static one => one.Partition)],
         };
     }

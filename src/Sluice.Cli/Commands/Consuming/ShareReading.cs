@@ -62,6 +62,8 @@ internal sealed class ShareReading(string group, RecordPrinter printer, CommandR
         await using IShareConsumer<byte[]?, byte[]?> consumer = client.CreateShareConsumer<byte[]?, byte[]?>(new());
         consumer.Subscribe(names);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(run.Terminal.ListenForStop());
+        using IDisposable waiting = run.Terminal.Waits.For(
+            () => _isWriting || ends is null ? null : $"records of the share group \"{group}\"", progress: () => printer.ReadCount);
         Task watching = ends is null ? Task.CompletedTask : WatchAsync(client.Admin, consumer, ends, end);
         var written = new RecordEnds(printer.Output);
         try

@@ -70,6 +70,7 @@ internal sealed class DltReplay : FriendlyCommand
         try
         {
             using var bar = new ProgressBar(run.Terminal, HumanText.FormatCount);
+            using IDisposable waiting = run.Terminal.Waits.For(() => "the cluster to take the records", () => replayer.DoneCount);
             await replayer.RunAsync(bar, stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

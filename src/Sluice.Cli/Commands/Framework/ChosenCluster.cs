@@ -1,5 +1,6 @@
 using Sluice.Cli.Commands.Contexts;
 using Sluice.Cli.Support.Clients;
+using Sluice.Cli.Support.Terminals;
 
 namespace Sluice.Cli.Commands.Framework;
 
@@ -19,6 +20,9 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(5);
 
     public string Address => Properties.Values[AddressSetting];
+
+    /// <summary>Learns of a client with which it can look for the cause of a delay, or null.</summary>
+    public Waits? Waits { get; init; }
 
     /// <summary>What a login needs besides the cluster, or null.</summary>
     private string? Provider => (Find("sasl.mechanism") ?? Find("sasl.mechanisms") ?? "GSSAPI") switch
@@ -72,6 +76,7 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
             warnings.IsMuted = true;
             await client.PingAsync(stop).AsTask().WaitAsync(limit, stop);
             warnings.IsMuted = false;
+            Waits?.For(() => $"the cluster at {Address}", findCause: () => Delays.FindCauseAsync(client.Admin));
             return client;
         }
         catch (Exception e)

@@ -34,8 +34,13 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
 
     public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
 
-    /// <summary>Returns the cluster that the flags, the variables or the current context name.</summary>
-    public ChosenCluster ChooseCluster() => ChosenCluster.Choose(ReadClientFlags(), Get(shared.Context), terminal.GetVariable);
+    /// <summary>Returns the cluster that the flags, the variables or the current context name. The command now waits for it.</summary>
+    public ChosenCluster ChooseCluster()
+    {
+        ChosenCluster cluster = ChosenCluster.Choose(ReadClientFlags(), Get(shared.Context), terminal.GetVariable);
+        terminal.Waits.For($"the cluster at {cluster.Address}");
+        return cluster with { Waits = terminal.Waits };
+    }
 
     /// <summary>Returns the settings of <c>--command-config</c>, <c>-X</c> and <c>-b</c>, of which the later ones win.</summary>
     public ClientProperties ReadClientFlags() => new ClientProperties()
@@ -49,7 +54,11 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
         ChooseCluster().ConnectAsync<ClientConfig>(showsWarnings ? terminal : Output.Nowhere);
 
     /// <summary>Writes the result to standard output.</summary>
-    public void Print(Table table) => terminal.Out.Write(table.Format(Format, OutColors));
+    public void Print(Table table)
+    {
+        using IDisposable reading = terminal.Waits.Pause();
+        terminal.Out.Write(table.Format(Format, OutColors));
+    }
 
     /// <summary>Prints the result for <c>-o name</c>, for which a command need not read the rest of its table.</summary>
     /// <returns>The exit code of success.</returns>
@@ -112,6 +121,8 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
         bool agrees = name is null ? answer.ToUpperInvariant() is "Y" or "YES" : answer == name;
         if (!agrees) throw new CommandFailedException("Nothing was changed.");
     }
+
+    IDisposable IReporter.WaitFor(string what) => terminal.Waits.For(what);
 
     CommandFailedException? IReporter.Explain(Exception e) => Failures.Explain(e);
 

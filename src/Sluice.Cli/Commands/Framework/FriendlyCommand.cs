@@ -33,6 +33,10 @@ internal abstract class FriendlyCommand : DocumentedCommand
         {
             return run.Report(failure);
         }
+        finally
+        {
+            terminal.Waits.EndAll();
+        }
     }
 
     /// <summary>Does the work. To fail, it throws a <see cref="CommandFailedException"/>, or lets an error of the client pass.</summary>

@@ -61,7 +61,7 @@ internal sealed class GroupReset : FriendlyCommand
             ? await _scope.TryFindAsync(admin, name)
             : await _scope.FindAsync(admin, name);
         bool isShare = _scope.IsShareOnly || group?.Kind == GroupKind.Share;
-        if (group is null) run.Warn($"There is no group \"{name}\" yet. A reset creates it.");
+        if (group is null) run.Warn($"There is no group \"{name}\" yet. A reset creates it.{await admin.SuggestGroupAsync(name)}");
         else if (GroupCommands.FindObstacle(group) is { } obstacle) run.RefuseUnlessDryRun(obstacle);
         OffsetMove[] plan = await PlanAsync(run, admin, to, group is null ? [] : await ReadOffsetsAsync(admin, name, isShare));
         run.Print(OffsetMove.List(plan));
@@ -91,6 +91,13 @@ internal sealed class GroupReset : FriendlyCommand
         IEnumerable<string> names = run.Get(_topics) is [_, ..] named ? named : current.Keys.Select(static one => one.Topic);
         TopicDescription[] topics = await admin.FindTopicsAsync(names);
         IReadOnlyList<FoundPosition> found = await to.FindAsync(admin, [.. topics.SelectMany(topic => topic.SelectPartitions(numbers))]);
+        if (to.ExplainOvershoot(found, DateTimeOffset.UtcNow) is { } doubt)
+        {
+            // Such a number is milliseconds since 1970. Its author wants to read records again, and would skip them all.
+            if (to is Position.AtOffset { Offset: > 1_200_000_000_000 and < 4_000_000_000_000 })
+                throw CommandFailedException.Usage($"Nothing was changed.\n{doubt} --to end skips all records.");
+            run.Warn(doubt);
+        }
         OffsetMove[] plan = [.. found.Select(Plan).OfType<OffsetMove>()];
         return plan.Length > 0
             ? plan

@@ -28,8 +28,22 @@ internal static class ClusterLookup
     public static async Task<GroupDescription> FindGroupAsync(this IAdminClient admin, string name)
     {
         if (await admin.TryFindGroupAsync(name) is { } group) return group;
-        string hint = HumanText.Suggest(name, (await admin.ListGroupsAsync()).Select(static one => one.Id), quote: "\"");
+        string hint = await admin.SuggestGroupAsync(name);
         throw CommandFailedException.NotFound($"There is no group \"{name}\".{hint}\n'sluice group list' shows the groups.");
+    }
+
+    /// <summary>Returns a question that begins with a space, or nothing if no group has a similar name.</summary>
+    public static async Task<string> SuggestGroupAsync(this IAdminClient admin, string name)
+    {
+        try
+        {
+            using var limit = new CancellationTokenSource(OptionalReads.Limit);
+            return HumanText.Suggest(name, (await admin.ListGroupsAsync(limit.Token)).Select(static one => one.Id), quote: "\"");
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        {
+            return "";
+        }
     }
 
     /// <summary>Returns null if there is no such group.</summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Support.Terminals;
 
 namespace Sluice.Cli.Commands.Lookups;
 
@@ -47,6 +48,16 @@ internal abstract record Position
             (await admin.ListOffsetsAsync(partitions, spec, isolation, stop))
             .ToDictionary(static one => one.Item, static one => one.EnsureSuccess().Offset.Value);
     }
+
+    /// <summary>Says why the position was taken for the end although it names something else, or returns null.</summary>
+    public string? ExplainOvershoot(IEnumerable<FoundPosition> found, DateTimeOffset now) => this switch
+    {
+        AtOffset at when found.All(one => one.End < at.Offset) =>
+            $"Offset {at.Offset} is beyond the end of each partition. A time begins with @.",
+        AtTime at when at.Time > now.AddMinutes(1) && found.All(static one => one.Offset == one.End) =>
+            $"{HumanText.FormatTime(at.Time)} is in the future, so it means the end. A time without Z or an offset is local.",
+        _ => null,
+    };
 
     private static long? ParseNumber(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;

@@ -48,7 +48,8 @@ internal sealed class ProduceCommand : FriendlyCommand
 
     private readonly Option<bool> _tombstone = new("--tombstone")
     {
-        Description = "Sends records without a value, which remove their keys from a compacted topic. Each line is a key, or use -k.",
+        Description = "Sends records without a value, which remove their keys from a compacted topic. Each line is a key, or use -k. "
+            + "A key on the command line is searched for, so that its tombstone goes to the partitions that have it.",
     };
 
     private readonly Option<long?> _count = new("--count", "-n") { HelpName = "N", Description = "Makes up so many lines." };
@@ -87,8 +88,13 @@ internal sealed class ProduceCommand : FriendlyCommand
         double rate = _sending.ReadRate(run);
         await using FileStream? file = run.Get(_file) is { } path and not "-" ? InputFile.Open(path) : null;
         LineSource source = ChooseSource(run, file);
-        await using KafkaClient client = await _sending.ConnectAsync(run, run.ChooseCluster());
-        (await client.Admin.FindTopicAsync(maker.Topic)).SelectPartitions(maker.Partition is { } partition ? [partition] : [], run.Warn);
+        if (run.Get(_values) is [string only] && Path.HasExtension(only) && File.Exists(only))
+            run.Warn($"The record is the text \"{only}\". To send the lines of that file, write --file {only}");
+        ChosenCluster cluster = run.ChooseCluster();
+        await using KafkaClient client = await _sending.ConnectAsync(run, cluster);
+        TopicDescription topic = await client.Admin.FindTopicAsync(maker.Topic);
+        topic.SelectPartitions(maker.Partition is { } partition ? [partition] : [], run.Warn);
+        if (maker.IsTombstone) source = await AimAsync(run, client, topic, maker, cluster.Properties.Values) ?? source;
         string endKey = OperatingSystem.IsWindows() ? "Ctrl-Z" : "Ctrl-D";
         if (source.IsTyped) run.Say($"Type {DescribeLine(run)} and press Enter to send it. End with {endKey}.");
         var producer = client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>();
@@ -105,6 +111,20 @@ internal sealed class ProduceCommand : FriendlyCommand
     private static Header ParseHeader(string text) => text.Split(':', 2) is [{ Length: > 0 } name, string value]
         ? new Header(name, value)
         : throw CommandFailedException.Usage($"-H {text}: write NAME:VALUE.");
+
+    /// <summary>Returns the keys, each as often as partitions have it, or null if the lines stay as they are.</summary>
+    private async Task<LineSource?> AimAsync(
+        CommandRun run, KafkaClient client, TopicDescription topic, RecordMaker maker, IReadOnlyDictionary<string, string> settings)
+    {
+        bool isPlaced = maker.Partition is not null || settings.ContainsKey("partitioner");
+        var search = new KeySearch(client, topic, run)
+        {
+            LimitMs = int.TryParse(settings.GetValueOrDefault("default.api.timeout.ms"), out int ms) ? ms : 10_000,
+        };
+        if (await search.PlanAsync(run.Get(_key) is { } key ? [key] : run.Get(_values), isPlaced) is not { } plan) return null;
+        maker.Partitions = new(plan.Select(static one => one.Partition));
+        return LineSource.OfValues([.. plan.Select(static one => one.Key)]);
+    }
 
     private RecordMaker ReadForm(CommandRun run)
     {

@@ -26,6 +26,9 @@ internal sealed class RecordMaker(string topic)
     /// <summary>True if a line is the key of a record without a value.</summary>
     public bool IsTombstone { get; init; }
 
+    /// <summary>The partition of each of the next records, or null. It takes the place of <see cref="Partition"/>.</summary>
+    public Queue<int?>? Partitions { get; set; }
+
     /// <summary>Returns a record that is valid until the next call, or null for a blank line where that can be no record.</summary>
     /// <exception cref="FormatException">The line has the wrong form.</exception>
     public Record? Make(ReadOnlyMemory<byte> line)
@@ -39,7 +42,7 @@ internal sealed class RecordMaker(string topic)
             : Split(line, KeySeparator);
         if (Key is not null) record = record with { Key = Key };
         if (Headers is not null) record = record with { Headers = record.Headers is null ? Headers : [.. record.Headers, .. Headers] };
-        return record with { Partition = Partition };
+        return record with { Partition = Partitions is null ? Partition : Partitions.Dequeue() };
     }
 
     private Record Split(ReadOnlyMemory<byte> line, byte[] separator) => line.Span.IndexOf(separator) is >= 0 and int end

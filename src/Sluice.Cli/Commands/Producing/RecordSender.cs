@@ -14,12 +14,10 @@ internal sealed class RecordSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemo
     /// <summary>After a pause in the input, records may catch up for this long.</summary>
     private static readonly TimeSpan MaxBacklog = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>If the last confirmations take longer than this, the user is told why the command has not ended.</summary>
-    private static readonly TimeSpan LongFlush = TimeSpan.FromSeconds(2);
-
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private long _lines;
     private long _lineBytes;
+    private long _begun;
     private long _accepted;
     private long _delivered;
     private long _doubtful;
@@ -33,6 +31,7 @@ internal sealed class RecordSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemo
     public async Task<int> SendAsync(LineSource source)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(run.Terminal.ListenForStop());
+        using IDisposable waiting = run.Terminal.Waits.For(() => DescribeWait(source), progress: () => _delivered);
         try
         {
             await EnqueueAsync(source, end);
@@ -47,15 +46,16 @@ internal sealed class RecordSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemo
             string file = source.Path is null ? "" : $" of {source.Path}";
             Fail(new($"Line {_lines + 1}{file} was not sent, nor any after it. {e.Message}") { Code = code });
         }
-        Task flushed = producer.FlushAsync();
-        await flushed.WaitAsync(LongFlush).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        string open = Count(_accepted - Volatile.Read(ref _delivered));
-        if (!flushed.IsCompleted) run.Say($"Waiting until the cluster has confirmed {open}.");
-        await flushed;
+        await producer.FlushAsync();
         return Summarize();
     }
 
     private static string Count(long records) => HumanText.FormatCount(records, "record");
+
+    private string? DescribeWait(LineSource source) =>
+        _begun - _delivered is > 0 and long open ? $"the cluster to confirm {Count(open)}"
+        : _lines == 0 && source is { IsTyped: false, Path: null } ? "lines on standard input"
+        : null;
 
     private async Task EnqueueAsync(LineSource source, CancellationTokenSource end)
     {
@@ -69,6 +69,7 @@ internal sealed class RecordSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemo
             stop.ThrowIfCancellationRequested();
             if (maker.Make(line) is { } record)
             {
+                _begun++;
                 await producer.EnqueueAsync(record, onDelivery, end, stop);
                 _accepted++;
             }

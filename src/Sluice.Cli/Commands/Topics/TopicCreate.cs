@@ -49,14 +49,18 @@ internal sealed class TopicCreate : FriendlyCommand
     {
         if (run.Get(_partitions) < 1 || run.Get(_replicas) < 1)
             throw CommandFailedException.Usage("A topic needs at least one partition and one replica.");
-        Dictionary<string, string> settings = SettingInput.ParseChanges(run, ConfigTarget.Topic(""), run.Get(_settings), null)
-            .ToDictionary(static change => change.Name, static change => change.Value!);
+        ConfigChange[] changes = SettingInput.ParseChanges(run, ConfigTarget.Topic(""), run.Get(_settings), null);
+        Dictionary<string, string> settings = changes.ToDictionary(static change => change.Name, static change => change.Value!);
+        if (run.Get(_topics) is [var first, var second, ..] && !int.TryParse(first, out _) && int.TryParse(second, out int number))
+            run.Warn($"{second} is the name of another topic here. For partitions, write -p {number}.");
         IEnumerable<NewTopic> topics = run.Get(_topics).Distinct()
             .Select(name => new NewTopic(name, run.Get(_partitions) ?? -1, run.Get(_replicas) ?? -1) { Configs = settings });
         await using KafkaClient client = await run.ConnectAsync();
         var results = await client.Admin.CreateTopicsAsync(topics, validateOnly: run.IsDryRun);
         var existing = results.Where(one => run.Get(_ifNotExists) && one.Error?.Code == ErrorCode.TopicAlreadyExists).ToList();
-        foreach (var topic in existing) run.Say($"The topic \"{topic.Item}\" exists already.");
+        foreach (var topic in existing) await ExplainExistingAsync(run, client.Admin, topic.Item, settings);
+        if (results.FirstOrDefault(static one => one.IsSuccess)?.Value is { } created)
+            IdleSettings.Warn(run, changes, static _ => null, created.ReplicationFactor > 0 ? created.ReplicationFactor : int.MaxValue);
         foreach (CreatedTopic topic in results.Select(static one => one.Value).OfType<CreatedTopic>())
         {
             string partitions = HumanText.FormatCount(topic.Partitions, "partition");
@@ -64,5 +68,20 @@ internal sealed class TopicCreate : FriendlyCommand
             run.Say($"{(run.IsDryRun ? "Would create" : "Created")} the topic \"{topic.Name}\" with {partitions} and {replicas}.");
         }
         return run.Report(results.Except(existing));
+    }
+
+    private async Task ExplainExistingAsync(CommandRun run, IAdminClient admin, string name, Dictionary<string, string> settings)
+    {
+        run.Say($"The topic \"{name}\" exists already.");
+        if ((await admin.DescribeTopicsAsync([name]))[0].Value is not { Partitions: [var first, ..] } topic) return;
+        List<string> others = [];
+        if (run.Get(_partitions) is { } count && count != topic.Partitions.Count) others.Add($"partitions={topic.Partitions.Count}");
+        if (run.Get(_replicas) is { } replicas && replicas != first.Replicas.Count) others.Add($"replicas={first.Replicas.Count}");
+        if (settings.Count > 0 && (await admin.DescribeConfigsAsync([ConfigTarget.Topic(name)]))[0].Value is { } present)
+        {
+            others.AddRange(present.Where(one => settings.TryGetValue(one.Key, out string? wanted) && wanted != one.Value.Value)
+                .Select(static one => $"{one.Key}={one.Value.Value}"));
+        }
+        if (others.Count > 0) run.Warn($"It keeps {string.Join(", ", others)}. 'sluice topic alter' changes a topic.");
     }
 }

@@ -48,6 +48,7 @@ internal sealed class TopicTrim : FriendlyCommand
             throw new CommandFailedException($"Nothing was deleted, because offset {at.Offset} is beyond the end of each partition.\n"
                 + "A time begins with @, and --before end deletes all records.");
         }
+        if (before.ExplainOvershoot(plan, DateTimeOffset.UtcNow) is { } doubt) run.Warn(doubt);
         var table = new Table("partition", "start", "newStart", "deletes", "keeps");
         foreach (FoundPosition one in plan)
             table.Add(one.Partition.Partition, one.Start, one.Offset, Cell.Count(one.Offset - one.Start), Cell.Count(one.End - one.Offset));

@@ -1,64 +1,56 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Sluice.Storage.Disks;
 
 namespace Sluice.Cli.Engines.Backups;
 
 /// <summary>
 /// A folder with backups. Each is a file <c>NAME.backup</c>: the line <c>sluice-backup 1 SHA-256</c>, and then the <see cref="Manifest"/>
-/// as JSON, which has that hash. It is written when all of its files in <c>chunks</c> are flushed. Every file gets its name by a rename,
-/// so a run that is killed leaves only files that no backup uses.
+/// as JSON, which has that hash. It is written when all of its files in <c>chunks</c> are flushed. So a run that is killed leaves only
+/// files that no backup uses.
 /// </summary>
-internal sealed class BackupFolder(string path)
+/// <param name="files">The place.</param>
+internal sealed class BackupFolder(IBackupFiles files)
 {
+    public const string PartSuffix = ".part";
+
     private const string Suffix = ".backup";
-    private const string PartSuffix = ".part";
-    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const string Chunks = "chunks/";
 
-    private readonly PortableDisk _disk = new() { Pause = Thread.Sleep };
-    private readonly string _chunks = Path.Combine(path, "chunks");
+    private long _partsBytes;
 
-    /// <summary>Creates the folder, and keeps other writers out.</summary>
-    public IDisposable Lock()
+    /// <summary>Opens a folder of this machine.</summary>
+    public BackupFolder(string path)
+        : this(new LocalBackupFiles(path))
     {
-        foreach (string directory in (string[])[path, _chunks])
-        {
-            try
-            {
-                if (OperatingSystem.IsWindows()) Directory.CreateDirectory(directory);
-                else Directory.CreateDirectory(directory, Private | UnixFileMode.UserExecute);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                throw new CommandFailedException($"Cannot create the folder {directory}. {e.Message} Name a folder that you can write to.");
-            }
-        }
-        IDisposable held = _disk.TryLock(Path.Combine(_chunks, ".lock"))
-            ?? throw new CommandFailedException($"Another backup is being written to {path}. Wait until it has ended.");
-        foreach (string part in Directory.GetFiles(_chunks, "*" + PartSuffix)) File.Delete(part);
-        return held;
     }
 
+    /// <summary>True if unfinished chunks take so much room that they should be finished early.</summary>
+    public bool IsCrowded => Interlocked.Read(ref _partsBytes) > files.MaxPartsBytes;
+
+    /// <summary>Creates the folder, and keeps other writers out.</summary>
+    public IDisposable Lock() => files.Lock();
+
     /// <summary>Returns the names of the backups, the oldest first.</summary>
-    public string[] List() => Directory.Exists(path)
-        ? [.. Directory.GetFiles(path, "*" + Suffix).Select(static file => Path.GetFileName(file)[..^Suffix.Length])
-            .Order(StringComparer.Ordinal)]
-        : [];
+    public string[] List() =>
+    [
+        .. files.List("").Where(static file => file.EndsWith(Suffix, StringComparison.Ordinal))
+            .Select(static file => file[..^Suffix.Length]).Order(StringComparer.Ordinal),
+    ];
 
     /// <summary>Returns the names of all backups, or only the given one. There is at least one.</summary>
     public string[] Choose(string? name) => Array.FindAll(List(), one => name is null || one == name) is [_, ..] found
         ? found
         : throw CommandFailedException.NotFound(name is null
-            ? $"{path} has no backups.\n'sluice backup create' makes one."
-            : $"{path} has no backup \"{name}\".\n'sluice backup list' shows their names.");
+            ? $"{files.Name} has no backups.\n'sluice backup create' makes one."
+            : $"{files.Name} has no backup \"{name}\".\n'sluice backup list' shows their names.");
 
     public Manifest Read(string name) => TryRead(name)
-        ?? throw new CommandFailedException($"{Path.Combine(path, name + Suffix)} is damaged, or from a newer release of Sluice.");
+        ?? throw new CommandFailedException($"{files.Name}/{name}{Suffix} is damaged, or from a newer release of Sluice.");
 
     public Manifest? TryRead(string name)
     {
-        ReadOnlySpan<byte> file = File.ReadAllBytes(Path.Combine(path, name + Suffix));
+        ReadOnlySpan<byte> file = files.Read(name + Suffix);
         int start = file.IndexOf((byte)'\n') + 1;
         if (!file[..start].SequenceEqual(CreateFirstLine(file[start..]))) return null;
         try
@@ -76,28 +68,19 @@ internal sealed class BackupFolder(string path)
 
     public void Write(Manifest manifest)
     {
-        _disk.SyncDirectory(_chunks);
+        files.Settle(Chunks);
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(manifest, ManifestJson.Default.Manifest);
-        string part = NamePart();
-        using (FileStream file = Open(part))
-        {
-            file.Write(CreateFirstLine(json));
-            file.Write(json);
-            file.Flush(flushToDisk: true);
-        }
-        _disk.Rename(part, Path.Combine(path, manifest.Name + Suffix));
-        _disk.SyncDirectory(path);
+        Put(Append(Append(null, CreateFirstLine(json)), json), manifest.Name + Suffix);
+        files.Settle("");
     }
 
-    public bool Has(Chunk chunk) => new FileInfo(Path.Combine(_chunks, chunk.Hash)) is { Exists: true } file && file.Length == chunk.Bytes;
+    public bool Has(Chunk chunk) => files.FindSize(Chunks + chunk.Hash) == chunk.Bytes;
 
-    public byte[] Read(Chunk chunk)
-    {
-        string file = Path.Combine(_chunks, chunk.Hash);
-        return chunk.Bytes > 0 && Has(chunk) && File.ReadAllBytes(file) is var bytes && Hash(bytes) == chunk.Hash
+    public byte[] Read(Chunk chunk) =>
+        chunk.Bytes > 0 && Has(chunk) && files.Read(Chunks + chunk.Hash) is var bytes && Hash(bytes) == chunk.Hash
             ? bytes
-            : throw new CommandFailedException($"{file} is missing or damaged. New backups need 'create --full' once.");
-    }
+            : throw new CommandFailedException(
+                $"{files.Name}/{Chunks}{chunk.Hash} is missing or damaged. New backups need 'create --full' once.");
 
     /// <summary>Adds to an unfinished chunk, or begins one, and returns its path. No file stays open, as there may be thousands.</summary>
     public string Append(string? part, ReadOnlySpan<byte> bytes)
@@ -105,6 +88,7 @@ internal sealed class BackupFolder(string path)
         using FileStream file = Open(part ??= NamePart());
         file.Seek(0, SeekOrigin.End);
         file.Write(bytes);
+        Interlocked.Add(ref _partsBytes, bytes.Length);
         return part;
     }
 
@@ -112,13 +96,16 @@ internal sealed class BackupFolder(string path)
     public Chunk Finish(string part, long end)
     {
         Chunk chunk;
-        using (FileStream file = Open(part))
-        {
-            chunk = new Chunk(Convert.ToHexStringLower(SHA256.HashData(file)), file.Length, end);
-            file.Flush(flushToDisk: true);
-        }
-        _disk.Rename(part, Path.Combine(_chunks, chunk.Hash));
+        using (FileStream file = Open(part)) chunk = new Chunk(Convert.ToHexStringLower(SHA256.HashData(file)), file.Length, end);
+        Put(part, Chunks + chunk.Hash);
         return chunk;
+    }
+
+    /// <summary>Deletes an unfinished chunk.</summary>
+    public void Discard(string part)
+    {
+        Interlocked.Add(ref _partsBytes, -new FileInfo(part).Length);
+        File.Delete(part);
     }
 
     /// <summary>
@@ -139,12 +126,9 @@ internal sealed class BackupFolder(string path)
             else used.UnionWith(manifest.Chunks.Select(static chunk => chunk.Hash));
             hasCertain |= isOwn && isCertain;
         }
-        foreach (string name in old) File.Delete(Path.Combine(path, name + Suffix));
-        _disk.SyncDirectory(path);
-        foreach (string file in Directory.GetFiles(_chunks))
-        {
-            if (Path.GetFileName(file) is var name && IsHash(name) && !used.Contains(name)) File.Delete(file);
-        }
+        foreach (string name in old) files.Delete(name + Suffix);
+        files.Settle("");
+        foreach (string name in files.List(Chunks).Where(name => IsHash(name) && !used.Contains(name))) files.Delete(Chunks + name);
         return true;
     }
 
@@ -161,9 +145,15 @@ internal sealed class BackupFolder(string path)
     private static FileStream Open(string file)
     {
         var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.ReadWrite, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = Private;
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         return new FileStream(file, options);
     }
 
-    private string NamePart() => Path.Combine(_chunks, $"{Guid.NewGuid():N}{PartSuffix}");
+    private void Put(string part, string key)
+    {
+        Interlocked.Add(ref _partsBytes, -new FileInfo(part).Length);
+        files.Put(part, key);
+    }
+
+    private string NamePart() => Path.Combine(files.PartsFolder, $"{Guid.NewGuid():N}{PartSuffix}");
 }

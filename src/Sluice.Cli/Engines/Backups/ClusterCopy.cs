@@ -40,7 +40,8 @@ internal sealed class ClusterCopy(IAdminClient admin, MetadataCopy metadata, Log
                 string? doubt = cut.ChooseSamples(logs.All);
                 if (!logs.Covers(image)) doubt = "partitions were being created, and are saved as empty";
                 if (doubt is not null && (++cuts < MinCuts || cutting.Elapsed < Patience)) continue;
-                return new Manifest(clusterId, time, Save(image), [.. logs.All.Select(log => log.Finish(cut.FindLateCommits(log)))], doubt);
+                SavedLog[] saved = [.. logs.All.Select(log => log.Finish(cut.FindLateCommits(log))), .. logs.Inherited];
+                return new Manifest(clusterId, time, Save(image), saved, DescribeOffline() ?? doubt);
             }
             catch (Exception e) when (MayPass(e))
             {
@@ -48,15 +49,23 @@ internal sealed class ClusterCopy(IAdminClient admin, MetadataCopy metadata, Log
                 failures += e is KafkaTimeoutException ? MaxFailures / 2 : 1;
                 if (failures >= MaxFailures)
                     throw new CommandFailedException($"No backup was made.\n{e.Message}\nLook at 'sluice cluster health'.");
-                if (failures >= FailuresUntilWarning && int.IsPow2(failures)) warn($"The backup is waiting, and tries again.\n{e.Message}");
-                await Task.Delay(RetryDelay);
+                if (IsWorthSaying(e, failures)) warn($"The backup is waiting, and tries again.\n{e.Message}");
+                await Task.Delay(e is ClusterChangedException { NeedsBroker: true } ? 2 * RetryDelay : RetryDelay);
             }
         }
     }
 
+    private static bool IsWorthSaying(Exception e, int failures) =>
+        failures >= FailuresUntilWarning ? int.IsPow2(failures) : failures == 1 && e is ClusterChangedException { NeedsBroker: true };
+
     private static bool MayPass(Exception e) =>
         e is ClusterChangedException or KafkaTimeoutException or KafkaException { IsRetriable: true }
         or KafkaException { Error.Code: ErrorCode.UnknownTopicOrPartition or ErrorCode.TransactionalIdNotFound };
+
+    private string? DescribeOffline() => logs.Offline.Count == 0
+        ? null
+        : $"it lacks the newest records of {OfflinePartitions.Name([.. logs.Offline.Select(static log => log.Partition)])}, "
+            + "which had no leader";
 
     private async Task<(TransactionCut Cut, DateTimeOffset Time)> CutAsync(int sampleCount)
     {

@@ -1,3 +1,4 @@
+using Sluice.Cli.Support.Terminals;
 using Sluice.Metadata;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
@@ -18,7 +19,21 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
     private MetadataImage _image = MetadataImage.Empty;
     private IReadOnlyList<BrokerDescription> _brokers = [];
 
-    public IReadOnlyCollection<LogCopy> All => _logs.Values;
+    /// <summary>Counts the offsets that are copied, or null.</summary>
+    public LongWork? Work { get; init; }
+
+    /// <summary>True to leave out the partitions without a leader, instead of waiting for them.</summary>
+    public bool SkipsOffline { get; init; }
+
+    /// <summary>The partitions that are being copied.</summary>
+    public IReadOnlyCollection<LogCopy> All { get; private set; } = [];
+
+    /// <summary>The partitions that are left out.</summary>
+    public IReadOnlyCollection<LogCopy> Offline { get; private set; } = [];
+
+    /// <summary>What the last backup has of the <see cref="Offline"/> partitions. That is better than nothing.</summary>
+    public IEnumerable<SavedLog> Inherited => Offline.SelectMany(log => _saved[(log.TopicId.ToString(), log.Partition.Partition)].Take(1))
+        .Where(saved => saved.Chunks.All(folder.Has));
 
     /// <summary>The states of transactions are not saved.</summary>
     public static bool IsSaved(string topic) =>
@@ -31,14 +46,18 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
     {
         await FindLogsAsync(image);
         (_image, _brokers) = (image, (await client.Admin.DescribeClusterAsync()).Brokers);
+        Offline = [.. _logs.Values.Where(log => FindState(log).Leader < 0)];
+        All = [.. _logs.Values.Except(Offline)];
+        if (!SkipsOffline) OfflinePartitions.Refuse([.. Offline.Select(static log => log.Partition)]);
         Dictionary<TopicPartition, long> starts = await ListOffsetsAsync(All, OffsetSpec.Earliest);
         Dictionary<TopicPartition, long> ends = await ListOffsetsAsync(All, OffsetSpec.Latest);
         foreach (LogCopy log in All) log.OnLeaderKnown(FindState(log).LeaderEpoch, starts[log.Partition], ends[log.Partition]);
+        Work?.Expect((long)All.Sum(log => (double)Math.Max(0, ends[log.Partition] - log.End)));
         await CopyAsync(ends);
     }
 
     public async Task<Dictionary<TopicPartition, long>> ListOffsetsAsync(IEnumerable<LogCopy> logs, OffsetSpec at) =>
-        (await client.Admin.ListOffsetsAsync(logs.Select(static log => log.Partition), at))
+        (await OfflinePartitions.ListOffsetsAsync(client.Admin, [.. logs.Select(static log => log.Partition)], at))
         .ToDictionary(static one => one.Item, static one => one.EnsureSuccess().Offset.Value);
 
     public Task CopyAsync(Dictionary<TopicPartition, long> ends) =>
@@ -100,7 +119,9 @@ internal sealed class LogCopies(KafkaClient client, BackupFolder folder, Manifes
                 {
                     if (!_logs.TryGetValue((topic.TopicId, fetched.PartitionIndex), out LogCopy? log)) continue;
                     NodeLink.ThrowIfFailed(fetched.ErrorCode, log.Partition.ToString());
+                    long before = log.End;
                     hasMoved |= log.OnFetched(fetched.Records, ends[log.Partition]);
+                    Work?.Add(Math.Max(0, log.End - before));
                 }
             }
             if (response.ThrottleTimeMs > 0) await Task.Delay(response.ThrottleTimeMs);

@@ -104,7 +104,7 @@ internal sealed class LogCopy(BackupFolder folder, TopicPartition partition, Uui
         _part = folder.Append(_part, bytes[..length]);
         CopiedBytes += length;
         _partBytes += length;
-        if (_partBytes >= ChunkBytes) FinishChunk();
+        if (_partBytes >= ChunkBytes || folder.IsCrowded) FinishChunk();
         return true;
     }
 
@@ -209,7 +209,7 @@ internal sealed class LogCopy(BackupFolder folder, TopicPartition partition, Uui
 
     private void BeginAgain()
     {
-        if (_part is not null) File.Delete(_part);
+        if (_part is not null) folder.Discard(_part);
         (_part, _partBytes, End, _lastBatch, _mustCompare) = (null, 0, _start, null, false);
         _chunks.Clear();
         _open.Clear();

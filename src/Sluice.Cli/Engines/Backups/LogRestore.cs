@@ -1,3 +1,4 @@
+using Sluice.Cli.Support.Terminals;
 using Sluice.Metadata;
 using Sluice.Metadata.Images;
 using Sluice.Protocol.Messages;
@@ -13,6 +14,9 @@ internal sealed class LogRestore(BackupFolder folder, RestorePlan plan, IDisk di
 {
     private const short OffsetVersion = 4;
 
+    /// <summary>Counts the bytes that are restored, or null.</summary>
+    public LongWork? Work { get; init; }
+
     private ShareRestore Shares => field ??= new ShareRestore(plan, backupMs);
 
     /// <summary>Returns the number of replicas.</summary>
@@ -27,6 +31,7 @@ internal sealed class LogRestore(BackupFolder folder, RestorePlan plan, IDisk di
             let bytes = log.Chunks.Sum(static chunk => chunk.Bytes)
             orderby bytes descending
             select (topic, log, bytes);
+        Work?.Expect(replicas.Sum(static replica => replica.bytes));
         foreach ((TopicImage topic, SavedLog log, long bytes) in replicas)
         {
             Target target = targets.MinBy(static one => one.Bytes)!;
@@ -83,6 +88,7 @@ internal sealed class LogRestore(BackupFolder folder, RestorePlan plan, IDisk di
         foreach (Chunk chunk in log.Chunks)
         {
             ReadOnlySpan<byte> bytes = folder.Read(chunk);
+            Work?.Add(chunk.Bytes);
             for (; RecordBatchView.TryRead(bytes, out RecordBatchView batch); bytes = bytes[batch.Bytes.Length..])
             {
                 RecordBatchHeader header = batch.Header;

@@ -6,6 +6,9 @@ internal sealed class AclCopy(MirrorContext context)
     private const string Prefix = "acl/";
     private const int AclsPerRequest = 1000;
 
+    /// <summary>How many ACLs a dry run would create and delete.</summary>
+    public (int Created, int Deleted) Planned { get; private set; }
+
     public async Task RunAsync()
     {
         if (await ListAsync(context.Source) is not { } wanted) return;
@@ -22,6 +25,12 @@ internal sealed class AclCopy(MirrorContext context)
         {
             context.Report.Warn($"The ACL {Name(acl)[Prefix.Length..]} came from the target, and only the "
                 + $"{(wanted.Contains(acl) ? "source" : "target")} still has it. Create or delete it by hand.");
+        }
+
+        if (context.Options.IsDryRun)
+        {
+            Planned = (wanted.Except(present).Except(fromTarget).Count(), ListCopies(context.Notes).Except(wanted).Count());
+            return;
         }
 
         // Denials are created first and deleted last, so that nobody has too many rights in between.

@@ -68,7 +68,7 @@ internal sealed class Mirror(MirrorContext context)
 
     private async Task RunRoundAsync(CancellationToken stop)
     {
-        await _survey.RunAsync();
+        using (_report.WaitFor("the source and the target to describe their topics")) await _survey.RunAsync();
 
         // Without a note, the next run would take the first records for those of somebody else.
         await SaveAsync();

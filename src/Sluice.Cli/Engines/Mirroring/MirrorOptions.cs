@@ -10,6 +10,9 @@ internal sealed record MirrorOptions(NameFilter Topics, NameFilter Groups)
     /// <summary>True to append after records that others have written to the target. Otherwise such records stop their topic.</summary>
     public bool Appends { get; init; }
 
+    /// <summary>True if nothing may be written to either cluster.</summary>
+    public bool IsDryRun { get; init; }
+
     public bool EndsWhenCaughtUp { get; init; }
 
     public short? Replicas { get; init; }

@@ -19,10 +19,15 @@ internal sealed class MirrorReport(IReporter reporter)
     /// <summary>True if something could not be copied.</summary>
     public bool HasFailed { get; private set; }
 
+    /// <summary>Why something must be tried again, or null.</summary>
+    public string? RetryReason => _retryReason;
+
     /// <summary>Returns true for a temporary failure, such as a broker that restarts.</summary>
     public static bool IsRetriable(Exception e) =>
         e is ClusterChangedException or WireFormatException or KafkaTimeoutException or BrokerUnreachableException
             or KafkaException { IsRetriable: true } or KafkaException { Error.Code: ErrorCode.UnknownTopicOrPartition };
+
+    public IDisposable WaitFor(string what) => reporter.WaitFor(what);
 
     public void Warn(string text) => SayOnce(text, reporter.Warn);
 

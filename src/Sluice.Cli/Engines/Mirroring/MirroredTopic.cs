@@ -13,6 +13,9 @@ internal sealed class MirroredTopic(string name, MirrorReport report)
     /// <summary>No record is copied before the settings, or the target's retention could delete it.</summary>
     public bool IsConfigured { get; set; }
 
+    /// <summary>The settings that a dry run would change on the target.</summary>
+    public ConfigChange[] PlannedSettings { get; set; } = [];
+
     /// <summary>Whether records may vanish from the middle of the log, on either side.</summary>
     public bool IsCompacted { get; set; }
 

@@ -47,6 +47,16 @@ internal sealed class SettingsCopy(MirrorContext context)
         return isDone;
     }
 
+    /// <summary>Returns the settings that a new topic gets in any case. Those of retention follow if the defaults differ.</summary>
+    public static ConfigChange[] ListOwn(Settings source) =>
+    [
+        .. from one in source
+           where one.Value is { Origin: ConfigOrigin.Topic, Value: not null } && !IsLocal(one.Key)
+           select ConfigChange.Set(one.Key, one.Value.Value!),
+    ];
+
+    private static bool IsLocal(string name) => Local.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
+
     private static string Read(Settings settings, string name) => settings.GetValueOrDefault(name)?.Value ?? "";
 
     private static int ReadNumber(Settings settings, string name) =>
@@ -65,6 +75,7 @@ internal sealed class SettingsCopy(MirrorContext context)
         topic.HasAppendTime = Read(target, TimeType) == "LogAppendTime";
         topic.MaxBatchBytes = ReadNumber(target, MaxBytes);
         topic.IsDescribed = true;
+        if (context.Options is { IsDryRun: true, CopiesSettings: true }) topic.PlannedSettings = [.. Compare(topic.Name, source, target)];
         if (!changes) return;
         var own = target.Where(static one => one.Value.Origin == ConfigOrigin.Topic)
             .ToDictionary(static x => x.Key, static x => x.Value.Value);
@@ -105,7 +116,7 @@ internal sealed class SettingsCopy(MirrorContext context)
     {
         foreach ((string name, ConfigValue setting) in source)
         {
-            if (setting.Value is not { } value || Local.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))) continue;
+            if (setting.Value is not { } value || IsLocal(name)) continue;
             bool isSet = setting.Origin == ConfigOrigin.Topic;
             if (!target.TryGetValue(name, out ConfigValue? there))
             {

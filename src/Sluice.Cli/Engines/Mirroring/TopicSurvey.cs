@@ -26,9 +26,7 @@ internal sealed class TopicSurvey(MirrorContext context)
 
     public async Task RunAsync()
     {
-        await Task.WhenAll(context.Source.RefreshAsync(), context.Target.RefreshAsync());
-        ThrowIfSame(context.Source, context.Target);
-        FindTopics();
+        await RefreshAsync();
         await CreateTopicsAsync();
         _takesCopies ??= await context.Target.TakesCopiesAsync(MirrorNotes.Partition);
         var settings = new SettingsCopy(context);
@@ -36,6 +34,25 @@ internal sealed class TopicSurvey(MirrorContext context)
         await CompareAsync([.. Present.Where(static topic => topic.IsDescribed).SelectMany(static topic => topic.Logs)]);
         await settings.RunAsync(Owned.Where(static topic => !topic.IsConfigured), changes: true);
         foreach (MirroredTopic topic in Owned) await AddPartitionsAsync(topic);
+    }
+
+    /// <summary>Makes the same comparisons, but changes nothing. What the target lacks is not verified.</summary>
+    public async Task PreviewAsync()
+    {
+        await RefreshAsync();
+        await new SettingsCopy(context).RunAsync(Present, changes: false);
+        IEnumerable<MirroredPartition> described = Present.Where(static topic => topic.IsDescribed).SelectMany(static topic => topic.Logs);
+        await CompareAsync([.. described.Where(log => context.Target.Find(log.Partition) is not null)]);
+    }
+
+    /// <summary>Returns the topic that the target gets if it lacks this one.</summary>
+    public NewTopic Plan(MirroredTopic topic)
+    {
+        int usual = context.Source.Topics[topic.Name].Partitions.Select(static one => one.Replicas.Count).DefaultIfEmpty(1).Min();
+        short replicas = context.ChooseReplicationFactor(usual);
+        if (replicas < usual && context.Options.Replicas is null)
+            context.Report.Warn($"The target has too few brokers, so topics get a replication factor of {replicas}, not {usual}.");
+        return new NewTopic(topic.Name, topic.Logs.Length, replicas);
     }
 
     /// <summary>
@@ -49,6 +66,13 @@ internal sealed class TopicSurvey(MirrorContext context)
         if (source.Topics.Keys.Intersect(target.Topics.Keys).All(name => source.FindId(name) != target.FindId(name))) return;
         throw CommandFailedException.Usage($"--from and --to are two listeners of the same cluster, {source.Id}, or clones of it.\n"
             + "If one comes from a backup of the other, restore it with another cluster id.");
+    }
+
+    private async Task RefreshAsync()
+    {
+        await Task.WhenAll(context.Source.RefreshAsync(), context.Target.RefreshAsync());
+        ThrowIfSame(context.Source, context.Target);
+        FindTopics();
     }
 
     private void FindTopics()
@@ -87,15 +111,6 @@ internal sealed class TopicSurvey(MirrorContext context)
             }
         }
         if (!hasNotes || missing.Length > 0) await context.Target.RefreshAsync();
-    }
-
-    private NewTopic Plan(MirroredTopic topic)
-    {
-        int usual = context.Source.Topics[topic.Name].Partitions.Select(static one => one.Replicas.Count).DefaultIfEmpty(1).Min();
-        short replicas = context.ChooseReplicationFactor(usual);
-        if (replicas < usual && context.Options.Replicas is null)
-            context.Report.Warn($"The target has too few brokers, so topics get a replication factor of {replicas}, not {usual}.");
-        return new NewTopic(topic.Name, topic.Logs.Length, replicas);
     }
 
     private async Task AddPartitionsAsync(MirroredTopic topic)

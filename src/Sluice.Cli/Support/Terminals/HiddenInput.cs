@@ -20,6 +20,7 @@ internal static partial class HiddenInput
     /// <summary>Returns null if the user has given up.</summary>
     public static string? ReadLine(Terminal terminal, string prompt)
     {
+        using IDisposable typing = terminal.Waits.Pause();
         string? line;
         if (OperatingSystem.IsWindows())
         {

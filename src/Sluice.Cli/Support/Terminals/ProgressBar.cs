@@ -16,6 +16,7 @@ internal sealed class ProgressBar(Terminal terminal, Func<double, string> format
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private (long Timestamp, long Done)? _first;
     private TimeSpan _shownAfter;
+    private long _shownDone;
     private int _length;
 
     /// <summary>Shows the state. It may be called for each record. The rate is that since the first call.</summary>
@@ -34,14 +35,16 @@ internal sealed class ProgressBar(Terminal terminal, Func<double, string> format
         // A line that wraps could not be overwritten.
         line = line[..Math.Min(line.Length, terminal.GetSize().Columns - 1)];
         terminal.Error.Write($"\r{line.PadRight(_length)}");
-        _length = line.Length;
+        _length = terminal.Waits.BarLength = line.Length;
+        if (done != _shownDone) terminal.Waits.Restart();
+        _shownDone = done;
     }
 
     /// <summary>Removes the line, so that others can be written. The next <see cref="Show"/> brings it back.</summary>
     public void Clear()
     {
         if (_length > 0) terminal.Error.Write($"\r{new string(' ', _length)}\r");
-        _length = 0;
+        _length = terminal.Waits.BarLength = 0;
     }
 
     public void Dispose() => Clear();

@@ -19,7 +19,7 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
 
     private StopSignals? _signals;
     private CancellationToken _stop;
-    private Stream? _escapingOut;
+    private EscapingStream? _escapingOut;
 
     /// <summary>Standard input.</summary>
     public Stream Input { get; init; } = Stream.Null;
@@ -60,6 +60,9 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     /// <summary>If a command still runs so long after a signal, the user is told how to end it. Null means never.</summary>
     public TimeSpan? SlowStop { get; init; }
 
+    /// <summary>Says what the command waits for.</summary>
+    public Waits Waits { get; init; } = new(error, TimeProvider.System);
+
     /// <summary>The number of the signal that has asked the command to stop, or 0.</summary>
     public int Signal => _signals?.Signal ?? 0;
 
@@ -91,10 +94,12 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     /// <summary>
     /// Returns a token that Ctrl-C and SIGTERM cancel. Until the first call they simply end the process, which is right for commands that
     /// have nothing to finish. After a signal, the exit code is that of the signal, whatever the command returns.
+    /// A command that listens runs for long on purpose, so its waits end here, and it must name new ones itself.
     /// </summary>
     public CancellationToken ListenForStop()
     {
         if (_signals is not null) return _stop;
+        Waits.EndAll();
         var source = new CancellationTokenSource();
         _stop = source.Token;
         _signals = ListenForSignals();
@@ -111,6 +116,7 @@ internal sealed class Terminal(TextWriter output, TextWriter error) : Output(out
     /// <summary>Reads an answer byte by byte, so that nothing behind the line is taken from the input.</summary>
     public string ReadLine()
     {
+        using IDisposable waiting = IsInputInteractive ? Waits.Pause() : Waits.For("a line on standard input");
         List<byte> line = [];
         while (!TextFile.EndsLine(CollectionsMarshal.AsSpan(line)) && Input.ReadByte() is >= 0 and int next)
         {

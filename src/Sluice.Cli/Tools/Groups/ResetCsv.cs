@@ -37,6 +37,9 @@ internal static class ResetCsv
             if (cells is not [string group, string topic, string partition, string offset] || (lacksGroups && group != onlyGroup))
                 throw Refuse(row, $"it is not {(lacksGroups ? "" : "group,")}topic,partition,offset");
             if (!int.TryParse(partition, CultureInfo.InvariantCulture, out int id)) throw Refuse(row, NoNumber("partition", partition));
+
+            // Data frames write whole numbers as 11.0. With more zeros, the point may separate thousands.
+            if (offset is [.. string whole, '.', '0']) offset = whole;
             if (!long.TryParse(offset, CultureInfo.InvariantCulture, out long number)) throw Refuse(row, NoNumber("offset", offset));
             return new ResetRow($"line {row.Line} of {path}", new GroupOffset(group, new TopicPartition(topic, id), number));
         }

@@ -1,0 +1,35 @@
+using Sluice.Cli.Commands.Framework;
+using Sluice.Inspection;
+
+namespace Sluice.Cli.Commands.Acls;
+
+/// <summary>Warns if other ACLs keep a change from doing what it is made for. It looks before the change, which spreads slowly.</summary>
+internal static class AclEffects
+{
+    /// <summary>Each ACL takes a request, so a change of very many is only sampled.</summary>
+    private const int MaxChecked = 50;
+
+    public static async Task WarnOfDenialsAsync(CommandRun run, IAdminClient admin, IEnumerable<Acl> granted)
+    {
+        foreach (Acl acl in granted.Where(IsCheckable).Take(MaxChecked))
+        {
+            if (await AclVerdict.FindAsync(admin, acl) is { IsAllowed: false, Deciding: [var denial, ..] })
+                run.Warn($"{Describe(acl)} stays denied by another ACL: {Describe(denial)}.\n'sluice acl revoke --deny' deletes that.");
+        }
+    }
+
+    public static async Task WarnOfOtherGrantsAsync(CommandRun run, IAdminClient admin, Acl[] revoked)
+    {
+        foreach (Acl acl in revoked.Where(IsCheckable).Take(MaxChecked))
+        {
+            AclVerdict verdict = await AclVerdict.FindAsync(admin, acl);
+            if (verdict.IsAllowed && verdict.Deciding.Except(revoked).ToArray() is [var other, ..])
+                run.Warn($"{Describe(acl)} stays allowed by another ACL: {Describe(other)}.\nRevoke that too, or use 'sluice acl deny'.");
+        }
+    }
+
+    private static bool IsCheckable(Acl acl) => acl is { Permission: AclPermissionType.Allow, Operation: not AclOperation.All };
+
+    private static string Describe(Acl acl) => $"{AclText.Word(acl.Operation)} for {acl.Principal} on the {AclText.Word(acl.ResourceType)} "
+        + $"{(acl.PatternType == AclPatternType.Prefixed ? "prefix " : "")}\"{acl.ResourceName}\"";
+}

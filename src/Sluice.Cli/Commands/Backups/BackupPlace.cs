@@ -1,0 +1,70 @@
+using System.CommandLine;
+using System.Text.RegularExpressions;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Engines.Backups;
+using Sluice.Cli.Hosting;
+using Sluice.Cli.Support.Clients;
+using Sluice.Server.Settings;
+using Sluice.Storage.Remote;
+
+namespace Sluice.Cli.Commands.Backups;
+
+/// <summary>The argument and the option with which all commands of <c>sluice backup</c> name a folder, a bucket or a container.</summary>
+internal sealed partial class BackupPlace
+{
+    private readonly Argument<string> _folder = new("FOLDER")
+    {
+        Description = "The folder with the backups, or s3://BUCKET[/PREFIX], or azure://ACCOUNT/CONTAINER[/PREFIX].",
+    };
+
+    private readonly Option<string?> _settings = new("--store-config")
+    {
+        HelpName = "FILE",
+        Description = "The endpoint, region and keys for a URL, as sluice.remote.storage.* in a properties file. Default: the machine's.",
+    };
+
+    public BackupPlace(Command command)
+    {
+        command.Add(_folder);
+        command.Add(_settings);
+    }
+
+    /// <summary>Contacts nothing. The command waits for a store from now on.</summary>
+    public IBackupFiles Open(CommandRun run)
+    {
+        string place = run.Get(_folder);
+        if (place.Length == 0) throw CommandFailedException.Usage("The name of the folder is empty.");
+        StoreAddress? address = Scheme().Match(place) is { Success: true } scheme ? Parse(place, scheme.Value) : null;
+        if (address is null or { Kind: StoreKind.Folder })
+        {
+            if (run.Get(_settings) is not null) throw CommandFailedException.Usage($"{_settings.Name} needs a URL of S3 or Azure.");
+            return new LocalBackupFiles(Path.GetFullPath(address?.Place ?? place));
+        }
+        if (Directory.Exists(place)) run.Warn($"An earlier release took this URL for a folder. To use that folder, write ./{place}");
+        address = RemoteStoreSettings.Read(place, ReadSettings(run.Get(_settings)));
+        run.Terminal.Waits.For($"the store {address}");
+        return new StoredBackupFiles(Machine.OpenCloudStore(address), address.ToString(), TimeProvider.System);
+    }
+
+    /// <summary>The message has only the scheme, because people put secrets into URLs.</summary>
+    private static StoreAddress Parse(string url, string scheme) =>
+        StoreAddress.Parse(url) is { } address && (!address.IsShare || OperatingSystem.IsWindows())
+            ? address
+            : throw CommandFailedException.Usage($"Backups can't be at this URL, which begins with {scheme}\n"
+                + $"Write {StoreAddress.Forms}. For a folder with such a name, put ./ before it.");
+
+    private static RawSetting[] ReadSettings(string? file)
+    {
+        if (file is null) return [];
+        RawSetting[] all = [.. new ClientProperties().AddFile(file).Resolve().Values.Select(one => Trim(one.Key, one.Value))];
+        return Array.Exists(all, static one => RemoteStoreSettings.IsOfStore(one.Name))
+            ? all
+            : throw CommandFailedException.Usage($"{file} has no setting that begins with sluice.remote.storage. Is it the right file?");
+
+        RawSetting Trim(string name, string value) => new(name, value.TrimEnd(), file);
+    }
+
+    /// <summary>A single letter is a drive of Windows. The notation of scp, <c>user@host:/path</c>, is no folder either.</summary>
+    [GeneratedRegex(@"^[A-Za-z][\w+.@-]+:/")]
+    private static partial Regex Scheme();
+}

@@ -1,0 +1,75 @@
+using System.Text;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
+
+namespace Sluice.Cli.Commands.Producing;
+
+/// <summary>
+/// Finds the partitions for tombstones. A tombstone removes its key only from its own partition, and producers don't agree on that: Java
+/// and librdkafka hash keys differently, and added partitions move them.
+/// </summary>
+internal sealed class KeySearch(KafkaClient client, TopicDescription topic, CommandRun run)
+{
+    private const string Advice = "Other producers may have chosen another partition for a key, and then it stays.\n"
+        + "Name the partition with -p. For keys of librdkafka or Confluent.Kafka, add -X partitioner=consistent_random.";
+
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>How long the search may take. A large topic can't be read for each tombstone.</summary>
+    public required int LimitMs { get; init; }
+
+    /// <summary>Returns where to send tombstones, or null if the partitioner or the user decides. It warns if they may miss.</summary>
+    /// <param name="keys">The keys, or none if they come from a stream.</param>
+    /// <param name="isPlaced">True if the user has chosen a partition or a partitioner.</param>
+    public async Task<(string Key, int? Partition)[]?> PlanAsync(string[] keys, bool isPlaced)
+    {
+        var settings = (await client.Admin.DescribeConfigsAsync([ConfigTarget.Topic(topic.Name)]))[0].Value;
+        if (settings?.GetValueOrDefault("cleanup.policy")?.Value?.Contains("compact", StringComparison.Ordinal) == false)
+            run.Warn($"The topic \"{topic.Name}\" is not compacted, so a tombstone removes none of its records.");
+        if (isPlaced || topic.Partitions.Count == 1) return null;
+        if ((keys is [] ? null : await TryFindAsync(keys)) is not { } found)
+        {
+            run.Warn(Advice);
+            return null;
+        }
+        foreach (string key in keys.Where(key => found[key].Count == 0))
+            run.Warn($"No partition has a value for the key \"{key}\". It gets its tombstone all the same.");
+        return [.. keys.SelectMany(key => found[key].Select(static id => (int?)id).DefaultIfEmpty().Select(id => (key, id)))];
+    }
+
+    /// <summary>Returns null if the topic can't be read to its end in time.</summary>
+    private async Task<Dictionary<string, SortedSet<int>>?> TryFindAsync(string[] keys)
+    {
+        using IDisposable waiting = run.Terminal.Waits.For($"the search for the keys in \"{topic.Name}\". -p skips it");
+        using var limit = new CancellationTokenSource(LimitMs);
+        Dictionary<string, SortedSet<int>> found = keys.Distinct().ToDictionary(static key => key, static _ => new SortedSet<int>());
+        try
+        {
+            IReadOnlyList<FoundPosition> all = await Position.Start.FindAsync(client.Admin, topic.SelectPartitions([]), stop: limit.Token);
+            await ReadAsync(all, found, limit.Token);
+            return found;
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException or CommandFailedException)
+        {
+            return null;
+        }
+    }
+
+    private async Task ReadAsync(IReadOnlyList<FoundPosition> all, Dictionary<string, SortedSet<int>> found, CancellationToken stop)
+    {
+        FoundPosition[] filled = [.. all.Where(static one => one.Start < one.End)];
+        if (filled is []) return;
+        var config = new ConsumerConfig
+        {
+            EnableAutoCommit = false, AllowAutoCreateTopics = false, AutoOffsetReset = AutoOffsetReset.Earliest,
+        };
+        await using var consumer = client.CreateConsumer<byte[]?, byte[]?>(config);
+        consumer.Assign([.. filled.Select(one => new TopicPartitionOffset(topic.Name, one.Partition.Partition, one.Start))]);
+        while (Array.Exists(filled, one => consumer.GetPosition(one.Partition).Value < one.End))
+        {
+            // A key that has a tombstone already counts too, because that one may belong to an aborted transaction.
+            if (await consumer.ConsumeOneAsync(Tick, stop) is { Key: { } key, Value: not null } record)
+                found.GetValueOrDefault(Encoding.UTF8.GetString(key))?.Add(record.Partition);
+        }
+    }
+}

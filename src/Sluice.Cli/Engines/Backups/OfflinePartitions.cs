@@ -1,0 +1,55 @@
+namespace Sluice.Cli.Engines.Backups;
+
+/// <summary>Names the partitions that hold up a backup. The client would wait a minute for their leaders, without a word.</summary>
+internal static class OfflinePartitions
+{
+    private const int MaxNamed = 5;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>Returns words such as "orders-0, orders-1 and 7 more".</summary>
+    public static string Name(IReadOnlyCollection<TopicPartition> partitions) =>
+        string.Join(", ", partitions.Order().Take(MaxNamed))
+        + (partitions.Count > MaxNamed ? $" and {partitions.Count - MaxNamed} more" : "");
+
+    /// <exception cref="ClusterChangedException">There are some.</exception>
+    public static void Refuse(IReadOnlyCollection<TopicPartition> offline)
+    {
+        if (offline.Count == 0) return;
+        throw new ClusterChangedException($"There is no leader for {Name(offline)}. --skip-offline saves the rest without waiting.")
+        {
+            NeedsBroker = true,
+        };
+    }
+
+    /// <summary>Asks for offsets, and stops waiting when one of the partitions has lost its leader.</summary>
+    public static async Task<IReadOnlyList<AdminResult<TopicPartition, PartitionOffset>>> ListOffsetsAsync(
+        IAdminClient admin, HashSet<TopicPartition> partitions, OffsetSpec at)
+    {
+        using var end = new CancellationTokenSource();
+        try
+        {
+            var listing = admin.ListOffsetsAsync(partitions, at, cancellationToken: end.Token);
+            Task watching = WatchAsync(admin, partitions, end.Token);
+            if (await Task.WhenAny(listing, watching) == watching) await watching;
+            return await listing;
+        }
+        finally
+        {
+            await end.CancelAsync();
+        }
+    }
+
+    private static async Task WatchAsync(IAdminClient admin, HashSet<TopicPartition> partitions, CancellationToken end)
+    {
+        while (true)
+        {
+            await Task.Delay(Pause, end);
+            var offline = from topic in await admin.DescribeAllTopicsAsync(end)
+                          from one in topic.Partitions
+                          where one.Leader is null
+                          select new TopicPartition(topic.Name, one.Id);
+            Refuse([.. offline.Where(partitions.Contains)]);
+        }
+    }
+}

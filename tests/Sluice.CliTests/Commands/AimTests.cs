@@ -1,0 +1,84 @@
+using Sluice.Cli.Support;
+using Xunit;
+
+namespace Sluice.CliTests.Commands;
+
+/// <summary>Commands that the cluster would accept, although they don't do what their user wants.</summary>
+public sealed class AimTests(TerminalTests.OneNode node) : IClassFixture<TerminalTests.OneNode>
+{
+    [Theory]
+    [InlineData("set --all-brokers retention.ms=-1", "Their default is log.retention.ms")]
+    [InlineData("unset --broker 1 retention.ms", "Their default is log.retention.ms")]
+    [InlineData("set --all-brokers log.retention.mss=1", "Did you mean log.retention.ms?")]
+    [InlineData("set --broker 1 com.example.plugin=1", "kafka-configs stores any name")]
+    public void A_setting_that_no_broker_reads_is_refused(string change, string advice)
+    {
+        Assert.Contains(advice, Run($"config {change} --yes", ExitCode.Usage).Error, StringComparison.Ordinal);
+
+        node.Cluster.WaitForMetadata();
+        Assert.DoesNotContain("(secret)", Run("config get --all-brokers -o table").Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_tombstone_goes_where_its_key_is()
+    {
+        string topic = Create("-p 6 -c cleanup.policy=compact");
+        Run($"produce {topic} -k milk 1 -p 2");
+        Run($"produce {topic} -k milk 2 -p 5");
+        Run($"produce {topic} -k tea 3 -p 0");
+
+        Run($"produce {topic} --tombstone -k milk");
+
+        string[] records = Run($"consume {topic} -f %p:%k:%V").Out.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.Equal(["0:tea:1", "2:milk:-1", "2:milk:1", "5:milk:-1", "5:milk:1"], records.Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("-p 2 -c cleanup.policy=compact", "produce TOPIC --tombstone", "Other producers may have chosen another partition")]
+    [InlineData("-p 1", "produce TOPIC --tombstone -k a", "is not compacted")]
+    [InlineData("-c cleanup.policy=compact", "config set -t TOPIC retention.ms=7d", "deletes nothing")]
+    [InlineData("-p 1", "topic alter TOPIC -c min.insync.replicas=2", "more replicas than the 1")]
+    [InlineData("-p 1", "topic create TOPIC --if-not-exists -p 3 -c retention.ms=1d", "keeps partitions=1, retention.ms=604800000")]
+    [InlineData("-p 1", "topic create TOPIC-b 3 --dry-run", "write -p 3")]
+    [InlineData("-p 1", "consume TOPIC --from 1767261600000", "A time begins with @")]
+    [InlineData("-p 1", "group reset TOPIC -t TOPIC --to @2999-01-01 --dry-run", "is in the future")]
+    public void What_has_an_effect_but_hardly_the_wanted_one_gets_a_warning(string flags, string line, string warning) =>
+        Assert.Contains(warning, Run(line.Replace("TOPIC", Create(flags), StringComparison.Ordinal)).Error, StringComparison.Ordinal);
+
+    [Fact]
+    public void A_time_without_its_sign_does_not_let_a_group_skip_all_records()
+    {
+        string topic = Create("-p 1");
+
+        Run($"group reset {topic} -t {topic} --to 1767261600000 --yes", ExitCode.Usage);
+
+        Run($"group describe {topic}", ExitCode.NotFound);
+    }
+
+    [Theory]
+    [InlineData("gs://bucket/backups")]
+    [InlineData("https://user:secret@example.test/backups")]
+    [InlineData("s3:/bucket")]
+    [InlineData("azure://account")]
+    [InlineData("me@host:/backups")]
+    public void A_backup_goes_into_no_folder_that_is_named_like_a_URL(string url)
+    {
+        Assert.DoesNotContain("secret", Run($"backup create {url}", ExitCode.Usage).Error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(url));
+    }
+
+    private string Create(string flags)
+    {
+        string topic = $"t{Guid.NewGuid():N}";
+        node.Cluster.Run($"topic create {topic} {flags} {node.Cluster.Flags}");
+        node.Cluster.WaitForMetadata();
+        return topic;
+    }
+
+    private ProgramResult Run(string line, int exitCode = ExitCode.Ok)
+    {
+        ProgramResult result = RunningCommand.Run($"{line} {node.Cluster.Flags}");
+        Assert.True(result.ExitCode == exitCode, result.ToString());
+        return result;
+    }
+}
