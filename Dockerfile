@@ -1,4 +1,4 @@
-# Sluice with the variables, paths and user of the image apache/kafka. See docs/how-to/run-in-containers.md.
+# Sluice with the variables and paths of the common images of Kafka. See docs/how-to/run-in-containers.md.
 FROM node:22-bookworm-slim AS node
 
 # The SDK's image has no libzstd that is new enough to be linked into the program.
@@ -21,8 +21,9 @@ RUN dotnet publish src/Sluice.Cli -c Release -p:RunAnalyzers=false -p:RequireCon
 
 # The C library must be at least as new as that of the build.
 FROM debian:13-slim
-# The libraries are for TLS and Kerberos. Many existing health checks use nc.
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates libssl3t64 libgssapi-krb5-2 netcat-openbsd \
+# The libraries are for TLS and Kerberos. Existing health checks and start scripts use the programs.
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates libssl3t64 libgssapi-krb5-2 \
+    netcat-openbsd curl net-tools procps \
     && rm -rf /var/lib/apt/lists/*
 COPY --from=build /out/sluice /opt/kafka/bin/sluice
 COPY LICENSE /opt/kafka/

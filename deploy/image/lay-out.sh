@@ -5,11 +5,35 @@ set -euo pipefail
 cd /etc/kafka/docker
 chmod 755 . ./*.sh
 chmod 644 server.properties
-ln -s run.sh run
-/opt/kafka/bin/sluice links /opt/kafka/bin --program /opt/kafka/bin/sluice
+bin=/opt/kafka/bin
+$bin/sluice links $bin --program $bin/sluice
 
 echo 'appuser:x:1000:1000::/home/appuser:/bin/bash' >>/etc/passwd
 echo 'appuser:x:1000:' >>/etc/group
 
-# Platforms that choose a user of their own, such as OpenShift, put it into the group 0.
-install -d -o 1000 -g 0 -m 775 /home/appuser /var/lib/kafka /var/lib/kafka/data /etc/kafka/secrets /mnt/shared/config /opt/kafka/config
+# Platforms that choose a user of their own, such as OpenShift, put it into the group 0. So does Bitnami's user 1001.
+own() { install -o 1000 -g 0 -m 775 "$@"; }
+own -d /home/appuser /etc/kafka{,/secrets} /mnt/shared/config /opt/kafka{,/config,/logs} /var/{lib,log}/kafka /etc/confluent/docker \
+  /opt/bitnami/kafka{,/config,/config/certs} /bitnami{,/kafka} /kafka /data
+install -d /opt/bitnami/scripts/kafka /docker-entrypoint-initdb.d
+
+# A new volume gets the mode of the folder that it hides. Any user could keep data in /tmp, so any may keep them here.
+own -d -m 1777 /var/lib/kafka/data /bitnami/kafka/data /tmp/kraft-combined-logs /tmp/kafka-logs
+
+for copy in /etc/kafka/kafka.properties /opt/{,bitnami/}kafka/config/server.properties; do own -m 664 server.properties "$copy"; done
+
+# script COMMAND PATH…: each path gets a file of its own, because users edit them.
+script() { for path in "${@:2}"; do printf '#!/bin/bash\n%s\n' "$1" >"$path"; chown 1000:0 "$path"; chmod 775 "$path"; done; }
+script : /etc/{kafka,confluent}/docker/{configure,configureDefaults,ensure,bash-config} /opt/bitnami/scripts/kafka/setup.sh
+script 'exec "$@"' /opt/bitnami/scripts/kafka/entrypoint.sh /entrypoint.sh /__cacert_entrypoint.sh
+script 'exec /etc/kafka/docker/run "$@"' /opt/bitnami/scripts/kafka/run.sh /run.sh $bin/start-kafka.sh
+script "exec $bin/sluice image check \"\$@\"" $bin/{cub,dub,ub}
+script "exec $bin/sluice image zookeeper \"\$@\"" $bin/zookeeper-server-start{,.sh}
+own stages.sh /etc/confluent/docker/run
+own launch.sh /etc/confluent/docker/launch
+ln -s run.sh run
+ln -s launch.sh launch
+ln -s $bin /opt/bitnami/kafka/bin
+
+# Confluent's and wurstmeister's images have their programs here. In the tests, this folder is the machine's, and is read-only.
+[[ ! -w /usr/bin ]] || ln -s $bin/* /usr/bin/

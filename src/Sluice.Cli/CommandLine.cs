@@ -5,6 +5,7 @@ using Sluice.Base.Transports.Sockets;
 using Sluice.Cli.Commands;
 using Sluice.Cli.Commands.Completion;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Images;
 using Sluice.Cli.Commands.Nodes;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Tools;
@@ -24,13 +25,15 @@ internal static class CommandLine
     public static int Run(string[] args, Terminal terminal)
     {
         // This must come before the first socket, even one that only finds a free port. It is not meant for clients.
-        if (args is ["up" or "server" or "kafka-server-start" or "kafka-server-start.sh", ..]) SocketsTransport.CompleteInline();
+        if (args is ["up" or "server" or "kafka-server-start" or "kafka-server-start.sh", ..] or [ImageCommand.Name, "run", ..])
+            SocketsTransport.CompleteInline();
         bool isTool = args.Length > 0 && KafkaTools.IsTool(args[0]);
         int code = ExitCode.Ok;
         try
         {
             if (isTool || ServerCommand.IsPlain(args)) terminal.EscapeControlCharacters();
-            code = isTool ? KafkaTools.Run(args[0], args[1..], terminal)
+            code = ImageCommand.Handles(args) ? ImageCommand.Run(args, terminal)
+                : isTool ? KafkaTools.Run(args[0], args[1..], terminal)
                 : ServerCommand.IsPlain(args) ? ServerCommand.Run(args[1], [], null, terminal)
                 : RunOwn(args, terminal);
         }

@@ -15,6 +15,9 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
     /// <summary>Lines to print below the first one.</summary>
     public IReadOnlyList<string> Hints { get; init; } = [];
 
+    /// <summary>Work for which the hints wait, once clients can connect. It must not throw.</summary>
+    public Func<ReadyBroker, NodeOutput, Task>? Prepare { get; init; }
+
     /// <summary>A remark to print behind the data directory.</summary>
     public string DataRemark { get; init; } = "";
 
@@ -59,6 +62,12 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
         string data = string.Join(", ", settings.Disk.AllDirs);
         string role = isBroker ? "broker" : "controller";
         lines.Print($"✔ {role} {broker.NodeId} ready in {seconds} s          {where}   (data: {data}{DataRemark})");
-        foreach (string hint in Hints) lines.Print($"  {hint}");
+        if (Prepare is null) PrintHints();
+        else _ = Task.Run(() => Prepare(broker, lines)).ContinueWith(_ => PrintHints(), TaskScheduler.Default);
+
+        void PrintHints()
+        {
+            foreach (string hint in Hints) lines.Print($"  {hint}");
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections;
+using Sluice.Cli.Hosting.Images;
 using Sluice.Security;
 using Sluice.Server.Settings;
 
@@ -15,7 +16,17 @@ internal static class SettingsLoader
     /// <param name="overrides">The values of <c>--override</c>, each <c>key=value</c>.</param>
     /// <param name="output">Receives the warnings.</param>
     public static BrokerSettings LoadFile(string path, IEnumerable<string> overrides, Output output) =>
-        Load(ReadFile(path), ParseOverrides(overrides), output);
+        ImageFiles.IsMarked(path)
+            ? Load(ImageTranslation.Translate(new LocalContainer(), ParseOverrides(overrides)), output)
+            : Load(ReadFile(path), ParseOverrides(overrides), output);
+
+    /// <summary>Loads the settings of a container. Throws if they cannot be used.</summary>
+    public static BrokerSettings Load(ImagePlan plan, Output output)
+    {
+        foreach (string warning in plan.Warnings) output.Warn(warning);
+        ReplacePlaceholders(plan.Settings);
+        return Check(plan.Settings, output);
+    }
 
     /// <summary>Returns the texts that <see cref="LoadFile"/> would check.</summary>
     public static ServerProperties ReadUnchecked(string path, IEnumerable<string> overrides)
@@ -29,17 +40,7 @@ internal static class SettingsLoader
     public static BrokerSettings Load(ServerProperties file, IEnumerable<RawSetting> flags, Output output)
     {
         Complete(file, flags);
-        try
-        {
-            BrokerSettings settings = BrokerSettings.Read(file, FindMachineName(output));
-            Print(settings.Warnings, output);
-            return settings;
-        }
-        catch (SettingsException e)
-        {
-            Print(e.Warnings, output);
-            throw;
-        }
+        return Check(file, output);
     }
 
     /// <summary>Returns the name that listeners without a host advertise. DNS is asked only when that is needed.</summary>
@@ -67,6 +68,21 @@ internal static class SettingsLoader
             int equals = text.IndexOf('=');
             if (equals <= 0) throw CommandFailedException.Usage($"--override needs key=value, but got \"{SecretText.Shorten(text)}\".");
             yield return new RawSetting(text[..equals].Trim(), text[(equals + 1)..], "--override");
+        }
+    }
+
+    private static BrokerSettings Check(ServerProperties file, Output output)
+    {
+        try
+        {
+            BrokerSettings settings = BrokerSettings.Read(file, FindMachineName(output));
+            Print(settings.Warnings, output);
+            return settings;
+        }
+        catch (SettingsException e)
+        {
+            Print(e.Warnings, output);
+            throw;
         }
     }
 

@@ -68,9 +68,10 @@ internal static class KafkaTools
     ];
 
     /// <summary>The names of all tools that Sluice has.</summary>
-    public static IEnumerable<string> Names => All.Select(static tool => tool.Name).Append(ServerStart).Order(StringComparer.Ordinal);
+    public static IEnumerable<string> Names =>
+        All.Select(static tool => tool.Name).Append(ServerStart).Append(KafkaServerStop.Name).Order(StringComparer.Ordinal);
 
-    /// <summary>Describes all tools except kafka-server-start, which reads its arguments itself.</summary>
+    /// <summary>Describes all tools except those that start and stop a node, which read their arguments themselves.</summary>
     public static IEnumerable<ToolDefinition> Describe() => All.Select(static tool => tool.Describe());
 
     /// <summary>Describes the tools for the completion of <c>sluice</c>. They are never invoked in this way.</summary>
@@ -78,6 +79,7 @@ internal static class KafkaTools
     [
         .. Describe().Select(ToCommand),
         new Command(ServerStart, "Starts a node with a server.properties.") { new Option<string>("--override"), LogLevelOption.Create() },
+        new Command(KafkaServerStop.Name, "Stops the nodes on this machine."),
     ];
 
     /// <summary>True for the name of any of Kafka's tools, with or without ".sh", even if Sluice does not have that tool.</summary>
@@ -89,6 +91,7 @@ internal static class KafkaTools
     {
         string wanted = name.EndsWith(".sh", StringComparison.Ordinal) ? name[..^3] : name;
         if (wanted == ServerStart) return KafkaServerStart.Run(args, terminal);
+        if (wanted == KafkaServerStop.Name) return KafkaServerStop.Run(args, terminal);
         return Array.Find(All, tool => tool.Name == wanted).Describe is { } describe
             ? ToolRunner.Run(describe(), args, terminal)
             : terminal.Fail($"{wanted}: {MissingTools.Explain(wanted)}");

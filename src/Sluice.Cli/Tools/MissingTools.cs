@@ -9,7 +9,6 @@ internal static class MissingTools
     /// <param name="tool">The tool's name without ".sh".</param>
     public static string Explain(string tool)
     {
-        if (tool == "kafka-server-stop") return "stop Sluice with Ctrl-C, or with: kill PID";
         string? meant = NearestName.Find(tool, KafkaTools.Names);
         return meant is null ? "Sluice does not have this tool." : $"there is no such tool. Did you mean {meant}?";
     }

@@ -6,7 +6,7 @@ namespace Sluice.CliTests.Tools;
 public sealed class MissingToolsTests
 {
     [Theory]
-    [InlineData("kafka-server-stop", "stop Sluice with Ctrl-C, or with: kill PID")]
+    [InlineData("kafka-server-stob", "there is no such tool. Did you mean kafka-server-stop?")]
     [InlineData("kafka-storge", "there is no such tool. Did you mean kafka-storage?")]
     [InlineData("kafka-something-else", "Sluice does not have this tool.")]
     public void A_missing_tool_is_explained(string tool, string text) => Assert.Equal(text, MissingTools.Explain(tool));

@@ -56,9 +56,10 @@ internal sealed class ContainerEngine : IDisposable
     }
 
     /// <summary>Sends SIGTERM to all nodes, checks that they stop in order, and returns their logs.</summary>
-    public async Task<string> StopAsync()
+    /// <param name="tool">A tool of the image that is run beside each node instead.</param>
+    public async Task<string> StopAsync(string? tool = null)
     {
-        foreach ((string name, _, _) in _running) Run("stop", name);
+        foreach ((string name, _, _) in _running) Run(tool is null ? ["stop", name] : ["beside", name, $"/opt/kafka/bin/{tool}"]);
         string logs = string.Concat(await Task.WhenAll(_running.Select(static node => node.Log)).WaitAsync(SluiceProgram.Patience));
         foreach ((string name, Process process, _) in _running)
         {

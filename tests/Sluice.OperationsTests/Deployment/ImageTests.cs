@@ -81,6 +81,19 @@ public sealed class ImageTests
         Assert.Equal(exitCode, result.ExitCode);
     }
 
+    [Fact]
+    public async Task A_file_for_another_image_gets_its_users_topics_health_check_and_stop()
+    {
+        ComposeService node = ComposeService.Read(Examples, "other-images")[0];
+        using var engine = new ContainerEngine(node);
+        await engine.StartAsync();
+        Assert.Contains("\"orders\" with 3 partitions", engine.Run("sh", "-c", $"kcat -m 600 -b localhost:9092 {Login}SCRAM-SHA-512 -L"),
+            StringComparison.Ordinal);
+        ProgramResult check = engine.Execute(node, node.HealthCheck);
+        Assert.True(check.ExitCode == 0, check.Error);
+        Assert.Contains("(data: /bitnami/kafka/data)", await engine.StopAsync("kafka-server-stop.sh"), StringComparison.Ordinal);
+    }
+
     [Fact(Explicit = true)]
     public async Task The_volume_of_a_course_has_the_records_and_can_be_restored()
     {

@@ -90,5 +90,8 @@ enter() {
 start() { echo $$ >"$state/pids/$1"; execute "$@" 2>&1; }
 stop() { kill -TERM "$(pgrep -P "$(<"$state/pids/$1")")"; }
 
+# beside NAME COMMAND …: runs a command where it sees the processes of a container that was started.
+beside() { nsenter --target="$(pgrep -P "$(<"$state/pids/$1")")" --mount --pid --root --wd env DOTNET_ROOT=/dotnet "${@:2}"; }
+
 [[ $1 == boot && $$ == 1 || -d $state ]] || { echo "This must run in namespaces of its own." >&2; exit 2; }
 "$@"

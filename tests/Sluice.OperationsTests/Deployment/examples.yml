@@ -203,3 +203,20 @@ format-flags:
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: HOST:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
       KAFKA_SASL_ENABLED_MECHANISMS: SCRAM-SHA-256
       KAFKA_LISTENER_NAME_HOST_SCRAM___SHA___256_SASL_JAAS_CONFIG: org.apache.kafka.common.security.scram.ScramLoginModule required;
+
+other-images:
+  kafka:
+    ports: ["127.0.0.1:9092:9092"]
+    volumes: ["data:/bitnami"]
+    command: [/opt/bitnami/scripts/kafka/entrypoint.sh, /opt/bitnami/scripts/kafka/run.sh]
+    healthcheck:
+      test: [CMD, cub, kafka-ready, -b, "localhost:9092", -c, /opt/bitnami/kafka/config/producer.properties, "1", "600"]
+    environment:
+      KAFKA_CFG_ZOOKEEPER_CONNECT: zookeeper:2181
+      KAFKA_CFG_LISTENERS: SASL_PLAINTEXT://:9092
+      KAFKA_CFG_ADVERTISED_LISTENERS: SASL_PLAINTEXT://localhost:9092
+      KAFKA_CFG_AUTHORIZER_CLASS_NAME: kafka.security.authorizer.AclAuthorizer
+      KAFKA_CFG_SUPER_USERS: User:admin
+      KAFKA_CLIENT_USERS: admin
+      KAFKA_CLIENT_PASSWORDS: secret
+      KAFKA_CREATE_TOPICS: orders:3:1

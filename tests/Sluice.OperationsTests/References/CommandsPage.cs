@@ -38,7 +38,7 @@ internal static class CommandsPage
         page.Add("## Kafka's tools");
         page.Add("""
             Run one as `sluice kafka-topics`, or by its own name after [sluice links](#sluice-links).
-            `kafka-server-start FILE` starts a node as [sluice server](#sluice-server) does.
+            `kafka-server-start FILE` starts a node as [sluice server](#sluice-server) does, and `kafka-server-stop` stops it.
             """);
         page.AddTable(["Tool", "What it does"], KafkaTools.Describe().Select(static tool => Link(tool.Name, tool.Description)));
         foreach (ToolDefinition tool in KafkaTools.Describe())

@@ -25,19 +25,25 @@ internal static class KafkaServerStart
                 + "nohup kafka-server-start FILE &");
         }
 
-        var overrides = new List<string>();
-        string? logLevel = null;
-        for (int i = 1; i < args.Length; i++)
-        {
-            if (ValueOf("--override", args, ref i) is { } setting) overrides.Add(setting);
-            else if (ValueOf(LogLevels.Flag, args, ref i) is { } level) logLevel = level;
-            else return output.Fail($"{args[i]} is not a recognized option\n{Usage}");
-        }
-
+        (List<string> overrides, string? logLevel) = ParseFlags(args[1..]);
         StartProfile.Begin();
         StopSignals signals = StopSignals.Listen();
         LogLevel minimum = LogLevels.Choose(logLevel, Environment.GetEnvironmentVariable);
         return new BrokerRun(signals, minimum, output) { SignalIsExitCode = true }.Run(args[0], overrides);
+    }
+
+    /// <summary>Reads the flags behind the name of the file.</summary>
+    public static (List<string> Overrides, string? LogLevel) ParseFlags(string[] args)
+    {
+        var overrides = new List<string>();
+        string? logLevel = null;
+        for (int i = 0; i < args.Length; i++)
+        {
+            if (ValueOf("--override", args, ref i) is { } setting) overrides.Add(setting);
+            else if (ValueOf(LogLevels.Flag, args, ref i) is { } level) logLevel = level;
+            else throw new CommandFailedException($"{args[i]} is not a recognized option\n{Usage}");
+        }
+        return (overrides, logLevel);
     }
 
     /// <summary>

@@ -56,6 +56,21 @@ internal static class StorageTool
         ],
     };
 
+    /// <summary>Formats the new directories of settings that are already loaded. The flags are those of <c>format</c>.</summary>
+    public static void Format(BrokerSettings settings, IEnumerable<string> flags)
+    {
+        var arguments = new ToolArguments(Describe());
+        try
+        {
+            ArgparseParser.Parse(["format", "--config=loaded", "--ignore-formatted", .. flags], arguments);
+        }
+        catch (ToolUsageException e)
+        {
+            throw new CommandFailedException($"kafka-storage format: {e.Message}");
+        }
+        Format(arguments, settings, Output.Nowhere);
+    }
+
     private static Func<ToolArguments, Terminal, Task<int>> Synchronously(Func<ToolArguments, Output, int> run) =>
         (arguments, terminal) => Task.FromResult(run(arguments, terminal));
 
@@ -74,9 +89,10 @@ internal static class StorageTool
     private static BrokerSettings Settings(ToolArguments arguments, Output output) =>
         SettingsLoader.LoadFile(arguments.Value("config")!, [], output);
 
-    private static int Format(ToolArguments arguments, Output output)
+    private static int Format(ToolArguments arguments, Output output) => Format(arguments, Settings(arguments, output), output);
+
+    private static int Format(ToolArguments arguments, BrokerSettings settings, Output output)
     {
-        BrokerSettings settings = Settings(arguments, output);
         DevelopmentStorage.CreateFormatter(settings).Format(
             new FormatRequest
             {

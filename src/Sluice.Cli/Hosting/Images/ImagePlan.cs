@@ -1,0 +1,23 @@
+using Sluice.Server.Settings;
+
+namespace Sluice.Cli.Hosting.Images;
+
+/// <summary>What the variables, files and volumes of a container mean.</summary>
+internal sealed class ImagePlan
+{
+    public required ServerProperties Settings { get; init; }
+
+    /// <summary>How new folders are formatted, as flags of <c>kafka-storage format</c>. Null if the user does that.</summary>
+    public required IReadOnlyList<string>? FormatFlags { get; init; }
+
+    /// <summary>The topics to create.</summary>
+    public required IReadOnlyList<FirstTopic> Topics { get; init; }
+
+    /// <summary>The settings with which this process logs in at its own controller, or none.</summary>
+    public required IReadOnlyDictionary<string, string> ControllerLogin { get; init; }
+
+    /// <summary>What Bitnami's image puts into <c>producer.properties</c> and <c>consumer.properties</c>.</summary>
+    public required IReadOnlyDictionary<string, string> ClientSettings { get; init; }
+
+    public required IReadOnlyList<string> Warnings { get; init; }
+}

@@ -1,0 +1,79 @@
+using Sluice.Server.Settings;
+using static Sluice.Cli.Hosting.Images.ImageListeners;
+
+namespace Sluice.Cli.Hosting.Images;
+
+/// <summary>Translates the conventions of the common images of Kafka. It looks at the container only through its interface.</summary>
+internal static class ImageTranslation
+{
+    /// <summary>The default of apache/kafka, whose volumes have it.</summary>
+    private const string UsualClusterId = "5L6g3nShT-eMCtK--X86sw";
+
+    private const string Voters = "controller.quorum.voters";
+    private const string Bootstrap = "controller.quorum.bootstrap.servers";
+
+    /// <param name="container">The variables, files and volumes.</param>
+    /// <param name="flags">The values of <c>--override</c>, which win over all.</param>
+    /// <exception cref="SettingsException">The node must not start.</exception>
+    public static ImagePlan Translate(IContainer container, IEnumerable<RawSetting> flags)
+    {
+        var draft = new ImageDraft(container);
+        ImageVariables.Apply(draft, flags);
+        Dictionary<string, string> controllerLogin = [];
+        if (SingleNode.IsMeant(draft)) controllerLogin = SingleNode.Apply(draft);
+        else CompleteQuorumNode(draft);
+        MendPrefixes(draft);
+        ImageStores.Apply(draft);
+        var logins = new BitnamiLogins(draft);
+        logins.Apply();
+        string? wantedId = draft.Variable("CLUSTER_ID") ?? draft.Variable("KAFKA_CLUSTER_ID") ?? draft.Take("cluster.id");
+        string clusterId = new DataPlace(draft).Apply(wantedId ?? UsualClusterId);
+        UnknownSettings.Check(draft);
+        if (draft.Problems.Count > 0) throw new SettingsException(draft.Problems);
+
+        var settings = new ServerProperties();
+        foreach (RawSetting setting in draft.Settings.Values) settings.Set(setting.Name, setting.Value, setting.Origin);
+        return new ImagePlan
+        {
+            Settings = settings,
+            FormatFlags = ImageDraft.IsYes(draft.Variable("KAFKA_SKIP_KRAFT_STORAGE_INIT")) ? null
+                : [$"--cluster-id={clusterId}", .. logins.FormatFlags, .. FindQuorumFlags(draft)],
+            Topics = FirstTopic.Read(draft),
+            ControllerLogin = controllerLogin,
+            ClientSettings = logins.Client,
+            Warnings = draft.Warnings,
+        };
+    }
+
+    private static void CompleteQuorumNode(ImageDraft draft)
+    {
+        if (draft.IsForBitnami && !draft.HasFinalFile)
+        {
+            draft.SetDefault("process.roles", "broker,controller");
+            draft.SetDefault(Controllers, "CONTROLLER");
+            if (draft["broker.id"] is null) draft.SetDefault("node.id", "1");
+            if (draft.List("process.roles").Length == 2) draft.SetDefault(Opened, "PLAINTEXT://:9092,CONTROLLER://:9093");
+            draft.UseSingleReplicas();
+        }
+        Complete(draft);
+    }
+
+    private static string[] FindQuorumFlags(ImageDraft draft)
+    {
+        string[] own = draft.Variable("SLUICE_FORMAT_FLAGS")?.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) ?? [];
+        bool isSaid = own.Any(static flag => flag.Split('=')[0] is "-s" or "-N" or "-I" or "--standalone"
+            or "--initial-controllers" or "--no-initial-controllers");
+        if (isSaid || !draft.IsController || draft[Voters] is not null) return own;
+        if (draft.Variable("KAFKA_INITIAL_CONTROLLERS") is { } first) return [.. own, $"--initial-controllers={first}"];
+        return IsOnlyController(draft) ? [.. own, "--standalone"] : own;
+    }
+
+    /// <summary>A node that would ask another for the quorum must never begin one of its own.</summary>
+    private static bool IsOnlyController(ImageDraft draft)
+    {
+        if (draft.List(Bootstrap) is not [string text] || !QuorumVoter.TryParseServer(text, out QuorumVoter server)) return false;
+        List<ListenerEndpoint> listeners = [.. Of(draft), .. Of(draft, Advertised)];
+        string[] hosts = ["localhost", "127.0.0.1", draft.Container.HostName, .. listeners.Select(static one => one.Host)];
+        return hosts.Contains(server.Host) && listeners.Exists(one => one.Port == server.Port && ControllerNames(draft).Contains(one.Name));
+    }
+}

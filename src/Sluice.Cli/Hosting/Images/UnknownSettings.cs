@@ -1,0 +1,102 @@
+using System.IO.Enumeration;
+using System.Text.RegularExpressions;
+using Sluice.Base.Text;
+using Sluice.Metadata.Configs;
+using Sluice.Security;
+using Sluice.Server.Settings;
+using ListenerProtocol = Sluice.Server.Settings.SecurityProtocol;
+
+namespace Sluice.Cli.Hosting.Images;
+
+/// <summary>
+/// Refuses settings that Sluice doesn't know, if a port could be open or the data could be elsewhere for lack of them. Like Kafka, the
+/// node only warns about all others.
+/// </summary>
+internal static partial class UnknownSettings
+{
+    /// <summary>Settings of clients and of other programs, which files often give to the broker too.</summary>
+    private static readonly string[] OfOthers =
+    [
+        "confluent.*", "zookeeper.*", "zk.*", "*jmx*", "*.port", "*.opts", "config.providers.*", "rsm.config.*", "rlmm.config.*",
+        "schema.registry.*", "connect.*", "ui.*", "clusters.*", "producer.*", "consumer.*", "*topic*", "ssl.enabled.mechanisms",
+    ];
+
+    private static readonly string[] OfAuthorizer = ["super.users", "allow.everyone.if.no.acl.found"];
+
+    public static void Check(ImageDraft draft)
+    {
+        List<ListenerProtocol> protocols = [.. ImageListeners.Of(draft)
+            .Where(one => !draft.List("process.roles").Contains("broker") || !ImageListeners.ControllerNames(draft).Contains(one.Name))
+            .Select(static one => one.Protocol)];
+        foreach (RawSetting setting in draft.Settings.Values)
+        {
+            if (FindRisk(draft, setting, protocols) is not { } risk) continue;
+            string? meant = FindMeant(BaseName(setting.Name));
+            string cure = meant is null ? "Correct or remove it." : $"Did you mean {meant}? If not, remove it.";
+            draft.Refuse($"{setting.Origin} is about {risk}, but Sluice doesn't understand it, and so doesn't start. {cure}");
+        }
+        if (draft.Variable("ALLOW_PLAINTEXT_LISTENER") is { } allows && !ImageDraft.IsYes(allows) && draft.IsForBitnami
+            && protocols.Count > 0 && protocols.TrueForAll(static one => one == ListenerProtocol.Plaintext))
+            draft.Refuse("ALLOW_PLAINTEXT_LISTENER forbids PLAINTEXT, but all listeners have it. Set it to yes, or use SSL or SASL.");
+    }
+
+    private static string? FindRisk(ImageDraft draft, RawSetting setting, List<ListenerProtocol> protocols)
+    {
+        string name = BaseName(setting.Name);
+        bool hasListener = ImageListeners.Of(draft).Select(static one => one.Name).Concat(draft.List(ImageListeners.Map).Select(
+            static entry => entry.Split(':')[0])).Any(listener => ListenerPrefix.Has(setting.Name, listener));
+        if (name != setting.Name && !hasListener)
+            return name.EndsWith("client.auth", StringComparison.Ordinal) && !AsksForNothing(name, setting.Value) ? "security" : null;
+        if (IsKnown(name) || OfOthers.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name))) return null;
+        if (setting.Origin.StartsWith('/') && SecretText.IsStray(setting.Name, setting.Value)) return null;
+        if (Place().IsMatch(name))
+        {
+            string folder = setting.Value.Trim().TrimEnd('/');
+            bool isElsewhere = folder.StartsWith('/') && !draft.List("log.dirs").Any(one => Volume.IsWithin(one, folder));
+            return isElsewhere ? "the place of the data" : null;
+        }
+        if (AsksForNothing(name, setting.Value)) return null;
+        bool isMissedPassword = draft.HasPublishedPassword && name.Contains("passw", StringComparison.Ordinal) && !Tls().IsMatch(name);
+        return isMissedPassword || CouldLeaveOpen(name, setting.Value, protocols) ? "security" : null;
+    }
+
+    /// <summary>Where a login or TLS is in force, a name that is merely superfluous can lock people out, but can't let them in.</summary>
+    private static bool CouldLeaveOpen(string name, string value, List<ListenerProtocol> protocols)
+    {
+        (bool hasLogin, bool hasTls) = (protocols.Exists(ImageListeners.UsesSasl), protocols.Exists(ImageListeners.UsesTls));
+        bool wantsLogin = value.Contains("SASL", StringComparison.OrdinalIgnoreCase);
+        bool wantsTls = value.Contains("SSL", StringComparison.OrdinalIgnoreCase);
+        bool namesProtocols = wantsLogin || wantsTls || value.Contains("PLAINTEXT", StringComparison.OrdinalIgnoreCase);
+        if (name.Contains("protocol", StringComparison.Ordinal) && namesProtocols)
+            return (wantsLogin && !hasLogin) || (wantsTls && !hasTls);
+        if (FindMeant(name) is { } meant && (Access().IsMatch(meant) || Login().IsMatch(meant) || Tls().IsMatch(meant))) return true;
+        if (Access().IsMatch(name)) return true;
+        return Tls().IsMatch(name) ? !hasTls : Login().IsMatch(name) && !hasLogin;
+    }
+
+    private static bool AsksForNothing(string name, string value) => value.Trim().Length == 0
+        || (name.Contains("allow", StringComparison.Ordinal) || name.Contains("disable", StringComparison.Ordinal)
+            ? ImageDraft.IsYes(value)
+            : value.Trim().ToUpperInvariant() is "NO" or "FALSE" or "NONE" or "0" or "PLAINTEXT");
+
+    private static string BaseName(string name) => ListenerPrefix.TryStrip(name, out string plain) ? plain : name;
+
+    private static bool IsKnown(string name) =>
+        SettingCatalog.Instance.FindBroker(name) is not null || OfAuthorizer.Contains(name) || RemovedSettings.Explain(name) is not null
+        || name.StartsWith(OwnSettings.Prefix, StringComparison.Ordinal); // The node itself refuses these.
+
+    private static string? FindMeant(string name) =>
+        NearestName.Find(name, SettingCatalog.Instance.All(SettingScope.Broker).Select(static one => one.Name).Concat(OfAuthorizer));
+
+    [GeneratedRegex(@"^((kraft|meta\.?data|kafka|cfg)\.)?(logs?|data|storage|volume)\.?(d[a-z]{1,3}|director(y|ies)|paths?|folders?)$")]
+    private static partial Regex Place();
+
+    [GeneratedRegex(@"\b(acls?|authori[sz][a-z]*|super\.?users?|principal|security|secure|anonymous|crl|client\.?auth[a-z]*|mtls)\b")]
+    private static partial Regex Access();
+
+    [GeneratedRegex(@"\b(sasl|jaas|scram|kerberos|oauth[a-z]*|auth|authenticat[a-z]*|login|users|passwords?)\b")]
+    private static partial Regex Login();
+
+    [GeneratedRegex(@"\b(ssl|tls|keystore|truststore|certs?|certificates?)\b")]
+    private static partial Regex Tls();
+}
