@@ -75,18 +75,21 @@ internal static class ConsumeErrors
     };
 
     public static DeserializationException Undecodable(
-        TopicPartitionOffset position, MessageComponentType component, Type type, RawRecord record, Exception cause) => new(
-        new Error(
-            ErrorCode.InvalidRecord,
-            "SLU3005",
-            $"The {(component == MessageComponentType.Key ? "key" : "value")} of {position} can't be read as {type.Name}: "
-                + $"{cause.Message} To skip it, catch this exception around the loop of a consumer from CreateConsumer, and loop again."),
-        cause)
+        TopicPartitionOffset position, MessageComponentType component, Type type, RawRecord record, Exception cause)
+    {
+        bool passes = PassingFailures.Include(cause);
+        string part = component == MessageComponentType.Key ? "key" : "value";
+        string advice = passes
+            ? "This may pass, so the next loop tries the record again."
+            : "To skip it, catch this exception around the loop of a consumer from CreateConsumer, and loop again.";
+        string reason = $"The {part} of {position} can't be read as {type.Name}: {cause.Message} {advice}";
+        return new DeserializationException(new Error(ErrorCode.InvalidRecord, "SLU3005", reason, passes), cause)
         {
             Position = position,
             Record = record,
             Component = component,
         };
+    }
 
     private static Offset OrUnset(long offset) => offset < 0 ? Offset.Unset : new Offset(offset);
 }

@@ -23,6 +23,9 @@ public readonly struct ConsumeResult<TKey, TValue>
 
     public Headers Headers { get; init; }
 
+    /// <summary>The bytes of key, value and headers, without compression.</summary>
+    public int SerializedSize { get; init; }
+
     public TopicPartition TopicPartition => new(Topic, Partition);
 
     /// <summary>The position of this record. To commit it as processed, commit the offset after it.</summary>

@@ -12,8 +12,15 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
     /// <summary>While the application reads one response, the next one can arrive.</summary>
     private const int MaxFetchedPerPartition = 2;
 
+    /// <summary>Fetches don't shrink below this because of paused partitions. A larger batch comes alone.</summary>
+    private const int SmallFetchBytes = 64 << 10;
+
+    /// <summary>Whenever paused partitions hold another fifth of the budget, fetches are halved.</summary>
+    private const int HalvingsPerBudget = 5;
+
     private readonly Dictionary<int, long> _fetchedBytes = []; // by broker
     private readonly HashSet<int> _stopped = []; // brokers
+    private long _pausedBytes;
 
     /// <summary>Partitions whose committed offset is needed.</summary>
     public List<AssignedPartition> Committed { get; } = [];
@@ -39,12 +46,19 @@ internal sealed class FetchPlan(ClusterView view, TimeSpan now, long budgetBytes
     public void WaitUntil(TimeSpan time) => Next = time < Next ? time : Next;
 
     /// <summary>Returns how many bytes a fetch may ask a broker for.</summary>
-    public int FindRoom(int broker) => (int)Math.Max(0, Math.Max(1, budgetBytes / _fetchedBytes.Count) - _fetchedBytes[broker]);
+    public int FindRoom(int broker)
+    {
+        long share = Math.Max(1, budgetBytes / _fetchedBytes.Count);
+        int halvings = (int)Math.Min(_pausedBytes * HalvingsPerBudget / Math.Max(1, budgetBytes), 32);
+        return (int)Math.Clamp(share - _fetchedBytes[broker], 0, Math.Max(SmallFetchBytes, share >> halvings));
+    }
 
     /// <summary>Counts what was fetched for a partition. Call this for all partitions before any is added.</summary>
     public void AddFetchedBytes(AssignedPartition partition)
     {
-        // What is paused doesn't count, because other partitions would wait for it.
+        // What is paused only makes fetches smaller. If it counted, other partitions would wait for it. If it were ignored, an application
+        // that pauses one partition after the other would collect whole responses for each.
+        if (partition.IsPaused) _pausedBytes += partition.FetchedBytes;
         if (partition.IsPaused || FindLeader(partition) is not { } leader) return;
         int broker = FindSource(partition, leader);
         _fetchedBytes[broker] = _fetchedBytes.GetValueOrDefault(broker) + partition.FetchedBytes;

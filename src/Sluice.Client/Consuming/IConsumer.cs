@@ -64,7 +64,8 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
     /// If the loop ends with an exception or with <c>break</c>, the current record isn't processed yet, and the next loop begins with it.
     /// To begin with the one after it, commit or store its offset first.
     /// </remarks>
-    /// <exception cref="DeserializationException">A record can't be read. Another loop begins behind it.</exception>
+    /// <exception cref="DeserializationException">A record can't be read. Another loop begins behind it, or with it if the failure
+    /// is retriable.</exception>
     /// <exception cref="ConsumeException">A partition can't be read on. Another loop tries it again, unless you seek.</exception>
     /// <exception cref="ObjectDisposedException">The consumer was closed.</exception>
     IAsyncEnumerable<ConsumeResult<TKey, TValue>> ConsumeAsync(CancellationToken cancellationToken = default);
@@ -89,7 +90,10 @@ public interface IConsumer<TKey, TValue> : IAsyncDisposable
     /// Fills a buffer with records of one partition, and returns their number. It waits only for the first record, and returns 0 if none
     /// comes within the time. Apart from that, this is like <see cref="ConsumeOneAsync"/>.
     /// </summary>
-    /// <remarks>This is the cheapest way to read. It deserializes no records ahead, so nothing is wasted if you pause afterwards.</remarks>
+    /// <remarks>
+    /// This is the cheapest way to read. It deserializes no records ahead, so nothing is wasted if you pause afterwards. It adds no more
+    /// records when it has 4 MiB.
+    /// </remarks>
     ValueTask<int> ConsumeManyAsync(
         Memory<ConsumeResult<TKey, TValue>> buffer, TimeSpan timeout, CancellationToken cancellationToken = default);
 

@@ -8,7 +8,11 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
     /// <summary>This many are decoded at once. More would take memory for records that the application may not want any more.</summary>
     private const int MaxResults = 512;
 
+    /// <summary>No more are decoded after this many bytes. A compressed response can contain a thousand times its size.</summary>
+    private const int MaxBytes = 4 << 20;
+
     private readonly ConsumeResult<TKey, TValue>[] _results = new ConsumeResult<TKey, TValue>[MaxResults];
+    private long _bytes; // since the last call of Decode began
 
     public int Count { get; private set; }
 
@@ -26,14 +30,18 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
     /// the response has no more.
     /// </summary>
     /// <exception cref="NotReadyException">A deserializer needs something for the next record. Call this again after that.</exception>
-    public void Decode(FetchedRecords source) => Fill(source, _results.AsSpan(0, Limit));
+    public void Decode(FetchedRecords source)
+    {
+        _bytes = 0;
+        Fill(source, _results.AsSpan(0, Limit));
+    }
 
     /// <summary>Decodes into the caller's memory instead, and returns the number of records. Only a failure is kept here.</summary>
     public int DecodeInto(FetchedRecords source, Span<ConsumeResult<TKey, TValue>> buffer)
     {
         try
         {
-            Fill(source, buffer);
+            if (_bytes < MaxBytes) Fill(source, buffer);
             return Count;
         }
         catch (NotReadyException)
@@ -83,7 +91,7 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
         int read = 0;
         try
         {
-            while (Count < results.Length && Failure is null && reader.Read())
+            while (Count < results.Length && _bytes < MaxBytes && Failure is null && reader.Read())
             {
                 if (reader.Offset >= position) Failure = Add(id, in header, in reader, results);
                 read++;
@@ -104,7 +112,7 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
         TopicPartition id, in RecordBatchHeader header, in RecordReader reader, Span<ConsumeResult<TKey, TValue>> results)
     {
         DeserializationException? failure = DecodeOne(id, in header, in reader, ref results[Count]);
-        if (failure is null) Count++;
+        if (failure is null) _bytes += results[Count++].SerializedSize;
         return failure;
     }
 
@@ -131,6 +139,7 @@ internal sealed class RecordDecoder<TKey, TValue>(IDeserializer<TKey> keys, IDes
                 Value = value,
                 IsTombstone = reader.ValueIsNull,
                 Headers = headers,
+                SerializedSize = reader.Key.Length + reader.Value.Length + reader.HeaderBytes.Length,
             };
             return null;
         }

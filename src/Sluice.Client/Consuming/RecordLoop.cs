@@ -236,12 +236,12 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
 
     /// <summary>
     /// Returns why the next record can't be read. The loop can go on behind a record that only this application can't read. What is damaged
-    /// is fetched again, because that may have happened on the way.
+    /// is fetched again, because that may have happened on the way. So is a record whose deserializer had a failure that passes.
     /// </summary>
     private ConsumeException PassFailure()
     {
         ConsumeException failure = decoder.Failure!;
-        if (failure is not DeserializationException { Position: { } position })
+        if (failure is not DeserializationException { IsRetriable: false, Position: { } position })
         {
             FetchAgain();
             return failure;

@@ -6,7 +6,7 @@ public interface ITransactionalProcessor<TKey, TValue, TOutKey, TOutValue> : IAs
     /// <summary>
     /// Gives each batch to a function, and commits what that has written together with the offsets of the batch. After a temporary failure,
     /// it aborts, and the records come again. Other failures abort too, and end the call. The next call goes on with the same records, or
-    /// behind the record of a <see cref="DeserializationException"/>.
+    /// behind the record of a <see cref="DeserializationException"/>. If that is retriable, the call tries the record again instead.
     /// </summary>
     /// <param name="topics">What to read. A topic that doesn't appear within <c>default.api.timeout.ms</c> ends the call.</param>
     /// <param name="process">Writes to the transaction, and must not end it. It can get a record more than once.</param>

@@ -112,6 +112,21 @@ public sealed class AssignmentTests
         Assert.Equal(OtherId, Assert.Single(Plan().Fetches[Leader]).Partition.Id);
     }
 
+    [Theory]
+    [InlineData(0, 50 << 20)]
+    [InlineData(40, 50 << 16)]
+    [InlineData(5000, 64 << 10)]
+    public void Fetches_get_smaller_the_more_is_kept_for_paused_partitions(long pausedMiB, int room)
+    {
+        var assignment = new Assignment(50 << 20);
+        assignment.Change(all =>
+        {
+            all[Id] = new AssignedPartition(Id, 0) { IsPaused = true, FetchedBytes = pausedMiB << 20 };
+            all[OtherId] = new AssignedPartition(OtherId, 0);
+        });
+        Assert.Equal(room, assignment.Plan(View(), TimeSpan.Zero).FindRoom(Leader));
+    }
+
     [Fact]
     public void Records_that_were_fetched_before_a_seek_or_twice_are_thrown_away()
     {
