@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Sluice.Hosting.Binding;
 
 namespace Sluice.Hosting;
@@ -25,6 +26,8 @@ public sealed class ListenerBuilder
 
     /// <summary>Returns null after it has reported problems.</summary>
     internal Func<BindingSite, BoundHandler?> Bind { get; }
+
+    internal List<Middleware> Steps { get; } = [];
 
     /// <summary>The class and method of a listener that was found by reflection. With it, none is added twice.</summary>
     internal (Type Class, object Method)? Origin { get; init; }
@@ -54,7 +57,7 @@ public sealed class ListenerBuilder
         return this;
     }
 
-    /// <summary>Adds topics.</summary>
+    /// <summary>Adds topics. A name that begins with <c>^</c> is a regular expression, such as <c>^orders-.+</c>.</summary>
     public ListenerBuilder WithTopics(params string[] topics) => Configure(options => Array.ForEach(topics, options.Topics.Add));
 
     /// <summary>
@@ -97,6 +100,18 @@ public sealed class ListenerBuilder
     /// <summary>Counts a record as processed only when <see cref="MessageContext.Ack"/> is called.</summary>
     public ListenerBuilder WithManualAck() => Configure(static options => options.AckMode = AckMode.Manual);
 
+    /// <summary>Runs a function around each attempt of the handler. What is added first is outermost.</summary>
+    /// <example><code>Use((call, next) => call.Context.Headers.GetString("tenant") == "ours" ? next(call) : default)</code></example>
+    public ListenerBuilder Use(Func<ListenerCall, ListenerDelegate, ValueTask> middleware)
+    {
+        ArgumentNullException.ThrowIfNull(middleware);
+        return Use(new Middleware(_ => middleware));
+    }
+
+    /// <summary>Runs a class around each attempt of the handler. Its constructor can take services.</summary>
+    public ListenerBuilder Use<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TMiddleware>()
+        where TMiddleware : class, IListenerMiddleware => Use(Middleware.Of<TMiddleware>());
+
     /// <summary>Changes any option.</summary>
     public ListenerBuilder Configure(Action<ListenerOptions> configure)
     {
@@ -112,6 +127,14 @@ public sealed class ListenerBuilder
     {
         _wasRead = true;
         _configure?.Invoke(options);
+    }
+
+    private ListenerBuilder Use(Middleware step)
+    {
+        ThrowIfStarted();
+        Steps.Add(step);
+        foreach (ListenerBuilder sibling in Siblings) sibling.Use(step);
+        return this;
     }
 
     private void ThrowIfStarted()

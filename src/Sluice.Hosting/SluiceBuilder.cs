@@ -1,13 +1,15 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Sluice.Hosting.Binding;
 using Sluice.Hosting.Lifetime;
 
 namespace Sluice.Hosting;
 
 /// <summary>What the application has asked for one client. <see cref="HostedClient"/> reads it when the configuration is final.</summary>
-internal sealed class SluiceBuilder(IServiceCollection services, string? key, string application) : ISluiceBuilder
+internal sealed class SluiceBuilder(IServiceCollection services, string? key) : ISluiceBuilder
 {
     public const string DefaultName = "kafka";
 
@@ -16,6 +18,9 @@ internal sealed class SluiceBuilder(IServiceCollection services, string? key, st
     public string? Name { get; } = key;
 
     public string ConnectionName { get; set; } = key ?? DefaultName;
+
+    /// <summary>The section or the whole configuration that the application has chosen, or null.</summary>
+    public IConfiguration? Configuration { get; private set; }
 
     public Action<ClientConfig>? ConfigureSettings { get; set; }
 
@@ -28,6 +33,18 @@ internal sealed class SluiceBuilder(IServiceCollection services, string? key, st
     public List<NewTopic> Topics { get; } = [];
 
     public HostedClient Resolve(IServiceProvider provider) => provider.GetRequiredKeyedService<HostedClient>(Name);
+
+    public SluiceBuilder ReadFrom(IConfiguration section)
+    {
+        ArgumentNullException.ThrowIfNull(section);
+        if (Configuration is IConfigurationSection { Path: var path }
+            && !path.Equals((section as IConfigurationSection)?.Path, StringComparison.OrdinalIgnoreCase))
+        {
+            throw new InvalidOperationException($"The client already reads the section {path}. Use AddKeyedSluice for another cluster.");
+        }
+        Configuration = section;
+        return this;
+    }
 
     public ISluiceBuilder AddProducer<TKey, TValue>(
         string? name, Action<ProducerConfig>? configure, Action<ProducerOptions<TKey, TValue>>? options)
@@ -59,6 +76,8 @@ internal sealed class SluiceBuilder(IServiceCollection services, string? key, st
     public ISluiceBuilder AddListeners(Assembly? assembly)
     {
         // Under WebApplicationFactory, the entry assembly is that of the tests, but the name is still that of the application.
+        string? application =
+            services.Select(static service => service.ImplementationInstance).OfType<IHostEnvironment>().LastOrDefault()?.ApplicationName;
         assembly ??= Array.Find(AppDomain.CurrentDomain.GetAssemblies(), loaded => loaded.GetName().Name == application);
         ListenerClasses.AddAll(this, assembly ?? Assembly.GetEntryAssembly() ?? throw new ArgumentNullException(nameof(assembly)));
         return this;

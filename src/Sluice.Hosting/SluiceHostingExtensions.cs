@@ -1,8 +1,7 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Sluice;
 using Sluice.Hosting;
-using Sluice.Hosting.Lifetime;
-using Sluice.Hosting.Settings;
 
 namespace Microsoft.Extensions.Hosting;
 
@@ -18,16 +17,16 @@ public static class SluiceHostingExtensions
     public static ISluiceBuilder AddSluice(
         this IHostApplicationBuilder builder, string connectionName = SluiceBuilder.DefaultName, Action<ClientConfig>? configure = null)
     {
-        ArgumentException.ThrowIfNullOrEmpty(connectionName);
-        SluiceBuilder client = GetOrAdd(builder, null, configure);
-        if (connectionName == SluiceBuilder.DefaultName || connectionName == client.ConnectionName) return client;
-        if (client.ConnectionName != SluiceBuilder.DefaultName)
-        {
-            throw new InvalidOperationException(
-                $"AddSluice was already called for {client.ConnectionName}. Use AddKeyedSluice(\"{connectionName}\") for another cluster.");
-        }
-        client.ConnectionName = connectionName;
-        return client;
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder.Services.AddSluice(connectionName, configure);
+    }
+
+    /// <inheritdoc cref="SluiceServiceExtensions.AddSluice(IServiceCollection, IConfiguration, Action{ClientConfig})"/>
+    public static ISluiceBuilder AddSluice(
+        this IHostApplicationBuilder builder, IConfiguration section, Action<ClientConfig>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder.Services.AddSluice(section, configure);
     }
 
     /// <summary>
@@ -36,34 +35,15 @@ public static class SluiceHostingExtensions
     /// <param name="name">The key of the services, and the name of the connection string.</param>
     public static ISluiceBuilder AddKeyedSluice(this IHostApplicationBuilder builder, string name, Action<ClientConfig>? configure = null)
     {
-        ArgumentException.ThrowIfNullOrEmpty(name);
-        return GetOrAdd(builder, name, configure);
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder.Services.AddKeyedSluice(name, configure);
     }
 
-    private static SluiceBuilder GetOrAdd(IHostApplicationBuilder builder, string? name, Action<ClientConfig>? configure)
+    /// <inheritdoc cref="SluiceServiceExtensions.AddKeyedSluice(IServiceCollection, string, IConfiguration, Action{ClientConfig})"/>
+    public static ISluiceBuilder AddKeyedSluice(
+        this IHostApplicationBuilder builder, string name, IConfiguration section, Action<ClientConfig>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        IServiceCollection services = builder.Services;
-        SluiceBuilder[] known = [.. services.Select(static service => service.ImplementationInstance).OfType<SluiceBuilder>()];
-        if (known.Length == 0)
-        {
-            // As the first, it reports all problems before another service fails over one, and it flushes after all others have stopped.
-            services.Insert(0, ServiceDescriptor.Singleton<IHostedService, SluiceService>());
-            services.AddSingleton<StartProblems>();
-            services.AddSingleton<ListenerRegistry>();
-            services.AddSingleton<IListenerRegistry>(static provider => provider.GetRequiredService<ListenerRegistry>());
-            services.AddHealthChecks();
-        }
-        if (Array.Find(known, other => other.Name == name) is not { } client)
-        {
-            services.AddSingleton(client = new SluiceBuilder(services, name, builder.Environment.ApplicationName));
-            services.AddKeyedSingleton(name, (provider, _) => new HostedClient(client, provider));
-            services.AddKeyedSingleton(name, (provider, _) => client.Resolve(provider).CreateClient());
-            services.AddKeyedSingleton(name, (provider, _) => client.Resolve(provider).Client.Admin);
-            services.AddKeyedSingleton(name, (provider, _) => client.Resolve(provider).Options);
-            services.AddKeyedSingleton(name, (provider, _) => client.Resolve(provider).Options.Serdes);
-        }
-        client.ConfigureSettings += configure;
-        return client;
+        return builder.Services.AddKeyedSluice(name, section, configure);
     }
 }

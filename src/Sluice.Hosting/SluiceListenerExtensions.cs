@@ -8,6 +8,7 @@ using Sluice.Hosting.Lifetime;
 namespace Microsoft.Extensions.Hosting;
 
 /// <summary>Makes listeners of functions, as <c>MapGet</c> makes endpoints. Call these methods before the host starts.</summary>
+/// <remarks>A topic that begins with <c>^</c> is a regular expression, such as <c>^orders-.+</c>.</remarks>
 public static class SluiceListenerExtensions
 {
     /// <summary>Calls a function for each record of a topic. If it returns, the record is processed. If it throws, it is retried.</summary>
@@ -35,6 +36,16 @@ public static class SluiceListenerExtensions
     public static ListenerBuilder MapTopicBatches<TKey, TValue>(
         this IHost app, string topic, Func<ConsumeBatch<TKey, TValue>, MessageContext, CancellationToken, ValueTask> handler) =>
         Map(app, topic, handler, site => site.Bind<TKey, TValue>(null, handler.Invoke, true));
+
+    /// <summary>Calls a function for each type of event in a topic. They are one listener, and get the records in their order.</summary>
+    /// <example><code>app.MapEvents("shop", events => events.On((Paid paid) => …).On((Shipped shipped) => …));</code></example>
+    public static ListenerBuilder MapEvents(this IHost app, string topic, Action<EventHandlers> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        var events = new EventHandlers();
+        configure(events);
+        return Map(app, topic, configure, events.Bind);
+    }
 
     private static ListenerBuilder Map(IHost app, string topic, Delegate handler, Func<BindingSite, BoundHandler?> bind)
     {

@@ -28,20 +28,44 @@ internal static class ListenerClasses
         MethodInfo[] marked = Array.FindAll(type.GetMethods(All), IsMarked);
         List<ListenerBuilder> listeners = [.. marked.Select(method => Add(client, type, method, method, $"{type.Name}.{method.Name}"))];
         if (marked.Length > 0 && !IsMarked(type)) return listeners;
-        if (Array.FindAll(type.GetInterfaces(), IsHandler) is not [Type handler])
+        MethodInfo[] handlers =
+        [
+            .. type.GetInterfaces().Where(IsHandler)
+                .Select(handler => type.IsInterface ? handler.GetMethods()[0] : type.GetInterfaceMap(handler).TargetMethods[0])
+                .Union(type.GetMethods(All).Where(IsForEvent)),
+        ];
+        if (handlers.Length == 0)
         {
             throw new InvalidOperationException(
-                $"{type.Name} can't be a listener. Implement exactly one IMessageHandler or IBatchHandler, or put [KafkaListener] on "
-                + "its methods and not on the class.");
+                $"{type.Name} can't be a listener. Implement IMessageHandler or IBatchHandler, put [KafkaHandler] on a method for each "
+                + "type of event, or put [KafkaListener] on its methods and not on the class.");
         }
-        MethodInfo handle = type.IsInterface ? handler.GetMethods()[0] : type.GetInterfaceMap(handler).TargetMethods[0];
-        return [.. listeners, Add(client, type, handle, type, type.Name)];
+        return handlers is [MethodInfo only] && !IsForEvent(only)
+            ? [.. listeners, Add(client, type, only, type, type.Name)]
+            : [.. listeners, Add(client, type, type, type, type.Name, CollectEvents(type, handlers).Bind)];
     }
 
-    private static ListenerBuilder Add(ISluiceBuilder client, Type type, MethodInfo method, MemberInfo marked, string id)
+    private static EventHandlers CollectEvents(Type type, MethodInfo[] methods)
     {
-        var handler = new HandlerMethod(method, type);
-        var listener = new ListenerBuilder(id, site => HandlerCompiler.Compile(handler, site)) { Origin = (type, method) };
+        var events = new EventHandlers { TypeHeader = type.GetCustomAttribute<KafkaListenerAttribute>()?.TypeHeader };
+        foreach (MethodInfo method in methods)
+        {
+            if (method.IsDefined(typeof(RetryAttribute)))
+                throw new InvalidOperationException($"{type.Name} is one listener. Move [Retry] from {method.Name} to the class.");
+            KafkaHandlerAttribute? mark = method.GetCustomAttribute<KafkaHandlerAttribute>();
+            events.Add(method, mark?.Name, mark?.IsDefault == true, site => HandlerCompiler.Compile(new HandlerMethod(method, type), site));
+        }
+        return events;
+    }
+
+    private static ListenerBuilder Add(ISluiceBuilder client, Type type, MethodInfo method, MemberInfo marked, string id) =>
+        Add(client, type, method, marked, id, site => HandlerCompiler.Compile(new HandlerMethod(method, type), site));
+
+    /// <param name="method">The handler, or the class if it has one for each type of event.</param>
+    private static ListenerBuilder Add(
+        ISluiceBuilder client, Type type, MemberInfo method, MemberInfo marked, string id, Func<BindingSite, BoundHandler?> bind)
+    {
+        var listener = new ListenerBuilder(id, bind) { Origin = (type, method) };
         listener.WithClient(client.Name);
         marked.GetCustomAttribute<KafkaListenerAttribute>()?.ApplyTo(listener);
         (method.GetCustomAttribute<RetryAttribute>() ?? type.GetCustomAttribute<RetryAttribute>())?.ApplyTo(listener);
@@ -55,6 +79,8 @@ internal static class ListenerClasses
     }
 
     private static bool IsMarked(MemberInfo member) => member.IsDefined(typeof(KafkaListenerAttribute));
+
+    private static bool IsForEvent(MethodInfo method) => method.IsDefined(typeof(KafkaHandlerAttribute));
 
     private static bool IsHandler(Type type) =>
         HandlerParameters.Is(type, typeof(IMessageHandler<,>)) || HandlerParameters.Is(type, typeof(IBatchHandler<,>));

@@ -3,8 +3,10 @@ namespace Sluice.Hosting;
 /// <summary>
 /// Marks a listener: a method with parameters as for <c>MapTopic</c>, or a class that implements
 /// <see cref="IMessageHandler{TKey, TValue}"/> or <see cref="IBatchHandler{TKey, TValue}"/>. Add it to the host with
-/// <see cref="ISluiceBuilder.AddListener"/> or <see cref="ISluiceBuilder.AddListeners"/>.
+/// <see cref="ISluiceBuilder.AddListener"/> or <see cref="ISluiceBuilder.AddListeners"/>. For several types in one topic, the
+/// class has methods with <see cref="KafkaHandlerAttribute"/>, or one <see cref="IMessageHandler{TKey, TValue}"/> for each type.
 /// </summary>
+/// <param name="topics">A name that begins with <c>^</c> is a regular expression.</param>
 [AttributeUsage(AttributeTargets.Method | AttributeTargets.Class)]
 public sealed class KafkaListenerAttribute(params string[] topics) : Attribute
 {
@@ -30,6 +32,9 @@ public sealed class KafkaListenerAttribute(params string[] topics) : Attribute
     public Ordering Ordering { get => _ordering ?? default; set => _ordering = value; }
 
     public AckMode AckMode { get; set; }
+
+    /// <inheritdoc cref="EventHandlers.TypeHeader"/>
+    public string? TypeHeader { get; set; }
 
     internal void ApplyTo(ListenerBuilder listener)
     {

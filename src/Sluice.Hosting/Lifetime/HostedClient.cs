@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Sluice.Connections;
 using Sluice.Hosting.Settings;
 
@@ -20,12 +21,14 @@ internal sealed class HostedClient
         Builder = builder;
         _services = services;
         _problems = services.GetRequiredService<StartProblems>();
+        // Services without a host may have neither logs nor a configuration.
+        ILoggerFactory logs = services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
         // The TimeProvider of the container is not used: tests often stop that clock, and the client would hang.
-        Options = new KafkaClientOptions { LoggerFactory = services.GetRequiredService<ILoggerFactory>(), Serdes = new SerdeRegistry() };
+        Options = new KafkaClientOptions { LoggerFactory = logs, Serdes = new SerdeRegistry() };
         builder.ConfigureOptions?.Invoke(services, Options);
         IEnumerable<string?> names = services.GetServices<SluiceBuilder>().Select(static other => other.Name);
-        Settings = new ClientSection(builder, services.GetRequiredService<IConfiguration>(), names, Override, _problems);
-        Topics = new RequiredTopics(this, new SafeLogger(services.GetRequiredService<ILoggerFactory>().CreateLogger(HostLog.Category)));
+        Settings = new ClientSection(builder, services.GetService<IConfiguration>(), names, Override, _problems);
+        Topics = new RequiredTopics(this, new SafeLogger(logs.CreateLogger(HostLog.Category)));
         Func<string, bool>? mayCreate = Options.MayCreateTopic;
         Options.MayCreateTopic = name => !Topics.IsAwaited(name) && mayCreate?.Invoke(name) != false;
     }

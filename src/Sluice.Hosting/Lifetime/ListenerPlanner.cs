@@ -20,6 +20,7 @@ internal sealed class ListenerPlanner(HostedClient[] clients, IServiceProvider s
             if (FindClient(builder) is not { } client) continue;
             bool hasNamesake = builders.Any(other => other != builder && other.Id is null && other.DefaultId == builder.DefaultId);
             ListenerPlan plan = Plan(builder, client, hasNamesake);
+            plan.Options.Listeners = builders.Count;
             Check(plan);
             foreach (ListenerPlan earlier in plans) Compare(plan, earlier);
             plans.Add(plan);
@@ -58,7 +59,17 @@ internal sealed class ListenerPlanner(HostedClient[] clients, IServiceProvider s
         var site = new BindingSite(
             client.Builder.Services, services, client.Options.Serdes,
             (message, suggestion) => problems.AddError(StartProblems.WrongHandler, $"Listener {id}", message, suggestion));
-        return new ListenerPlan(id, section.Path, client, options, builder.Bind(site));
+        return new ListenerPlan(id, section.Path, client, options, Bind(builder, site));
+    }
+
+    /// <summary>Middleware for one listener may acknowledge in place of its handler.</summary>
+    private BoundHandler? Bind(ListenerBuilder builder, BindingSite site)
+    {
+        if (builder.Bind(site) is not { } handler) return null;
+        IEnumerable<Middleware> steps =
+            services.GetServices<Middleware>().Where(step => step.Client == builder.Client).Concat(builder.Steps);
+        bool takesContext = handler.TakesContext || builder.Steps.Count > 0;
+        return handler with { Steps = [.. steps.Select(step => step.Bind(site))], TakesContext = takesContext };
     }
 
     /// <summary>The group becomes a part of the names of retry topics, so it gets only the characters that those may have.</summary>

@@ -107,7 +107,11 @@ internal sealed class SluiceService : IHostedLifecycleService, IAsyncDisposable
 
     private void StartListeners(HostedClient client)
     {
-        foreach (Listener listener in _listeners[client]) listener.Start();
+        foreach (Listener listener in _listeners[client])
+        {
+            listener.ComeAfterSources(_listeners[client]);
+            listener.Start();
+        }
     }
 
     private async Task StartLaterAsync(HostedClient client)

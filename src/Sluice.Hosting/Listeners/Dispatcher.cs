@@ -33,6 +33,8 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
 
     public int InFlight { get; private set; }
 
+    public ByteBudget Bytes => field ??= new ByteBudget(options, Partitions);
+
     /// <summary>True if handing records to other threads would cost more than it gains.</summary>
     public bool IsHandlerQuick { get; set; }
 
@@ -45,6 +47,9 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
 
     public bool CanTake => HasFreeSlot && !IsPaused && _queue.HasReady;
 
+    /// <summary>True if a handler could run, but has no record.</summary>
+    public bool IsHungry => HasFreeSlot && !IsPaused && !_queue.HasReady;
+
     public TimeSpan? NextDue => _queue.NextDue;
 
     /// <summary>The most records of a run. Runs are shorter if one slow record can keep many that are done in memory.</summary>
@@ -53,7 +58,7 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
         : Math.Clamp(options.MaxInFlight / (options.Ordering == Ordering.PerPartition ? 2 : 4), 1, MaxRunSize);
 
     /// <summary>How many records to read next, from any partition that is not full.</summary>
-    public int Room => Math.Min(RunSize, Math.Max(Share, options.MaxInFlight - InFlight));
+    public int Room => Math.Min(Math.Min(RunSize, Bytes.Room), Math.Max(Share, options.MaxInFlight - InFlight));
 
     /// <summary>What each partition may have however much the others have, so that blocked ones can't starve it.</summary>
     private int Share => Math.Max(isBatch ? RunSize : 1, options.MaxInFlight / (2 * Math.Max(1, Partitions.Count)));
@@ -61,7 +66,7 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
     private bool Merges => isBatch && options.Batch?.PerPartition != true && Partitions.Count > 1;
 
     public bool IsFull(OwnedPartition partition) =>
-        (InFlight >= options.MaxInFlight || partition.Route.IsRetry) && partition.InFlight >= Share;
+        ((InFlight >= options.MaxInFlight || partition.Route.IsRetry) && partition.InFlight >= Share) || Bytes.IsFull(partition, IsHungry);
 
     /// <summary>Returns true if handlers from an earlier assignment of the partition still run.</summary>
     public bool IsAbandoned(TopicPartition id) => _abandoned.Exists(partition => partition.Id == id);
@@ -91,18 +96,21 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
         {
             used = Math.Min(records.Length, RunSize - batch.End);
             ((TypedRun<TKey, TValue>)batch.Run).Append(records[..used], bytes.IsEmpty ? bytes : bytes[..used]);
+            Bytes.Add(batch.Run, records[..used]);
             batch.End += used;
             if (batch.End == RunSize) CloseBatch(partition);
         }
         if (used < records.Length)
         {
             var run = new TypedRun<TKey, TValue>(partition) { Poison = poison };
+            Bytes.Add(run, records[used..]);
             if (buffer is not null) run.Adopt(buffer, records.Length, bytes);
             else run.Append(records[used..], bytes.IsEmpty ? bytes : bytes[used..]);
             partition.Runs.Add(run);
             if (!TrySweep(run)) CreateJobs(run, 0, now, utcNow);
         }
         if (Merges && InFlight >= RunSize) _queue.HurryIfEnough(RunSize);
+        if (isBatch && Bytes.IsReached) HurryFullBatches();
     }
 
     /// <summary>Leaves only its current record to the sweep, and gives each later one a job of its own.</summary>
@@ -211,6 +219,7 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
     {
         if (!Partitions.Remove(partition.Id)) return;
         InFlight -= partition.InFlight;
+        Bytes.Free(partition, partition.InFlightBytes);
         partition.Runs.Clear();
         partition.Chains.Clear();
         if (partition.Taken > 0) _abandoned.Add(partition);
@@ -272,6 +281,15 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
         partition.OpenBatch = null;
     }
 
+    /// <summary>A batch must not wait for records for which there is no memory.</summary>
+    private void HurryFullBatches()
+    {
+        foreach (OwnedPartition partition in Partitions.Values)
+        {
+            if (partition.OpenBatch is { } batch && batch.DueAt > TimeSpan.Zero && Bytes.IsFull(partition, IsHungry)) _queue.Hurry(batch);
+        }
+    }
+
     private void Enqueue(Job job)
     {
         Job? last = null;
@@ -290,6 +308,7 @@ internal sealed class Dispatcher(ListenerOptions options, bool isBatch)
         if (--run.OpenJobs > 0 || !run.Partition.Runs.Remove(run)) return;
         run.Partition.InFlight -= run.Count;
         InFlight -= run.Count;
+        Bytes.Free(run.Partition, run.SerializedBytes);
         run.Recycle();
     }
 }

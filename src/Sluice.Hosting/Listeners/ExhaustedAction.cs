@@ -1,6 +1,6 @@
 namespace Sluice.Hosting;
 
-/// <summary>What happens to a record that can't be deserialized, or whose attempts have all failed.</summary>
+/// <summary>What happens to a record whose bytes are wrong, or whose attempts have all failed.</summary>
 public enum ExhaustedAction
 {
     /// <summary>It is tried again without end, and the records that must follow it wait. Nothing is lost, and the order is kept.</summary>

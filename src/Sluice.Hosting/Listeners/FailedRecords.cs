@@ -1,28 +1,24 @@
 namespace Sluice.Hosting.Listeners;
 
 /// <summary>Does what the <see cref="RetryPolicy"/> decides. A record is done only after another topic has acknowledged it.</summary>
-internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver? observer)
+internal sealed class FailedRecords(ListenerRuntime runtime, FailureTopics topics, IUnreadRecords unread, IDeadLetterObserver? observer)
 {
     private const int MaxRecordBytes = 32 << 20;
-
-    private static readonly TimeSpan CreationBackoff = TimeSpan.FromSeconds(1);
 
     private readonly ListenerOptions _options = runtime.Options;
     private readonly IProducer<byte[], byte[]>? _producer = runtime.Options.Forwards ? CreateProducer(runtime.Environment) : null;
 
-    /// <summary>Creates the retry and dead letter topics. It waits for the cluster, but goes on if that refuses.</summary>
-    public async Task CreateTopicsAsync(CancellationToken cancellationToken)
+    /// <summary>Deals with the failure of a job. Afterwards, the job is behind the record, or knows when to go on.</summary>
+    public async Task HandleAsync(Job job)
     {
-        foreach (TopicRoute route in runtime.Routes.Values)
-        {
-            if ((route.IsRetry ? route.Topic : route.DeadLetters) is not { } topic) continue;
-            while (!await TryCreateAsync(topic, route.Source, cancellationToken).ConfigureAwait(false))
-                await Task.Delay(CreationBackoff, runtime.Time, cancellationToken).ConfigureAwait(false);
-        }
+        if (job.Run.Poison is not null && await unread.TryReadAsync(job).ConfigureAwait(false)) return;
+        await DecideAsync(job).ConfigureAwait(false);
     }
 
-    /// <summary>Deals with the failure of a job. Afterwards, the job is behind the record, or knows when to go on.</summary>
-    public Task HandleAsync(Job job)
+    /// <summary>Gives up what is still on its way. It was not committed, so it is read again.</summary>
+    public Task CloseAsync() => _producer?.CloseAsync(new CancellationToken(canceled: true)) ?? Task.CompletedTask;
+
+    private Task DecideAsync(Job job)
     {
         if (job.Partition.Removal.IsCancellationRequested) return Task.CompletedTask; // the next owner gets the record
         if (runtime.Environment.IsHostEnding())
@@ -31,7 +27,15 @@ internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver
             return Task.CompletedTask;
         }
         (Exception cause, TopicPartitionOffset position, TimeSpan now) = (job.Failure!, job.Position, runtime.Now);
-        switch (RetryPolicy.Apply(_options.Retry, job, MayRetry(job, cause), now))
+        if (job.Run.Poison is DeserializationException poison && !LiesInRecord(poison))
+        {
+            RetryPolicy.Block(_options.Retry, job, poison, now);
+            runtime.OnRetry();
+            runtime.Log.RecordWaitsForDeserializer(runtime.Id, position, poison);
+            return Task.CompletedTask;
+        }
+        bool mayRetry = job.Run.Poison is null && cause is not KafkaException { Error.Id: ListenerErrors.GivenUpId } && ShouldRetry(cause);
+        switch (RetryPolicy.Apply(_options.Retry, job, mayRetry, now))
         {
             case FailureStep.RetryTopic:
                 return MoveAsync(job, job.Partition.Route.Next!.Topic, job.Partition.Route.Next.Delay);
@@ -42,7 +46,7 @@ internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver
                 runtime.Log.AttemptFailed(runtime.Id, position, job.DueAt - now, cause.Message);
                 break;
             case FailureStep.Block:
-                if (job.Failure is null) runtime.OnRetry();
+                runtime.OnRetry();
                 runtime.Log.PartitionIsBlocked(runtime.Id, position, cause);
                 break;
             case FailureStep.Skip:
@@ -59,9 +63,6 @@ internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver
         return Task.CompletedTask;
     }
 
-    /// <summary>Gives up what is still on its way. It was not committed, so it is read again.</summary>
-    public Task CloseAsync() => _producer?.CloseAsync(new CancellationToken(canceled: true)) ?? Task.CompletedTask;
-
     private static IProducer<byte[], byte[]> CreateProducer(ListenerEnvironment environment)
     {
         var config = new ProducerConfig();
@@ -75,9 +76,12 @@ internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver
         return environment.Client.CreateProducer<byte[], byte[]>(config, new() { KeySerializer = unchanged, ValueSerializer = unchanged });
     }
 
-    private bool MayRetry(Job job, Exception cause)
+    /// <summary>The application can vouch for the exceptions of its own deserializers, but not for those that are known to pass.</summary>
+    private bool LiesInRecord(DeserializationException failure) =>
+        !failure.IsRetriable && (unread.LiesInRecord(failure) || !ShouldRetry(failure.InnerException!));
+
+    private bool ShouldRetry(Exception cause)
     {
-        if (job.Run.Poison is not null || cause is KafkaException { Error.Id: ListenerErrors.GivenUpId }) return false;
         try
         {
             return _options.Retry.ShouldRetry(cause);
@@ -89,28 +93,6 @@ internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver
         }
     }
 
-    /// <summary>Returns false if another attempt may succeed.</summary>
-    private async Task<bool> TryCreateAsync(string topic, string source, CancellationToken cancellationToken)
-    {
-        if (!_options.DeadLetter.AutoCreate) return true;
-        try
-        {
-            IAdminClient admin = runtime.Environment.Client.Admin;
-            var found = (await admin.DescribeTopicsAsync([source, topic], cancellationToken).ConfigureAwait(false))
-                .Where(static one => one.IsSuccess).ToDictionary(static one => one.Item, static one => one.Value!.Partitions.Count);
-            if (found.ContainsKey(topic)) return true;
-            TimeSpan? delay = runtime.Routes.GetValueOrDefault(topic)?.Delay;
-            await FailureTopics.CreateAsync(admin, topic, source, found.GetValueOrDefault(source, -1), delay, cancellationToken)
-                .ConfigureAwait(false);
-            return true;
-        }
-        catch (KafkaException failure)
-        {
-            runtime.OnTrouble($"create the topic {topic}", failure);
-            return !(failure.IsRetriable || failure is BrokerUnreachableException or KafkaTimeoutException);
-        }
-    }
-
     private async Task MoveAsync(Job job, string topic, TimeSpan? delay)
     {
         (Exception cause, RecordBytes bytes, CancellationToken removed) =
@@ -118,13 +100,14 @@ internal sealed class FailedRecords(ListenerRuntime runtime, IDeadLetterObserver
         var context = new MessageContext(runtime, job, Math.Max(0, job.Failures - 1));
         try
         {
-            if (job.BlockedBy is not null) await TryCreateAsync(topic, context.OriginalTopic, removed).ConfigureAwait(false);
+            await topics.EnsureAsync(topic, context.OriginalTopic, removed).ConfigureAwait(false);
             Headers headers = FailureHeaders.Create(context, cause, _options.DeadLetter, runtime.Time.GetUtcNow(), delay);
             await _producer!.ProduceAsync(topic, bytes.Key, bytes.Value, headers, removed).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
             if (removed.IsCancellationRequested) return;
+            topics.Doubt(topic);
             runtime.LastError = failure;
             runtime.Log.PartitionIsBlocked(runtime.Id, job.Position, failure);
             RetryPolicy.Block(_options.Retry, job, failure, runtime.Now);

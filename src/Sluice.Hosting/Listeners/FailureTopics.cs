@@ -1,38 +1,88 @@
-using System.Globalization;
+using System.Collections.Concurrent;
 
 namespace Sluice.Hosting.Listeners;
 
-/// <summary>Creates retry and dead letter topics that can keep whatever their source has.</summary>
-internal static class FailureTopics
+/// <summary>Creates retry and dead letter topics like their sources. Until a source exists, nobody knows what that means.</summary>
+internal sealed class FailureTopics(ListenerRuntime runtime)
 {
-    private const string Retention = "retention.ms";
-    private const string SizeLimit = "max.message.bytes";
-    private const int RoomForHeaders = 64 << 10;
-    private const long UsualRetentionMs = 7 * TimeSpan.MillisecondsPerDay;
+    private readonly ConcurrentDictionary<string, bool> _exists = new(); // false after a refusal, or after a write has failed
 
-    /// <summary>If the cluster doesn't allow the settings, the topic gets its defaults.</summary>
-    /// <param name="delay">That of a retry topic, or null. Its records must not be deleted while they wait.</param>
-    public static async Task CreateAsync(
-        IAdminClient admin, string topic, string source, int partitions, TimeSpan? delay, CancellationToken cancellationToken)
+    private IAdminClient Admin => runtime.Environment.Client.Admin;
+
+    /// <summary>Returns true if a topic is still to be created. If a consumer asked for it, it could get the defaults.</summary>
+    public bool IsPending(string topic) => runtime.Options.DeadLetter.AutoCreate && !_exists.ContainsKey(topic);
+
+    /// <summary>Creates a topic if it is pending and its source exists. After a refusal, only a record tries again.</summary>
+    /// <exception cref="KafkaException">Another attempt may succeed.</exception>
+    public async Task PrepareAsync(string topic, string source, CancellationToken cancellationToken)
     {
-        var ofSource = (await admin.DescribeConfigsAsync([ConfigTarget.Topic(source)], cancellationToken).ConfigureAwait(false))[0].Value;
-        var configs = new Dictionary<string, string> { ["cleanup.policy"] = "delete" }; // Compaction would keep one failure of each key.
-        if (Find(SizeLimit) is { } bytes) configs[SizeLimit] = $"{Math.Min(bytes + RoomForHeaders, int.MaxValue)}";
-        if (delay is { } wait)
-        {
-            long ms = Find(Retention) ?? UsualRetentionMs;
-            configs[Retention] = ms is < 0 or > long.MaxValue / 2 ? "-1" : $"{ms + (long)wait.TotalMilliseconds}";
-        }
         try
         {
-            await admin.EnsureTopicAsync(topic, partitions, -1, configs, cancellationToken).ConfigureAwait(false);
+            if (IsPending(topic)) await CreateAsync(topic, source, isNeeded: false, cancellationToken).ConfigureAwait(false);
         }
-        catch (KafkaException failure) when (failure is not (BrokerUnreachableException or KafkaTimeoutException or { IsRetriable: true }))
+        catch (KafkaException failure) when (!MayPass(failure))
         {
-            await admin.EnsureTopicAsync(topic, partitions, cancellationToken: cancellationToken).ConfigureAwait(false);
+            runtime.OnTrouble($"create the topic {topic}", failure);
+            _exists.TryAdd(topic, false);
         }
+    }
 
-        long? Find(string name) =>
-            long.TryParse(ofSource?.GetValueOrDefault(name)?.Value, CultureInfo.InvariantCulture, out long number) ? number : null;
+    /// <summary>Makes sure that the topic for a record exists.</summary>
+    public Task EnsureAsync(string topic, string source, CancellationToken cancellationToken) =>
+        !runtime.Options.DeadLetter.AutoCreate || _exists.GetValueOrDefault(topic)
+            ? Task.CompletedTask
+            : CreateAsync(topic, source, isNeeded: true, cancellationToken);
+
+    /// <summary>A write has failed, so the topic may have been deleted.</summary>
+    public void Doubt(string topic) => _exists.TryUpdate(topic, false, true);
+
+    private static bool MayPass(KafkaException failure) =>
+        failure is BrokerUnreachableException or KafkaTimeoutException or { IsRetriable: true };
+
+    /// <summary>A partition has more replicas while it is moved.</summary>
+    private static int CountReplicas(TopicDescription topic) =>
+        topic.Partitions.Min(static partition => (int?)partition.Replicas.Count) ?? -1;
+
+    private async Task CreateAsync(string topic, string source, bool isNeeded, CancellationToken cancellationToken)
+    {
+        var found = (await Admin.DescribeTopicsAsync([source, topic], cancellationToken).ConfigureAwait(false))
+            .ToDictionary(static result => result.Item);
+        if (found[topic] is { IsSuccess: true, Value: { } existing })
+        {
+            if (_exists.TryAdd(topic, true) && found[source].Value is { } other && CountReplicas(existing) < CountReplicas(other))
+                runtime.Log.TopicIsLessDurable(topic, CountReplicas(existing), source, CountReplicas(other));
+        }
+        else if (found[source].Error?.Code != ErrorCode.UnknownTopicOrPartition)
+        {
+            TopicDescription model = found[source].EnsureSuccess();
+            await CreateAsync(topic, source, model.Partitions.Count, (short)CountReplicas(model), cancellationToken).ConfigureAwait(false);
+        }
+        else if (isNeeded)
+        {
+            await CreateAsync(topic, source, -1, -1, cancellationToken).ConfigureAwait(false);
+        }
+        else
+        {
+            return;
+        }
+        _exists[topic] = true;
+    }
+
+    private async Task CreateAsync(string topic, string source, int partitions, short replicas, CancellationToken cancellationToken)
+    {
+        var described = await Admin.DescribeConfigsAsync([ConfigTarget.Topic(source)], cancellationToken).ConfigureAwait(false);
+        if (described[0].Error is { IsRetriable: true, Code: not ErrorCode.UnknownTopicOrPartition }) described[0].EnsureSuccess();
+        Dictionary<string, string> configs = FailureTopicSettings.Derive(
+            described[0].Value ?? new Dictionary<string, ConfigValue>(), runtime.Routes.GetValueOrDefault(topic)?.Delay);
+        try
+        {
+            await Admin.EnsureTopicAsync(topic, partitions, replicas, configs, cancellationToken).ConfigureAwait(false);
+        }
+        catch (KafkaException failure) when (failure.Error.Code is ErrorCode.PolicyViolation or ErrorCode.InvalidConfig)
+        {
+            runtime.OnTrouble($"give the topic {topic} all the settings that it needs", failure);
+            Dictionary<string, string> fewer = configs.Where(static one => one.Key == FailureTopicSettings.MinInSync).ToDictionary();
+            await Admin.EnsureTopicAsync(topic, partitions, replicas, fewer, cancellationToken).ConfigureAwait(false);
+        }
     }
 }

@@ -50,11 +50,13 @@ internal sealed class HandlerCalls<TKey, TValue>(ListenerRuntime runtime, Listen
     private ValueTask? CallUntilPending(Job job, ConsumeResult<TKey, TValue>[] records, int turn, CancellationToken removed)
     {
         int first = job.Start;
+        ExecutionContext? clean = ExecutionContext.Capture();
         try
         {
             while (job.Start < job.End && turn == _dispatcher.Turn)
             {
                 ValueTask call = handler.HandleAsync(in records[job.Start], null, removed);
+                if (clean is not null) ExecutionContext.Restore(clean); // the next record must not see this one's async locals
                 if (!call.IsCompletedSuccessfully) return call;
                 call.GetAwaiter().GetResult();
                 job.CompleteOne();

@@ -5,6 +5,9 @@ internal interface IMembership
 {
     bool IsJoined { get; }
 
+    /// <summary>Replaces the topics. There is at least one, and each has a route.</summary>
+    void Subscribe(string[] topics);
+
     /// <summary>Returns how far the consumer is behind the end of a partition, or null.</summary>
     long? FindUnread(TopicPartition partition);
 

@@ -44,7 +44,7 @@ internal sealed class Intake<TKey, TValue>(ListenerRuntime runtime, Membership<T
                 .ConfigureAwait(false);
             Add(count, capture.Records, null);
         }
-        catch (DeserializationException poison) when (poison.Position is not null)
+        catch (DeserializationException poison) when (poison is { Position: not null, IsRetriable: false })
         {
             AddPoison(ListenerErrors.Undecodable(poison));
         }
@@ -52,11 +52,14 @@ internal sealed class Intake<TKey, TValue>(ListenerRuntime runtime, Membership<T
         {
             // The listener stops.
         }
-        catch (KafkaException failure) when (!failure.IsFatal)
+        catch (Exception failure) when (ListenerErrors.AllowsNextRead(failure))
         {
             runtime.OnTrouble("read", failure);
+            if (failure is DeserializationException) runtime.OnFailed(failure);
+            if (TrySuspend(failure)) return;
+            lock (runtime.Lock) runtime.Setbacks.OnReadFailed(runtime.Now);
             // After each backoff, the same failure may be there again. The second read gets past it, to the other partitions.
-            if (!TrySuspend(failure) && ++_failures % 2 == 0)
+            if (++_failures % 2 == 0)
                 await Task.Delay(Backoff, runtime.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -69,7 +72,7 @@ internal sealed class Intake<TKey, TValue>(ListenerRuntime runtime, Membership<T
         capture.Clear();
         lock (runtime.Lock)
         {
-            if (_dispatcher.InFlight >= runtime.Options.MaxInFlight)
+            if (_dispatcher.InFlight >= runtime.Options.MaxInFlight || _dispatcher.Bytes.IsReached)
             {
                 foreach (OwnedPartition partition in _dispatcher.Partitions.Values) PauseIfNeeded(partition);
             }
@@ -95,6 +98,7 @@ internal sealed class Intake<TKey, TValue>(ListenerRuntime runtime, Membership<T
         ConsumeResult<TKey, TValue>[]? given = !runtime.IsBatch && count > _buffer.Length / 2 ? _buffer : null;
         lock (runtime.Lock)
         {
+            runtime.Setbacks.OnRead();
             if (count > 0 && _dispatcher.Partitions.TryGetValue(_buffer[0].TopicPartition, out _last))
             {
                 _dispatcher.Add<TKey, TValue>(_buffer.AsSpan(0, count), bytes, poison, now, runtime.Time.GetUtcNow(), given);
@@ -122,20 +126,25 @@ internal sealed class Intake<TKey, TValue>(ListenerRuntime runtime, Membership<T
             LeaderEpoch = position.LeaderEpoch,
             Timestamp = raw.Timestamp,
             Headers = raw.Headers,
+            SerializedSize = RecordBytes.SizeOf(raw),
         };
         runtime.OnFailed(poison);
         Add(1, [new RecordBytes(raw.Key is null ? null : RecordBytes.Hash(raw.Key), raw.Key, raw.Value)], poison);
     }
 
-    /// <summary>Leaves a partition alone for a while if only it can't be read, for example because a batch is damaged.</summary>
-    private bool TrySuspend(KafkaException failure)
+    /// <summary>
+    /// Leaves a partition alone for a while if only it can't be read: a batch is damaged, or a deserializer has a failure that passes.
+    /// </summary>
+    private bool TrySuspend(Exception failure)
     {
         if (failure is not ConsumeException { Position: { } position }) return false;
         lock (runtime.Lock)
         {
             if (!_dispatcher.Partitions.TryGetValue(position.TopicPartition, out OwnedPartition? partition)) return false;
             membership.ReadPositions();
-            partition.ReadFailure = (failure, runtime.Now + PartitionBackoff);
+            int count = (partition.ReadFailure?.Count ?? 0) + 1;
+            TimeSpan wait = failure is DeserializationException ? Backoff * Math.Min(count, PartitionBackoff / Backoff) : PartitionBackoff;
+            partition.ReadFailure = (failure, runtime.Now + wait, count);
             PauseIfNeeded(partition);
             return true;
         }

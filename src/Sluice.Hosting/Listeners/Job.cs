@@ -38,6 +38,9 @@ internal sealed class Job(Run run, int start, int end, int? chain, bool isBatch)
     /// <summary>How often the next record has waited for another attempt.</summary>
     public int Waits { get; set; }
 
+    /// <summary>When the first of these waits began.</summary>
+    public TimeSpan WaitsSince { get; set; }
+
     /// <summary>Why the job can't get past the next record, or null.</summary>
     public Exception? BlockedBy { get; set; }
 
@@ -88,6 +91,7 @@ internal sealed class Job(Run run, int start, int end, int? chain, bool isBatch)
     public Job Detach()
     {
         var detached = new Job(Run, Start, Start + Size, Chain, isBatch) { Failures = Failures, Waits = Waits, IsMerged = IsMerged };
+        detached.WaitsSince = WaitsSince;
         Pass(Size);
         return detached;
     }

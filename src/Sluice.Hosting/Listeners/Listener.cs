@@ -7,6 +7,7 @@ internal abstract class Listener(ListenerRuntime runtime) : IListener
 {
     private Task? _running;
     private TimeSpan _lastJoined;
+    private bool _hasToldOfLimit;
 
     public string Id => Runtime.Id;
 
@@ -26,6 +27,8 @@ internal abstract class Listener(ListenerRuntime runtime) : IListener
                     if (FindUnread(partition.Id) is { } unread)
                         lag = (lag ?? 0) + unread + Math.Max(0, (partition.ReadUpTo - open?.Offset) ?? 0);
                     if (open?.Timestamp.UnixMilliseconds is >= 0 and long ms) oldestMs = Math.Min(oldestMs, ms);
+                    if (open is null && Runtime.Now - partition.Starvation?.Since is { } waited)
+                        oldestMs = Math.Min(oldestMs, nowMs - (long)waited.TotalMilliseconds);
                 }
                 TopicPartition[] blocked = [.. from one in Partitions where one.BlockedBy is not null orderby one.Id select one.Id];
                 return new ListenerStatus(
@@ -54,6 +57,13 @@ internal abstract class Listener(ListenerRuntime runtime) : IListener
     public static Listener Create<TKey, TValue>(
         string id, ListenerOptions options, ListenerHandler<TKey, TValue> handler, ListenerEnvironment environment) =>
         new TypedListener<TKey, TValue>(new ListenerRuntime(id, options, environment, handler.IsBatch), handler);
+
+    /// <summary>Lets the listener wait at its start for those among others whose dead letters it reads.</summary>
+    public void ComeAfterSources(IEnumerable<Listener> others) => Runtime.Predecessors =
+    [
+        .. others.Select(static other => other.Runtime)
+            .Where(other => other.Routes.Values.Any(route => route.DeadLetters is { } topic && Runtime.Routes.ContainsKey(topic))),
+    ];
 
     /// <summary>Starts the listener in the background. It doesn't wait for a broker.</summary>
     /// <exception cref="ConfigException">Settings of the consumer or the producer are wrong.</exception>
@@ -85,8 +95,11 @@ internal abstract class Listener(ListenerRuntime runtime) : IListener
         (ListenerStatus status, ListenerOptions options) = (Status, Runtime.Options);
         if (status.State == "Failed") return (HealthStatus.Unhealthy, $"The listener has failed: {Runtime.Crash.Task.Result.Message}");
         if (status.State is "Stopped" or "Stopping") return (HealthStatus.Unhealthy, "The listener is not running.");
+        string? setback;
         lock (Runtime.Lock)
         {
+            setback = Runtime.Setbacks.Describe(Runtime.Now);
+            if (Runtime.Setbacks.HasNoTopics) return (HealthStatus.Degraded, $"No topic matches {string.Join(", ", options.Topics)}.");
             if (Partitions.FirstOrDefault(static one => one.IsStuck) is { } stuck)
                 return (HealthStatus.Unhealthy, $"The handler hangs at {stuck.FindCommittable()}, or has not called Ack.");
             if (!IsJoined)
@@ -97,6 +110,7 @@ internal abstract class Listener(ListenerRuntime runtime) : IListener
         }
         if (Runtime.IsDenied) return (HealthStatus.Degraded, "The listener lacks a permission. Its log says which.");
         if (status.Blocked.Count > 0) return (HealthStatus.Degraded, $"The listener is blocked in {string.Join(", ", status.Blocked)}.");
+        if (setback is not null) return (HealthStatus.Degraded, setback);
         if (status.Lag > options.LagDegraded) return (HealthStatus.Degraded, $"The listener is {status.Lag} records behind.");
         if (status.LagTime > options.LagTimeDegraded)
             return (HealthStatus.Degraded, $"The listener is {status.LagTime.TotalSeconds:F0} seconds behind.");
@@ -123,9 +137,12 @@ internal abstract class Listener(ListenerRuntime runtime) : IListener
     {
         TimeSpan now = Runtime.Now;
         List<(TopicPartitionOffset, RecordFacts?)> stuck = [];
+        bool reachesLimit;
         lock (Runtime.Lock)
         {
-            if (IsJoined) _lastJoined = now;
+            if (IsJoined || Runtime.Setbacks.HasNoTopics) _lastJoined = now;
+            reachesLimit = Runtime.Dispatcher.Bytes.WasReached && !_hasToldOfLimit;
+            _hasToldOfLimit |= reachesLimit;
             foreach (OwnedPartition partition in Partitions)
             {
                 bool isBusy = partition.IsBusy || Runtime.Dispatcher.IsAbandoned(partition.Id);
@@ -135,8 +152,10 @@ internal abstract class Listener(ListenerRuntime runtime) : IListener
                 bool isStuck = now - partition.Progress?.Since > Runtime.Options.MaxPollInterval;
                 if (isStuck && !partition.IsStuck) stuck.Add((position!.Value, partition.FindOpen()));
                 partition.IsStuck = isStuck;
+                if (!Runtime.Options.IsShareGroup) Runtime.Setbacks.Watch(partition, FindUnread(partition.Id), now);
             }
         }
+        if (reachesLimit) Runtime.Log.BytesAreLimited(Id, Runtime.Dispatcher.Bytes.Limit);
         foreach ((TopicPartitionOffset position, RecordFacts? record) in stuck)
             Runtime.Log.HandlerIsStuck(Id, position, ListenerTelemetry.FindTraceId(record) ?? "unknown");
     }

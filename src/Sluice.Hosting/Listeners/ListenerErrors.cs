@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace Sluice.Hosting.Listeners;
 
 /// <summary>The failures of attempts for which the handler has no exception of its own.</summary>
@@ -13,15 +15,36 @@ internal static class ListenerErrors
         new($"The handler took longer than its HandlerTimeout of {limit}.", cause);
 
     /// <summary>The consumer's own message gives advice for loops, which doesn't apply to a listener.</summary>
-    public static DeserializationException Undecodable(DeserializationException failure)
+    public static DeserializationException Undecodable(DeserializationException failure) =>
+        Undecodable(failure.Position!.Value, failure.Component, failure.Record, failure.InnerException!, failure.IsRetriable);
+
+    public static DeserializationException Undecodable(
+        TopicPartitionOffset position, MessageComponentType component, RawRecord record, Exception cause, bool passes)
     {
-        string part = failure.Component == MessageComponentType.Key ? "key" : "value";
-        string reason = $"The {part} of {failure.Position} can't be read: {failure.InnerException!.Message}";
-        return new DeserializationException(failure.Error with { Reason = reason }, failure.InnerException)
+        string part = component == MessageComponentType.Key ? "key" : "value";
+        string reason = $"The {part} of {position} can't be read: {cause.Message}";
+        return new DeserializationException(new Error(ErrorCode.InvalidRecord, "SLU3005", reason, passes), cause)
         {
-            Position = failure.Position,
-            Record = failure.Record,
-            Component = failure.Component,
+            Position = position,
+            Record = record,
+            Component = component,
         };
     }
+
+    /// <param name="name">What the record calls its type, or null. Anybody may have written it.</param>
+    public static KafkaException UnknownEvent(string? name, IEnumerable<string> headers)
+    {
+        string shown = string.Concat((name ?? "").Take(200).Select(static letter => char.IsControl(letter) ? '?' : letter));
+        string problem = name is null
+            ? $"The record has no header that names its type ({string.Join(", ", headers)}). Send it with ProduceEventAsync"
+            : $"No handler takes the type \"{shown}\". Add one";
+        return new(new Error(ErrorCode.InvalidRecord, "SLU6050", $"{problem}, or give the listener a handler for all other records."));
+    }
+
+    /// <summary>
+    /// Returns true if a read may be tried again. Those of the network come from a deserializer that gets ready. After any other
+    /// exception that is not Kafka's, records may have been lost on their way.
+    /// </summary>
+    public static bool AllowsNextRead(Exception failure) => failure is KafkaException { IsFatal: false }
+        or HttpRequestException or SocketException or TimeoutException or OperationCanceledException;
 }

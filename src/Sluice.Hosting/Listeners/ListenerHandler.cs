@@ -7,19 +7,25 @@ internal delegate ValueTask BatchCall<TKey, TValue>(
     ConsumeBatch<TKey, TValue> batch, MessageContext context, CancellationToken cancellationToken);
 
 /// <summary>The application's code as a listener calls it, whether it is a lambda, a method or a class.</summary>
-internal sealed class ListenerHandler<TKey, TValue>(RecordCall<TKey, TValue>? onRecord, BatchCall<TKey, TValue>? onBatch)
+internal sealed record ListenerHandler<TKey, TValue>(RecordCall<TKey, TValue>? OnRecord, BatchCall<TKey, TValue>? OnBatch)
 {
     /// <summary>Says which of the two methods is called.</summary>
-    public bool IsBatch => onBatch is not null;
+    public bool IsBatch => OnBatch is not null;
 
     /// <summary>Without this, the context may be null, which saves an allocation for each record.</summary>
     public bool NeedsContext { get; init; }
 
     public IDeadLetterObserver? Observer { get; init; }
 
+    /// <summary>Replaces the client's deserializer for the type.</summary>
+    public IDeserializer<TKey>? Keys { get; init; }
+
+    /// <inheritdoc cref="Keys"/>
+    public IDeserializer<TValue>? Values { get; init; }
+
     public ValueTask HandleAsync(in ConsumeResult<TKey, TValue> record, MessageContext? context, CancellationToken cancellationToken) =>
-        onRecord!(in record, context!, cancellationToken);
+        OnRecord!(in record, context!, cancellationToken);
 
     public ValueTask HandleAsync(ConsumeBatch<TKey, TValue> batch, MessageContext? context, CancellationToken cancellationToken) =>
-        onBatch!(batch, context!, cancellationToken);
+        OnBatch!(batch, context!, cancellationToken);
 }

@@ -18,6 +18,18 @@ internal static partial class ListenerLog
         + "letter topic that it can write to.")]
     public static partial void PartitionIsBlocked(this ILogger log, string listener, TopicPartitionOffset record, Exception cause);
 
+    [LoggerMessage(9021, LogLevel.Error, "The listener {Listener} can't deserialize {Record}, and tries again, because the record may be "
+        + "good. If it is not, let the deserializer throw a FormatException, or let Retry.ShouldRetry refuse its exception.")]
+    public static partial void RecordWaitsForDeserializer(this ILogger log, string listener, TopicPartitionOffset record, Exception cause);
+
+    [LoggerMessage(9022, LogLevel.Information, "The listener {Listener} has reached its MaxInFlightBytes of {Bytes}. So it reads less "
+        + "ahead, and batches are smaller. This is logged once.")]
+    public static partial void BytesAreLimited(this ILogger log, string listener, long bytes);
+
+    [LoggerMessage(9023, LogLevel.Warning, "The topic {Topic} has {Replicas} replicas, but its source {Source} has {SourceReplicas}. "
+        + "Reassign its partitions, so that failed records are as safe as the others.")]
+    public static partial void TopicIsLessDurable(this ILogger log, string topic, int replicas, string source, int sourceReplicas);
+
     [LoggerMessage(9003, LogLevel.Warning, "The listener {Listener} failed with {Record}, and has written it to {Topic}.")]
     public static partial void RecordWasMoved(
         this ILogger log, string listener, TopicPartitionOffset record, string topic, Exception cause);

@@ -10,6 +10,11 @@ public sealed class ListenerOptions
 
     private static readonly TimeSpan UsualCommitInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>The names of the topics. One that begins with <c>^</c> is a regular expression, such as <c>^orders-.+</c>.</summary>
+    /// <remarks>
+    /// Topics that match are looked for every ten seconds, or every <c>metadata.max.age.ms</c> if that is set. The retry and dead letter
+    /// topics of those are left out.
+    /// </remarks>
     public IList<string> Topics { get; } = [];
 
     public string? GroupId { get; set; }
@@ -33,6 +38,10 @@ public sealed class ListenerOptions
     /// <summary>When this many deserialized records are in memory, the partitions that have the most are paused.</summary>
     /// <remarks>The others go on. So there can be twice as many, or two more records or batches for each partition.</remarks>
     public int MaxInFlight { get; set; } = 1000;
+
+    /// <summary>Limits the serialized size of the records in memory, as <see cref="MaxInFlight"/> does their number.</summary>
+    /// <remarks>By default, all listeners share a 24th of the memory that the process may use, and each has 2 to 64 MiB.</remarks>
+    public long? MaxInFlightBytes { get; set; }
 
     public AckMode AckMode { get; set; } = AckMode.OnSuccess;
 
@@ -65,12 +74,33 @@ public sealed class ListenerOptions
 
     internal Ordering? ChosenOrdering { get; set; }
 
+    /// <summary>The number of listeners in the host.</summary>
+    internal int Listeners { get; set; } = 1;
+
+    /// <summary>Up to twice this is in flight. Texts double when they are deserialized, and a copy may be kept for another topic.</summary>
+    internal long ByteLimit =>
+        MaxInFlightBytes ?? Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 24 / Listeners, 2 << 20, 64 << 20);
+
+    internal bool HasPatterns => Topics.Any(TopicPatterns.IsPattern);
+
     internal bool HasDeadLetters => Retry.WhenExhausted == ExhaustedAction.DeadLetter;
 
     /// <summary>True if records may be written to other topics, for which their bytes must be kept.</summary>
     internal bool Forwards => HasDeadLetters || Retry.TopicDelays.Count > 0;
 
     internal TimeSpan MaxPollInterval => TimeSpan.FromMilliseconds(Consumer.MaxPollIntervalMs ?? 300_000);
+
+    /// <summary>Returns the settings for a consumer of either kind.</summary>
+    internal TConfig CreateConsumerConfig<TConfig>() where TConfig : Config, new()
+    {
+        const int UsualFetchBytes = 50 << 20;
+        ConsumerConfig config = Config.Combine<ConsumerConfig>(Consumer);
+        config.GroupId = GroupId;
+        if (config is { FetchMaxBytes: null, MaxPartitionFetchBytes: null, FetchMinBytes: null or < 1 << 20 })
+            config.FetchMaxBytes = (int)Math.Clamp(ByteLimit, 4 << 20, UsualFetchBytes);
+        if (HasPatterns) config.AllowAutoCreateTopics = false; // it would bring back a topic that was deleted
+        return Config.Combine<TConfig>(config);
+    }
 
     /// <summary>Returns a sentence for each setting that is wrong.</summary>
     internal IEnumerable<string> FindProblems()
@@ -82,6 +112,7 @@ public sealed class ListenerOptions
             string.IsNullOrEmpty(GroupId) ? "GroupId is missing." : null,
             Check("Concurrency", Concurrency),
             Check("MaxInFlight", MaxInFlight),
+            Check("MaxInFlightBytes", MaxInFlightBytes),
             Check("Batch:MaxRecords", Batch?.MaxRecords),
             Check("Retry:InPlaceAttempts", Retry.InPlaceAttempts),
             Check("CommitInterval", CommitInterval, shortest),
@@ -94,7 +125,7 @@ public sealed class ListenerOptions
             Retry.WhenExhausted == ExhaustedAction.Release && !IsShareGroup ? "Only a share group can release. Call WithShareGroup." : null,
             .. IsShareGroup ? FindShareProblems() : [],
         ];
-        return problems.OfType<string>().Concat(TopicRoute.FindProblems(this));
+        return problems.OfType<string>().Concat(TopicPatterns.FindProblems(this)).Concat(TopicRoute.FindProblems(this));
     }
 
     private string?[] FindShareProblems() =>
@@ -108,7 +139,7 @@ public sealed class ListenerOptions
             : null,
     ];
 
-    private static string? Check(string name, int? value) => value < 1 ? $"{name} is {value}, but must be at least 1." : null;
+    private static string? Check(string name, long? value) => value < 1 ? $"{name} is {value}, but must be at least 1." : null;
 
     private static string? Check(string name, TimeSpan? value, TimeSpan least) =>
         value < least || value > MaxTime ? $"{name} is {value}, but must be between {least.TotalMilliseconds} ms and 49 days." : null;

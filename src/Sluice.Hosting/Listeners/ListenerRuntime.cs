@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Sluice.Connections;
@@ -33,12 +34,22 @@ internal sealed class ListenerRuntime(string id, ListenerOptions options, Listen
 
     public IServiceScopeFactory Scopes => field ??= environment.Services.GetRequiredService<IServiceScopeFactory>();
 
-    public Dictionary<string, TopicRoute> Routes { get; } = TopicRoute.CreateAll(options).ToDictionary(static route => route.Topic);
+    /// <summary>By their topics. Those of patterns are added when they are found, and none is ever removed.</summary>
+    public ConcurrentDictionary<string, TopicRoute> Routes { get; } =
+        new(TopicRoute.CreateAll(options).ToDictionary(static route => route.Topic));
+
+    /// <summary>Ends when the listener has created its retry and dead letter topics, or has waited a while for their sources.</summary>
+    public TaskCompletionSource TopicsCreated { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The listeners whose dead letters this one reads. If it came first, those topics could get the defaults.</summary>
+    public ListenerRuntime[] Predecessors { get; set; } = [];
 
     /// <summary>Guards the dispatcher with its partitions, and the workers. The application's code is never called with it.</summary>
     public Lock Lock { get; } = new();
 
     public Dispatcher Dispatcher { get; } = new(options, isBatch);
+
+    public Setbacks Setbacks => field ??= new Setbacks(Dispatcher);
 
     /// <summary>Ends with the exception after which the listener can't go on.</summary>
     public TaskCompletionSource<Exception> Crash { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -22,5 +22,6 @@ public readonly record struct ListenerStatus(
     Exception? LastError)
 {
     /// <summary>The age of the oldest record that was read and is not processed, without retry topics.</summary>
+    /// <remarks>For a partition whose next record doesn't arrive or can't be read, it is the time that the listener has waited.</remarks>
     public TimeSpan LagTime { get; init; }
 }

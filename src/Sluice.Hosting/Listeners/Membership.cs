@@ -17,8 +17,8 @@ internal sealed class Membership<TKey, TValue> : IMembership
     public Membership(ListenerRuntime runtime, IDeserializer<TKey> keys, IDeserializer<TValue> values, StopStages stop)
     {
         (_runtime, _dispatcher, _stop) = (runtime, runtime.Dispatcher, stop);
-        ConsumerConfig config = Config.Combine<ConsumerConfig>(runtime.Options.Consumer);
-        (config.GroupId, config.EnableAutoCommit) = (runtime.Options.GroupId, false);
+        ConsumerConfig config = runtime.Options.CreateConsumerConfig<ConsumerConfig>();
+        config.EnableAutoCommit = false;
         if (!config.IsSet("auto.offset.reset")) config.AutoOffsetReset = AutoOffsetReset.Earliest;
         Consumer = runtime.Environment.Client.CreateConsumer(config, new ConsumerOptions<TKey, TValue>
         {
@@ -37,12 +37,13 @@ internal sealed class Membership<TKey, TValue> : IMembership
                 return default;
             },
         });
-        Consumer.Subscribe([.. runtime.Routes.Keys]);
     }
 
     public IConsumer<TKey, TValue> Consumer { get; }
 
     public bool IsJoined => Consumer.Group.GenerationOrEpoch > 0;
+
+    public void Subscribe(string[] topics) => Consumer.Subscribe(topics);
 
     public long? FindUnread(TopicPartition partition) => Consumer.GetProgress(partition)?.Lag;
 
@@ -82,6 +83,7 @@ internal sealed class Membership<TKey, TValue> : IMembership
             lock (_runtime.Lock)
             {
                 foreach ((OwnedPartition partition, TopicPartitionOffset next) in changes) partition.Committed = next;
+                _runtime.Setbacks.CommitsSince = null;
             }
         }
         catch (Exception thrown) when (thrown is KafkaException or OperationCanceledException or ObjectDisposedException)
@@ -117,6 +119,7 @@ internal sealed class Membership<TKey, TValue> : IMembership
                 if (next.Offset > FindPosition(partition)) continue; // the log was truncated or replaced just now
                 (changes[partition], partition.Committed) = (next, null);
             }
+            _runtime.Setbacks.CommitsSince ??= _runtime.Now;
             return changes.Count == 0 ? Task.CompletedTask : Consumer.CommitAsync(changes.Values, _stop.GivenUp);
         }
     }

@@ -11,20 +11,36 @@ namespace Sluice.Hosting;
 /// </remarks>
 public sealed class MessageContext
 {
+    private const string TestName = "test";
+
     private static readonly object Acknowledged = new();
     private static readonly object Ended = new();
 
-    private readonly ListenerRuntime _runtime;
+    private readonly ListenerRuntime? _runtime; // null in a unit test
+    private readonly TestSetting? _test;
     private readonly OwnedPartition _partition;
     private readonly RecordFacts _record; // a copy, because the application may keep the context for longer than the run lives
     private readonly int _failures;
+    private int _deliveryCount = 1;
     private object? _outcome; // null, Acknowledged, an exception, or the callback that waits for one of these
     private object? _scope; // null, the scope, or Ended
+
+    /// <summary>Creates a context for a unit test, in the topic <c>test</c>. <see cref="Create"/> has more choices.</summary>
+    public MessageContext()
+        : this(new TopicPartition(TestName, 0), TestName, new RecordFacts(0, -1, default, Headers.Empty, false), 0, new(TestName, null))
+    {
+    }
+
+    private MessageContext(TopicPartition id, string originalTopic, RecordFacts record, int failures, TestSetting test)
+    {
+        _partition = new OwnedPartition(id, new TopicRoute(id.Topic, originalTopic, TimeSpan.Zero, null, null));
+        (_record, _failures, _test) = (record, failures, test);
+    }
 
     internal MessageContext(ListenerRuntime runtime, Job job, int failures)
     {
         (_runtime, _partition, _record, _failures) = (runtime, job.Partition, job.Run[job.Start], failures);
-        DeliveryCount = job.Run.FindHeld(job.Start)?.DeliveryCount ?? 1;
+        _deliveryCount = job.Run.FindHeld(job.Start)?.DeliveryCount ?? 1;
     }
 
     public string Topic => _partition.Id.Topic;
@@ -37,13 +53,13 @@ public sealed class MessageContext
 
     public Timestamp Timestamp => _record.Timestamp;
 
-    public string GroupId => _runtime.Options.GroupId!;
+    public string GroupId => _runtime?.Options.GroupId ?? _test!.GroupId;
 
     /// <summary>1 for the first delivery. It counts attempts in place and in retry topics. Only the latter survive a rebalance.</summary>
-    public int Attempt => (_partition.Route.IsRetry ? FailureHeaders.ReadAttempts(Headers) : 0) + _failures + 1;
+    public int Attempt => (_partition.Route.IsRetry && _test is null ? FailureHeaders.ReadAttempts(Headers) : 0) + _failures + 1;
 
     /// <summary>How often a share group has delivered the record, each time with new attempts. In other groups, it is always 1.</summary>
-    public int DeliveryCount { get; }
+    public int DeliveryCount => _deliveryCount;
 
     /// <summary>The topic from which the listener first read the record, also if it now comes from a retry topic.</summary>
     public string OriginalTopic => _partition.Route.Source;
@@ -53,6 +69,8 @@ public sealed class MessageContext
     {
         get
         {
+            if (_runtime is null)
+                return _test!.Services ?? throw new InvalidOperationException("This context has no services. Pass them to Create.");
             if (_scope is null)
             {
                 IServiceScope created = _runtime.Scopes.CreateScope();
@@ -63,11 +81,39 @@ public sealed class MessageContext
         }
     }
 
+    /// <summary>True if <see cref="Ack"/> has decided the outcome.</summary>
+    public bool IsAcknowledged => Volatile.Read(ref _outcome) == Acknowledged;
+
+    /// <summary>Why the attempt has failed, for example the cause that <see cref="Nack"/> has got, or null.</summary>
+    public Exception? Failure => Volatile.Read(ref _outcome) as Exception;
+
+    /// <summary>The reason if <see cref="DeadLetter"/> has decided the outcome, or null.</summary>
+    public string? DeadLetterReason => Failure is KafkaException { Error: { Id: ListenerErrors.GivenUpId } error } ? error.Reason : null;
+
     internal bool HasEnded => _scope == Ended;
 
     internal bool HasOutcome => Volatile.Read(ref _outcome) is not null;
 
-    internal Exception? Failure => Volatile.Read(ref _outcome) as Exception;
+    /// <summary>
+    /// Creates the context of a record for a unit test. It acts as if its listener had <see cref="AckMode.Manual"/> and a dead letter
+    /// topic. <see cref="IsAcknowledged"/>, <see cref="Failure"/> and <see cref="DeadLetterReason"/> show what the handler has called.
+    /// </summary>
+    /// <param name="originalTopic">The source, if the record is to come from a retry topic.</param>
+    public static MessageContext Create<TKey, TValue>(
+        ConsumeResult<TKey, TValue> record,
+        IServiceProvider? services = null,
+        string groupId = TestName,
+        int attempt = 1,
+        int deliveryCount = 1,
+        string? originalTopic = null)
+    {
+        var id = new TopicPartition(record.Topic ?? TestName, record.Partition);
+        var facts = new RecordFacts(record.Offset, -1, record.Timestamp, record.Headers ?? Headers.Empty, record.IsTombstone);
+        return new MessageContext(id, originalTopic ?? id.Topic, facts, attempt - 1, new(groupId, services))
+        {
+            _deliveryCount = deliveryCount,
+        };
+    }
 
     /// <summary>
     /// With <see cref="AckMode.Manual"/>, says that the record is processed. It may be called later, from any thread and in any order.
@@ -75,7 +121,7 @@ public sealed class MessageContext
     /// </summary>
     public void Ack()
     {
-        if (_runtime.Options.AckMode == AckMode.Manual) Settle(Acknowledged);
+        if (_runtime is null or { Options.AckMode: AckMode.Manual }) Settle(Acknowledged);
     }
 
     /// <summary>Says that the attempt has failed, as an exception does. If the handler has returned, later records come first.</summary>
@@ -85,7 +131,7 @@ public sealed class MessageContext
     /// <exception cref="InvalidOperationException">The listener has no dead letter topic.</exception>
     public void DeadLetter(string reason)
     {
-        if (!_runtime.Options.HasDeadLetters)
+        if (_runtime is { Options.HasDeadLetters: false })
         {
             throw new InvalidOperationException(
                 $"The listener {_runtime.Id} has no dead letter topic. Call WithDeadLetter, or set Retry.WhenExhausted to DeadLetter.");
@@ -114,4 +160,6 @@ public sealed class MessageContext
         if (Interlocked.CompareExchange(ref _outcome, outcome, null) is not Action<Exception?> callback) return;
         if (ReferenceEquals(Interlocked.CompareExchange(ref _outcome, outcome, callback), callback)) callback(outcome as Exception);
     }
+
+    private sealed record TestSetting(string GroupId, IServiceProvider? Services);
 }

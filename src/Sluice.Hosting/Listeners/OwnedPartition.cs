@@ -38,6 +38,9 @@ internal sealed class OwnedPartition(TopicPartition id, TopicRoute route)
     /// <summary>The number of records in <see cref="Runs"/>.</summary>
     public int InFlight { get; set; }
 
+    /// <summary>Their size before they were deserialized.</summary>
+    public long InFlightBytes { get; set; }
+
     /// <summary>The number of jobs that workers have.</summary>
     public int Taken { get; set; }
 
@@ -52,8 +55,8 @@ internal sealed class OwnedPartition(TopicPartition id, TopicRoute route)
     /// <summary>The consumer was told to pause it.</summary>
     public bool IsPaused { get; set; }
 
-    /// <summary>Why the consumer can't read on, and when it tries again.</summary>
-    public (Exception Cause, TimeSpan RetryAt)? ReadFailure { get; set; }
+    /// <summary>Why the consumer can't read on, when it tries again, and how often it has failed at this place.</summary>
+    public (Exception Cause, TimeSpan RetryAt, int Count)? ReadFailure { get; set; }
 
     /// <summary>What the group is known to have, or null.</summary>
     public TopicPartitionOffset? Committed { get; set; }
@@ -62,6 +65,9 @@ internal sealed class OwnedPartition(TopicPartition id, TopicRoute route)
     public (long Offset, TimeSpan Since)? Progress { get; set; }
 
     public bool IsStuck { get; set; }
+
+    /// <summary>Where and since when the listener waits for records although it is not at the end, or null.</summary>
+    public (long Offset, TimeSpan Since)? Starvation { get; set; }
 
     public Exception? BlockedBy => BlockedJobs.Count > 0 ? BlockedJobs.Values.First() : ReadFailure?.Cause;
 

@@ -7,6 +7,9 @@ namespace Sluice.Hosting.Listeners;
 /// <param name="Held">The lock of a share group, or null.</param>
 internal record struct RecordBytes(int? KeyHash, byte[]? Key, byte[]? Value, HeldRecord? Held = null)
 {
+    public static int SizeOf(RawRecord record) =>
+        (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0) + record.Headers.Sum(static header => header.Value.Length);
+
     public static int Hash(ReadOnlySpan<byte> key)
     {
         var hash = new HashCode();

@@ -15,6 +15,7 @@ public sealed class RetryOptions
     public IList<TimeSpan> TopicDelays { get; } = [];
 
     /// <summary>If this returns false, <see cref="WhenExhausted"/> applies at once.</summary>
+    /// <remarks>It is also asked about an exception of your deserializer if that neither passes nor is known to mean wrong bytes.</remarks>
     public Func<Exception, bool> ShouldRetry { get; set; } = static _ => true;
 
     /// <summary>The default is to block the partition, and in a share group to release the record.</summary>

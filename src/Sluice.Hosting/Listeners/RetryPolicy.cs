@@ -19,7 +19,9 @@ internal static class RetryPolicy
                 job.GiveUp(step == FailureStep.Skip ? AcknowledgeType.Reject : AcknowledgeType.Release);
                 return step;
             case FailureStep.RetryInPlace:
+                if (job.Waits == 0) job.WaitsSince = now;
                 Postpone(job, options.InPlaceBackoff, Max(options.InPlaceBackoff, options.MaxBlockBackoff), now);
+                if (job.DueAt - job.WaitsSince > Setbacks.Patience) job.BlockedBy = job.Failure;
                 break;
             case FailureStep.Block:
                 Block(options, job, job.Failure!, now);

@@ -14,7 +14,10 @@ internal abstract class Run(OwnedPartition partition)
     public RecordBytes[] Bytes { get; protected set; } = [];
 
     /// <summary>Why the only record could not be deserialized, or null.</summary>
-    public Exception? Poison { get; init; }
+    public Exception? Poison { get; set; }
+
+    /// <summary>The size of its records before they were deserialized.</summary>
+    public long SerializedBytes { get; set; }
 
     /// <summary>The number of its jobs that have not ended.</summary>
     public int OpenJobs { get; set; }

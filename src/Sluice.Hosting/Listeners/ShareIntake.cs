@@ -11,7 +11,8 @@ internal sealed class ShareIntake<TKey, TValue>(ListenerRuntime runtime, ShareMe
 
     private readonly Dispatcher _dispatcher = runtime.Dispatcher;
 
-    public bool ShouldWait => _dispatcher.IsPaused || _dispatcher.InFlight >= Math.Max(runtime.Options.MaxInFlight, _dispatcher.RunSize);
+    public bool ShouldWait => _dispatcher.IsPaused || _dispatcher.Bytes.IsReached
+        || _dispatcher.InFlight >= Math.Max(runtime.Options.MaxInFlight, _dispatcher.RunSize);
 
     public void Resume()
     {
@@ -29,9 +30,10 @@ internal sealed class ShareIntake<TKey, TValue>(ListenerRuntime runtime, ShareMe
         {
             // The listener stops.
         }
-        catch (KafkaException failure) when (!failure.IsFatal)
+        catch (Exception failure) when (ListenerErrors.AllowsNextRead(failure))
         {
             runtime.OnTrouble("read", failure);
+            lock (runtime.Lock) runtime.Setbacks.OnReadFailed(runtime.Now);
             await Task.Delay(Backoff, runtime.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -39,10 +41,12 @@ internal sealed class ShareIntake<TKey, TValue>(ListenerRuntime runtime, ShareMe
     /// <summary>A record that waits here for a handler is kept from members that have nothing to do.</summary>
     private int CountWanted()
     {
-        if (runtime.IsBatch) return _dispatcher.RunSize;
-        int freeSlots;
-        lock (runtime.Lock) freeSlots = _dispatcher.Concurrency - _dispatcher.Running;
-        return Math.Clamp(runtime.Options.Consumer.MaxPollRecords ?? freeSlots, 1, _dispatcher.RunSize);
+        lock (runtime.Lock)
+        {
+            int freeSlots = _dispatcher.Concurrency - _dispatcher.Running;
+            int wanted = runtime.IsBatch ? _dispatcher.RunSize : runtime.Options.Consumer.MaxPollRecords ?? freeSlots;
+            return Math.Clamp(wanted, 1, Math.Min(_dispatcher.RunSize, _dispatcher.Bytes.Room));
+        }
     }
 
     /// <summary>Except in batches, each record is a run of its own, so that a slow one keeps no others in flight.</summary>
@@ -52,6 +56,7 @@ internal sealed class ShareIntake<TKey, TValue>(ListenerRuntime runtime, ShareMe
         int captured = 0;
         lock (runtime.Lock)
         {
+            runtime.Setbacks.OnRead();
             foreach (ShareRecord<TKey, TValue> one in records)
             {
                 DeserializationException? poison = one.Failure is { } failure ? ListenerErrors.Undecodable(failure) : null;
@@ -59,7 +64,9 @@ internal sealed class ShareIntake<TKey, TValue>(ListenerRuntime runtime, ShareMe
                 RecordBytes bytes = poison is not null ? new RecordBytes(null, poison.Record.Key, poison.Record.Value)
                     : capture.Records.IsEmpty ? default
                     : capture.Records[captured++];
-                _dispatcher.Add<TKey, TValue>([one.Record], [bytes with { Held = membership.Hold(one, now) }], poison, now, default);
+                ConsumeResult<TKey, TValue> record =
+                    poison is null ? one.Record : one.Record with { SerializedSize = RecordBytes.SizeOf(poison.Record) };
+                _dispatcher.Add<TKey, TValue>([record], [bytes with { Held = membership.Hold(one, now) }], poison, now, default);
             }
         }
     }

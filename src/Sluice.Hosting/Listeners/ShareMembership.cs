@@ -15,9 +15,8 @@ internal sealed class ShareMembership<TKey, TValue> : IMembership
     public ShareMembership(ListenerRuntime runtime, IDeserializer<TKey> keys, IDeserializer<TValue> values, StopStages stop)
     {
         (_runtime, _dispatcher, _stop) = (runtime, runtime.Dispatcher, stop);
-        ListenerOptions options = runtime.Options;
-        ShareConsumerConfig config = Config.Combine<ShareConsumerConfig>(options.Consumer);
-        (config.GroupId, config.ShareAcknowledgementMode) = (options.GroupId, ShareAcknowledgementMode.Explicit);
+        ShareConsumerConfig config = runtime.Options.CreateConsumerConfig<ShareConsumerConfig>();
+        config.ShareAcknowledgementMode = ShareAcknowledgementMode.Explicit;
         config.ShareAcquireMode ??= ShareAcquireMode.RecordLimit;
         Consumer = runtime.Environment.Client.CreateShareConsumer(config, new ShareConsumerOptions<TKey, TValue>
         {
@@ -26,12 +25,13 @@ internal sealed class ShareMembership<TKey, TValue> : IMembership
             ReturnsUndecodable = true,
             OnAcknowledged = OnAcknowledged,
         });
-        Consumer.Subscribe([.. runtime.Routes.Keys]);
     }
 
     public IShareConsumer<TKey, TValue> Consumer { get; }
 
     public bool IsJoined => Consumer.HasJoined;
+
+    public void Subscribe(string[] topics) => Consumer.Subscribe(topics);
 
     /// <summary>Brokers don't tell the members of a share group where a partition ends.</summary>
     public long? FindUnread(TopicPartition partition) => null;

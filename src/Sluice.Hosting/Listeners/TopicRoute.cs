@@ -12,10 +12,17 @@ internal sealed record TopicRoute(string Topic, string Source, TimeSpan Delay, T
 {
     public bool IsRetry { get; } = Topic != Source;
 
-    public static IEnumerable<TopicRoute> CreateAll(ListenerOptions options)
+    /// <summary>The topic that the listener creates for this route, or null.</summary>
+    public string? FailureTopic => IsRetry ? Topic : DeadLetters;
+
+    /// <summary>Returns the routes of the topics that the options have by name.</summary>
+    public static IEnumerable<TopicRoute> CreateAll(ListenerOptions options) =>
+        Create(options.Topics.Where(static topic => !TopicPatterns.IsPattern(topic)), options);
+
+    public static IEnumerable<TopicRoute> Create(IEnumerable<string> sources, ListenerOptions options)
     {
         IList<TimeSpan> delays = options.Retry.TopicDelays;
-        foreach (string source in options.Topics.Distinct())
+        foreach (string source in sources.Distinct())
         {
             string? deadLetters = options.HasDeadLetters ? Fill(options.DeadLetter.TopicFormat, source, options) : null;
             TopicRoute? next = null;
@@ -33,7 +40,7 @@ internal sealed record TopicRoute(string Topic, string Source, TimeSpan Delay, T
 
     public static IEnumerable<string> FindProblems(ListenerOptions options)
     {
-        TopicRoute[] routes = [.. CreateAll(options)];
+        TopicRoute[] routes = [.. CreateAll(options), .. Create(options.HasPatterns ? ["a-match", "another-match"] : [], options)];
         IEnumerable<string> names = routes.Select(static route => route.Topic)
             .Concat(routes.Select(static route => route.DeadLetters).OfType<string>().Distinct());
         foreach ((string name, int uses) in names.CountBy(static name => name))

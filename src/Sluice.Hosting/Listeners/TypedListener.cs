@@ -12,11 +12,15 @@ internal sealed class TypedListener<TKey, TValue>(ListenerRuntime runtime, Liste
     protected override Task Open()
     {
         SerdeRegistry serdes = Runtime.Environment.Serdes;
-        (_membership, IIntake intake) = Subscribe(serdes.Get<TKey>(), serdes.Get<TValue>());
-        return RunAsync(_membership, intake, new FailedRecords(Runtime, handler.Observer));
+        IDeserializer<TKey> keys = handler.Keys ?? serdes.Get<TKey>();
+        IDeserializer<TValue> values = handler.Values ?? serdes.Get<TValue>();
+        (_membership, IIntake intake) = CreateConsumer(keys, values);
+        var topics = new FailureTopics(Runtime);
+        var failed = new FailedRecords(Runtime, topics, new UnreadRecords<TKey, TValue>(Runtime, keys, values), handler.Observer);
+        return RunAsync(_membership, intake, failed, new Subscription(Runtime, _membership, topics));
     }
 
-    private (IMembership, IIntake) Subscribe(IDeserializer<TKey> keys, IDeserializer<TValue> values)
+    private (IMembership, IIntake) CreateConsumer(IDeserializer<TKey> keys, IDeserializer<TValue> values)
     {
         var capture = new ByteCapture(Runtime);
         (keys, values) = (capture.Wrap(keys), capture.Wrap(values));
@@ -29,13 +33,14 @@ internal sealed class TypedListener<TKey, TValue>(ListenerRuntime runtime, Liste
         return (membership, new Intake<TKey, TValue>(Runtime, membership, capture));
     }
 
-    private async Task RunAsync(IMembership membership, IIntake intake, FailedRecords failed)
+    private async Task RunAsync(IMembership membership, IIntake intake, FailedRecords failed, Subscription subscription)
     {
         using var workers = new Workers<TKey, TValue>(Runtime, intake, handler, failed, Stop.Requested);
         ListenerTelemetry.Add(this);
         try
         {
-            await failed.CreateTopicsAsync(Stop.Requested).ConfigureAwait(false);
+            await subscription.StartAsync(Stop.Requested).ConfigureAwait(false);
+            _ = subscription.FollowAsync(Stop.Requested);
             workers.Start();
             await CommitUntilEndAsync(membership).ConfigureAwait(false);
         }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Sluice.Hosting.Settings;
 
-/// <summary>The settings of a client and its producers and consumers, from the section <c>Kafka</c> or <c>Kafka:{name}</c>.</summary>
+/// <summary>The settings of a client and its producers and consumers, from <c>Kafka</c>, <c>Kafka:{name}</c> or another section.</summary>
 internal sealed class ClientSection
 {
     private static readonly string[] OwnKeys =
@@ -12,13 +12,16 @@ internal sealed class ClientSection
     private readonly StartProblems _problems;
     private readonly SettingLayers<ConsumerConfig> _consumer;
 
+    /// <param name="ofHost">The configuration among the services, or null.</param>
     /// <param name="clients">The names of all clients of the host.</param>
     /// <param name="overrides">Has the last word on the client's settings.</param>
     public ClientSection(
-        SluiceBuilder builder, IConfiguration root, IEnumerable<string?> clients, Action<ClientConfig> overrides, StartProblems problems)
+        SluiceBuilder builder, IConfiguration? ofHost, IEnumerable<string?> clients, Action<ClientConfig> overrides, StartProblems problems)
     {
         _problems = problems;
-        _section = root.GetSection(builder.Name is null ? "Kafka" : $"Kafka:{builder.Name}");
+        IConfiguration root = builder.Configuration is { } whole and not IConfigurationSection ? whole : ofHost ?? new EmptySection("");
+        _section = builder.Configuration as IConfigurationSection
+            ?? root.GetSection(builder.Name is null ? "Kafka" : $"Kafka:{builder.Name}");
         AutoCreateTopics = ReadFlag(nameof(AutoCreateTopics)) ?? true;
         DisableHealthChecks = ReadFlag(nameof(DisableHealthChecks)) ?? false;
         SettingLayers<ClientConfig> client = new SettingLayers<ClientConfig>(problems)
@@ -27,9 +30,11 @@ internal sealed class ClientSection
             .AddConnectionString(root.GetSection($"ConnectionStrings:{builder.ConnectionName}"))
             .Add(builder.Name is null ? "AddSluice" : $"AddKeyedSluice({builder.Name})", builder.ConfigureSettings + overrides);
         Client = client.Check(_section.Path);
-        if (builder.ConnectionName != SluiceBuilder.DefaultName && (Client.BootstrapServers ?? Client.BootstrapControllers) is null)
+        bool isUsual = builder.ConnectionName == SluiceBuilder.DefaultName
+            && (builder.Configuration is not IConfigurationSection || _section.Exists());
+        if (!isUsual && (Client.BootstrapServers ?? Client.BootstrapControllers) is null)
         {
-            // Only the usual name means localhost. Here, that would hide a misspelled name.
+            // Only the usual names mean localhost. Here, that would hide a misspelled one.
             problems.AddError(
                 StartProblems.WrongConnectionString, $"ConnectionStrings:{builder.ConnectionName}", "The brokers are not set.",
                 $"Set this or {_section.Path}:BootstrapServers.");

@@ -19,6 +19,7 @@ internal static class ListenerSection
         ["Concurrency"] = static (options, text) => options.Concurrency = ToNumber(text),
         ["Ordering"] = static (options, text) => options.Ordering = ToChoice<Ordering>(text),
         ["MaxInFlight"] = static (options, text) => options.MaxInFlight = ToNumber(text),
+        ["MaxInFlightBytes"] = static (options, text) => options.MaxInFlightBytes = ToBytes(text),
         ["AckMode"] = static (options, text) => options.AckMode = ToChoice<AckMode>(text),
         ["CommitInterval"] = static (options, text) => options.CommitInterval = ToDuration(text),
         ["HandlerTimeout"] = static (options, text) => options.HandlerTimeout = ToDuration(text),

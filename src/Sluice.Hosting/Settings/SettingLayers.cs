@@ -5,6 +5,8 @@ namespace Sluice.Hosting.Settings;
 /// <summary>Makes one configuration of several sources, of which later ones win, and remembers where each value comes from.</summary>
 internal sealed class SettingLayers<TConfig>(StartProblems problems) where TConfig : Config, new()
 {
+    private const string UnknownName = "SLU6001";
+
     private readonly Dictionary<string, string> _paths = []; // by Kafka's names
     private TConfig _config = new();
 
@@ -24,7 +26,7 @@ internal sealed class SettingLayers<TConfig>(StartProblems problems) where TConf
         foreach (IConfigurationSection child in section.GetChildren())
         {
             if (others.Contains(child.Key, StringComparer.OrdinalIgnoreCase)) continue;
-            if (SettingText.Read(child) is { } text) Set(child.Path, child.Key, text, others);
+            if (SettingText.Read(child) is { } text) Set(child.Path, child.Key, text, others, isShared: true);
             else if (child.Exists()) problems.AddUnused([child], others);
         }
         return this;
@@ -46,7 +48,7 @@ internal sealed class SettingLayers<TConfig>(StartProblems problems) where TConf
         bool hasServers = !section.Value.Split(';')[0].Contains('=', StringComparison.Ordinal);
         if (ConnectionString.Parse(hasServers ? $"bootstrap.servers={section.Value}" : section.Value) is { } settings)
         {
-            foreach ((string name, string value) in settings) Set(section.Path, name, value, []);
+            foreach ((string name, string value) in settings) Set(section.Path, name, value, [], isShared: false);
             return this;
         }
         // The text is not shown, because it may have a password.
@@ -64,7 +66,8 @@ internal sealed class SettingLayers<TConfig>(StartProblems problems) where TConf
         return _config;
     }
 
-    private void Set(string path, string key, string value, string?[] others)
+    /// <param name="isShared">Whether the application may have keys of its own in the same place.</param>
+    private void Set(string path, string key, string value, string?[] others, bool isShared)
     {
         try
         {
@@ -76,7 +79,10 @@ internal sealed class SettingLayers<TConfig>(StartProblems problems) where TConf
         catch (ConfigException unknown)
         {
             ConfigProblem problem = unknown.Problems[0];
-            problems.Add(path, problem with { Suggestion = StartProblems.Suggest(key, others) ?? problem.Suggestion });
+            string? suggestion = StartProblems.Suggest(key, others) ?? problem.Suggestion;
+            if (isShared && problem.Id == UnknownName && ForeignKeys.Include(key, others))
+                problems.AddWarning(StartProblems.UnusedSection, path, "This is no setting of Sluice, which ignores it.", suggestion);
+            else problems.Add(path, problem with { Suggestion = suggestion });
         }
     }
 }

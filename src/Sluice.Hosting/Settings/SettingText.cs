@@ -1,13 +1,18 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration;
 
 namespace Sluice.Hosting.Settings;
 
 /// <summary>Reads the values of settings. The methods throw a <see cref="FormatException"/> that says what they expect.</summary>
-internal static class SettingText
+internal static partial class SettingText
 {
     private static readonly (string Name, long Milliseconds)[] Units =
         [("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000), ("d", 86_400_000)];
+
+    /// <summary>A comma in braces belongs to a regular expression.</summary>
+    [GeneratedRegex(",(?![^{]*})")]
+    private static partial Regex Comma { get; }
 
     /// <summary>Returns a value, or the entries of an array with commas between them. For other sections, it returns null.</summary>
     public static string? Read(IConfigurationSection section) =>
@@ -15,12 +20,16 @@ internal static class SettingText
             ? string.Join(',', section.GetChildren().Select(static entry => entry.Value))
             : section.Value;
 
-    public static string[] ToList(string text) => text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    public static string[] ToList(string text) =>
+        [.. Comma.Split(text).Select(static entry => entry.Trim()).Where(static entry => entry.Length > 0)];
 
     public static bool ToFlag(string text) => bool.TryParse(text, out bool flag) ? flag : throw Refuse(text, "true or false");
 
     public static int ToNumber(string text) =>
         int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : throw Refuse(text, "a whole number");
+
+    public static long ToBytes(string text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number : throw Refuse(text, "a number of bytes");
 
     public static T ToChoice<T>(string text) where T : struct, Enum =>
         Enum.GetNames<T>().Contains(text, StringComparer.OrdinalIgnoreCase)

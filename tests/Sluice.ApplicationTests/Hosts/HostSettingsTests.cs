@@ -67,6 +67,42 @@ public sealed class HostSettingsTests : TestHost
     }
 
     [Fact]
+    public async Task Keys_of_the_application_are_only_mentioned()
+    {
+        Set("Kafka:OrdersTopic=o", "Kafka:ClientName=n", "Kafka:Topics:0=a", "Kafka:Consumer:Topic=t", "Kafka:BotstrapServer=b:1");
+        Builder.AddSluice();
+        await App.StartAsync(Token);
+        Assert.Equal(5, Warnings.Count(static line => line.Contains("no setting of Sluice", StringComparison.Ordinal)));
+        Assert.Single(Warnings, static line => line.Contains("Did you mean bootstrap.servers?", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Each_client_can_have_any_section()
+    {
+        Set("Bus:Main:ClientId=main", "Bus:Far:BootstrapServers=far:1", "Kafka:ClientId=ignored");
+        Builder.Services.AddSluice(Builder.Configuration.GetSection("Bus:Main"));
+        Builder.AddKeyedSluice("far", Builder.Configuration.GetSection("Bus:Far"));
+        Assert.Equal("client.id=main", $"{Get<HostedClient>().Settings.Client}");
+        Assert.Equal("bootstrap.servers=far:1", $"{Get<HostedClient>("far").Settings.Client}");
+    }
+
+    [Fact]
+    public async Task A_misspelled_section_does_not_mean_localhost()
+    {
+        Builder.AddSluice(Builder.Configuration.GetSection("Mesaging"));
+        Assert.Contains("Mesaging:BootstrapServers", (await FailToStartAsync()).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Services_without_a_host_get_a_client()
+    {
+        var services = new ServiceCollection();
+        services.AddSluice().Services.UseTestCluster(await UseClusterAsync());
+        await using ServiceProvider provider = services.BuildServiceProvider();
+        Assert.Equal(["orders"], await provider.GetRequiredService<IAdminClient>().ListTopicsAsync(false, Token));
+    }
+
+    [Fact]
     public async Task The_section_of_a_listener_wins_over_its_code_and_replaces_lists()
     {
         await UseClusterAsync();

@@ -30,6 +30,29 @@ public sealed class DispatcherTests
     }
 
     [Fact]
+    public void Many_partitions_share_the_bytes_and_only_a_handler_without_work_gets_more()
+    {
+        var dispatcher = new Dispatcher(new ListenerOptions { MaxInFlightBytes = 500 }, isBatch: false);
+        var route = new TopicRoute("t", "t", TimeSpan.Zero, null, null);
+        OwnedPartition[] partitions = [.. Enumerable.Range(0, 100).Select(i => new OwnedPartition(new TopicPartition("t", i), route))];
+        foreach (OwnedPartition partition in partitions) dispatcher.Partitions[partition.Id] = partition;
+        foreach (OwnedPartition partition in partitions.Where(partition => !dispatcher.IsFull(partition)))
+        {
+            ConsumeResult<int, int> record = new() { Topic = "t", Partition = partition.Id.Partition, SerializedSize = 100 };
+            dispatcher.Add<int, int>([record], [], null, default, default);
+        }
+        Assert.Equal(10, dispatcher.InFlight);
+
+        while (dispatcher.Take() is { } blocked)
+        {
+            blocked.DueAt = TimeSpan.MaxValue;
+            dispatcher.FreeSlot();
+            dispatcher.Return(blocked);
+        }
+        Assert.Equal((true, false, 1), (dispatcher.IsFull(partitions[0]), dispatcher.IsFull(partitions[10]), dispatcher.Room));
+    }
+
+    [Fact]
     public void Equal_delays_have_different_topics_and_no_topic_feeds_itself()
     {
         var options = new ListenerOptions { Topics = { "t" }, GroupId = "g", Retry = { WhenExhausted = ExhaustedAction.DeadLetter } };

@@ -36,6 +36,7 @@ internal sealed class RandomSchedule
             Ordering = (Ordering)_random.Next(3),
             AckMode = (AckMode)_random.Next(2),
             MaxInFlight = _random.Next(6, 40),
+            MaxInFlightBytes = _random.Next(1, 2000),
             Batch = new BatchOptions { MaxRecords = _random.Next(1, 9), PerPartition = _random.Next(3) == 0 },
             Retry = { InPlaceAttempts = _random.Next(1, 4), WhenExhausted = (ExhaustedAction)_random.Next(2) },
         };
@@ -101,7 +102,7 @@ internal sealed class RandomSchedule
         if (partition.IsHalted || _dispatcher.IsFull(partition)) return;
         List<ConsumeResult<int, int>> records = [];
         for (int left = _random.Next(_dispatcher.Room) + 1; left > 0 && _positions[index] < End; left--, _positions[index] += Gap)
-            records.Add(new() { Topic = "t", Partition = index, Offset = _positions[index] });
+            records.Add(new() { Topic = "t", Partition = index, Offset = _positions[index], SerializedSize = _random.Next(100) });
         RecordBytes[] bytes = [.. records.Select(static one => new RecordBytes(KeyOf(one.Offset), null, null))];
         if (records.Count == 0) partition.OnRead(End);
         else _dispatcher.Add<int, int>([.. records], bytes, null, _now, default);

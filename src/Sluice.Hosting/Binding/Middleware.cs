@@ -1,0 +1,62 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Sluice.Hosting.Listeners;
+
+namespace Sluice.Hosting.Binding;
+
+/// <summary>A step around handlers that the application has asked for. As a service, it applies to all listeners of a client.</summary>
+internal sealed record Middleware(Func<BindingSite, Func<ListenerCall, ListenerDelegate, ValueTask>> Bind)
+{
+    /// <summary>The name of the client, if this is a service.</summary>
+    public string? Client { get; init; }
+
+    /// <summary>The class need not be a service, because topics are mapped after the container was built.</summary>
+    public static Middleware Of<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>()
+        where T : class, IListenerMiddleware => new(static site =>
+        {
+            if (site.IsService(typeof(T)))
+                return static (call, next) => call.Context.Services.GetRequiredService<T>().InvokeAsync(call, next);
+            ObjectFactory<T> create = ActivatorUtilities.CreateFactory<T>([]);
+            return (call, next) => InvokeOnceAsync(create(call.Context.Services, null), call, next);
+        });
+
+    /// <summary>Returns a handler that first goes through the steps, of which the first is the outermost.</summary>
+    public static ListenerHandler<TKey, TValue> Surround<TKey, TValue>(
+        ListenerHandler<TKey, TValue> handler, IEnumerable<Func<ListenerCall, ListenerDelegate, ValueTask>> steps)
+    {
+        ListenerDelegate last = static call => call.Handler?.Invoke(call)
+            ?? throw new InvalidOperationException("Middleware has passed a call of its own to next. Pass the one that it has got.");
+        ListenerDelegate first = steps.Reverse().Aggregate(last, static (next, step) => call => step(call, next));
+        return handler with { NeedsContext = true, OnRecord = OnRecord, OnBatch = handler.IsBatch ? OnBatch : null };
+
+        ValueTask OnRecord(in ConsumeResult<TKey, TValue> record, MessageContext context, CancellationToken cancellationToken)
+        {
+            ConsumeResult<TKey, TValue> copy = record;
+            return first(new ListenerCall(context, record.Key, record.Value)
+            {
+                CancellationToken = cancellationToken,
+                Handler = call => handler.HandleAsync(in copy, call.Context, call.CancellationToken),
+            });
+        }
+
+        ValueTask OnBatch(ConsumeBatch<TKey, TValue> batch, MessageContext context, CancellationToken cancellationToken) =>
+            first(new ListenerCall(context, null, batch)
+            {
+                CancellationToken = cancellationToken,
+                Handler = call => handler.HandleAsync(batch, call.Context, call.CancellationToken),
+            });
+    }
+
+    private static async ValueTask InvokeOnceAsync(IListenerMiddleware middleware, ListenerCall call, ListenerDelegate next)
+    {
+        try
+        {
+            await middleware.InvokeAsync(call, next).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (middleware is IAsyncDisposable disposable) await disposable.DisposeAsync().ConfigureAwait(false);
+            else (middleware as IDisposable)?.Dispose();
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using System.Globalization;
+
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>Chooses the settings with which a retry or dead letter topic takes all that its source has, and keeps it as safely.</summary>
+internal static class FailureTopicSettings
+{
+    public const string MinInSync = "min.insync.replicas";
+
+    private const string Cleanup = "cleanup.policy";
+    private const string Retention = "retention.ms";
+    private const string RetentionBytes = "retention.bytes";
+    private const string SizeLimit = "max.message.bytes";
+    private const int RoomForHeaders = 64 << 10;
+    private const long UsualRetentionMs = 7 * TimeSpan.MillisecondsPerDay;
+
+    /// <summary>What the source has from the brokers is not repeated, so that the topic follows them too.</summary>
+    /// <param name="delay">That of a retry topic, or null. Its records must not be deleted while they wait.</param>
+    public static Dictionary<string, string> Derive(IReadOnlyDictionary<string, ConfigValue> source, TimeSpan? delay)
+    {
+        var configs = new Dictionary<string, string> { [Cleanup] = "delete" }; // Compaction would keep one failure of each key.
+        foreach (string name in (string[])[MinInSync, "unclean.leader.election.enable", "flush.messages", "flush.ms"])
+        {
+            if (FindOwn(name) is { } value) configs[name] = value;
+        }
+        if (FindNumber(SizeLimit) is { } bytes) configs[SizeLimit] = $"{Math.Min(bytes + RoomForHeaders, int.MaxValue)}";
+        if (FindOwn(RetentionBytes) is not null) configs[RetentionBytes] = "-1";
+        long ms = FindNumber(Retention) ?? UsualRetentionMs;
+        bool isForEver = ms is < 0 or > long.MaxValue / 2;
+        if (delay is { } wait) configs[Retention] = isForEver ? "-1" : $"{ms + (long)wait.TotalMilliseconds}";
+        else if (isForEver || source.GetValueOrDefault(Cleanup)?.Value == "compact") configs[Retention] = "-1";
+        else if (FindOwn(Retention) is not null) configs[Retention] = $"{Math.Max(ms, UsualRetentionMs)}"; // people need time to react
+        return configs;
+
+        string? FindOwn(string name) => source.GetValueOrDefault(name) is { Origin: ConfigOrigin.Topic } own ? own.Value : null;
+
+        long? FindNumber(string name) =>
+            long.TryParse(source.GetValueOrDefault(name)?.Value, CultureInfo.InvariantCulture, out long number) ? number : null;
+    }
+}

@@ -1,0 +1,111 @@
+using System.Text.RegularExpressions;
+
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>Follows the topics of a listener: those that match its patterns, their failure topics, and those that are missing.</summary>
+internal sealed class Subscription(ListenerRuntime runtime, IMembership membership, FailureTopics failureTopics)
+{
+    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SourcePatience = TimeSpan.FromSeconds(10);
+
+    private readonly TopicPatterns _patterns = new(runtime.Options);
+    private readonly string[] _named = [.. runtime.Options.Topics.Where(static topic => !TopicPatterns.IsPattern(topic)).Distinct()];
+    private readonly TimeSpan _interval =
+        TimeSpan.FromMilliseconds(Math.Clamp(runtime.Options.Consumer.MetadataMaxAgeMs ?? 10_000, 100, int.MaxValue));
+
+    private string[] _subscribed = [];
+    private bool _isUnfinished;
+
+    private IAdminClient Admin => runtime.Environment.Client.Admin;
+
+    /// <summary>Ends when the consumer has something to read. It waits for the cluster.</summary>
+    public async Task StartAsync(CancellationToken stopping)
+    {
+        await UpdateAsync(stopping).ConfigureAwait(false);
+        while (_subscribed.Length == 0)
+        {
+            await PauseAsync(stopping).ConfigureAwait(false);
+            await UpdateAsync(stopping).ConfigureAwait(false);
+        }
+        await Task.WhenAll(runtime.Predecessors.Select(static other => other.TopicsCreated.Task)).WaitAsync(stopping).ConfigureAwait(false);
+    }
+
+    /// <summary>Runs until the listener stops, and never throws.</summary>
+    public async Task FollowAsync(CancellationToken stopping)
+    {
+        try
+        {
+            while (true)
+            {
+                await PauseAsync(stopping).ConfigureAwait(false);
+                await UpdateAsync(stopping).ConfigureAwait(false);
+            }
+        }
+        catch (Exception failure)
+        {
+            if (!stopping.IsCancellationRequested) runtime.Crash.TrySetResult(failure);
+        }
+    }
+
+    private Task PauseAsync(CancellationToken stopping) =>
+        Task.Delay(_isUnfinished && Soon < _interval ? Soon : _interval, runtime.Time, stopping);
+
+    private async Task UpdateAsync(CancellationToken stopping)
+    {
+        try
+        {
+            TopicRoute[] routes = [.. TopicRoute.Create(await FindSourcesAsync(stopping).ConfigureAwait(false), runtime.Options)];
+            foreach (TopicRoute route in routes)
+            {
+                runtime.Routes.TryAdd(route.Topic, route);
+                if (route.FailureTopic is { } topic) await failureTopics.PrepareAsync(topic, route.Source, stopping).ConfigureAwait(false);
+            }
+            _isUnfinished = Array.Exists(routes, route => route.FailureTopic is { } topic && failureTopics.IsPending(topic));
+            bool isFirst = _subscribed.Length == 0;
+            if (!_isUnfinished) runtime.TopicsCreated.TrySetResult();
+            else if (isFirst) _ = StopAwaitingSourcesAsync(stopping);
+            Subscribe([.. routes.Where(CanBeRead).Select(static route => route.Topic).Order(StringComparer.Ordinal)]);
+            if (!isFirst) await FindMissingAsync(stopping).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is KafkaException or RegexMatchTimeoutException)
+        {
+            runtime.OnTrouble("find or create its topics", failure);
+            _isUnfinished = true;
+        }
+    }
+
+    /// <summary>A source that seems to be missing may just have been created, or may be when the consumer asks for it.</summary>
+    private async Task StopAwaitingSourcesAsync(CancellationToken stopping)
+    {
+        await Task.Delay(SourcePatience, runtime.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        runtime.TopicsCreated.TrySetResult();
+    }
+
+    /// <summary>The name for the retries of a long match can be too long. Then its failed records block.</summary>
+    private bool CanBeRead(TopicRoute route) =>
+        !route.IsRetry || (!failureTopics.IsPending(route.Topic) && NewTopic.FindNameProblem(route.Topic) is null);
+
+    private async Task<string[]> FindSourcesAsync(CancellationToken stopping) => runtime.Options.HasPatterns
+        ? [.. _named, .. _patterns.Choose(await Admin.ListTopicsAsync(false, stopping).ConfigureAwait(false), runtime.Routes.Values)]
+        : _named;
+
+    /// <summary>A consumer can't subscribe to nothing, so it keeps its last topics after they were deleted.</summary>
+    private void Subscribe(string[] topics)
+    {
+        lock (runtime.Lock) runtime.Setbacks.HasNoTopics = topics.Length == 0;
+        if (topics.Length > 0 && !topics.SequenceEqual(_subscribed)) membership.Subscribe(_subscribed = topics);
+    }
+
+    /// <summary>A member has no partitions of a topic if other members have them all, or if the name is misspelled.</summary>
+    private async Task FindMissingAsync(CancellationToken stopping)
+    {
+        string[] missing;
+        lock (runtime.Lock) missing = [.. _named.Except(runtime.Dispatcher.Partitions.Keys.Select(static id => id.Topic))];
+        if (missing.Length > 0)
+        {
+            var found = await Admin.DescribeTopicsAsync(missing, stopping).ConfigureAwait(false);
+            missing = [.. from result in found where result.Error?.Code == ErrorCode.UnknownTopicOrPartition select result.Item];
+        }
+        lock (runtime.Lock) runtime.Setbacks.MissingTopics = missing;
+    }
+}

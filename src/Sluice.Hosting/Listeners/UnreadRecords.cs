@@ -1,0 +1,63 @@
+using Sluice.Consuming;
+
+namespace Sluice.Hosting.Listeners;
+
+/// <summary>
+/// Deserializes a record again whenever it has its turn. What has failed when it was fetched, or at the last attempt, may work now.
+/// </summary>
+internal sealed class UnreadRecords<TKey, TValue>(ListenerRuntime runtime, IDeserializer<TKey> keys, IDeserializer<TValue> values)
+    : IUnreadRecords
+{
+    /// <summary>A deserializer that is never ready must not keep a core busy.</summary>
+    private const int MaxPreparations = 8;
+
+    public async Task<bool> TryReadAsync(Job job)
+    {
+        var run = (TypedRun<TKey, TValue>)job.Run;
+        Exception? cause = Read(run, out MessageComponentType component);
+        bool isUnprepared = false;
+        for (int i = 0; i < MaxPreparations && cause is NotReadyException missing && !isUnprepared; i++)
+        {
+            try
+            {
+                await missing.PrepareAsync(job.Partition.Removal.Token).ConfigureAwait(false);
+                cause = Read(run, out component);
+            }
+            catch (Exception failure)
+            {
+                (cause, isUnprepared) = (failure, true);
+            }
+        }
+        if (cause is null)
+        {
+            (run.Poison, job.Failure, job.BlockedBy, job.Waits) = (null, null, null, 0);
+            return true;
+        }
+        bool passes = isUnprepared || cause is NotReadyException || PassingFailures.Include(cause);
+        var raw = new RawRecord(run.Bytes[0].Key, run.Bytes[0].Value, run[0].Headers, run[0].Timestamp);
+        job.Failure = run.Poison = ListenerErrors.Undecodable(run.Records[0].TopicPartitionOffset, component, raw, cause, passes);
+        if (job.Waits > 0) runtime.OnFailed(job.Failure); // the first failure was counted when the record arrived
+        return false;
+    }
+
+    public bool LiesInRecord(DeserializationException failure) => BadRecords.AreCauseOf(failure.InnerException)
+        || BadRecords.AreOnlyCauseIn(failure.Component == MessageComponentType.Key ? keys : values);
+
+    private Exception? Read(TypedRun<TKey, TValue> run, out MessageComponentType component)
+    {
+        (RecordBytes bytes, Headers headers, string topic) = (run.Bytes[0], run[0].Headers, run.Partition.Route.Source);
+        component = MessageComponentType.Key;
+        try
+        {
+            TKey key = keys.Deserialize(bytes.Key, bytes.Key is null, new SerializationContext(component, topic, headers));
+            component = MessageComponentType.Value;
+            TValue value = values.Deserialize(bytes.Value, bytes.Value is null, new SerializationContext(component, topic, headers));
+            lock (runtime.Lock) run.Records[0] = run.Records[0] with { Key = key, Value = value, IsTombstone = bytes.Value is null };
+            return null;
+        }
+        catch (Exception cause)
+        {
+            return cause;
+        }
+    }
+}
