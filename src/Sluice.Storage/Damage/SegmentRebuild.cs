@@ -1,6 +1,8 @@
 using Sluice.Protocol.Records;
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Compaction;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Epochs;
 using Sluice.Storage.Indexes;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Producers;
@@ -21,6 +23,7 @@ public sealed class SegmentRebuild : IDisposable
     private readonly DamagedRange[] _ranges;
     private readonly DamagedRange[] _faults;
     private readonly List<AbortedTxn> _aborted = [];
+    private readonly List<EpochEntry> _earlierEpochs = []; // those that begin earlier than the log knows
     private readonly bool _isCompacted;
     private readonly ProducerStates _producers;
     private readonly IEnumerator<RebuildStep> _work;
@@ -94,8 +97,10 @@ public sealed class SegmentRebuild : IDisposable
     public bool Offer(ReadOnlyMemory<byte> records, bool believesGaps)
     {
         // The border between two ranges may come from a damaged offset, so a batch may cross it.
-        long end = _ranges.Aggregate(Wanted.EndOffset, static (end, range) => range.FirstOffset == end ? range.EndOffset : end);
-        _answer = PeerBatches.Select(records, Wanted with { EndOffset = end }, _doneTo, _old.EpochAt, believesGaps || _isCompacted);
+        DamagedRange wanted = Wanted with { EndOffset = EndOfWanted(_ranges) };
+        int epochBehind;
+        using (_old.State.Lock.EnterScope()) epochBehind = _old.State.Epochs.EpochAt(EndOfWanted(_old.State.Damage.Ranges));
+        _answer = PeerBatches.Select(records, wanted, _doneTo, _old.EpochAt, epochBehind, believesGaps || _isCompacted);
         return _answer is not null;
     }
 
@@ -114,6 +119,7 @@ public sealed class SegmentRebuild : IDisposable
         _new = null;
         try
         {
+            foreach (EpochEntry entry in _earlierEpochs) EpochReplay.BeginEarlier(state, entry);
             DoubtCompaction(isSame: files.Segment.SizeBytes == (_old.Segment.Listed?.SizeBytes ?? _old.SizeBytes));
             if (!ProducerSnapshots.IsValid(state, _doneTo)) ProducerSnapshots.Write(state, _doneTo, _producers);
             if (_doneTo < EndOffset) LogRepair.SplitAt(state, _doneTo, nowMs);
@@ -166,6 +172,10 @@ public sealed class SegmentRebuild : IDisposable
 
         state.Inventory.SaveDamage();
     }
+
+    /// <summary>The end of the wanted range, with those that follow it directly.</summary>
+    private long EndOfWanted(DamagedRange[] ranges) =>
+        ranges.Aggregate(Wanted.EndOffset, static (end, range) => range.FirstOffset <= end ? Math.Max(end, range.EndOffset) : end);
 
     private IEnumerable<RebuildStep> Run()
     {
@@ -232,7 +242,14 @@ public sealed class SegmentRebuild : IDisposable
     {
         if (_answer is { } answer)
         {
-            foreach (BatchEntry batch in answer.Batches) _new!.Append(answer.BytesOf(batch), batch);
+            foreach (BatchEntry batch in answer.Batches)
+            {
+                bool isEarly = _old.EpochAt(batch.LastOffset) is >= 0 and int known && batch.LeaderEpoch > known;
+                if (isEarly && !_earlierEpochs.Exists(one => one.Epoch == batch.LeaderEpoch))
+                    _earlierEpochs.Add(new EpochEntry(batch.LeaderEpoch, Math.Min(batch.BaseOffset, _new!.NextOffset)));
+                _new!.Append(answer.BytesOf(batch), batch);
+            }
+
             if (!_isCompacted) _new!.FillTo(answer.EndOffset);
             _doneTo = answer.EndOffset;
         }

@@ -29,6 +29,21 @@ internal static class EpochReplay
         return true;
     }
 
+    /// <summary>For the writer: moves the start of an epoch back to a repaired batch, which recovery could not read.</summary>
+    public static void BeginEarlier(LogState state, EpochEntry entry)
+    {
+        using (state.Lock.EnterScope())
+        {
+            EpochEntry[] all = state.Epochs.Entries.ToArray();
+            state.Epochs.Clear();
+            foreach (EpochEntry one in all)
+                state.Epochs.Assign(one.Epoch, one.Epoch == entry.Epoch ? Math.Min(one.StartOffset, entry.StartOffset) : one.StartOffset);
+        }
+
+        state.SaveEpochs();
+        state.Inventory.Rewrite();
+    }
+
     /// <summary>No checksum covers epochs, but they never decrease. So one that doesn't lie between its neighbours is damaged.</summary>
     public static bool IsOutOfLine(int before, int epoch, int next) =>
         next >= Math.Max(0, before) && (epoch < before || epoch > next);

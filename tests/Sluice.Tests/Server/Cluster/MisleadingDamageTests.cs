@@ -1,5 +1,3 @@
-using System.Text;
-using Sluice.Metadata;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
@@ -7,17 +5,16 @@ using Sluice.Protocol.Records;
 using Sluice.Stepped;
 using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Damage;
-using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
 using Xunit;
 using static Sluice.Tests.Server.Cluster.DamagedCluster;
+using static Sluice.Tests.Server.Cluster.DamageScenes;
 
 namespace Sluice.Tests.Server.Cluster;
 
-/// <summary>Kafka's files have no checksums for offsets and leader epochs. A wrong one is not believed.</summary>
+/// <summary>Kafka's files have no checksums for offsets. A wrong one is not believed.</summary>
 public sealed class MisleadingDamageTests
 {
-    private const string Epochs = $"{Folder}/{LeaderEpochCheckpointFile.Name}";
     private const string Starts = $"/data/{OffsetCheckpointFile.LogStartName}";
 
     [Theory]
@@ -37,97 +34,6 @@ public sealed class MisleadingDamageTests
         });
 
         Assert.Equal((start, hasOtherRun ? 0 : 1), (Replica(only).LogStartOffset, cluster.CountLines("its checksum is wrong")));
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_lost_segment_comes_back_although_the_checkpoint_of_leader_epochs_is_lost_or_wrong(bool isLost)
-    {
-        DamagedCluster cluster = WriteInTwoEpochs();
-        SteppedMember harmed = cluster.Replicas[0];
-
-        cluster.Restart(harmed, () =>
-        {
-            DeleteSegment(harmed, 5);
-            if (isLost) harmed.Disk.DeleteFile(Epochs);
-            else Replace(harmed, Epochs, " 7\n", " 6\n");
-        });
-
-        cluster.WaitUntilSound();
-        AssertEqual(cluster);
-    }
-
-    [Fact]
-    public void An_epoch_that_only_unflushed_batches_show_does_not_begin_in_a_lost_segment()
-    {
-        var cluster = new DamagedCluster();
-        cluster.Write(10);
-        cluster.Roll();
-        SteppedMember harmed = cluster.Replicas[2];
-        cluster.Restart(harmed, static () => { });
-        cluster.Restart(cluster.Leader(), static () => { });
-        cluster.WaitUntilSound();
-        cluster.Write(1);
-
-        harmed.Kill();
-        DeleteSegment(harmed, 5);
-        harmed.Disk.DeleteFile(Epochs);
-        cluster.Start(harmed);
-
-        cluster.WaitUntilSound();
-        AssertEqual(cluster);
-    }
-
-    [Fact]
-    public void A_recovery_without_a_checkpoint_takes_no_leader_epoch_from_a_damaged_first_batch()
-    {
-        var cluster = new DamagedCluster();
-        cluster.Write(4);
-        SteppedMember harmed = cluster.Replicas[1];
-        harmed.Kill();
-        harmed.Disk.DeleteFile(Epochs);
-        harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}");
-        Flip(harmed, 0, position: 14);
-
-        cluster.Start(harmed);
-
-        cluster.WaitUntilSound();
-        AssertEqual(cluster);
-    }
-
-    [Fact]
-    public void A_recovery_does_not_guess_the_damaged_epoch_of_a_batch_between_two_epochs()
-    {
-        var cluster = new DamagedCluster();
-        cluster.Write(6);
-        cluster.Restart(cluster.Leader(), static () => { });
-        cluster.WaitUntilSound();
-        SteppedMember harmed = cluster.Replicas.First(one => one != cluster.Leader());
-        byte[] oldEpochs = AtomicFile.Read(harmed.Disk, Epochs)!;
-        cluster.Write(3);
-
-        harmed.Kill();
-        AtomicFile.Write(harmed.Disk, Epochs, oldEpochs);
-        Flip(harmed, 6, position: 15, bit: 3);
-        cluster.Start(harmed);
-
-        cluster.WaitUntilSound();
-        AssertEqual(cluster);
-    }
-
-    [Fact]
-    public void A_recovery_takes_no_leader_epoch_from_one_damaged_batch()
-    {
-        DamagedCluster cluster = WriteInTwoEpochs();
-        SteppedMember harmed = cluster.Replicas[0];
-
-        harmed.Kill();
-        Flip(harmed, 16, position: 15, bit: 3);
-        cluster.Start(harmed);
-
-        cluster.WaitUntilSound();
-        AssertEqual(cluster);
     }
 
     [Fact]
@@ -237,36 +143,6 @@ public sealed class MisleadingDamageTests
     }
 
     [Fact]
-    public void Two_wrong_epochs_in_a_row_are_not_taken_for_those_of_restored_metadata()
-    {
-        var cluster = new DamagedCluster();
-        cluster.Write(18);
-        SteppedMember harmed = cluster.Leader();
-        Flip(harmed, 6, position: 15, bit: 3);
-        Flip(harmed, 7, position: 15, bit: 3);
-
-        using (SegmentCheck check = Replica(harmed).Log!.BeginCheck(5)!) check.Step(int.MaxValue);
-
-        cluster.WaitUntilSound();
-        AssertEqual(cluster);
-    }
-
-    [Fact]
-    public void A_follower_copies_records_again_whose_epoch_is_later_than_that_of_its_leader()
-    {
-        var cluster = new DamagedCluster();
-        cluster.Write(3);
-        SteppedMember harmed = cluster.Replicas[1];
-        harmed.Kill();
-        Flip(harmed, 2, position: 12, bit: 1);
-
-        cluster.Start(harmed);
-
-        cluster.WaitUntilSound();
-        AssertEqual(cluster);
-    }
-
-    [Fact]
     public void A_wrong_offset_does_not_explain_why_the_next_segment_is_missing()
     {
         var cluster = new DamagedCluster();
@@ -279,38 +155,6 @@ public sealed class MisleadingDamageTests
             DeleteSegment(harmed, 10);
         });
 
-        cluster.WaitUntilSound();
-        AssertEqual(cluster);
-    }
-
-    [Fact]
-    public void The_epochs_of_records_that_were_lost_with_everything_else_come_back_with_them()
-    {
-        var cluster = new DamagedCluster();
-        cluster.Write(4);
-        cluster.Pass(6000);
-        SteppedMember harmed = cluster.Replicas[1];
-        harmed.Kill();
-        DeleteSegment(harmed, 0);
-        harmed.Disk.DeleteFile(Epochs);
-        harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}");
-
-        cluster.Start(harmed);
-
-        cluster.WaitUntilSound();
-        AssertEqual(cluster);
-    }
-
-    [Fact]
-    public void Compaction_does_not_copy_a_wrong_epoch()
-    {
-        var cluster = new DamagedCluster(configs: [("cleanup.policy", "compact"), ("min.cleanable.dirty.ratio", "0")]);
-        for (int i = 0; i < 4; i++) cluster.WriteWithKey();
-        Flip(cluster.Replicas[1], 1, position: 15, bit: 3);
-
-        cluster.Roll();
-
-        cluster.WaitFor(() => cluster.CountLines("Found damage") > 0);
         cluster.WaitUntilSound();
         AssertEqual(cluster);
     }
@@ -489,16 +333,6 @@ public sealed class MisleadingDamageTests
         Assert.Null(harmed.Failure);
     }
 
-    private static DamagedCluster WriteInTwoEpochs()
-    {
-        var cluster = new DamagedCluster();
-        cluster.Write(7);
-        cluster.Restart(cluster.Leader(), static () => { });
-        cluster.WaitUntilSound();
-        cluster.Write(11);
-        return cluster;
-    }
-
     private static void WriteMarker(SteppedMember leader, TransactionRequests producer, bool isCommit) =>
         leader.Connect().Call<WriteTxnMarkersResponse>(ApiKey.WriteTxnMarkers, 1, new WriteTxnMarkersRequest
         {
@@ -511,29 +345,4 @@ public sealed class MisleadingDamageTests
                 },
             ],
         });
-
-    private static void Replace(SteppedMember member, string path, string old, string changed)
-    {
-        string text = Encoding.ASCII.GetString(AtomicFile.Read(member.Disk, path)!);
-        Assert.Contains(old, text, StringComparison.Ordinal);
-        AtomicFile.Write(member.Disk, path, Encoding.ASCII.GetBytes(text.Replace(old, changed, StringComparison.Ordinal)));
-    }
-
-    private static void AssertEqual(DamagedCluster cluster)
-    {
-        foreach (SteppedMember member in cluster.Replicas)
-        {
-            Assert.Equal(Describe(cluster.Leader()), Describe(member));
-            cluster.AssertServesAll(member);
-        }
-    }
-
-    private static List<(string Batch, int Epoch)> Describe(SteppedMember member)
-    {
-        List<(string, int)> batches = [];
-        PartitionLog log = Replica(member).Log!;
-        using LogReplay replay = log.Replay();
-        while (replay.MoveNext()) batches.Add((Convert.ToHexString(replay.Batch), log.EpochAt(batches.Count)));
-        return batches;
-    }
 }

@@ -1,0 +1,183 @@
+using Sluice.Stepped;
+using Sluice.Storage.Checkpoints;
+using Sluice.Storage.Damage;
+using Xunit;
+using static Sluice.Tests.Server.Cluster.DamagedCluster;
+using static Sluice.Tests.Server.Cluster.DamageScenes;
+
+namespace Sluice.Tests.Server.Cluster;
+
+/// <summary>Kafka's files have no checksums for leader epochs. A wrong one is not believed.</summary>
+public sealed class DamagedEpochTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_lost_segment_comes_back_although_the_checkpoint_of_leader_epochs_is_lost_or_wrong(bool isLost)
+    {
+        DamagedCluster cluster = WriteInTwoEpochs();
+        SteppedMember harmed = cluster.Replicas[0];
+
+        cluster.Restart(harmed, () =>
+        {
+            DeleteSegment(harmed, 5);
+            if (isLost) harmed.Disk.DeleteFile(Epochs);
+            else Replace(harmed, Epochs, " 7\n", " 6\n");
+        });
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void An_epoch_that_only_unflushed_batches_show_does_not_begin_in_a_lost_segment()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(10);
+        cluster.Roll();
+        SteppedMember harmed = cluster.Replicas[2];
+        cluster.Restart(harmed, static () => { });
+        cluster.Restart(cluster.Leader(), static () => { });
+        cluster.WaitUntilSound();
+        cluster.Write(1);
+
+        harmed.Kill();
+        DeleteSegment(harmed, 5);
+        harmed.Disk.DeleteFile(Epochs);
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void A_recovery_without_a_checkpoint_takes_no_leader_epoch_from_a_damaged_first_batch()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(4);
+        SteppedMember harmed = cluster.Replicas[1];
+        harmed.Kill();
+        harmed.Disk.DeleteFile(Epochs);
+        harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}");
+        Flip(harmed, 0, position: 14);
+
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void A_recovery_does_not_guess_the_damaged_epoch_of_a_batch_between_two_epochs()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(6);
+        cluster.Restart(cluster.Leader(), static () => { });
+        cluster.WaitUntilSound();
+        SteppedMember harmed = cluster.Replicas.First(one => one != cluster.Leader());
+        byte[] oldEpochs = AtomicFile.Read(harmed.Disk, Epochs)!;
+        cluster.Write(3);
+
+        harmed.Kill();
+        AtomicFile.Write(harmed.Disk, Epochs, oldEpochs);
+        Flip(harmed, 6, position: 15, bit: 3);
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void An_epoch_that_began_in_a_damaged_batch_gets_its_start_back()
+    {
+        DamagedCluster cluster = WriteInTwoEpochs();
+        SteppedMember harmed = cluster.Replicas.First(one => one != cluster.Leader());
+
+        cluster.Restart(harmed, () =>
+        {
+            harmed.Disk.DeleteFile(Epochs);
+            harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}");
+            Flip(harmed, 7, position: 9);
+        });
+        using (SegmentCheck check = Replica(harmed).Log!.BeginCheck(5)!) check.Step(int.MaxValue);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void A_recovery_takes_no_leader_epoch_from_one_damaged_batch()
+    {
+        DamagedCluster cluster = WriteInTwoEpochs();
+        SteppedMember harmed = cluster.Replicas[0];
+
+        harmed.Kill();
+        Flip(harmed, 16, position: 15, bit: 3);
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void Two_wrong_epochs_in_a_row_are_not_taken_for_those_of_restored_metadata()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(18);
+        SteppedMember harmed = cluster.Leader();
+        Flip(harmed, 6, position: 15, bit: 3);
+        Flip(harmed, 7, position: 15, bit: 3);
+
+        using (SegmentCheck check = Replica(harmed).Log!.BeginCheck(5)!) check.Step(int.MaxValue);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void A_follower_copies_records_again_whose_epoch_is_later_than_that_of_its_leader()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(3);
+        SteppedMember harmed = cluster.Replicas[1];
+        harmed.Kill();
+        Flip(harmed, 2, position: 12, bit: 1);
+
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void The_epochs_of_records_that_were_lost_with_everything_else_come_back_with_them()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(4);
+        cluster.Pass(6000);
+        SteppedMember harmed = cluster.Replicas[1];
+        harmed.Kill();
+        DeleteSegment(harmed, 0);
+        harmed.Disk.DeleteFile(Epochs);
+        harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}");
+
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void Compaction_does_not_copy_a_wrong_epoch()
+    {
+        var cluster = new DamagedCluster(configs: [("cleanup.policy", "compact"), ("min.cleanable.dirty.ratio", "0")]);
+        for (int i = 0; i < 4; i++) cluster.WriteWithKey();
+        Flip(cluster.Replicas[1], 1, position: 15, bit: 3);
+
+        cluster.Roll();
+
+        cluster.WaitFor(() => cluster.CountLines("Found damage") > 0);
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+}
