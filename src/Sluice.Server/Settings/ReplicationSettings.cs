@@ -10,7 +10,7 @@ public sealed record ReplicationSettings
     public bool GrowsPartitionBytes { get; init; }
 
     /// <summary>
-    /// <c>replica.socket.receive.buffer.bytes</c>, or -1 if it is not set. Kafka's default would keep the system from tuning the buffer.
+    /// <c>replica.socket.receive.buffer.bytes</c>, or -1 for Kafka's default, which would keep the system from tuning the buffer.
     /// </summary>
     public int ReceiveBufferBytes { get; init; } = -1;
 
@@ -42,8 +42,7 @@ public sealed record ReplicationSettings
     {
         PartitionMaxBytes = settings.Int("replica.fetch.max.bytes"),
         GrowsPartitionBytes = !settings.IsSet("replica.fetch.max.bytes"),
-        ReceiveBufferBytes =
-            settings.IsSet("replica.socket.receive.buffer.bytes") ? settings.Int("replica.socket.receive.buffer.bytes") : -1,
+        ReceiveBufferBytes = settings.Int("replica.socket.receive.buffer.bytes") is var bytes and not 65536 ? bytes : -1,
         ResponseMaxBytes = settings.Int("replica.fetch.response.max.bytes"),
         MinBytes = settings.Int("replica.fetch.min.bytes"),
         MaxWaitMs = settings.Int("replica.fetch.wait.max.ms"),

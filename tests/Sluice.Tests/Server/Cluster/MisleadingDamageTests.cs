@@ -1,3 +1,4 @@
+using Sluice.Metadata;
 using Sluice.Protocol;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Messages;
