@@ -106,6 +106,7 @@ internal sealed class ConsumerSpans(ConsumerSettings settings, ClientRuntime run
         var tags = new TagList
         {
             { SemanticNames.SystemName, SemanticNames.Kafka },
+            { SemanticNames.EarlierSystemName, SemanticNames.Kafka },
             { SemanticNames.Operation, operation },
             { SemanticNames.OperationType, type },
             { SemanticNames.ClientId, settings.ClientId },

@@ -64,6 +64,7 @@ internal sealed class ProducerSpans(ClientRuntime runtime, ClusterMetadata metad
         var tags = new TagList
         {
             { SemanticNames.SystemName, SemanticNames.Kafka },
+            { SemanticNames.EarlierSystemName, SemanticNames.Kafka },
             { SemanticNames.Operation, operation },
             { SemanticNames.OperationType, operation },
             { SemanticNames.Topic, record.Topic },

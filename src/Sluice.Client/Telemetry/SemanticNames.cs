@@ -4,6 +4,7 @@ namespace Sluice.Telemetry;
 internal static class SemanticNames
 {
     public const string SystemName = "messaging.system.name";
+    public const string EarlierSystemName = "messaging.system"; // the earlier name, by which exporters know the spans of messaging
     public const string Kafka = "kafka"; // the only system
     public const string Operation = "messaging.operation.name";
     public const string OperationType = "messaging.operation.type";

@@ -97,6 +97,7 @@ internal static class ListenerTelemetry
         TagList tags = TagsOf(runtime, job);
         RecordFacts first = job.Run[job.Start];
         Job[] jobs = [job, .. job.Companions];
+        tags.Add("messaging.system", "kafka"); // the earlier name, by which exporters know the spans of messaging
         if (isBatch) tags.Add("messaging.batch.message_count", jobs.Sum(static one => one.Size));
         else tags.Add("kafka.offset", first.Offset);
         if (!isBatch && first.IsTombstone) tags.Add("kafka.message.tombstone", true);

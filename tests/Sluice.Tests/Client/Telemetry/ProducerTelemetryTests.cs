@@ -97,6 +97,7 @@ public sealed class ProducerTelemetryTests : IAsyncDisposable
         Activity span = Assert.Single(listener.Spans);
         Assert.Equal(("send topic", ActivityKind.Producer), (span.OperationName, span.Kind));
         Assert.Equal("kafka", span.GetTagItem("messaging.system.name"));
+        Assert.Equal("kafka", span.GetTagItem("messaging.system"));
         Assert.Equal("0", span.GetTagItem("messaging.destination.partition.id"));
         Assert.Equal(5L, span.GetTagItem("kafka.offset"));
         Assert.Equal(["source", "traceparent"], FindSentHeaders().Select(static header => header.Key));
