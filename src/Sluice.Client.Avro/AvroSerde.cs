@@ -8,21 +8,20 @@ using Avro.Specific;
 namespace Sluice;
 
 /// <summary>
-/// Writes and reads classes that were generated from an Avro schema, and <see cref="GenericRecord"/>s. The bytes are those of Confluent's
-/// serializers.
+/// Writes and reads classes that were generated from an Avro schema, <see cref="GenericRecord"/>s, and the primitive types string, byte[],
+/// bool, int, long, float and double. The bytes are those of Confluent's serializers.
 /// </summary>
 /// <example><code>
 /// var orders = new AvroSerde&lt;Order&gt;(registry);
 /// </code></example>
 public sealed class AvroSerde<T> : SchemaSerde<T>
-    where T : class
 {
     /// <summary>The largest buffer that is kept for the next record, so that one large record doesn't occupy memory for ever.</summary>
     private const int MaxKeptBytes = 1 << 20;
 
     private readonly Schema? _schema;
     private readonly GenericWriter<T>? _writer;
-    private readonly ConcurrentDictionary<int, Reader> _readers = new();
+    private readonly ConcurrentDictionary<RegistrySchema, AvroReader<T>> _readers = new(ReferenceEqualityComparer.Instance);
 
     // A buffer that no thread uses at the moment.
     private MemoryStream? _spare;
@@ -34,18 +33,18 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
     /// <param name="options">How the ID of the schema is found.</param>
     public AvroSerde(SchemaRegistryClient registry, Schema? schema = null, SchemaSerdeOptions? options = null) : base(registry, options)
     {
-        if (IsGeneric)
+        _schema = IsGeneric ? schema : AvroSchemas.FindPrimitive(typeof(T));
+        if (IsGeneric || _schema is not null)
         {
-            _schema = schema;
-            if (schema is not null) _writer = new GenericWriter<T>(schema);
+            if (_schema is not null) _writer = new GenericWriter<T>(_schema);
             return;
         }
-        if (!typeof(ISpecificRecord).IsAssignableFrom(typeof(T)))
+        if (typeof(T).IsAbstract || !typeof(ISpecificRecord).IsAssignableFrom(typeof(T)))
         {
             throw new InvalidOperationException(
-                $"{typeof(T)} is neither a GenericRecord nor a class that was generated from an Avro schema. Generate one with avrogen.");
+                $"{typeof(T)} is no GenericRecord, primitive type or class from an Avro schema. Generate one with avrogen.");
         }
-        _schema = ((ISpecificRecord)Activator.CreateInstance<T>()).Schema;
+        _schema = ((ISpecificRecord)Activator.CreateInstance<T>()!).Schema;
         _writer = new SpecificWriter<T>(_schema);
     }
 
@@ -59,18 +58,30 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
     protected override Task<RegistrySchema> GetSchemaAsync() =>
         Task.FromResult(new RegistrySchema(KnownSchema.ToString(), SchemaFormat.Avro));
 
-    protected override bool Fits(RegistrySchema latest)
+    protected override bool Fits(RegistrySchema latest) => FindPrefix(latest) is [];
+
+    /// <summary>A topic with several types has a union of them as its schema.</summary>
+    protected override byte[]? FindPrefix(RegistrySchema latest)
     {
-        if (latest.Format != SchemaFormat.Avro) return false;
-        Schema other = Schema.Parse(latest.Text);
-        // The parsing form has no comments and default values, on which the bytes don't depend. But it also lacks what logical types are
-        // based on, such as int or long. If these differ, one schema can't read the other.
-        return SchemaNormalization.ToParsingForm(other) == SchemaNormalization.ToParsingForm(KnownSchema)
-            && other.CanRead(KnownSchema) && KnownSchema.CanRead(other);
+        if (latest.Format != SchemaFormat.Avro) return null;
+        Schema other = AvroSchemas.Parse(latest);
+        if (AvroSchemas.HaveSameBytes(other, KnownSchema)) return [];
+        // Bytes lack their length here, which they would need in a union.
+        if (other is not UnionSchema union || KnownSchema.Tag == Schema.Type.Bytes) return null;
+        int branch = union.Schemas.ToList().FindIndex(one => AvroSchemas.HaveSameBytes(one, KnownSchema));
+        if (branch < 0) return null;
+        var prefix = new MemoryStream();
+        new BinaryEncoder(prefix).WriteUnionIndex(branch);
+        return prefix.ToArray();
     }
 
     protected override void Write(T data, IBufferWriter<byte> writer)
     {
+        if (data is byte[] bytes)
+        {
+            writer.Write(bytes); // without Avro's length, as Confluent's serializers do
+            return;
+        }
         MemoryStream buffer = Interlocked.Exchange(ref _spare, null) ?? new MemoryStream();
         _writer!.Write(data, new BinaryEncoder(buffer)); // a serde without a schema can't be prepared
         writer.Write(buffer.GetBuffer().AsSpan(0, (int)buffer.Length));
@@ -79,19 +90,13 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
         _spare = buffer;
     }
 
-    protected override T Read(ReadOnlySpan<byte> data, int schemaId)
+    protected override T Read(ReadOnlySpan<byte> data, int schemaId) => Read(data, new WriterSchemaId(schemaId), default);
+
+    /// <inheritdoc/>
+    protected override T Read(ReadOnlySpan<byte> data, WriterSchemaId id, SerializationContext context)
     {
-        if (!_readers.TryGetValue(schemaId, out Reader? reader))
-            reader = _readers.GetOrAdd(schemaId, CreateReader(Schema.Parse(GetWriterSchema(schemaId).Text)));
-        var bytes = new MemoryStream(data.ToArray());
-        AvroLimits.Check(reader.Written, bytes);
-        // Without an object to fill, Avro would look for a class with the full name of the schema.
-        T? empty = IsGeneric ? null : Activator.CreateInstance<T>();
-        return reader.Read(empty!, new BinaryDecoder(bytes));
+        RegistrySchema written = GetWriterSchema(id, context);
+        if (written.Format != SchemaFormat.Avro) throw new FormatException($"Its schema, with the ID {id}, is {written.Format}, not Avro.");
+        return _readers.GetOrAdd(written, static (text, own) => new AvroReader<T>(AvroSchemas.Parse(text), own), _schema).Read(data);
     }
-
-    private Reader CreateReader(Schema written) =>
-        new(written, IsGeneric ? new GenericReader<T>(written, _schema ?? written).Read : new SpecificReader<T>(written, _schema).Read);
-
-    private sealed record Reader(Schema Written, Func<T, Decoder, T> Read);
 }

@@ -22,7 +22,7 @@ public sealed class JsonSchemaSerde<T> : SchemaSerde<T>
         "Apps that are trimmed or compiled ahead of time must pass a JsonTypeInfo from a JsonSerializerContext.";
 
     private readonly JsonTypeInfo<T> _type;
-    private readonly JsonWriterOptions _format;
+    private readonly ISerde<T> _json;
 
     /// <summary>Writes JSON with the web defaults of System.Text.Json, as Java's serializers do: names begin with a small letter.</summary>
     [RequiresUnreferencedCode(NeedsReflection)]
@@ -38,32 +38,42 @@ public sealed class JsonSchemaSerde<T> : SchemaSerde<T>
     {
         ArgumentNullException.ThrowIfNull(type);
         _type = type;
-        _format = new JsonWriterOptions { Encoder = type.Options.Encoder, SkipValidation = true };
+        _json = SerdeRegistry.CreateJson(type);
     }
 
     protected override string RecordName => typeof(T).Name;
 
     protected override Task<RegistrySchema> GetSchemaAsync()
     {
-        var strict = new JsonSerializerOptions(_type.Options)
+        JsonNode schema;
+        try
         {
-            // With the web defaults, the schema would allow texts instead of numbers.
-            NumberHandling = JsonNumberHandling.Strict,
-            // The registry lets a property be added only if the schema before allowed no others.
-            UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-        };
-        JsonNode schema = strict.GetJsonSchemaAsNode(typeof(T), new JsonSchemaExporterOptions { TreatNullObliviousAsNonNullable = true });
+            schema = Describe(withFields: true);
+        }
+        catch (InvalidOperationException)
+        {
+            schema = Describe(withFields: false); // a field has the name of a property, and so isn't written
+        }
         schema["title"] = RecordName;
         return Task.FromResult(new RegistrySchema(schema.ToJsonString(), SchemaFormat.Json));
     }
 
     protected override bool Fits(RegistrySchema latest) => latest.Format == SchemaFormat.Json;
 
-    protected override void Write(T data, IBufferWriter<byte> writer)
-    {
-        using var json = new Utf8JsonWriter(writer, _format);
-        JsonSerializer.Serialize(json, data, _type);
-    }
+    protected override void Write(T data, IBufferWriter<byte> writer) => _json.Serialize(data, writer, default);
 
-    protected override T Read(ReadOnlySpan<byte> data, int schemaId) => JsonSerializer.Deserialize(data, _type)!;
+    protected override T Read(ReadOnlySpan<byte> data, int schemaId) => _json.Deserialize(data, isNull: false, default);
+
+    private JsonNode Describe(bool withFields)
+    {
+        var strict = new JsonSerializerOptions(_type.Options)
+        {
+            IncludeFields = withFields,
+            // With the web defaults, the schema would allow texts instead of numbers.
+            NumberHandling = JsonNumberHandling.Strict,
+            // The registry lets a property be added only if the schema before allowed no others.
+            UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+        };
+        return strict.GetJsonSchemaAsNode(typeof(T), new JsonSchemaExporterOptions { TreatNullObliviousAsNonNullable = true });
+    }
 }

@@ -24,20 +24,22 @@ public sealed class ProtobufSerde<T> : SchemaSerde<T>
 
     protected override string RecordName => _type.FullName;
 
+    /// <inheritdoc/>
+    protected override ReadOnlyMemory<byte> TypeIndexes => _indexes;
+
+    /// <inheritdoc/>
+    protected override int MeasureTypeIndexes(ReadOnlySpan<byte> data) => MessageIndexes.SizeOf(data);
+
     protected override Task<RegistrySchema> GetSchemaAsync() => ProtoFiles.DescribeAsync(_type.File, FindAsync);
 
     protected override bool Fits(RegistrySchema latest) => latest.Format == SchemaFormat.Protobuf;
 
     protected override void Write(T data, IBufferWriter<byte> writer)
     {
-        writer.Write(_indexes);
         if (_usesSpans) data.WriteTo(writer);
         else writer.Write(data.ToByteArray());
     }
 
-    protected override T Read(ReadOnlySpan<byte> data, int schemaId)
-    {
-        ReadOnlySpan<byte> message = data[MessageIndexes.SizeOf(data)..];
-        return _usesSpans ? _parser.ParseFrom(message) : _parser.ParseFrom(message.ToArray());
-    }
+    protected override T Read(ReadOnlySpan<byte> data, int schemaId) =>
+        _usesSpans ? _parser.ParseFrom(data) : _parser.ParseFrom(data.ToArray());
 }

@@ -8,6 +8,12 @@ public sealed record RegistrySchema(string Text, SchemaFormat Format)
     /// <summary>Other schemas that this one uses.</summary>
     public IReadOnlyList<SchemaReference> References { get; init; } = [];
 
+    /// <summary>
+    /// The schemas that the <see cref="References"/> name, in their order. The client loads them for Avro, unless the registry has put
+    /// them into the text.
+    /// </summary>
+    public IReadOnlyList<RegistrySchema> Referenced { get; init; } = [];
+
     /// <summary>True if the registry shall normalize the schema before it stores or looks for it.</summary>
     internal bool Normalize { get; init; }
 

@@ -12,7 +12,7 @@ namespace Sluice;
 public sealed class SchemaRegistryClient : IDisposable
 {
     private readonly RegistryHttp _http;
-    private readonly ResponseCache<int, RegistrySchema> _schemas;
+    private readonly ResponseCache<(WriterSchemaId Id, string? Subject), RegistrySchema> _schemas;
 
     /// <param name="url">The address, such as http://localhost:8081. If there are several servers, commas separate them.</param>
     /// <param name="options">User, password and time limits.</param>
@@ -20,31 +20,19 @@ public sealed class SchemaRegistryClient : IDisposable
     {
         ArgumentNullException.ThrowIfNull(url);
         _http = new RegistryHttp(url, options ?? new SchemaRegistryOptions());
-        _schemas = new ResponseCache<int, RegistrySchema>(LoadSchemaAsync);
+        _schemas = new(key => LoadSchemaAsync(key.Id, key.Subject));
     }
 
     /// <summary>Makes a schema the latest version of a subject, unless the subject has it already. Returns its ID.</summary>
     /// <exception cref="SchemaRegistryException">The schema isn't compatible with earlier ones, or something else failed.</exception>
-    public async Task<int> RegisterAsync(string subject, RegistrySchema schema, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(schema);
-        var request = new RegistryRequest(
-            $"register a schema of \"{subject}\"", $"{PathOf(subject)}/versions{QueryOf(schema)}", SchemaMessage.From(schema))
-        { Subject = subject };
-        return (await _http.SendAsync(request, cancellationToken).ConfigureAwait(false)).Id;
-    }
+    public async Task<int> RegisterAsync(string subject, RegistrySchema schema, CancellationToken cancellationToken = default) =>
+        (await PostVersionAsync(subject, schema, cancellationToken).ConfigureAwait(false)).Id;
 
     /// <summary>Finds the ID and the version that a schema has in a subject.</summary>
     /// <exception cref="SchemaRegistryException">The subject doesn't have the schema, or something else failed.</exception>
     public async Task<RegisteredSchema> FindAsync(string subject, RegistrySchema schema, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(schema);
-        var request = new RegistryRequest($"find a schema of \"{subject}\"", PathOf(subject) + QueryOf(schema), SchemaMessage.From(schema))
-        {
-            Subject = subject,
-            AdviceIfMissing = "Register the schema first, or use SchemaLookup.Latest if the registry has one that says the same.",
-        };
-        SchemaMessage response = await _http.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        SchemaMessage response = await FindVersionAsync(subject, schema, cancellationToken).ConfigureAwait(false);
         return new RegisteredSchema(response.Id, response.Version, schema);
     }
 
@@ -52,22 +40,26 @@ public sealed class SchemaRegistryClient : IDisposable
     /// <exception cref="SchemaRegistryException">There is no such subject, or something else failed.</exception>
     public async Task<RegisteredSchema> GetLatestAsync(string subject, CancellationToken cancellationToken = default)
     {
-        var request = new RegistryRequest($"get the latest schema of \"{subject}\"", $"{PathOf(subject)}/versions/latest")
-        {
-            Subject = subject,
-            AdviceIfMissing = "Register a schema first, or check the SubjectNameStrategy.",
-        };
-        SchemaMessage response = await _http.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        SchemaMessage response = await GetLatestVersionAsync(subject, cancellationToken).ConfigureAwait(false);
         return new RegisteredSchema(response.Id, response.Version, response.ToSchema());
     }
 
-    /// <summary>Returns the schema with an ID. The client remembers it, because it never changes.</summary>
+    /// <summary>Returns the schema with an ID in the default context. The client remembers it, because it never changes.</summary>
     /// <exception cref="SchemaRegistryException">There is no such schema, or something else failed.</exception>
     public Task<RegistrySchema> GetSchemaAsync(int id, CancellationToken cancellationToken = default) =>
-        _schemas.GetAsync(id, cancellationToken);
+        GetSchemaAsync(new WriterSchemaId(id), subject: null, cancellationToken);
 
-    /// <summary>Returns the schema with an ID if the client remembers it. Doesn't ask the registry.</summary>
-    public bool TryGetSchema(int id, [NotNullWhen(true)] out RegistrySchema? schema) => _schemas.TryGet(id, out schema);
+    /// <summary>Returns the schema that a record names. The client remembers it, because it never changes.</summary>
+    /// <param name="id">The ID or the GUID.</param>
+    /// <param name="subject">The subject of the record's topic, by which the registry chooses among its contexts, or null.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="SchemaRegistryException">There is no such schema, or something else failed.</exception>
+    public Task<RegistrySchema> GetSchemaAsync(WriterSchemaId id, string? subject, CancellationToken cancellationToken = default) =>
+        _schemas.GetAsync((id, id.Guid is null ? subject : null), cancellationToken);
+
+    /// <summary>Returns the schema with an ID in the default context if the client remembers it. Doesn't ask the registry.</summary>
+    public bool TryGetSchema(int id, [NotNullWhen(true)] out RegistrySchema? schema) =>
+        _schemas.TryGet((new WriterSchemaId(id), null), out schema);
 
     /// <summary>Makes any other call of the registry's API, with the same login and repetitions. Returns the response's body.</summary>
     /// <param name="method">The method. The call must be harmless if it is repeated.</param>
@@ -83,20 +75,79 @@ public sealed class SchemaRegistryClient : IDisposable
 
     public void Dispose() => _http.Dispose();
 
+    internal Task<SchemaMessage> PostVersionAsync(string subject, RegistrySchema schema, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(schema);
+        var request = new RegistryRequest(
+            $"register a schema of \"{subject}\"", $"{PathOf(subject)}/versions{QueryOf(schema)}", SchemaMessage.From(schema))
+        { Subject = subject };
+        return _http.SendAsync(request, cancellationToken);
+    }
+
+    internal Task<SchemaMessage> FindVersionAsync(string subject, RegistrySchema schema, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(schema);
+        var request = new RegistryRequest($"find a schema of \"{subject}\"", PathOf(subject) + QueryOf(schema), SchemaMessage.From(schema))
+        {
+            Subject = subject,
+            AdviceIfMissing = "Register the schema first, or use SchemaLookup.Latest if the registry has one that says the same.",
+        };
+        return _http.SendAsync(request, cancellationToken);
+    }
+
+    internal Task<SchemaMessage> GetLatestVersionAsync(string subject, CancellationToken cancellationToken = default) => _http.SendAsync(
+        new RegistryRequest($"get the latest schema of \"{subject}\"", $"{PathOf(subject)}/versions/latest")
+        {
+            Subject = subject,
+            AdviceIfMissing = "Register a schema first, or check the SubjectNameStrategy.",
+        },
+        cancellationToken);
+
+    /// <summary>Returns the schema of a response with those that it uses.</summary>
+    internal Task<RegistrySchema> CompleteAsync(SchemaMessage response, string? subject) =>
+        new AvroReferences(_http, CancellationToken.None).FollowAsync(response.ToSchema(), response.Subject ?? subject);
+
     private static string PathOf(string subject) => $"subjects/{Uri.EscapeDataString(subject)}";
 
     private static string QueryOf(RegistrySchema schema) => schema.Normalize ? "?normalize=true" : "";
 
-    private async Task<RegistrySchema> LoadSchemaAsync(int id)
+    private async Task<RegistrySchema> LoadSchemaAsync(WriterSchemaId id, string? subject)
     {
-        var request = new RegistryRequest($"get the schema with the ID {id}", $"schemas/ids/{id}")
+        string path = id.Guid is null ? $"schemas/ids/{id}" : $"schemas/guids/{id}";
+        if (subject is not null) path += $"?subject={Uri.EscapeDataString(subject)}";
+        var request = new RegistryRequest($"get the schema with the ID {id}", path)
         {
+            Subject = subject,
             AdviceIfMissing = "The record was probably written with another schema registry.",
         };
-        RegistrySchema schema = (await _http.SendAsync(request, CancellationToken.None).ConfigureAwait(false)).ToSchema();
-        if (schema.Format != SchemaFormat.Avro || schema.References.Count == 0) return schema;
-        // Avro's parser needs the schemas that this one uses in the same text.
-        request = request with { Path = $"{request.Path}?format=resolved" };
-        return (await _http.SendAsync(request, CancellationToken.None).ConfigureAwait(false)).ToSchema();
+        SchemaMessage response;
+        try
+        {
+            response = await _http.SendAsync(request, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (SchemaRegistryException failure) when (
+            subject is not null && !AvroReferences.HasContext(subject) && failure.RegistryCode is 40401 or 40403)
+        {
+            // Some registries look only among the versions of the subject, but records are also copied from other topics.
+            return await LoadSchemaAsync(id, subject: null).ConfigureAwait(false);
+        }
+        if (response.ToSchema() is not { Format: SchemaFormat.Avro, References.Count: > 0 }) return response.ToSchema();
+        request = request with { Path = $"{path}{(subject is null ? '?' : '&')}format=resolved", IsOptional = true };
+        return await TryResolveAsync(request, response).ConfigureAwait(false)
+            ?? await CompleteAsync(response, subject).ConfigureAwait(false);
+    }
+
+    /// <summary>Lets the registry put the schemas that one uses into its text. Returns null if it refuses or ignores that.</summary>
+    private async Task<RegistrySchema?> TryResolveAsync(RegistryRequest request, SchemaMessage unresolved)
+    {
+        try
+        {
+            SchemaMessage resolved = await _http.SendAsync(request, CancellationToken.None).ConfigureAwait(false);
+            return resolved.Schema == unresolved.Schema ? null : resolved.ToSchema();
+        }
+        catch (SchemaRegistryException)
+        {
+            return null;
+        }
     }
 }

@@ -9,11 +9,14 @@ public sealed class SchemaRegistryOptions
     /// <summary>The user's password. In Confluent Cloud, it is the API secret.</summary>
     public string? Password { get; set; }
 
-    /// <summary>
-    /// For so long, the client tries again if the registry can't be reached or is overloaded. A server that doesn't respond gets a third of
-    /// this time before the next one is asked.
-    /// </summary>
+    /// <summary>For so long, the client tries again if the registry can't be reached or is overloaded.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>
+    /// How long a server may take to respond. By default, that is the <see cref="Timeout"/>, but with several servers, each first gets only
+    /// a third of it. Every server is asked before the client gives up.
+    /// </summary>
+    public TimeSpan? RequestTimeout { get; set; }
 
     /// <summary>Sends the requests, for example with a client certificate. The client doesn't dispose it.</summary>
     public HttpMessageHandler? Handler { get; set; }

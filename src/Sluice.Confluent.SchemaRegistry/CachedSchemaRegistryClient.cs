@@ -37,7 +37,8 @@ public class CachedSchemaRegistryClient : ISchemaRegistryClient
         if (settings.Url is null) throw new ArgumentException("Set schema.registry.url.", nameof(config));
         MaxCachedSchemas = settings.MaxCachedSchemas ?? 1000;
         _login = new RegistryLogin(settings, authenticationHeaderValueProvider, proxy);
-        _client = new(settings.Url, new() { Handler = _login, Timeout = TimeSpan.FromMilliseconds(settings.RequestTimeoutMs ?? 30_000) });
+        var timeout = TimeSpan.FromMilliseconds(settings.RequestTimeoutMs ?? 30_000);
+        _client = new(settings.Url, new() { Handler = _login, Timeout = timeout, RequestTimeout = timeout });
     }
 
     public int MaxCachedSchemas { get; }
@@ -61,6 +62,10 @@ public class CachedSchemaRegistryClient : ISchemaRegistryClient
 
     public async Task<Schema> GetSchemaBySubjectAndIdAsync(string subject, int id, string format = null) =>
         (await RememberAsync($"schemas/ids/{id}{Query(("subject", subject), ("format", format))}").ConfigureAwait(false)).Schema;
+
+    /// <inheritdoc/>
+    public async Task<Schema> GetSchemaByGuidAsync(string guid, string format = null) =>
+        (await RememberAsync($"schemas/guids/{Uri.EscapeDataString(guid)}{Query(("format", format))}").ConfigureAwait(false)).Schema;
 
     public Task<RegisteredSchema> GetRegisteredSchemaAsync(string subject, int version, bool ignoreDeletedSchemas = true) => version < 0
         ? GetLatestSchemaAsync(subject)

@@ -23,6 +23,10 @@ public interface ISchemaRegistryClient : IDisposable
 
     Task<Schema> GetSchemaBySubjectAndIdAsync(string subject, int id, string format = null);
 
+    /// <summary>Returns the schema that a header of a record names.</summary>
+    Task<Schema> GetSchemaByGuidAsync(string guid, string format = null) =>
+        throw new NotSupportedException($"{GetType()} can't get a schema by its GUID. Implement {nameof(GetSchemaByGuidAsync)}.");
+
     Task<RegisteredSchema> GetRegisteredSchemaAsync(string subject, int version, bool ignoreDeletedSchemas = true);
 
     Task<RegisteredSchema> GetLatestSchemaAsync(string subject);

@@ -62,13 +62,13 @@ internal sealed class OutboxWriter(OutboxOptions options, SerdeRegistry serdes, 
 
     private async ValueTask<byte[]?> SerializeAsync<T>(T? data, SerializationContext context, CancellationToken cancellationToken)
     {
-        if (data is null) return null;
+        if (data is null && typeof(T) != typeof(Headers)) return null; // misplaced headers are refused, and make no tombstone
         for (int preparations = 0; ; preparations++)
         {
             try
             {
                 var bytes = new ArrayBufferWriter<byte>();
-                serdes.Get<T>().Serialize(data, bytes, context);
+                serdes.Get<T>().Serialize(data!, bytes, context);
                 return bytes.WrittenSpan.ToArray();
             }
             catch (NotReadyException missing) when (preparations < MaxPreparations)

@@ -5,6 +5,21 @@ namespace Sluice.Requests;
 /// <summary>The errors that have to do with schema registries.</summary>
 internal static class RegistryErrors
 {
+    private const int SchemaNotFound = 40403;
+
+    /// <summary>Only the registry's own code says that. A 404 without it may come from a proxy that has lost its route.</summary>
+    public static bool SaysNoSuchSchema(SchemaRegistryException failure) =>
+        failure is { StatusCode: HttpStatusCode.NotFound, RegistryCode: SchemaNotFound };
+
+    /// <summary>Returns the same failure for the reader of a record, who must not give the record up because of it.</summary>
+    public static SchemaRegistryException AsPassing(SchemaRegistryException failure) =>
+        new(failure.Error with { IsRetriable = true }, failure.InnerException)
+        {
+            Subject = failure.Subject,
+            StatusCode = failure.StatusCode,
+            RegistryCode = failure.RegistryCode,
+        };
+
     public static SchemaRegistryException Unreachable(RegistryRequest request, Uri server, Exception cause) => new(
         new Error(
             ErrorCode.NetworkException,
@@ -35,6 +50,8 @@ internal static class RegistryErrors
             HttpStatusCode.Unauthorized => (
                 ErrorCode.SaslAuthenticationFailed, "SLU7003", "Check UserName and Password in SchemaRegistryOptions."),
             HttpStatusCode.Forbidden => (ErrorCode.ClusterAuthorizationFailed, "SLU7004", "Give the user the right to do this."),
+            HttpStatusCode.NotFound when registryCode is null or 404 => (
+                ErrorCode.ResourceNotFound, "SLU7005", "Check the address of the registry, and any proxy in front of it."),
             HttpStatusCode.NotFound => (ErrorCode.ResourceNotFound, "SLU7005", request.AdviceIfMissing),
             HttpStatusCode.Conflict => (
                 ErrorCode.InvalidRecord, "SLU7006", "Make the schema compatible, or change the compatibility level of the subject."),
@@ -56,7 +73,7 @@ internal static class RegistryErrors
         new Error(
             ErrorCode.UnknownServerError,
             "SLU7009",
-            $"Cannot {request.Purpose}: {server.Authority} didn't respond with JSON. Is it the address of a schema registry?"),
+            $"Cannot {request.Purpose}: {server.Authority} didn't respond as a schema registry does. Is it the address of one?"),
         cause)
     {
         Subject = request.Subject,
@@ -80,7 +97,7 @@ internal static class RegistryErrors
             IsRetriable: true),
         prepare);
 
-    public static SchemaNotReadyException NotLoaded(int id, Func<CancellationToken, Task> load) => new(
+    public static SchemaNotReadyException NotLoaded(WriterSchemaId id, Func<CancellationToken, Task> load) => new(
         new Error(
             ErrorCode.ResourceNotFound,
             "SLU7012",
@@ -92,6 +109,23 @@ internal static class RegistryErrors
         ErrorCode.InvalidRecord,
         "SLU7013",
         $"A rule of \"{subject}\" says that records must be encrypted, which Sluice's serializers can't do. Use those of Confluent."))
+    {
+        Subject = subject,
+    };
+
+    public static SchemaRegistryException EndlessReferences(string? subject, int maxDepth) => new(new Error(
+        ErrorCode.InvalidRecord,
+        "SLU7014",
+        $"The references that lead to \"{subject}\" are more than {maxDepth} levels deep, or go in a circle. Correct the schemas."))
+    {
+        Subject = subject,
+    };
+
+    public static SchemaRegistryException NoGuid(string subject) => new(new Error(
+        ErrorCode.UnsupportedVersion,
+        "SLU7015",
+        $"The schema registry has no GUID for the schema of \"{subject}\", so a header can't name it. Write the ID before the data, or "
+            + "upgrade the registry."))
     {
         Subject = subject,
     };

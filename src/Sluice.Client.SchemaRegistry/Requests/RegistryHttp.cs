@@ -18,6 +18,7 @@ internal sealed class RegistryHttp : IDisposable
     private readonly HttpClient _http;
     private readonly TimeProvider _time;
     private readonly TimeSpan _limit;
+    private readonly TimeSpan? _requestLimit;
     private int _server; // the index of the one that is asked first
 
     public RegistryHttp(string url, SchemaRegistryOptions options)
@@ -25,6 +26,7 @@ internal sealed class RegistryHttp : IDisposable
         _servers = [.. url.Split(',', StringSplitOptions.TrimEntries).Select(ParseServer)];
         _time = options.TimeProvider;
         _limit = options.Timeout;
+        _requestLimit = options.RequestTimeout;
         _http = options.Handler is null
             ? new HttpClient(new SocketsHttpHandler
             {
@@ -41,22 +43,30 @@ internal sealed class RegistryHttp : IDisposable
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", credentials);
     }
 
-    public Task<SchemaMessage> SendAsync(RegistryRequest request, CancellationToken cancellationToken) =>
-        SendAsync(request, static body => JsonSerializer.Deserialize(body, RegistryJson.Default.SchemaMessage), cancellationToken);
+    /// <summary>Gets a schema, or posts one for its ID. JSON without these comes from something else than a registry.</summary>
+    public Task<SchemaMessage> SendAsync(RegistryRequest request, CancellationToken cancellationToken) => SendAsync(
+        request,
+        body => JsonSerializer.Deserialize(body, RegistryJson.Default.SchemaMessage) is { } response
+            && (request.Body is null ? response.Schema is not null : response.Id != 0) ? response : null,
+        cancellationToken);
 
     /// <exception cref="SchemaRegistryException">The registry refused the request, or no server responded in time.</exception>
     public async Task<T> SendAsync<T>(RegistryRequest request, Func<byte[], T?> read, CancellationToken cancellationToken)
     {
         long start = _time.GetTimestamp();
         TimeSpan pause = FirstPause;
-        while (true)
+        for (int attempt = 1; ; attempt++)
         {
             int server = _server;
+            // A server that hangs must not keep the others waiting. If all are slow, one gets the whole time.
+            bool isHasty = _requestLimit is null && _servers.Length > 1 && attempt <= _servers.Length;
             try
             {
-                return await TryAsync(request, _servers[server], read, cancellationToken).ConfigureAwait(false);
+                TimeSpan limit = isHasty ? _limit / 3 : _requestLimit ?? _limit;
+                return await TryAsync(request, _servers[server], limit, read, cancellationToken).ConfigureAwait(false);
             }
-            catch (SchemaRegistryException failure) when (failure.IsRetriable && _time.GetElapsedTime(start) + pause < _limit)
+            catch (SchemaRegistryException failure) when (failure.IsRetriable && !request.IsOptional
+                && (isHasty || attempt < _servers.Length || _time.GetElapsedTime(start) + pause < _limit))
             {
                 _server = (server + 1) % _servers.Length;
             }
@@ -86,9 +96,9 @@ internal sealed class RegistryHttp : IDisposable
         return message;
     }
 
-    private async Task<T> TryAsync<T>(RegistryRequest request, Uri server, Func<byte[], T?> read, CancellationToken cancellationToken)
+    private async Task<T> TryAsync<T>(
+        RegistryRequest request, Uri server, TimeSpan limit, Func<byte[], T?> read, CancellationToken cancellationToken)
     {
-        TimeSpan limit = _limit / 3;
         using var timeout = new CancellationTokenSource(limit, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try

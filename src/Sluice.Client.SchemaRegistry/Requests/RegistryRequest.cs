@@ -14,6 +14,9 @@ internal sealed record RegistryRequest(string Purpose, string Path, SchemaMessag
 
     public string? Subject { get; init; }
 
+    /// <summary>True if the client has another way, and so doesn't repeat the request.</summary>
+    public bool IsOptional { get; init; }
+
     /// <summary>What to do if the registry doesn't have it.</summary>
     public string AdviceIfMissing { get; init; } = "Check the address of the registry.";
 }

@@ -5,6 +5,11 @@ internal sealed record SchemaMessage
 {
     public int Id { get; init; }
 
+    /// <summary>Only newer registries have it.</summary>
+    public string? Guid { get; init; }
+
+    public string? Subject { get; init; }
+
     public int Version { get; init; }
 
     public string? Schema { get; init; }

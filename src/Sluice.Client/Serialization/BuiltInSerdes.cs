@@ -1,34 +1,67 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Collections.ObjectModel;
+using System.Runtime.InteropServices;
+
 namespace Sluice.Serialization;
 
 /// <summary>The serdes that every registry starts with. Their formats are those of Kafka's own serializers.</summary>
 internal static class BuiltInSerdes
 {
-    /// <summary>Returns a serde by type. The serde for a type T implements <see cref="ISerde{T}"/>.</summary>
-    public static Dictionary<Type, object> Create()
+    public static Dictionary<Type, SerdeEntry> Create()
     {
-        var serdes = new Dictionary<Type, object>
-        {
-            [typeof(string)] = new StringSerde(),
-            [typeof(byte[])] = new ByteArraySerde(),
-            [typeof(ReadOnlyMemory<byte>)] = new MemorySerde(),
-            [typeof(ReadOnlyMemory<byte>?)] = new NullableMemorySerde(),
-            [typeof(Null)] = new NullSerde(),
-            [typeof(Ignore)] = new IgnoreSerde(),
-        };
-        Add(serdes, new BooleanSerde());
-        Add(serdes, new NumberSerde<short>());
-        Add(serdes, new NumberSerde<int>());
-        Add(serdes, new NumberSerde<long>());
-        Add(serdes, new NumberSerde<float>());
-        Add(serdes, new NumberSerde<double>());
-        Add(serdes, new GuidSerde());
+        var serdes = new Dictionary<Type, SerdeEntry>();
+        Add(serdes, new StringSerde());
+        Add(serdes, new ByteArraySerde());
+        Add(serdes, new MemorySerde());
+        Add(serdes, new NullableMemorySerde());
+        Add(serdes, new NullSerde());
+        Add(serdes, new IgnoreSerde());
+        AddWithNullable(serdes, new BooleanSerde());
+        AddWithNullable(serdes, new NumberSerde<short>());
+        AddWithNullable(serdes, new NumberSerde<int>());
+        AddWithNullable(serdes, new NumberSerde<long>());
+        AddWithNullable(serdes, new NumberSerde<float>());
+        AddWithNullable(serdes, new NumberSerde<double>());
+        AddWithNullable(serdes, new GuidSerde());
+        AddBuffers(serdes);
         return serdes;
     }
 
-    private static void Add<T>(Dictionary<Type, object> serdes, ISerde<T> serde)
+    private static void AddBuffers(Dictionary<Type, SerdeEntry> serdes)
+    {
+        AddWithNullable(serdes, new BufferSerde<Memory<byte>>(static (data, writer) => writer.Write(data.Span), static bytes => bytes));
+        AddWithNullable(
+            serdes, new BufferSerde<ArraySegment<byte>>(static (data, writer) => writer.Write(data.AsSpan()), static bytes => bytes));
+        AddWithNullable(serdes, new BufferSerde<ReadOnlySequence<byte>>(WriteSegments, static bytes => new(bytes)));
+        AddWithNullable(serdes, new BufferSerde<ImmutableArray<byte>>(
+            static (data, writer) => writer.Write(data.AsSpan()), ImmutableCollectionsMarshal.AsImmutableArray));
+        Add(serdes, new BufferSerde<List<byte>>(WriteItems, static bytes => [.. bytes]));
+        Add(serdes, new BufferSerde<ReadOnlyCollection<byte>>(WriteItems, static bytes => new(bytes)));
+        Add(serdes, new BufferSerde<IList<byte>>(WriteItems, static bytes => new List<byte>(bytes)));
+        Add(serdes, new BufferSerde<ICollection<byte>>(WriteItems, static bytes => new List<byte>(bytes)));
+        Add(serdes, new BufferSerde<IReadOnlyList<byte>>(WriteItems, static bytes => bytes));
+        Add(serdes, new BufferSerde<IReadOnlyCollection<byte>>(WriteItems, static bytes => bytes));
+        Add(serdes, new BufferSerde<IEnumerable<byte>>(WriteItems, static bytes => bytes));
+    }
+
+    private static void WriteSegments(ReadOnlySequence<byte> data, IBufferWriter<byte> writer)
+    {
+        foreach (ReadOnlyMemory<byte> segment in data) writer.Write(segment.Span);
+    }
+
+    private static void WriteItems(IEnumerable<byte> data, IBufferWriter<byte> writer)
+    {
+        if (data is List<byte> list) writer.Write(CollectionsMarshal.AsSpan(list));
+        else writer.Write(data as byte[] ?? data.ToArray());
+    }
+
+    private static void Add<T>(Dictionary<Type, SerdeEntry> serdes, ISerde<T> serde) => serdes.Add(typeof(T), SerdeEntry.For(serde));
+
+    private static void AddWithNullable<T>(Dictionary<Type, SerdeEntry> serdes, ISerde<T> serde)
         where T : struct
     {
-        serdes.Add(typeof(T), serde);
-        serdes.Add(typeof(T?), new NullableSerde<T>(serde));
+        Add(serdes, serde);
+        Add(serdes, new NullableSerde<T>(serde));
     }
 }

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -14,9 +13,9 @@ internal sealed class JsonSerdes
         "Without reflection, the options contain no types, and Get says what to do. An app that turns reflection on accepts its limits.";
 
     private readonly ConcurrentDictionary<Type, object> _serdes = new();
-    private readonly JsonSerializerOptions _options;
+    private readonly Lazy<JsonContracts> _contracts;
 
-    private JsonSerdes(JsonSerializerOptions options) => _options = options;
+    private JsonSerdes(JsonSerializerOptions options) => _contracts = new(() => new JsonContracts(options, withFields: true));
 
     /// <summary>Writes JSON with the web defaults. Finds the properties of types by reflection if the app allows that.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = OnlyWithReflection)]
@@ -51,26 +50,40 @@ internal sealed class JsonSerdes
         return new JsonSerdes(options);
     }
 
-    /// <exception cref="InvalidOperationException">The options don't know the type.</exception>
-    public ISerde<T> Get<T>() =>
-        (ISerde<T>)_serdes.GetOrAdd(typeof(T), static (_, options) => Create<T>(options), _options);
-
-    private static JsonSerde<T> Create<T>(JsonSerializerOptions options)
+    /// <summary>Returns a serde that writes nothing but JSON, on one line.</summary>
+    public static ISerde<T> CreateCompact<T>(JsonTypeInfo<T> type)
     {
-        if (options.TryGetTypeInfo(typeof(T), out JsonTypeInfo? type))
-        {
-            if (!HasOnlyIgnoredFields(type)) return new JsonSerde<T>((JsonTypeInfo<T>)type);
-            throw new InvalidOperationException(
-                $"{typeof(T)} has fields but no properties, so its JSON would be empty. Use a record or a class with properties, "
-                + "or pass options with IncludeFields to SerdeRegistry.UseJson.");
-        }
-        throw new InvalidOperationException(
-            $"There is no JSON type information for {typeof(T)}. Add [JsonSerializable(typeof({typeof(T).Name}))] to a "
-            + "JsonSerializerContext and pass the context to SerdeRegistry.UseJson, or add a serde for the type with SerdeRegistry.Add.");
+        // A contract that was made by hand says all that is wanted.
+        JsonSerializerOptions options = type.Options;
+        bool isOfOptions = options.IsReadOnly && options.TryGetTypeInfo(typeof(T), out JsonTypeInfo? own) && own == type;
+        return isOfOptions
+            ? Create<T>(new JsonContracts(options, withFields: true), findSerde: null, mayIndent: false)
+            : new JsonSerde<T>(type, contracts: null, findSerde: null, mayIndent: false);
     }
 
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "If the fields were trimmed, only this check is lost.")]
-    private static bool HasOnlyIgnoredFields(JsonTypeInfo type) =>
-        type is { Kind: JsonTypeInfoKind.Object, Properties.Count: 0, PolymorphismOptions: null }
-        && type.Type.GetFields(BindingFlags.Public | BindingFlags.Instance).Length > 0;
+    /// <param name="findSerde">Returns the serde that the registry has for a type, or null.</param>
+    /// <exception cref="InvalidOperationException">The options don't know the type, or its JSON would not be its data.</exception>
+    public ISerde<T> Get<T>(Func<Type, SerdeEntry?> findSerde) => (ISerde<T>)_serdes.GetOrAdd(
+        typeof(T),
+        static (_, known) => Create<T>(known.Contracts, known.findSerde, mayIndent: true),
+        (Contracts: _contracts.Value, findSerde));
+
+    private static JsonSerde<T> Create<T>(JsonContracts contracts, Func<Type, SerdeEntry?>? findSerde, bool mayIndent)
+    {
+        if (UnfitTypes.FindMistake(typeof(T)) is { } mistake) throw UnfitTypes.Refuse(typeof(T), mistake);
+        if (UnfitTypes.FindForeign(typeof(T)) is { } problem && contracts.Peek(typeof(T))?.Kind != JsonTypeInfoKind.None)
+            throw UnfitTypes.Refuse(typeof(T), problem);
+        JsonTypeInfo? type;
+        try
+        {
+            contracts.Whole.TryGetTypeInfo(typeof(T), out type);
+        }
+        catch (InvalidOperationException)
+        {
+            // A field may have the name of the property that shows it. Any other reason is thrown again here.
+            contracts = new JsonContracts(contracts.Given, withFields: false);
+            contracts.Whole.TryGetTypeInfo(typeof(T), out type);
+        }
+        return new JsonSerde<T>((JsonTypeInfo<T>?)type ?? throw JsonContracts.Unknown(typeof(T)), contracts, findSerde, mayIndent);
+    }
 }

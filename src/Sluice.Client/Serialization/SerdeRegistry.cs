@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Sluice.Serialization;
 
 namespace Sluice;
@@ -7,10 +8,12 @@ namespace Sluice;
 /// <summary>
 /// Knows how keys and values of each type are written and read.
 /// <list type="bullet">
-/// <item>string, bool, short, int, long, float, double, <see cref="Guid"/>, byte[] and <see cref="ReadOnlyMemory{T}"/> of bytes
+/// <item>string, bool, short, int, long, float, double, <see cref="Guid"/>, byte[] and other buffers and lists of bytes
 /// are written as Kafka's own serializers do it. So are the nullable types, such as int?.</item>
 /// <item><see cref="Null"/> is for what is always null, <see cref="Ignore"/> for what a consumer doesn't need.</item>
-/// <item>Other types are written as JSON, with the web defaults of System.Text.Json.</item>
+/// <item>Other types are written as JSON, with the web defaults of System.Text.Json, and with their public fields.</item>
+/// <item>A value that is passed as an interface, a base class or object is written as what it is.</item>
+/// <item>What would lose its data in JSON, such as a stream, a task or a message of Protobuf, is refused.</item>
 /// </list>
 /// </summary>
 /// <remarks>
@@ -20,13 +23,28 @@ namespace Sluice;
 /// <example><code>new SerdeRegistry().Add(new MoneySerde()).UseJson(ShopJsonContext.Default)</code></example>
 public sealed class SerdeRegistry
 {
-    private readonly Dictionary<Type, object> _serdes = BuiltInSerdes.Create();
+    private readonly Dictionary<Type, SerdeEntry> _serdes = BuiltInSerdes.Create();
     private readonly HashSet<Type> _added = [];
+    private readonly Func<Type, SerdeEntry?> _find;
     private JsonSerdes? _json = JsonSerdes.CreateDefault();
     private volatile bool _isReadOnly;
 
+    /// <summary>Creates a registry with the built-in serdes, which writes other types as JSON.</summary>
+    public SerdeRegistry() => _find = _serdes.GetValueOrDefault;
+
     /// <summary>The registry of clients that don't have their own. It can't be changed.</summary>
     public static SerdeRegistry Default { get; } = new() { _isReadOnly = true };
+
+    /// <summary>
+    /// Returns a serde that writes and reads JSON as a registry does, but on one line, and also for types such as string. It is meant for
+    /// serdes that put a frame around JSON.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The JSON of the type would not be its data.</exception>
+    public static ISerde<T> CreateJson<T>(JsonTypeInfo<T> type)
+    {
+        ArgumentNullException.ThrowIfNull(type);
+        return JsonSerdes.CreateCompact(type);
+    }
 
     /// <summary>Adds a serde for a type, or replaces the one that the type has.</summary>
     /// <exception cref="InvalidOperationException">The registry can't be changed any more.</exception>
@@ -34,7 +52,7 @@ public sealed class SerdeRegistry
     {
         ArgumentNullException.ThrowIfNull(serde);
         ThrowIfReadOnly();
-        _serdes[typeof(T)] = serde;
+        _serdes[typeof(T)] = SerdeEntry.For(serde);
         _added.Add(typeof(T));
         return this;
     }
@@ -77,14 +95,14 @@ public sealed class SerdeRegistry
     public ISerde<T> Get<T>()
     {
         if (!_isReadOnly) _isReadOnly = true;
-        if (_serdes.TryGetValue(typeof(T), out object? serde)) return (ISerde<T>)serde;
+        if (_serdes.TryGetValue(typeof(T), out SerdeEntry? entry)) return (ISerde<T>)entry.Serde;
         // JSON would be a surprise here: int? and int have the same format, too.
         if (Nullable.GetUnderlyingType(typeof(T)) is { } type && _added.Contains(type))
         {
             throw new InvalidOperationException(
                 $"There is a serde for {type}, but none for its nullable type. Add an ISerde<{type.Name}?> with SerdeRegistry.Add, too.");
         }
-        return _json is not null ? _json.Get<T>() : throw new InvalidOperationException(
+        return _json is not null ? _json.Get<T>(_find) : throw new InvalidOperationException(
             $"There is no serde for {typeof(T)}, and JSON is turned off. Add an ISerde<{typeof(T).Name}> with SerdeRegistry.Add.");
     }
 

@@ -13,9 +13,9 @@ public class AvroSerializer<T>(ISchemaRegistryClient schemaRegistryClient, AvroS
 
     public async Task<byte[]> SerializeAsync(T data, SerializationContext context)
     {
-        if (data is null) return null;
+        if (data is null && typeof(T) != typeof(Null)) return null;
         (Type Type, Avro.Schema Schema) kind =
-            data is GenericRecord record ? (typeof(GenericRecord), record.Schema) : (data.GetType(), null);
+            data is GenericRecord record ? (typeof(GenericRecord), record.Schema) : (data?.GetType() ?? typeof(T), null);
         if (!_serdes.TryGetValue(kind, out ISerde<object> serde))
         {
             if (_serdes.Count >= schemaRegistryClient.MaxCachedSchemas) _serdes.Clear();

@@ -13,9 +13,8 @@ public class JsonDeserializer<T>(
     NewtonsoftJsonSchemaGeneratorSettings jsonSchemaGeneratorSettings = null) : IAsyncDeserializer<T>
     where T : class
 {
-    private readonly JsonSchemas _schemas = schemaRegistryClient is null || new JsonDeserializerConfig(config ?? []).Validate == false
-        ? null
-        : new JsonSchemas(schemaRegistryClient, schema);
+    private readonly JsonSchemas _schemas = CreateCheck(schemaRegistryClient, schema, new JsonDeserializerConfig(config ?? []));
+    private readonly bool _readsHeaders = new JsonDeserializerConfig(config ?? []).ReadsHeaders;
 
     public JsonDeserializer(Settings config = null, NewtonsoftJsonSchemaGeneratorSettings jsonSchemaGeneratorSettings = null)
         : this(null, null, config, jsonSchemaGeneratorSettings)
@@ -33,8 +32,11 @@ public class JsonDeserializer<T>(
     public async Task<T> DeserializeAsync(ReadOnlyMemory<byte> data, bool isNull, SerializationContext context)
     {
         if (isNull) return null;
-        SerdeCalls.ReadId(data);
-        if (_schemas is not null) await _schemas.CheckAsync(data).ConfigureAwait(false);
-        return JsonConvert.DeserializeObject<T>(JsonSchemas.ReadText(data), jsonSchemaGeneratorSettings?.SerializerSettings);
+        Sluice.SerializationContext record = context.ForReading(_readsHeaders);
+        if (_schemas is not null) await _schemas.CheckAsync(data, record).ConfigureAwait(false);
+        return JsonConvert.DeserializeObject<T>(JsonSchemas.ReadText(data, record), jsonSchemaGeneratorSettings?.SerializerSettings);
     }
+
+    private static JsonSchemas CreateCheck(ISchemaRegistryClient registry, Schema schema, JsonDeserializerConfig config) =>
+        registry is null || config.Validate == false ? null : new(registry, schema, config.ToSubjectOptions(registry, onlyReads: true));
 }

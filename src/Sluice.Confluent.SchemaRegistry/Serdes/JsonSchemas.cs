@@ -8,24 +8,47 @@ namespace Sluice.Confluent.SchemaRegistry.Serdes;
 /// <summary>Checks records in JSON against a schema.</summary>
 /// <param name="registry">Has the schemas that are referred to.</param>
 /// <param name="own">The schema for all records, or null to use the one that each record names.</param>
-internal sealed class JsonSchemas(ISchemaRegistryClient registry, Schema? own)
+/// <param name="subjects">Says how the subject of a topic is found, which chooses among the contexts of the registry.</param>
+internal sealed class JsonSchemas(ISchemaRegistryClient registry, Schema? own, SchemaSerdeOptions subjects)
 {
     private const int MaxDepth = 32;
 
-    private readonly ConcurrentDictionary<int, JsonSchema> _parsed = new();
+    private readonly ConcurrentDictionary<(string? Topic, Sluice.MessageComponentType, WriterSchemaId), JsonSchema> _parsed = new();
 
-    public static string ReadText(ReadOnlyMemory<byte> record) => Encoding.UTF8.GetString(record.Span[SchemaFrame.Size..]);
-
-    public async Task CheckAsync(ReadOnlyMemory<byte> record)
+    /// <summary>Returns the JSON in a key or value.</summary>
+    public static string ReadText(ReadOnlyMemory<byte> record, Sluice.SerializationContext context)
     {
-        int id = own is null ? SerdeCalls.ReadId(record) : 0;
-        if (!_parsed.TryGetValue(id, out JsonSchema? schema))
-        {
-            Schema source = own ?? await registry.GetSchemaAsync(id).ConfigureAwait(false);
-            _parsed[id] = schema = await ParseAsync(source, depth: 0).ConfigureAwait(false);
-        }
-        if (schema.Validate(ReadText(record)) is { Count: > 0 } errors)
+        SerdeCalls.ReadId(record, context, out int size);
+        return Encoding.UTF8.GetString(record.Span[size..]).TrimStart('\uFEFF');
+    }
+
+    public async Task CheckAsync(ReadOnlyMemory<byte> record, Sluice.SerializationContext context)
+    {
+        WriterSchemaId id = SerdeCalls.ReadId(record, context, out _);
+        (string?, Sluice.MessageComponentType, WriterSchemaId) use = own is null ? (context.Topic, context.Component, id) : default;
+        if (!_parsed.TryGetValue(use, out JsonSchema? schema))
+            _parsed[use] = schema = await ParseAsync(own ?? await LoadAsync(id, context).ConfigureAwait(false), 0).ConfigureAwait(false);
+        if (schema.Validate(ReadText(record, context)) is { Count: > 0 } errors)
             throw new InvalidDataException($"The record doesn't match its schema: {string.Join(", ", errors)}");
+    }
+
+    private async Task<Schema> LoadAsync(WriterSchemaId id, Sluice.SerializationContext context)
+    {
+        if (id.Guid is not null) return await registry.GetSchemaByGuidAsync(id.ToString()).ConfigureAwait(false);
+        // An application's own client may have no more than this.
+        if (registry is not CachedSchemaRegistryClient || context.Topic is null)
+            return await registry.GetSchemaAsync(id.Number).ConfigureAwait(false);
+        string? subject = await subjects.FindSubjectAsync(context.Topic, context.Component).ConfigureAwait(false);
+        try
+        {
+            RegistrySchema found = await CachedSchemaRegistryClient.Unwrap(registry).GetSchemaAsync(id, subject).ConfigureAwait(false);
+            List<SchemaReference> references = [.. found.References.Select(one => new SchemaReference(one.Name, one.Subject, one.Version))];
+            return new Schema(found.Text, references, SchemaType.Json);
+        }
+        catch (Sluice.SchemaRegistryException failure)
+        {
+            throw SchemaRegistryException.From(failure);
+        }
     }
 
     private async Task<JsonSchema> ParseAsync(Schema schema, int depth)

@@ -13,6 +13,7 @@ public class JsonSerializer<T> : IAsyncSerializer<T>
 {
     private readonly Writer _writer;
     private readonly JsonSchemas _schemas;
+    private readonly bool _writesHeader;
 
     public JsonSerializer(
         ISchemaRegistryClient schemaRegistryClient,
@@ -30,13 +31,17 @@ public class JsonSerializer<T> : IAsyncSerializer<T>
     {
         config ??= new();
         _writer = new Writer(schemaRegistryClient, schema, config, jsonSchemaGeneratorSettings?.SerializerSettings);
-        if (config.Validate != false) _schemas = new JsonSchemas(schemaRegistryClient, config.UseLatestVersion == true ? null : schema);
+        _writesHeader = config.SchemaIdStrategy == SchemaIdSerializerStrategy.Header;
+        if (config.Validate == false) return;
+        SchemaSerdeOptions subjects = config.ToSubjectOptions(schemaRegistryClient, onlyReads: true);
+        _schemas = new JsonSchemas(schemaRegistryClient, config.UseLatestVersion == true ? null : schema, subjects);
     }
 
     public async Task<byte[]> SerializeAsync(T data, SerializationContext context)
     {
+        if (data is null) return null;
         byte[] record = await _writer.WriteAsync(data, context).ConfigureAwait(false);
-        if (record is not null && _schemas is not null) await _schemas.CheckAsync(record).ConfigureAwait(false);
+        if (_schemas is not null) await _schemas.CheckAsync(record, context.ForReading(_writesHeader)).ConfigureAwait(false);
         return record;
     }
 

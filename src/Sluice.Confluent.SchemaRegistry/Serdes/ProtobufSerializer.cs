@@ -10,5 +10,6 @@ public class ProtobufSerializer<T>(ISchemaRegistryClient schemaRegistryClient, P
     private readonly ProtobufSerde<T> _serde =
         new(CachedSchemaRegistryClient.Unwrap(schemaRegistryClient), (config ?? new()).ToOptions(schemaRegistryClient));
 
-    public Task<byte[]> SerializeAsync(T data, SerializationContext context) => _serde.WriteAsync(data, context);
+    public Task<byte[]> SerializeAsync(T data, SerializationContext context) =>
+        data is null ? Task.FromResult<byte[]>(null) : _serde.WriteAsync(data, context);
 }

@@ -7,29 +7,41 @@ internal static class SerdeCalls
 {
     public static async Task<byte[]?> WriteAsync<T>(this Sluice.ISerializer<T> serde, T value, SerializationContext context)
     {
-        if (value is null) return null;
         var bytes = new ArrayBufferWriter<byte>();
+        Sluice.Headers? added = context.Headers is null ? null : [];
         try
         {
-            serde.Serialize(value, bytes, Convert(context));
+            serde.Serialize(value, bytes, Convert(context, added));
         }
         catch (NotReadyException missing)
         {
             await PrepareAsync(missing).ConfigureAwait(false);
-            serde.Serialize(value, bytes, Convert(context));
+            serde.Serialize(value, bytes, Convert(context, added));
         }
+        for (int i = 0; i < added?.Count; i++) context.Headers!.Add(added[i].Key, added[i].Value.ToArray());
         return bytes.WrittenSpan.ToArray();
     }
 
-    public static async Task<T?> ReadAsync<T>(this ISerde<T> serde, ReadOnlyMemory<byte> data, bool isNull, SerializationContext context)
+    /// <summary>Returns the context for a serde, with the header that names the schema if that is wanted.</summary>
+    public static Sluice.SerializationContext ForReading(this SerializationContext context, bool withHeader)
+    {
+        Sluice.SerializationContext plain = Convert(context, headers: null);
+        string name = SchemaFrame.HeaderFor(plain.Component);
+        return withHeader && context.Headers is { } headers && headers.TryGetLastBytes(name, out byte[] id)
+            ? plain with { Headers = new Sluice.Headers().Add(name, id) }
+            : plain;
+    }
+
+    public static async Task<T?> ReadAsync<T>(
+        this ISerde<T> serde, ReadOnlyMemory<byte> data, bool isNull, Sluice.SerializationContext context)
     {
         if (isNull) return default;
-        ReadId(data);
+        ReadId(data, context, out _);
         while (true)
         {
             try
             {
-                return serde.Deserialize(data.Span, isNull, Convert(context));
+                return serde.Deserialize(data.Span, isNull, context);
             }
             catch (NotReadyException missing)
             {
@@ -42,12 +54,12 @@ internal static class SerdeCalls
         }
     }
 
-    /// <summary>Returns the ID of the schema with which a record begins.</summary>
-    public static int ReadId(ReadOnlyMemory<byte> data)
+    /// <summary>Returns the ID of the schema that a record names, and how many of its bytes do that.</summary>
+    public static WriterSchemaId ReadId(ReadOnlyMemory<byte> data, Sluice.SerializationContext context, out int size)
     {
         try
         {
-            return SchemaFrame.ReadId(data.Span);
+            return SchemaFrame.Read(data.Span, context, out size);
         }
         catch (FormatException failure)
         {
@@ -67,6 +79,8 @@ internal static class SerdeCalls
         }
     }
 
-    private static Sluice.SerializationContext Convert(SerializationContext context) => new(
-        context.Component == MessageComponentType.Key ? Sluice.MessageComponentType.Key : Sluice.MessageComponentType.Value, context.Topic);
+    private static Sluice.SerializationContext Convert(SerializationContext context, Sluice.Headers? headers) => new(
+        context.Component == MessageComponentType.Key ? Sluice.MessageComponentType.Key : Sluice.MessageComponentType.Value,
+        context.Topic,
+        headers);
 }

@@ -5,8 +5,7 @@ namespace Sluice.Confluent.SchemaRegistry.Serdes;
 public abstract class SerializerConfig(string prefix, IEnumerable<KeyValuePair<string, string>> config) : SerdeConfig(prefix, config)
 {
     /// <summary>Settings that would change the bytes, so that they must not be ignored.</summary>
-    private static readonly string[] Unsupported =
-        ["use.schema.id", "use.latest.with.metadata", "schema.id.strategy", "use.deprecated.format"];
+    private static readonly string[] Unsupported = ["use.schema.id", "use.latest.with.metadata", "use.deprecated.format"];
 
     public int? BufferBytes { get => GetInt(Prefix + "buffer.bytes"); set => SetObject(Prefix + "buffer.bytes", value); }
 
@@ -18,41 +17,26 @@ public abstract class SerializerConfig(string prefix, IEnumerable<KeyValuePair<s
 
     public bool? NormalizeSchemas { get => GetBool(Prefix + "normalize.schemas"); set => SetObject(Prefix + "normalize.schemas", value); }
 
+    /// <summary>Whether the schema is named before the data, which is the default, or in a header.</summary>
+    public SchemaIdSerializerStrategy? SchemaIdStrategy
+    {
+        get => GetChoice<SchemaIdSerializerStrategy>("schema.id.strategy");
+        set => SetObject(Prefix + "schema.id.strategy", value);
+    }
+
     internal SchemaSerdeOptions ToOptions(ISchemaRegistryClient registry)
     {
         if (Array.Find(Unsupported, key => Get(Prefix + key) is not null) is { } name)
             throw new ArgumentException($"Sluice doesn't have the setting {Prefix}{name}. Remove it.");
         if (UseLatestVersion == true && AutoRegisterSchemas != false)
             throw new ArgumentException("UseLatestVersion needs AutoRegisterSchemas = false.");
-        bool isAssociated = SubjectNameStrategy is null or SchemaRegistry.SubjectNameStrategy.Associated;
-        string strategy = isAssociated ? Get("subject.name.strategy.fallback.type") ?? "Topic" : $"{SubjectNameStrategy}";
-        return new SchemaSerdeOptions
-        {
-            Lookup = UseLatestVersion == true ? SchemaLookup.Latest
-                : AutoRegisterSchemas == false ? SchemaLookup.Find
-                : SchemaLookup.Register,
-            Normalize = NormalizeSchemas == true,
-            SubjectNameStrategy =
-                Enum.Parse<Sluice.SubjectNameStrategy>(strategy.Replace("_", "", StringComparison.Ordinal), ignoreCase: true),
-            FindSubject = isAssociated ? (topic, component) => FindAssociatedAsync(registry, topic, component) : null,
-        };
-    }
-
-    private async Task<string> FindAssociatedAsync(ISchemaRegistryClient registry, string topic, Sluice.MessageComponentType component)
-    {
-        string cluster = Get("subject.name.strategy.kafka.cluster.id") ?? "-";
-        string type = component == Sluice.MessageComponentType.Key ? "key" : "value";
-        try
-        {
-            var found = await registry.GetAssociationsByResourceNameAsync(topic, cluster, "topic", [type], null, 0, -1)
-                .ConfigureAwait(false);
-            if (found.Count <= 1) return found.FirstOrDefault()?.Subject;
-            throw new InvalidOperationException($"\"{topic}\" has several subjects. Set subject.name.strategy.kafka.cluster.id.");
-        }
-        catch (SchemaRegistryException failure) when (failure.Status == System.Net.HttpStatusCode.NotFound)
-        {
-            return null; // most registries have no associations
-        }
+        SchemaSerdeOptions options = ToSubjectOptions(registry, onlyReads: false);
+        options.Lookup = UseLatestVersion == true ? SchemaLookup.Latest
+            : AutoRegisterSchemas == false ? SchemaLookup.Find
+            : SchemaLookup.Register;
+        options.Normalize = NormalizeSchemas == true;
+        options.IdInHeader = SchemaIdStrategy == SchemaIdSerializerStrategy.Header;
+        return options;
     }
 }
 

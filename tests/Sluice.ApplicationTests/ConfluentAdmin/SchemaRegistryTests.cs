@@ -57,10 +57,25 @@ public sealed class SchemaRegistryTests : IAsyncLifetime
     {
         _responses["GET /associations/resources/-/t?resourceType=topic&associationType=value"] = """[{"subject":"other"}]""";
         _responses["POST /subjects/other/versions?normalize=true"] = """{"id":7}""";
-        _responses["GET /schemas/ids/7"] = """{"schema":"\"int\""}""";
+        _responses["GET /schemas/ids/7?subject=other"] = """{"schema":"\"int\""}""";
         byte[] record = await new AvroSerializer<int>(_registry, new() { NormalizeSchemas = true }).SerializeAsync(3, Values);
         Assert.Equal([0, 0, 0, 0, 7, 6], record);
         Assert.Equal(3, await new AvroDeserializer<long>(_registry).DeserializeAsync(record, isNull: false, Values));
+    }
+
+    [Fact]
+    public async Task A_header_names_the_schema_by_its_GUID()
+    {
+        const string Guid = "00112233-4455-6677-8899-aabbccddeeff";
+        _responses["POST /subjects/t-value/versions"] = $$"""{"id":7,"guid":"{{Guid}}"}""";
+        _responses[$"GET /schemas/guids/{Guid}"] = """{"schemaType":"JSON","schema":"{\"properties\":{\"n\":{\"maximum\":9}}}"}""";
+        var context = new SerializationContext(MessageComponentType.Value, "t", []);
+        var config = new JsonSerializerConfig { SchemaIdStrategy = SchemaIdSerializerStrategy.Header };
+        byte[] record = await new JsonSerializer<Order>(_registry, config).SerializeAsync(new(9), context);
+        Assert.Equal("""{"n":9}"""u8.ToArray(), record);
+        var deserializer = new JsonDeserializer<Order>(_registry);
+        Assert.Equal(new Order(9), await deserializer.DeserializeAsync(record, isNull: false, context));
+        await Assert.ThrowsAsync<InvalidDataException>(() => deserializer.DeserializeAsync("""{"n":10}"""u8.ToArray(), false, context));
     }
 
     [Fact]

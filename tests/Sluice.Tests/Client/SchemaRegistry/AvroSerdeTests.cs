@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Avro;
 using Avro.Generic;
@@ -14,7 +15,7 @@ public sealed class AvroSerdeTests
 
     private readonly FakeRegistry _registry = new FakeRegistry()
         .Answer("POST /subjects/orders-value/versions", """{"id":258}""")
-        .AnswerSchema(258, AvroOrder.SchemaText);
+        .Answer("GET /schemas/ids/258?subject=orders-value", new JsonObject { ["schema"] = AvroOrder.SchemaText }.ToJsonString());
 
     [Fact]
     public async Task Generated_classes_are_written_as_Confluent_does()
@@ -49,7 +50,7 @@ public sealed class AvroSerdeTests
         Assert.Equal(3, order.Id);
         Assert.Equal("ab", order.Name);
         Assert.Null(order.Note);
-        Assert.Equal(["GET http://registry:8081/schemas/ids/258"], _registry.Requests);
+        Assert.Equal(["GET http://registry:8081/schemas/ids/258?subject=orders-value"], _registry.Requests);
     }
 
     [Theory]
@@ -129,10 +130,13 @@ public sealed class AvroSerdeTests
     [Fact]
     public async Task A_record_whose_schema_does_not_exist_counts_as_damaged()
     {
+        _registry.Answer("GET /schemas/ids/9", """{"error_code":40403,"message":"Schema 9 not found"}""", HttpStatusCode.NotFound);
         var serde = new AvroSerde<AvroOrder>(_registry.Connect());
         byte[] data = Convert.FromHexString("0000000009" + "06");
         await Assert.Throws<SchemaNotReadyException>(() => serde.Deserialize(data)).PrepareAsync();
-        Assert.Contains("ID 9", Assert.Throws<SchemaRegistryException>(() => serde.Deserialize(data)).Message, StringComparison.Ordinal);
+        var failure = Assert.Throws<SchemaRegistryException>(() => serde.Deserialize(data));
+        Assert.Contains("ID 9", failure.Message, StringComparison.Ordinal);
+        Assert.False(failure.IsRetriable);
     }
 
     [Fact]
@@ -164,5 +168,5 @@ public sealed class AvroSerdeTests
 
     [Fact]
     public void Other_classes_are_refused() =>
-        Assert.Throws<InvalidOperationException>(() => new AvroSerde<string>(_registry.Connect()));
+        Assert.Throws<InvalidOperationException>(() => new AvroSerde<Order>(_registry.Connect()));
 }

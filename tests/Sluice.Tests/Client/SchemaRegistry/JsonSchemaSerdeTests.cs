@@ -40,5 +40,16 @@ public sealed class JsonSchemaSerdeTests
         Assert.False((bool)schema["additionalProperties"]!);
     }
 
+    [Fact]
+    public async Task Fields_are_written_and_described_and_foreign_JSON_is_read()
+    {
+        var serde = new JsonSchemaSerde<ValueKindsTests.Mixed>(_registry.Connect());
+        await serde.PrepareAsync("orders");
+        byte[] record = serde.Serialize(new ValueKindsTests.Mixed { Name = "a", Count = 2 });
+        Assert.Equal("""{"name":"a","count":2}""", Encoding.UTF8.GetString(record.AsSpan(5)));
+        Assert.NotNull(Schema()["properties"]!["count"]);
+        Assert.Equal(3, serde.Deserialize([0, 0, 0, 1, 2, .. """{"count":3.0}"""u8]).Count);
+    }
+
     private JsonNode Schema() => JsonNode.Parse((string)_registry.LastBody["schema"]!)!;
 }

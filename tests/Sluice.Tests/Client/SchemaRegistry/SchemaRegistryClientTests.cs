@@ -53,20 +53,28 @@ public sealed class SchemaRegistryClientTests
             _registry.Requests);
     }
 
-    [Fact]
-    public async Task A_registry_that_does_not_respond_is_given_up()
+    [Theory]
+    [InlineData("a", 0, "a 30")]
+    [InlineData("a,b", 0, "a 10, b 10, a 30")]
+    [InlineData("a,b", 30, "a 30, b 30")]
+    public async Task A_registry_that_does_not_respond_is_given_up_after_one_request_had_the_whole_time(
+        string url, int requestSeconds, string expected)
     {
         var clock = new ImpatientClock();
+        var waits = new List<string>();
         _registry.BeforeAnswer = cancellationToken =>
         {
+            long start = clock.GetTimestamp();
             clock.ReachLimits();
+            waits.Add($"{new Uri(_registry.Requests[^1].Split(' ')[1]).Host} {clock.GetElapsedTime(start).TotalSeconds}");
             return Task.Delay(Timeout.Infinite, cancellationToken);
         };
-        SchemaRegistryClient client = _registry.Connect(options: new SchemaRegistryOptions { TimeProvider = clock });
+        TimeSpan? limit = requestSeconds == 0 ? null : TimeSpan.FromSeconds(requestSeconds);
+        SchemaRegistryClient client = _registry.Connect(url, new SchemaRegistryOptions { TimeProvider = clock, RequestTimeout = limit });
         var failure = await Assert.ThrowsAsync<SchemaRegistryException>(() => client.RegisterAsync("orders-value", Schema));
         Assert.True(failure.IsRetriable);
         Assert.Equal("SLU7002", failure.Error.Id);
-        Assert.Equal(3, _registry.Requests.Count);
+        Assert.Equal(expected, string.Join(", ", waits));
     }
 
     [Fact]

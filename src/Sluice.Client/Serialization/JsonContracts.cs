@@ -1,0 +1,161 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Sluice.Serialization;
+
+/// <summary>
+/// The application's JSON options, changed so that they leave no data out. By itself, System.Text.Json writes only what the declared type
+/// has. Here, what is declared as an interface or an abstract class is written as what it is, and what would still be lost throws.
+/// </summary>
+internal sealed class JsonContracts
+{
+    private readonly ConcurrentDictionary<(Type Declared, Type Actual), Subtype> _subtypes = new();
+
+    /// <param name="given">The application's options, which are read-only.</param>
+    /// <param name="withFields">Whether public fields count as properties.</param>
+    public JsonContracts(JsonSerializerOptions given, bool withFields)
+    {
+        Given = given;
+        Whole = new JsonSerializerOptions(given) { TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(Guard) };
+        Whole.IncludeFields |= withFields;
+        // A converter would begin anew to count references.
+        if (given.ReferenceHandler is null) Whole.Converters.Add(new AbstractTypes(this));
+        Whole.MakeReadOnly();
+    }
+
+    public JsonSerializerOptions Given { get; }
+
+    public JsonSerializerOptions Whole { get; }
+
+    public static InvalidOperationException Unknown(Type type) => new(
+        $"There is no JSON type information for {type}. Add [JsonSerializable(typeof({type.Name}))] to a "
+        + "JsonSerializerContext and pass the context to SerdeRegistry.UseJson, or add a serde for the type with SerdeRegistry.Add.");
+
+    /// <summary>Returns the contracts of all that an object can contain. Its own is among them only if it can contain its like.</summary>
+    public static HashSet<JsonTypeInfo> FindParts(JsonTypeInfo root)
+    {
+        HashSet<JsonTypeInfo> parts = [];
+        var open = new Stack<JsonTypeInfo>([root]);
+        while (open.TryPop(out JsonTypeInfo? contract))
+        {
+            IEnumerable<Type?> types = contract.Properties
+                .Where(static property => property.CustomConverter is null && (property.Get is not null || property.Set is not null))
+                .Select(static property => property.PropertyType)
+                .Concat(contract.PolymorphismOptions?.DerivedTypes.Select(static derived => derived.DerivedType) ?? [])
+                .Append(contract.ElementType);
+            foreach (Type? type in types)
+            {
+                if (type is not null && root.Options.TryGetTypeInfo(type, out JsonTypeInfo? part) && parts.Add(part)) open.Push(part);
+            }
+        }
+        return parts;
+    }
+
+    /// <summary>Returns the application's contract for a type, without looking at the types within it.</summary>
+    public JsonTypeInfo? Peek(Type type) => Given.TypeInfoResolver!.GetTypeInfo(type, Given);
+
+    /// <summary>True if a value of the type can have more data than its contract knows.</summary>
+    public bool IsOpen(Type type) => !type.IsSealed && Peek(type) is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
+
+    /// <summary>True if the application's own contract writes the same, provided that the value has exactly this type.</summary>
+    public bool ChangesNothing(JsonTypeInfo root) => UnfitTypes.FindLoss(root) is null && HasNoFields(root) && FindParts(root).All(
+        part => part is { OnSerializing: null, Converter: not AbstractConverter } && part.Type != typeof(object) && HasNoFields(part));
+
+    /// <summary>Writes all the data of a value whose type is derived from the declared one.</summary>
+    public void WriteSubtype(Utf8JsonWriter writer, object value, Type declared)
+    {
+        Subtype subtype = FindSubtype(declared, value.GetType());
+        if (subtype.OfInterface.Length == 0)
+        {
+            JsonSerializer.Serialize(writer, value, subtype.Contract);
+            return;
+        }
+        RuntimeHelpers.EnsureSufficientExecutionStack(); // the depth of the writer doesn't grow here if objects contain each other
+        JsonObject merged = JsonSerializer.SerializeToNode(value, subtype.Contract)!.AsObject();
+        foreach (JsonPropertyInfo property in subtype.OfInterface)
+        {
+            if (property.Get is null) merged.Remove(property.Name);
+            else merged[property.Name] = JsonSerializer.SerializeToNode(property.Get(value), Whole.GetTypeInfo(property.PropertyType));
+        }
+        merged.WriteTo(writer);
+    }
+
+    private static bool Writes(JsonTypeInfo contract, string name) =>
+        contract.Properties.Any(property => property.Get is not null && property.Name == name);
+
+    private bool HasNoFields(JsonTypeInfo contract) => contract.Properties.Count == Peek(contract.Type)?.Properties.Count;
+
+    private void Guard(JsonTypeInfo contract)
+    {
+        Type type = contract.Type;
+        if (Nullable.GetUnderlyingType(type) is not null) return; // the contract of the underlying type has the guard
+        if (UnfitTypes.FindLoss(contract) is { } problem)
+        {
+            contract.OnSerializing = _ => throw UnfitTypes.Refuse(type, problem);
+        }
+        else if (!type.IsSealed && contract is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null })
+        {
+            contract.OnSerializing += value =>
+            {
+                if (value.GetType() != type) ThrowIfLarger(type, value.GetType());
+            };
+        }
+    }
+
+    private void ThrowIfLarger(Type declared, Type actual)
+    {
+        if (FindSubtype(declared, actual).Added is not { } added) return;
+        throw new InvalidOperationException(
+            $"SLU2041 The value contains a {actual} that is declared as {declared}, so its JSON would lack \"{added}\". Mark "
+            + $"{declared.Name} with [JsonDerivedType(typeof({actual.Name}), \"{actual.Name}\")], or make it abstract.");
+    }
+
+    private Subtype FindSubtype(Type declared, Type actual) =>
+        _subtypes.GetOrAdd((declared, actual), static (types, self) => self.Compare(types.Declared, types.Actual), this);
+
+    private Subtype Compare(Type declared, Type actual)
+    {
+        // What a proxy adds, such as one of Entity Framework, is no data.
+        while (actual.Assembly.IsDynamic && actual.BaseType is { IsAbstract: false } real && declared.IsAssignableFrom(real)) actual = real;
+        if (UnfitTypes.FindForeign(actual) is { } problem && Peek(actual)?.Kind != JsonTypeInfoKind.None)
+            throw UnfitTypes.Refuse(actual, problem);
+        JsonTypeInfo contract = Whole.TryGetTypeInfo(actual, out JsonTypeInfo? found) ? found : throw Unknown(actual);
+        JsonTypeInfo known = declared.IsAbstract ? Peek(declared)! : Whole.GetTypeInfo(declared);
+        return new Subtype(
+            contract,
+            contract.Properties.FirstOrDefault(property => property.Get is not null && !Writes(known, property.Name))?.Name,
+            declared.IsInterface && contract.Kind == JsonTypeInfoKind.Object
+                ? [.. known.Properties.Where(property => (property.Get is null) == Writes(contract, property.Name))]
+                : []);
+    }
+
+    /// <param name="Contract">How the actual type is written.</param>
+    /// <param name="Added">The name of a property that the declared type lacks, or null.</param>
+    /// <param name="OfInterface">The properties that only the interface has, or that only the interface ignores.</param>
+    private sealed record Subtype(JsonTypeInfo Contract, string? Added, JsonPropertyInfo[] OfInterface);
+
+    private sealed class AbstractTypes(JsonContracts contracts) : JsonConverterFactory
+    {
+        public override bool CanConvert(Type typeToConvert) =>
+            typeToConvert.IsAbstract && contracts.IsOpen(typeToConvert) && contracts.Peek(typeToConvert)!.CreateObject is null;
+
+        public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
+            new AbstractConverter(contracts, typeToConvert);
+    }
+
+    /// <summary>It takes any object, because a program that is compiled ahead of time can't make new generic types.</summary>
+    private sealed class AbstractConverter(JsonContracts contracts, Type declared) : JsonConverter<object>
+    {
+        public override bool CanConvert(Type typeToConvert) => typeToConvert == declared;
+
+        public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            throw JsonMembers.WrongType(declared, "is abstract. Use a concrete type, or name its types with [JsonDerivedType].");
+
+        public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
+            contracts.WriteSubtype(writer, value, declared);
+    }
+}

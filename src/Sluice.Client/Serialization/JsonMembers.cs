@@ -1,0 +1,110 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Sluice.Serialization;
+
+/// <summary>Compares the names in JSON with those of a type, because System.Text.Json passes over unknown ones without a word.</summary>
+internal sealed class JsonMembers
+{
+    private const int MaxNameBytes = 256;
+
+    private readonly JsonTypeInfo _root;
+    private readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> _names;
+    private readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> _namesAtAnyDepth;
+
+    // How JSON usually begins, for each property. It is empty if any members will do.
+    private readonly byte[][] _beginnings = [];
+    private readonly bool _cannotBeFilled;
+
+    public JsonMembers(JsonTypeInfo type)
+    {
+        type.MakeReadOnly();
+        _root = Nullable.GetUnderlyingType(type.Type) is { } plain && type.Options.TryGetTypeInfo(plain, out JsonTypeInfo? of) ? of : type;
+        StringComparer comparer = type.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+        _names = _root.Properties.Select(static property => property.Name).ToHashSet(comparer).GetAlternateLookup<ReadOnlySpan<char>>();
+        _namesAtAnyDepth = JsonContracts.FindParts(_root).Append(_root).SelectMany(static part => part.Properties)
+            .Select(static property => property.Name).ToHashSet(StringComparer.OrdinalIgnoreCase).GetAlternateLookup<ReadOnlySpan<char>>();
+        bool takesAnything = _root.UnmappedMemberHandling == JsonUnmappedMemberHandling.Skip || _root.PolymorphismOptions is not null
+            || _root.Properties.Any(static property => property.IsExtensionData);
+        if (takesAnything || _root.Kind != JsonTypeInfoKind.Object) return;
+        if (_root.Properties.Any(CanBeSet)) _beginnings = [.. _names.Set.Select(static name => Encoding.UTF8.GetBytes($"{{\"{name}\""))];
+        else _cannotBeFilled = UnfitTypes.HasState(_root.Type);
+    }
+
+    /// <summary>The failure is retriable, because nothing is wrong with the record: a corrected program can read it.</summary>
+    public static KafkaException WrongType(Type type, string problem) =>
+        new(new Error(ErrorCode.InvalidConfig, "SLU2043", $"No JSON can be read as {type}, because it {problem}", IsRetriable: true));
+
+    /// <summary>True if underscores are what the application expects, so that no name needs a translation.</summary>
+    public static bool WritesSnakeCase(JsonSerializerOptions options) =>
+        options.PropertyNamingPolicy == JsonNamingPolicy.SnakeCaseLower || options.PropertyNamingPolicy == JsonNamingPolicy.SnakeCaseUpper;
+
+    /// <summary>True if the JSON may have a name such as order_id for a property such as orderId. It looks only at underscores.</summary>
+    public bool AreInSnakeCase(ReadOnlySpan<byte> json)
+    {
+        if (WritesSnakeCase(_root.Options)) return false;
+        while (json.IndexOf((byte)'_') is >= 0 and int underscore && json[underscore..].IndexOf((byte)'"') is >= 0 and int length)
+        {
+            ReadOnlySpan<byte> rest = json[(underscore + length + 1)..];
+            if (rest.TrimStart(" \t\r\n"u8) is [(byte)':', ..]
+                && IsKnownWithoutUnderscores(json[(json[..underscore].LastIndexOf((byte)'"') + 1)..(underscore + length)])) return true;
+            json = rest;
+        }
+        return false;
+    }
+
+    /// <summary>Throws if valid JSON is an object with members, of which the type has taken none.</summary>
+    public void ThrowIfNoneWasRead(ReadOnlySpan<byte> json)
+    {
+        foreach (byte[] beginning in _beginnings)
+        {
+            if (json.StartsWith(beginning)) return;
+        }
+        if (_beginnings.Length == 0 && !_cannotBeFilled) return;
+        if (FindUnread(json) is not { } name) return;
+        if (_cannotBeFilled)
+        {
+            throw WrongType(
+                _root.Type, "would stay empty. Give its properties public setters, [JsonInclude] or parameters in its constructor.");
+        }
+        throw new JsonException(
+            $"SLU2042 The JSON has members such as \"{name}\", but none of {_root.Type}, such as \"{_root.Properties[0].Name}\". It "
+            + "probably has another type. To read it as an empty object, mark the type with [JsonUnmappedMemberHandling(Skip)].");
+    }
+
+    private bool CanBeSet(JsonPropertyInfo property) => property.Set is not null || property.AssociatedParameter is not null
+        || (property.ObjectCreationHandling ?? _root.PreferredPropertyObjectCreationHandling
+            ?? _root.Options.PreferredObjectCreationHandling) == JsonObjectCreationHandling.Populate;
+
+    private bool IsKnownWithoutUnderscores(ReadOnlySpan<byte> name)
+    {
+        if (name.Length > MaxNameBytes || name[0] == '_') return false;
+        Span<char> text = stackalloc char[MaxNameBytes];
+        int length = 0;
+        foreach (char letter in text[..Encoding.UTF8.GetChars(name, text)])
+        {
+            if (letter != '_') text[length++] = letter;
+        }
+        return _namesAtAnyDepth.Contains(text[..length]);
+    }
+
+    /// <summary>Returns the name of the first member, or null if there is none or if any member was read.</summary>
+    private string? FindUnread(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(
+            json,
+            new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = int.MaxValue });
+        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) return null;
+        Utf8JsonReader first = reader;
+        Span<char> name = stackalloc char[MaxNameBytes];
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            if (reader.ValueSpan.Length > MaxNameBytes) return null;
+            if (!_cannotBeFilled && _names.Contains(name[..reader.CopyString(name)])) return null;
+            reader.Skip();
+        }
+        return first.Read() && first.TokenType == JsonTokenType.PropertyName ? first.GetString() : null;
+    }
+}

@@ -1,0 +1,144 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Sluice.Serialization;
+
+/// <summary>
+/// Rewrites the JSON of Java and Python programs so that System.Text.Json reads it as a type. It changes only what would be refused or
+/// overlooked, and leaves alone what the application has a converter for. Unlike converters, it costs other JSON nothing.
+/// </summary>
+internal sealed class JsonTranslator(JsonTypeInfo root)
+{
+    private readonly ConcurrentDictionary<Type, JsonEnumNames> _enums = new();
+
+    /// <summary>Returns false if there is nothing to translate, or if the data is no JSON.</summary>
+    public bool TryTranslate(ReadOnlySpan<byte> data, out ReadOnlySpan<byte> translated)
+    {
+        JsonSerializerOptions options = root.Options;
+        ReadOnlyMemory<byte> json = JsonScalars.QuoteNonNumbers(data);
+        var output = new ArrayBufferWriter<byte>(json.Length + 256);
+        translated = default;
+        try
+        {
+            using var document = JsonDocument.Parse(json, new JsonDocumentOptions
+            {
+                AllowTrailingCommas = options.AllowTrailingCommas,
+                CommentHandling = options.ReadCommentHandling,
+                MaxDepth = options.MaxDepth,
+            });
+            using var writer = new Utf8JsonWriter(output, new JsonWriterOptions { SkipValidation = true });
+            if (!Write(document.RootElement, root.Type, writer) && json.Length == data.Length) return false;
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException) // the latter for invalid UTF-8
+        {
+            return false;
+        }
+        translated = output.WrittenSpan;
+        return true;
+    }
+
+    private static JsonPropertyInfo? Find(JsonTypeInfo contract, string name, bool ignoreCase)
+    {
+        IList<JsonPropertyInfo> properties = contract.Properties;
+        StringComparison comparison = ignoreCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
+        for (int i = 0; i < properties.Count; i++)
+        {
+            if (properties[i].Name.Equals(name, comparison)) return properties[i];
+        }
+        return null;
+    }
+
+    /// <summary>Finds the property for a name in snake case, unless the object has it under its real name, too.</summary>
+    private static JsonPropertyInfo? FindForSnakeCase(JsonTypeInfo contract, string name, HashSet<JsonPropertyInfo?> taken) =>
+        name.IndexOf('_', StringComparison.Ordinal) > 0 && !JsonMembers.WritesSnakeCase(contract.Options)
+        && Find(contract, name.Replace("_", "", StringComparison.Ordinal), ignoreCase: true) is { } property
+        && !contract.Properties.Any(static other => other.IsExtensionData)
+        && taken.Add(property) ? property : null;
+
+    /// <summary>Each method that writes returns true if it has changed something.</summary>
+    private bool Write(JsonElement value, Type? type, Utf8JsonWriter writer)
+    {
+        JsonTypeInfo? contract = FindContract(type);
+        switch (contract?.Kind, value.ValueKind)
+        {
+            case (JsonTypeInfoKind.Object, JsonValueKind.Object):
+                return WriteObject(value, contract, writer);
+            case (JsonTypeInfoKind.Dictionary, JsonValueKind.Object):
+                return WriteDictionary(value, contract, writer);
+            case (JsonTypeInfoKind.Enumerable, JsonValueKind.Array):
+                bool isChanged = false;
+                writer.WriteStartArray();
+                foreach (JsonElement item in value.EnumerateArray()) isChanged |= Write(item, contract.ElementType, writer);
+                writer.WriteEndArray();
+                return isChanged;
+            case (JsonTypeInfoKind.None, JsonValueKind.String) when contract.Type.IsEnum:
+                if (NamesOf(contract).Find(value.GetString()!) is not { } constant) break;
+                JsonSerializer.Serialize(writer, constant, contract);
+                return true;
+            case (JsonTypeInfoKind.None, _) when JsonScalars.TryWrite(value, contract.Type, writer):
+                return true;
+        }
+        writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(value), skipInputValidation: true);
+        return false;
+    }
+
+    private bool WriteObject(JsonElement value, JsonTypeInfo contract, Utf8JsonWriter writer)
+    {
+        writer.WriteStartObject();
+        bool isChanged = false;
+        string? discriminator = contract.PolymorphismOptions?.TypeDiscriminatorPropertyName;
+        if (discriminator is not null && value.TryGetProperty(discriminator, out JsonElement kind))
+        {
+            // System.Text.Json wants it first.
+            isChanged = !value.EnumerateObject().First().NameEquals(discriminator);
+            writer.WritePropertyName(discriminator);
+            kind.WriteTo(writer);
+            contract = FindContract(contract.PolymorphismOptions!.DerivedTypes
+                .FirstOrDefault(derived => $"{derived.TypeDiscriminator}" == kind.ToString()).DerivedType) ?? contract;
+        }
+        bool ignoreCase = contract.Options.PropertyNameCaseInsensitive;
+        HashSet<JsonPropertyInfo?> taken = [.. value.EnumerateObject().Select(member => Find(contract, member.Name, ignoreCase))];
+        foreach (JsonProperty member in value.EnumerateObject())
+        {
+            string name = member.Name;
+            if (name == discriminator) continue;
+            JsonPropertyInfo? property = Find(contract, name, ignoreCase);
+            if (property is null && (property = FindForSnakeCase(contract, name, taken)) is not null)
+                (name, isChanged) = (property.Name, true);
+            writer.WritePropertyName(name);
+            isChanged |= Write(member.Value, property is { CustomConverter: null } ? property.PropertyType : null, writer);
+        }
+        writer.WriteEndObject();
+        return isChanged;
+    }
+
+    private bool WriteDictionary(JsonElement value, JsonTypeInfo contract, Utf8JsonWriter writer)
+    {
+        JsonEnumNames? keys = FindContract(contract.KeyType) is { Type.IsEnum: true } key ? NamesOf(key) : null;
+        bool isChanged = false;
+        writer.WriteStartObject();
+        foreach (JsonProperty member in value.EnumerateObject())
+        {
+            string? other = keys?.FindKey(member.Name);
+            writer.WritePropertyName(other ?? member.Name);
+            isChanged |= Write(member.Value, contract.ElementType, writer) | other is not null;
+        }
+        writer.WriteEndObject();
+        return isChanged;
+    }
+
+    /// <summary>Returns null for types that the application reads in its own way.</summary>
+    private JsonTypeInfo? FindContract(Type? type)
+    {
+        if (type is null || !root.Options.TryGetTypeInfo(type, out JsonTypeInfo? contract)) return null;
+        if (type == root.Type) contract = root;
+        if (contract.Converter.GetType().Assembly != typeof(JsonSerializer).Assembly) return null;
+        return Nullable.GetUnderlyingType(type) is { } plain ? FindContract(plain) : contract;
+    }
+
+    private JsonEnumNames NamesOf(JsonTypeInfo contract) =>
+        _enums.GetOrAdd(contract.Type, static (_, of) => new JsonEnumNames(of), contract);
+}
