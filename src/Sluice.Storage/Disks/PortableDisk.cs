@@ -59,12 +59,10 @@ public sealed class PortableDisk : IDisk
     public IReadOnlyList<DiskEntry> List(string directory, string prefix) => Called("list", directory, () =>
     {
         var entries = new List<DiskEntry>();
-        foreach (FileSystemInfo found in new DirectoryInfo(Native(directory)).EnumerateFileSystemInfos())
+        foreach (FileSystemInfo listed in new DirectoryInfo(Native(directory)).EnumerateFileSystemInfos())
         {
-            if (!found.Name.StartsWith(prefix, StringComparison.Ordinal)) continue;
-
-            // The listings of NTFS have a copy of each length, which is old while the file is open, and may be so after a power cut.
-            if (OperatingSystem.IsWindows()) found.Refresh();
+            if (!listed.Name.StartsWith(prefix, StringComparison.Ordinal)) continue;
+            FileSystemInfo found = OperatingSystem.IsWindows() ? LookAgain(listed, Native($"{directory}/{listed.Name}")) : listed;
             if (IsThere(found)) entries.Add(Entry(found) with { FileId = found is DirectoryInfo ? IdOf(found) : null });
         }
 
@@ -163,6 +161,10 @@ public sealed class PortableDisk : IDisk
     }
 
     private static string Native(string path) => OperatingSystem.IsWindows() ? WindowsNames.Literal(path) : path;
+
+    /// <summary>The listings of NTFS have a copy of each length, which is old while the file is open, or after a power cut.</summary>
+    private static FileSystemInfo LookAgain(FileSystemInfo listed, string path) =>
+        listed is DirectoryInfo ? new DirectoryInfo(path) : new FileInfo(path);
 
     private T Repeated<T>(string operation, string path, Func<Exception, bool> passes, Func<T> call) => Called(operation, path, () =>
     {

@@ -8,7 +8,7 @@ namespace Sluice.Storage.Disks.Reopening;
 /// Lets its users rename and delete what they have open, on a disk that refuses this, as Windows does. Nobody else needs to know who reads
 /// a file: a slow consumer, a flush and the scrubber go on as on Linux.
 /// <list type="bullet">
-/// <item>Before a file or its folder is renamed, its handles are closed. Their next use opens them under the new name.</item>
+/// <item>Before a file or its folder is renamed, its handles are closed. Then they are opened under the new name.</item>
 /// <item>An open file that is deleted or replaced is set aside under a name that listings leave out, and deleted when it is closed. After
 /// a crash, its ending makes the log delete it. So replacing is only atomic if the old file is not open.</item>
 /// </list>
@@ -191,20 +191,44 @@ public sealed class ReopeningDisk(IDisk disk) : IDisk
     {
         List<ReopeningFile> open = [.. _files.At(from), .. _files.In(from)];
         foreach (ReopeningFile file in open) file.CloseHandle();
+        try
+        {
+            RenameClosed(from, to, open);
+            foreach (ReopeningFile file in open) _files.Move(file, to + file.Path[from.Length..]);
+        }
+        finally
+        {
+            // At once, because a fetch reads a file that it holds under the lock of its partition.
+            foreach (ReopeningFile file in open) TryReopen(file);
+        }
+    }
+
+    private void RenameClosed(string from, string to, List<ReopeningFile> closed)
+    {
         for (int tries = 1; ; tries++)
         {
-            bool isInCall = open.Exists(static file => file.IsInCall);
+            bool isInCall = closed.Exists(static file => file.IsInCall);
             try
             {
                 disk.Rename(from, to);
-                break;
+                return;
             }
             catch (DiskException failure) when (failure.Failure == DiskFailure.Denied && isInCall && tries < MaxRenames)
             {
                 // The system has kept a handle for that call.
             }
         }
+    }
 
-        foreach (ReopeningFile file in open) _files.Move(file, to + file.Path[from.Length..]);
+    private void TryReopen(ReopeningFile file)
+    {
+        try
+        {
+            file.OpenHandle(disk);
+        }
+        catch (DiskException)
+        {
+            // Its next call tries again, and fails to somebody who can deal with that.
+        }
     }
 }

@@ -45,7 +45,7 @@ public sealed class ThreadSchedulerTests
     {
         using var scheduler = new ThreadScheduler(TimeProvider.System);
         using var done = new ManualResetEventSlim();
-        Lane lane = scheduler.Create(new LaneSettings("a"), new RecordingOwner(), new EpollTransport(), Rethrow);
+        Lane lane = scheduler.Create(new LaneSettings("a"), new RecordingOwner(), TransportOf("epoll"), Rethrow);
         bool early = false;
         lane.Post(new DelegateWork(l =>
         {
@@ -61,7 +61,7 @@ public sealed class ThreadSchedulerTests
     {
         using var scheduler = new ThreadScheduler(TimeProvider.System);
         using var done = new CountdownEvent(4 * 5000);
-        Lane lane = scheduler.Create(new LaneSettings("a"), new RecordingOwner(), new EpollTransport(), Rethrow);
+        Lane lane = scheduler.Create(new LaneSettings("a"), new RecordingOwner(), TransportOf("epoll"), Rethrow);
         var work = new DelegateWork(_ => done.Signal());
         Thread[] posters = [.. Enumerable.Range(0, 4).Select(_ => new Thread(() => { for (int i = 0; i < 5000; i++) lane.Post(work); }))];
         foreach (Thread poster in posters) poster.Start();
@@ -110,8 +110,8 @@ public sealed class ThreadSchedulerTests
 
     private static ITransport? TransportOf(string kind) => kind switch
     {
-        "epoll" => new EpollTransport(),
-        "sockets" => new SocketsTransport(),
+        "epoll" when OperatingSystem.IsLinux() => new EpollTransport(),
+        "epoll" or "sockets" => new SocketsTransport(),
         "memory" => new MemoryNetwork().Host("node1"),
         _ => null,
     };

@@ -150,7 +150,7 @@ public sealed class DamagedMetadataLogTests
         MetadataFixture node = new MetadataFixture().RunWithBroker();
         long end = node.Driver.Node.Log.EndOffset;
         node.Close();
-        var epochs = new LeaderEpochCheckpointFile(node.Disk, $"{Path.GetDirectoryName(Log)}/{LeaderEpochCheckpointFile.Name}");
+        var epochs = new LeaderEpochCheckpointFile(node.Disk, $"{DiskPaths.ParentOf(Log)}/{LeaderEpochCheckpointFile.Name}");
         epochs.Write([.. epochs.Read(), new EpochEntry(99, end)]);
 
         var later = new MetadataFixture(node.Disk, dynamicQuorum: false);
@@ -167,7 +167,7 @@ public sealed class DamagedMetadataLogTests
         var id = new OffsetAndEpoch(node.Driver.Node.Log.EndOffset + 5, node.Driver.Node.Epoch);
         var content = new SnapshotContent(0, null, [.. ImageWriter.Write(node.Image)]);
         node.Close();
-        string folder = Path.GetDirectoryName(Log)!;
+        string folder = DiskPaths.ParentOf(Log)!;
         SnapshotFile.Write(node.Disk, folder, new StoredSnapshot(id, content), 0);
         node.Disk.Open(SegmentFiles.Path(folder, id.Offset, SegmentFiles.Log), DiskOpenMode.OpenOrCreate).Dispose();
 
@@ -183,7 +183,7 @@ public sealed class DamagedMetadataLogTests
     public void A_file_that_only_has_the_name_of_a_later_snapshot_does_not_replace_the_log(long offset, int epoch)
     {
         (MemoryDisk disk, _) = Make(isClean: true);
-        string path = $"{Path.GetDirectoryName(Log)}/{SnapshotName.Of(new OffsetAndEpoch(offset, epoch))}";
+        string path = $"{DiskPaths.ParentOf(Log)}/{SnapshotName.Of(new OffsetAndEpoch(offset, epoch))}";
         disk.Open(path, DiskOpenMode.CreateNew).Dispose();
 
         var refused = Assert.Throws<MetadataFaultException>(() => new MetadataFixture(disk, dynamicQuorum: false));

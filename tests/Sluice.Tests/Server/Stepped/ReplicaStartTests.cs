@@ -173,7 +173,7 @@ public sealed class ReplicaStartTests : IDiskFaults
         string path = _node.Node!.View.Topics.Find(topic)![0]!.Log!.Path;
         _node.Stop();
         _node.Disk.DeleteDirectory(path);
-        _node.Disk.DeleteFile($"{Path.GetDirectoryName(path)}/{OffsetCheckpointFile.HighWatermarkName}");
+        _node.Disk.DeleteFile($"{DiskPaths.ParentOf(path)}/{OffsetCheckpointFile.HighWatermarkName}");
 
         for (int start = 0; start < 2; start++)
         {
@@ -432,7 +432,7 @@ public sealed class ReplicaStartTests : IDiskFaults
         string topic = Topics(_node)[0];
         string path = _node.Node!.View.Topics.Find(topic)![0]!.Log!.Path;
         _node.Stop();
-        string checkpoint = $"{Path.GetDirectoryName(path)}/{OffsetCheckpointFile.RecoveryPointName}";
+        string checkpoint = $"{DiskPaths.ParentOf(path)}/{OffsetCheckpointFile.RecoveryPointName}";
         Dictionary<string, byte[]> older = _node.Disk.List(path).Select(file => $"{path}/{file.Name}").Append(checkpoint)
             .ToDictionary(static file => file, file => AtomicFile.Read(_node.Disk, file)!);
         _node.Start();

@@ -29,6 +29,7 @@ public abstract class FileSystemConformance : DiskConformance, IDisposable
     [Fact]
     public void A_file_counts_as_missing_only_if_the_system_says_so()
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows says that a file with too long a name is missing.");
         string tooLong = $"{Root}/{new string('x', 300)}";
 
         Assert.Throws<DiskException>(() => Disk.Find(tooLong));

@@ -1,11 +1,12 @@
 using Sluice.Storage.Disks;
+using Sluice.Storage.Disks.Reopening;
 using Xunit;
 
 namespace Sluice.Tests.Storage.Disks;
 
 public sealed class PortableDiskTests : FileSystemConformance
 {
-    protected override IDisk Disk { get; } = new PortableDisk();
+    protected override IDisk Disk { get; } = new ReopeningDisk(new PortableDisk());
 
     [Fact]
     public void The_portable_disk_and_the_Linux_disk_respect_the_locks_of_each_other()

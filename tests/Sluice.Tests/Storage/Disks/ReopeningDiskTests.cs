@@ -111,6 +111,16 @@ public sealed class ReopeningDiskTests : DiskConformance
     }
 
     [Fact]
+    public void A_read_after_a_rename_opens_nothing_because_it_may_hold_the_lock_of_a_partition()
+    {
+        using IDiskFile reader = Disk.Open("/logs/t-0/f", DiskOpenMode.Read);
+        Disk.Rename("/logs/t-0", "/logs/t-0-delete");
+        _memory.Faults = new NthOperationFault(DiskOperationKind.Open, 1, new DiskFault(DiskFailure.Io));
+
+        Assert.Equal("old", Text(reader, 0, 10));
+    }
+
+    [Fact]
     public void A_failed_flush_is_not_repeated_even_if_a_rename_comes_meanwhile()
     {
         using IDiskFile file = Disk.Open("/logs/t-0/f", DiskOpenMode.ReadWrite);
