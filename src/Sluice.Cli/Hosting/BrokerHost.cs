@@ -23,12 +23,13 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
     /// <returns>True after an orderly stop. False if the node failed; the log then says why.</returns>
     public bool Run(BrokerSettings settings, Action<ReadyBroker> onReady)
     {
+        List<ListenerEndpoint> agents = ExporterAgent.FindListeners(Environment.GetEnvironmentVariable);
         PoolThreads.Create();
         using var scheduler = new ThreadScheduler(TimeProvider.System);
         var seams = new NodeSeams(Machine.Disk(settings), Machine.Transport(settings), scheduler, new SystemRandom(),
             new NodeLoggers(new LineLogger(output), logLevel))
         {
-            Descriptors = Machine.Descriptors(settings),
+            Descriptors = Machine.Descriptors(settings, hasAgent: agents.Count > 0),
             Heap = new ProcessHeap(),
             Java = new JavaOptions(Environment.GetEnvironmentVariable(JavaOptions.Variable)),
             OpenCloudStore = Machine.OpenCloudStore,
@@ -63,7 +64,7 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
             node.Stop(ended.Set);
         });
         using var meter = new NodeMeter(node.Telemetry, settings.NodeId);
-        using (HttpServer? http = HttpServer.TryStart(settings.HttpListeners, node.Telemetry, seams.Log, console))
+        using (HttpServer? http = HttpServer.TryStart(settings.HttpListeners, node.Telemetry, seams.Log, console, agents))
         {
             if (WaitHandle.WaitAny([ready.WaitHandle, ended.WaitHandle]) == 0) OnReady(http?.Addresses ?? []);
             if (!stopping.IsSet && !ended.IsSet) console.Start(node.Endpoints, output);

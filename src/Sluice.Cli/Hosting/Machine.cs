@@ -41,12 +41,12 @@ internal static class Machine
     /// Divides the file descriptors of this process between files and connections. Only Linux needs that: Windows has no such limit, and on
     /// macOS .NET raises it.
     /// </summary>
-    public static DescriptorShares Descriptors(BrokerSettings settings)
+    public static DescriptorShares Descriptors(BrokerSettings settings, bool hasAgent)
     {
         if (!OperatingSystem.IsLinux()) return DescriptorShares.Unlimited;
         long limit = ProcessCalls.DescriptorLimit().Value;
         bool hasConsole = settings.Console.Listeners.Count > 0 && HasRoomForConsole(settings);
-        int leastLimit = LeastLimit(settings) + (hasConsole ? ConsoleHost.Descriptors : 0);
+        int leastLimit = LeastLimit(settings, hasAgent) + (hasConsole ? ConsoleHost.Descriptors : 0);
         return limit >= leastLimit ? DescriptorShares.Of(limit, leastLimit) : throw new CommandFailedException(string.Create(
             CultureInfo.InvariantCulture,
             $"This process may open only {limit} files and connections. A node needs at least {leastLimit}, and more with "
@@ -57,9 +57,9 @@ internal static class Machine
     public static bool HasRoomForConsole(BrokerSettings settings) =>
         !OperatingSystem.IsLinux() || ProcessCalls.DescriptorLimit().Value >= LeastLimit(settings) + (ConsoleHost.Descriptors * 3 / 2);
 
-    private static int LeastLimit(BrokerSettings settings) => DescriptorShares.LeastLimit(
+    private static int LeastLimit(BrokerSettings settings, bool hasAgent = false) => DescriptorShares.LeastLimit(
         loops: Math.Min(settings.Network.NetworkThreads, Environment.ProcessorCount),
         cores: Environment.ProcessorCount,
         directories: settings.Disk.AllDirs.Count,
-        httpConnections: settings.HttpListeners.Count > 0 ? HttpServer.MaxConnections : 0);
+        httpConnections: settings.HttpListeners.Count > 0 || hasAgent ? HttpServer.MaxConnections : 0);
 }

@@ -69,6 +69,7 @@ internal sealed partial class LogDirectoryAdmin
         if (response.Storage is not { IsIncluded: true } storage) return new(broker, null, AdminErrors.CannotRepair(broker));
         return new(broker, new StorageDescription
         {
+            BrokerVersion = response.SluiceVersion is "" ? null : response.SluiceVersion,
             Damage = [.. storage.Damage.Select(Read)],
             FullDirectories = [.. storage.FullDirectories],
             BlockedRetention = [.. storage.BlockedRetention.Select(static replica => new TopicPartition(replica.Topic, replica.Partition))],

@@ -46,3 +46,4 @@ response DescribeLogDirs key 35 v1-5 flexible v2+
     ScrubLeftBytes   int64
     ScrubSkipped     int32
     IsScrubDone      bool
+  SluiceVersion  string  v2+ tag21325  # only Sluice, and only if the request has IncludeStorage

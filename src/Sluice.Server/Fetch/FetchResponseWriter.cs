@@ -43,6 +43,7 @@ internal static class FetchResponseWriter
             {
                 if (!targets[i].IsIncluded) continue;
                 fetch.Context.CountError(targets[i].Error);
+                if (targets[i].Error != ErrorCode.None) targets[i].Partition?.Traffic.OnFetchRefused();
                 WritePartition(writer, version, flexible, ref targets[i], frame, fetch.Parameters.IsConsumer);
                 if (flexible) WriteTags(writer, version, targets[i], ref hints);
             }

@@ -3,6 +3,7 @@ using Sluice.Base.Buffers;
 using Sluice.Base.Lanes;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Groups;
+using Sluice.Server.Metrics;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
@@ -50,6 +51,9 @@ internal static class NodeCoordinators
     public static ShareCoordinator CreateShareStates(BrokerSettings settings, NodeSeams seams, NodeParts parts) => new(
         parts.Groups.Lanes, parts.Groups.Services with { CommitTimeoutMs = settings.Int("share.coordinator.write.timeout.ms") },
         CreateLinks("share-states", settings, seams, parts), parts.TopicCreation);
+
+    public static EndRequests CreateEndRequests(BrokerSettings settings, NodeSeams seams, NodeParts parts) =>
+        new(CreateLinks("metrics", settings, seams, parts), parts.Network.Loops[0]);
 
     private static BrokerLinks CreateLinks(string purpose, BrokerSettings settings, NodeSeams seams, NodeParts parts) =>
         new(parts.View, seams.Transport, new()

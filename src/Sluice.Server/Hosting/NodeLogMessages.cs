@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
 
 namespace Sluice.Server.Hosting;
@@ -6,8 +7,12 @@ namespace Sluice.Server.Hosting;
 /// <summary>What is logged about the life of a node and its log directories: events 10 to 19.</summary>
 internal static partial class NodeLogMessages
 {
-    [LoggerMessage(10, LogLevel.Information, "Node {NodeId} of cluster {ClusterId} starts; log directories: {Directories}.")]
-    public static partial void NodeStarting(this ILogger log, int nodeId, string clusterId, string directories);
+    public static void NodeStarting(this ILogger log, int nodeId, string clusterId, string directories) =>
+        log.NodeStarting(nodeId, clusterId, directories, NodeVersion.Text);
+
+    [LoggerMessage(10, LogLevel.Information,
+        "Node {NodeId} of cluster {ClusterId} starts; log directories: {Directories}. It runs Sluice {Version}.")]
+    public static partial void NodeStarting(this ILogger log, int nodeId, string clusterId, string directories, string version);
 
     [LoggerMessage(11, LogLevel.Information, "Listening on {Listener}{Remark}.")]
     public static partial void Listening(this ILogger log, ListenerEndpoint listener, string remark);

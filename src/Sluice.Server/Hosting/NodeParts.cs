@@ -64,6 +64,7 @@ internal sealed class NodeParts
         Groups.ChangeShareStates = ShareStates.Change;
         Sharing = new ShareDelivery(View, seams.Memory.ShareSessions, seams.Memory.ShareRequests);
         Network = new NodeNetwork(settings, seams, this, directories.Data, events.OnLaneFailed);
+        Ends = NodeCoordinators.CreateEndRequests(settings, seams, this);
         if (settings.IsController)
         {
             Controllers = new ControllerNetwork(
@@ -116,6 +117,9 @@ internal sealed class NodeParts
 
     public NodeNetwork Network { get; }
 
+    /// <summary>Asks other brokers for what the lag of groups needs.</summary>
+    public EndRequests Ends { get; }
+
     /// <summary>Tells the controller in which directory each replica is.</summary>
     public DirectoryReports DirectoryReports { get; }
 
@@ -142,6 +146,10 @@ internal sealed class NodeParts
         Sharing = Sharing,
         FetchSessions = Network.FetchSessions,
         ClientTelemetry = Network.ClientTelemetry,
+        Acceptor = Network.Acceptor,
+        Quotas = Network.Quotas,
+        Fetchers = Fetchers,
+        Ends = Ends,
     };
 
     /// <summary>Requests a flush of everything the partition has appended so far.</summary>

@@ -109,6 +109,7 @@ internal sealed class NodeStop(
         parts.Repairs.StopWork(() => parts.Replicas.Lane.Post(_ =>
         {
             parts.Fetchers.Close();
+            parts.Ends.Stop();
             foreach (ProcessorLoop loop in parts.Network.Loops)
             {
                 loop.Lane.Post(_ =>

@@ -26,6 +26,8 @@ internal static class ControllerMetrics
         MetricDefinition.Gauge(Controller + "LastAppliedRecordLagMs", "How long ago that was, in milliseconds.", AppliedLag),
         MetricDefinition.Gauge(Controller + "LastCommittedRecordOffset", "The last metadata record that was committed.",
             static reading => reading.Metadata?.HighWatermark - 1),
+        MetricDefinition.Gauge(Controller + "MetadataErrorCount", "Always 0, because metadata that can't be applied ends the node.",
+            static _ => 0),
         MetricDefinition.Counter("kafka.controller:type=ControllerStats,name=UncleanLeaderElectionsPerSec",
             "Partitions that may have lost records, because a replica that was not in sync became their leader.",
             static reading => reading.Metadata?.UncleanElections),

@@ -1,12 +1,15 @@
+using Sluice.Server.Runtime;
 using Sluice.Storage.Disks;
 
 namespace Sluice.Server.Metrics;
 
-/// <summary>Disk space, certificates and the clock. Alarms need them, and Kafka leaves them to other programs.</summary>
+/// <summary>The version, disk space, certificates and the clock. Alarms need them, and Kafka leaves them to other programs.</summary>
 internal static class MachineMetrics
 {
     public static MetricDefinition[] All { get; } =
     [
+        MetricDefinition.Gauge("sluice_build_info", "1, with the release of Sluice that this node runs.", ["version"],
+            static _ => [new Sample(1, NodeVersion.Text)]),
         Space("total", "The size of the directory's disk.", static space => space.TotalBytes),
         Space("usable", "The bytes that can still be written to the directory's disk.", static space => space.UsableBytes),
         MetricDefinition.Gauge("sluice_disk_below_reserve", "1 while the directory's disk is so full that producers are refused.",

@@ -1,8 +1,12 @@
+using Sluice.Base;
 using Sluice.Server.Fetch;
 using Sluice.Server.Groups;
 using Sluice.Server.Metrics.Clients;
+using Sluice.Server.Network;
+using Sluice.Server.Network.Quotas;
 using Sluice.Server.Quorum.Registration;
 using Sluice.Server.Replicas.Background;
+using Sluice.Server.Replicas.Followers;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Replicas.Repair;
 using Sluice.Server.Replicas.Tiering;
@@ -40,4 +44,21 @@ internal sealed class MeasuredBroker
     public required FetchSessionCache FetchSessions { get; init; }
 
     public required ClientTelemetry? ClientTelemetry { get; init; }
+
+    public required Acceptor Acceptor { get; init; }
+
+    public required QuotaMeters Quotas { get; init; }
+
+    public required ReplicaFetchers Fetchers { get; init; }
+
+    public required EndRequests Ends { get; init; }
+
+    /// <summary>Adds the broker's place in the cluster, and its recent rates. Only one reader at a time may call it.</summary>
+    public NodeReading AddClientsAndPeers(NodeReading node, Instant start, Instant now) => node with
+    {
+        IsActiveBroker = Lifecycle.IsRegisteredIn(node.View.Image) && node.View.Image.Cluster.IsAlive(node.View.NodeId),
+        Connections = ConnectionsReading.Of(node.Loops, Acceptor, start, now),
+        Quotas = Quotas.Read(),
+        MinFetchRate = Fetchers.Rates.ReadLowest(now),
+    };
 }

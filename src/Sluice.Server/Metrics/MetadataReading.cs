@@ -29,6 +29,8 @@ internal sealed record MetadataReading
 
     public required long UncleanElections { get; init; }
 
+    public required QuorumActivity Activity { get; init; }
+
     /// <summary>Must be called on the metadata lane.</summary>
     public static MetadataReading Of(MetadataDriver metadata, Lane lane)
     {
@@ -46,6 +48,7 @@ internal sealed record MetadataReading
             Observers = node.Describe(lane.Now, lane.NowMs)?.Observers.Count ?? 0,
             IsActiveController = metadata.Active is { IsReady: true },
             UncleanElections = metadata.UncleanElections,
+            Activity = metadata.Counters.Read(),
         };
     }
 }

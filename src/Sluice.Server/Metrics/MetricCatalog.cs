@@ -6,12 +6,14 @@ namespace Sluice.Server.Metrics;
 /// </summary>
 internal static class MetricCatalog
 {
-    public static IReadOnlyList<MetricDefinition> All { get; } =
+    public static IReadOnlyList<MetricDefinition> All { get; } = DashboardNames.AddTo(
     [
         .. TopicMetrics.All,
         .. PartitionMetrics.All,
         .. RequestMetrics.All,
         .. NetworkMetrics.All,
+        .. ConnectionMetrics.All,
+        .. QuotaMetrics.All,
         .. ShareMetrics.All,
         .. DiskMetrics.All,
         .. CleanerMetrics.All,
@@ -26,9 +28,9 @@ internal static class MetricCatalog
         .. MachineMetrics.All,
         .. MemoryMetrics.All,
         .. TieringMetrics.All,
-    ];
+    ]);
 
     /// <summary>The metrics of a node that is only a controller.</summary>
-    public static IReadOnlyList<MetricDefinition> OfController { get; } =
-        [.. RequestMetrics.All, .. ControllerMetrics.All, .. QuorumMetrics.All, .. MachineMetrics.All, .. MemoryMetrics.All];
+    public static IReadOnlyList<MetricDefinition> OfController { get; } = DashboardNames.AddTo(
+        [.. RequestMetrics.All, .. ControllerMetrics.All, .. QuorumMetrics.All, .. MachineMetrics.All, .. MemoryMetrics.All]);
 }

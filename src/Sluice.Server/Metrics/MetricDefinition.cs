@@ -38,6 +38,9 @@ internal sealed class MetricDefinition
     /// <summary>The name of the instrument for .NET's own tools: that of the bean, with dots.</summary>
     public string InstrumentName => string.Join('.', PartsOf(Bean)) + (Kind == MetricKind.Count ? ".Count" : "");
 
+    /// <summary>True if it only repeats another metric on the Prometheus page.</summary>
+    public bool IsAlias { get; private init; }
+
     public static MetricDefinition Gauge(string bean, string help, Func<MetricsReading, double?> read) =>
         new(bean, MetricKind.Gauge, help, [], reading => Single(read(reading)));
 
@@ -52,6 +55,14 @@ internal sealed class MetricDefinition
 
     public static MetricDefinition Count(string bean, string help, string[] labels, Func<MetricsReading, IEnumerable<Sample>> read) =>
         new(bean, MetricKind.Count, help, labels, read);
+
+    /// <summary>Returns this metric under another name, and perhaps with other labels.</summary>
+    public MetricDefinition Rename(string name, string[]? labels, Func<IEnumerable<Sample>, IEnumerable<Sample>>? change) =>
+        new(name, Kind, $"The values of {Name}, for dashboards that use this name.", labels ?? Labels,
+            change is null ? Read : reading => change(Read(reading)))
+        {
+            IsAlias = true,
+        };
 
     /// <summary>
     /// Returns the name that the usual rules of Prometheus' jmx_exporter give the bean: domain, type and name in lower case, joined by

@@ -16,14 +16,17 @@ public sealed class MetricsReading
     private readonly Action _onComplete;
     private readonly CoordinatorReading?[] _coordinators;
     private MetadataReading? _metadata;
-    private int _missing;
+    private List<(string Topic, PartitionReading Partition)>? _shownPartitions;
+    private int _missingLoops;
+    private int _missing; // the metadata, and the groups with the ends of their partitions
 
     internal MetricsReading(IReadOnlyList<MetricDefinition> metrics, NodeReading node, int coordinatorLanes, Action onComplete)
     {
         _metrics = metrics;
         Node = node;
         _coordinators = new CoordinatorReading?[coordinatorLanes];
-        _missing = coordinatorLanes + 1;
+        _missingLoops = coordinatorLanes;
+        _missing = coordinatorLanes > 0 ? 2 : 1;
         _onComplete = onComplete;
     }
 
@@ -50,6 +53,21 @@ public sealed class MetricsReading
 
     internal IEnumerable<GroupReading> Groups => Coordinators.SelectMany(static reading => reading.Groups);
 
+    /// <summary>How far the groups have come, share groups too.</summary>
+    internal IEnumerable<(string Group, GroupOffset Offset)> Offsets =>
+        Groups.SelectMany(static group => (group.Offsets ?? []).Select(offset => (group.Id, offset))).Concat(
+            from coordinator in Coordinators
+            from one in coordinator.ShareProgress
+            let topic = Node.View.Image.Topics.Find(one.Key.TopicId)
+            where topic is not null
+            select (one.Key.Group, new GroupOffset(topic.Name, one.Key.Partition, one.Offset)));
+
+    /// <inheritdoc cref="Reporters.ListPartitions"/>
+    internal List<(string Topic, PartitionReading Partition)> ShownPartitions => _shownPartitions ??= Reporters.ListPartitions(Node);
+
+    /// <summary>Null if the node is only a controller.</summary>
+    internal EndRequests? Ends { get; init; }
+
     /// <summary>
     /// Writes all metrics for Prometheus. There can be many, so this stops after every 64 KiB, and the caller can send them.
     /// </summary>
@@ -75,7 +93,7 @@ public sealed class MetricsReading
     internal void OnRead(int coordinatorLane, CoordinatorReading coordinator)
     {
         Volatile.Write(ref _coordinators[coordinatorLane], coordinator);
-        OnAnswer();
+        if (Interlocked.Decrement(ref _missingLoops) == 0) Ends!.Find(this, OnAnswer);
     }
 
     /// <summary>Writes the metrics of the node. Returns the length after each value.</summary>

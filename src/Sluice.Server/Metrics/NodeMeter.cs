@@ -23,7 +23,7 @@ public sealed class NodeMeter : IDisposable
     {
         _telemetry = telemetry;
         _meter = new Meter(Name, version: null, [new("node.id", nodeId)]);
-        foreach (MetricDefinition metric in telemetry.Metrics)
+        foreach (MetricDefinition metric in telemetry.Metrics.Where(static metric => !metric.IsAlias))
         {
             if (metric.Kind == MetricKind.Gauge)
                 _meter.CreateObservableGauge(metric.InstrumentName, () => Measure(metric), description: metric.Help);

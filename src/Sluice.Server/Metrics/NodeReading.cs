@@ -1,6 +1,7 @@
 using Sluice.Base.Buffers;
 using Sluice.Server.Metrics.Clients;
 using Sluice.Server.Network.Counters;
+using Sluice.Server.Network.Quotas;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Background;
 using Sluice.Server.Replicas.Partitions;
@@ -23,6 +24,16 @@ internal sealed record NodeReading
 
     /// <summary>All topics of the cluster, by name.</summary>
     public required SortedDictionary<string, TopicReading> Topics { get; init; }
+
+    /// <summary>True if the metadata here is new enough to have this process as a broker that is not fenced.</summary>
+    public bool IsActiveBroker { get; init; }
+
+    public ConnectionsReading Connections { get; init; } = new([], []);
+
+    public List<QuotaReading> Quotas { get; init; } = [];
+
+    /// <summary>The fetches per second of the slowest fetcher, or 0 if there is none.</summary>
+    public double MinFetchRate { get; init; }
 
     /// <summary>The traffic of all topics, also of those that were deleted.</summary>
     public PartitionTraffic Traffic { get; init; } = new();

@@ -98,7 +98,7 @@ public sealed class NodeTelemetry
         BrokerView view = _view.Current;
         NodeReading node;
         lock (_gate) node = ReadNow(view);
-        var reading = new MetricsReading(Metrics, node, Broker?.Groups.LoopCount ?? 0, onComplete);
+        var reading = new MetricsReading(Metrics, node, Broker?.Groups.LoopCount ?? 0, onComplete) { Ends = Broker?.Ends };
         _metadata.Lane.Post(lane => reading.OnRead(MetadataReading.Of(_metadata, lane)));
         Broker?.Groups.Read((loop, groups) => Broker.ShareStates.Read(loop, groups, reading.OnRead));
         return reading;
@@ -134,7 +134,7 @@ public sealed class NodeTelemetry
         foreach (Histogram times in parts.LogFlushers.SelectMany(static flusher => flusher.Times)) times.AddTo(flushes);
         long[] verifications = new long[Histogram.BucketCount];
         foreach (ProcessorLoop loop in _loops) loop.Counters.Transactions.VerificationTimes.AddTo(verifications);
-        return node with
+        return parts.AddClientsAndPeers(node, _started, now) with
         {
             Traffic = traffic,
             ThrottledBytesPerSecond = parts.Partitions.ThrottledBytesPerSecond,

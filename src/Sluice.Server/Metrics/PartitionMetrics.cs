@@ -29,6 +29,9 @@ internal static class PartitionMetrics
             "The most committed records that a follower on this broker does not have yet.",
             static reading => reading.Node.Topics.Values.SelectMany(static topic => topic.Partitions).Select(static one => one.Lag)
                 .DefaultIfEmpty(0).Max()),
+        MetricDefinition.Gauge("kafka_server_replicafetchermanager_minfetchrate",
+            "The requests per second of the slowest fetcher in the last minutes, or 0 if this broker follows nobody.",
+            ["clientId", "clientid"], static reading => [new Sample(reading.Node.MinFetchRate, "Replica", "Replica")]),
         MetricDefinition.Gauge("kafka.server:type=LeaderReplication,byte-rate",
             "Bytes per second that followers copy of throttled replicas on this broker.",
             static reading => reading.Node.ThrottledBytesPerSecond.Leader),

@@ -10,6 +10,11 @@ public sealed class PrometheusText(IBufferWriter<byte> output)
     /// <summary>The content type of the page.</summary>
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
+    private const int MaxValueBytes = 40;
+
+    /// <summary>A character takes at most three bytes in UTF-8, or two if it is escaped.</summary>
+    private const int MaxBytesOfChar = 3;
+
     private static readonly SearchValues<char> Escaped = SearchValues.Create("\\\"\n");
 
     private byte[] _name = [];
@@ -60,35 +65,41 @@ public sealed class PrometheusText(IBufferWriter<byte> output)
         WriteValue(value);
     }
 
+    /// <summary>Nearly all lines are written here, so it asks for room only once.</summary>
     internal void Add(string[] labels, in Sample sample)
     {
-        Write(_name);
-        bool isFirst = true;
+        int room = _name.Length + 1 + MaxValueBytes;
+        for (int i = 0; i < labels.Length; i++) room += labels[i].Length + 4 + (MaxBytesOfChar * (sample.Label(i)?.Length ?? 0));
+        Span<byte> line = output.GetSpan(room);
+        _name.CopyTo(line);
+        int length = _name.Length;
         for (int i = 0; i < labels.Length; i++)
         {
             if (sample.Label(i) is not { } value) continue;
-            Write(isFirst ? "{"u8 : ","u8);
-            isFirst = false;
-            Write(labels[i]);
-            Write("=\""u8);
-            Write(Escape(value));
-            Write("\""u8);
+            line[length] = (byte)(length == _name.Length ? '{' : ',');
+            length++;
+            length += Encoding.UTF8.GetBytes(labels[i], line[length..]);
+            line[length++] = (byte)'=';
+            line[length++] = (byte)'"';
+            length += Encoding.UTF8.GetBytes(Escape(value), line[length..]);
+            line[length++] = (byte)'"';
         }
-        if (!isFirst) Write("}"u8);
-        WriteValue(sample.Value);
+        if (length > _name.Length) line[length++] = (byte)'}';
+        Advance(length + FormatValue(sample.Value, line[length..]));
     }
 
-    private void WriteValue(double value)
+    private static int FormatValue(double value, Span<byte> text)
     {
-        Span<byte> text = stackalloc byte[40];
         text[0] = (byte)' ';
         int length;
         if (double.IsInfinity(value)) length = Encoding.UTF8.GetBytes(value > 0 ? "+Inf" : "-Inf", text[1..]);
         else if (Math.Abs(value) < 1e18 && Math.Truncate(value) == value) ((long)value).TryFormat(text[1..], out length);
         else value.TryFormat(text[1..], out length, default, CultureInfo.InvariantCulture);
         text[length + 1] = (byte)'\n';
-        Write(text[..(length + 2)]);
+        return length + 2;
     }
+
+    private void WriteValue(double value) => Advance(FormatValue(value, output.GetSpan(MaxValueBytes)));
 
     /// <summary>Any client chooses the names of its groups, so they can contain anything.</summary>
     private static string Escape(string value) => !value.AsSpan().ContainsAny(Escaped) ? value
@@ -101,7 +112,12 @@ public sealed class PrometheusText(IBufferWriter<byte> output)
     {
         // After its connection has ended, Kestrel returns only as much room as it is asked for.
         bytes.CopyTo(output.GetSpan(bytes.Length));
-        output.Advance(bytes.Length);
-        Length += bytes.Length;
+        Advance(bytes.Length);
+    }
+
+    private void Advance(int bytes)
+    {
+        output.Advance(bytes);
+        Length += bytes;
     }
 }

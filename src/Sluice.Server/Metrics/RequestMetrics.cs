@@ -44,6 +44,8 @@ internal static class RequestMetrics
     /// <summary>Returns the quantiles of times, in milliseconds.</summary>
     internal static IEnumerable<(string Label, double Value)> TimeQuantilesOf(long[] counts) => QuantilesOf(counts, TimeUnitMs);
 
+    internal static double LongestMs(long[] counts) => Histogram.Quantile(counts, 1) * TimeUnitMs;
+
     private static IEnumerable<(string Label, double Value)> QuantilesOf(long[] counts, double unit) =>
         KnownQuantiles.Select(quantile => (quantile.Label, Histogram.Quantile(counts, quantile.Part) * unit));
 

@@ -16,9 +16,11 @@ internal static class TopicMetrics
         Traffic("BytesRejectedPerSec", "Bytes of batches that were refused because they are too large.",
             static traffic => traffic.BytesRejected),
         Traffic("TotalProduceRequestsPerSec", "Batches that were to be written.", static traffic => traffic.Produces),
-        Traffic("FailedProduceRequestsPerSec", "Batches that were refused.", static traffic => traffic.FailedProduces),
+        Failures("FailedProduceRequestsPerSec", "Batches that were refused.", static traffic => (traffic.FailedProduces, traffic.Produces),
+            static reading => reading.Node.Traffic.FailedProduces),
         Traffic("TotalFetchRequestsPerSec", "Reads of a partition.", static traffic => traffic.Fetches),
-        MetricDefinition.Counter(Type + "FailedFetchRequestsPerSec", "Reads of a partition that were refused.",
+        Failures("FailedFetchRequestsPerSec", "Reads of a partition that were refused.",
+            static traffic => (traffic.FailedFetches, traffic.Fetches),
             static reading => RequestsOf(reading, "Fetch")?.Failures ?? 0),
         .. Requests("ShareFetch", "ShareFetch"),
         .. Requests("ShareAcknowledgement", "ShareAcknowledge"),
@@ -37,6 +39,13 @@ internal static class TopicMetrics
     private static MetricDefinition Traffic(string name, string help, Func<PartitionTraffic, long> read) => MetricDefinition.Counter(
         Type + name, help, ["topic"], reading => reading.Node.Topics.Values.Where(topic => read(topic.Traffic) > 0)
             .Select(topic => new Sample(read(topic.Traffic), topic.Name)).Prepend(new Sample(read(reading.Node.Traffic))));
+
+    /// <summary>A topic appears with its first attempt, so that a rate shows the first failure too.</summary>
+    private static MetricDefinition Failures(
+        string name, string help, Func<PartitionTraffic, (long Failed, long Attempts)> read, Func<MetricsReading, long> readAll) =>
+        MetricDefinition.Counter(Type + name, help, ["topic"], reading => reading.Node.Topics.Values
+            .Where(topic => read(topic.Traffic) != default)
+            .Select(topic => new Sample(read(topic.Traffic).Failed, topic.Name)).Prepend(new Sample(readAll(reading))));
 
     private static MetricDefinition[] Requests(string name, string api) =>
     [

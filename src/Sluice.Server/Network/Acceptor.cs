@@ -4,6 +4,7 @@ using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
 using Sluice.Metadata.Configs;
+using Sluice.Server.Network.Counters;
 
 namespace Sluice.Server.Network;
 
@@ -52,6 +53,8 @@ internal sealed class Acceptor : ILaneOwner
 
     /// <summary>Limits the connections per second of single addresses, or null if nothing does.</summary>
     public AddressRates? AddressRates { get; init; }
+
+    public ListenerPauses Pauses { get; } = new();
 
     /// <summary>
     /// Binds a listener and returns its address, with the actual port. Connections wait until <see cref="Start"/>.
@@ -175,7 +178,8 @@ internal sealed class Acceptor : ILaneOwner
     private void Pause(Lane lane, OpenListener listener, bool outOfDescriptors)
     {
         if (!listener.IsPaused) _log.OnPaused(listener.Binding, outOfDescriptors);
-        listener.IsPaused = true;
+        else Pauses.Add(listener.Binding.Name, lane.Now.Milliseconds - listener.PausedAt.Milliseconds);
+        (listener.IsPaused, listener.PausedAt) = (true, lane.Now);
         lane.Arm(listener.RetryTimer, lane.Now.PlusMs(RetryMs));
     }
 
@@ -201,6 +205,7 @@ internal sealed class Acceptor : ILaneOwner
             Binding = binding;
             RetryTimer = new ListenerRetry(this);
             Follow(acceptor._limits);
+            acceptor.Pauses.Add(binding.Name, 0);
         }
 
         internal IListener Socket { get; }
@@ -214,6 +219,9 @@ internal sealed class Acceptor : ILaneOwner
         internal int MaxConnections { get; private set; }
 
         internal bool IsPaused { get; set; }
+
+        /// <summary>Up to when the pause is counted.</summary>
+        internal Instant PausedAt { get; set; }
 
         internal void Follow(ConnectionLimits limits) =>
             (MaxConnections, Rate.PerSecond) = (limits.TotalOf(Binding.Name), limits.PerSecondOf(Binding.Name));

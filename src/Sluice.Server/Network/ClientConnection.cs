@@ -65,7 +65,7 @@ internal sealed class ClientConnection
         _login?.OnMoved(this);
         AssignedLoop = moved.AssignedLoop;
         Caller = moved.Caller;
-        Software = moved.Software;
+        (Software, UncountSoftware) = (moved.Software, moved.UncountSoftware);
         ClientIds = moved.ClientIds;
         OnClosed = moved.OnClosed;
         Unconfirmed = moved.Unconfirmed;
@@ -92,6 +92,9 @@ internal sealed class ClientConnection
 
     /// <summary>What the client says it is. Only subscriptions to metrics of clients need this.</summary>
     public (string Name, string Version) Software { get; set; } = ("unknown", "unknown");
+
+    /// <summary>Takes the connection out of the metric of clients' software, or is null if it isn't counted there.</summary>
+    public Action? UncountSoftware { get; set; }
 
     /// <summary>
     /// Called when the connection is closed, unless this node stops. The controller notices in this way that a broker may have ended,

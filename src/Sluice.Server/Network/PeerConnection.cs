@@ -153,6 +153,7 @@ internal sealed class PeerConnection(
         header.Write(_output, HeaderVersions.Request(key, version));
         body(_output);
         _output.PatchInt32(start, _output.Length - start - sizeof(int));
+        settings.Traffic?.OnSent(_output.Length - start);
     }
 
     private void Flush()
@@ -203,6 +204,7 @@ internal sealed class PeerConnection(
             if (state == FrameState.Invalid) return $"announces a response of {size} bytes, so it may speak another protocol";
             if (state != FrameState.Complete) return null;
             NativeSlice frame = _input.Take(size, out NativeBuffer holder);
+            settings.Traffic?.OnReceived(sizeof(int) + size);
             try
             {
                 TakeResponse(frame, holder);

@@ -1,4 +1,5 @@
 using Sluice.Server.Network.Authentication;
+using Sluice.Server.Network.Counters;
 
 namespace Sluice.Server.Network;
 
@@ -16,4 +17,7 @@ internal sealed record PeerSettings
 
     /// <summary>How this node gets in, or null for PLAINTEXT.</summary>
     public PeerSecurity? Security { get; init; }
+
+    /// <summary>Where requests and responses are counted, or null.</summary>
+    public PeerTraffic? Traffic { get; init; }
 }

@@ -243,6 +243,7 @@ internal sealed class ProcessorLoop : ILaneOwner
     {
         if (!_connections.Remove(connection)) return;
         Counters.OnClosed(connection.Listener.Name);
+        connection.UncountSoftware?.Invoke();
         Interlocked.Decrement(ref connection.AssignedLoop._connectionCount);
     }
 

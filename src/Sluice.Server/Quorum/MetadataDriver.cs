@@ -48,15 +48,17 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
         if (latest is not null) _committed.Load(latest);
         RaftNode node = RaftNodeFactory.Create(services, log, latest, repair);
         repair.OnOpened(node);
+        Counters = new QuorumCounters(services.Scheduler);
         _raft = new RaftDriver(log, repair, node, _writer, this, services.Log)
         {
             HasSeveralListeners = services.Settings.Listeners.ControllerNames.Count > 1,
+            Counters = Counters,
         };
         _snapshotSchedule = new SnapshotSchedule(services, log, _committed, OnLogStartAdvanced);
         Lane = services.Scheduler.Create(new LaneSettings("metadata"), this, services.Transport, OnFault);
         _tasks = new ControllerTasks(this, services);
         var addresses = new QuorumAddresses(services.Settings, () => node.Membership.Voters);
-        if (services.Transport is { } transport) _raft.Connect(new RaftPeers(services, transport, Lane, addresses));
+        if (services.Transport is { } transport) _raft.Connect(new RaftPeers(services, transport, Lane, addresses, Counters));
         _remote = new RemoteController(services, Lane, node, addresses, Decide);
         _watch = new QuorumWatch(services, _raft, addresses);
         _committed.Add(_admission = new MetadataAdmission(services));
@@ -90,6 +92,9 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
 
     /// <summary>How many partitions got an unclean leader here, because nobody else was left. Only for the metadata lane.</summary>
     internal long UncleanElections { get; private set; }
+
+    /// <inheritdoc cref="QuorumCounters"/>
+    internal QuorumCounters Counters { get; }
 
     /// <summary>What the active controller does without a request. Only for the metadata lane.</summary>
     internal ControllerTasks Tasks => _tasks;
@@ -378,6 +383,13 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
 
     private sealed class Submission(MetadataDriver driver, ControllerWork work) : ILaneWork
     {
-        public void Run(Lane lane) => driver.Decide(work, lane);
+        private readonly Instant _submitted = driver.Counters.Now;
+
+        public void Run(Lane lane)
+        {
+            Instant begun = driver.Counters.Now;
+            driver.Decide(work, lane);
+            if (driver.Active is not null) driver.Counters.OnDecided(_submitted, begun);
+        }
     }
 }

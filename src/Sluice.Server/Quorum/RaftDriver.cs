@@ -54,6 +54,8 @@ internal sealed class RaftDriver
     /// <summary>True if <c>controller.listener.names</c> has several names, also if not all of them are advertised.</summary>
     public bool HasSeveralListeners { get; init; }
 
+    public required QuorumCounters Counters { get; init; }
+
     /// <summary>Lets the raft node reach the other members of the quorum.</summary>
     public void Connect(RaftPeers peers)
     {
@@ -89,6 +91,7 @@ internal sealed class RaftDriver
                 _effects.Clear();
                 Node.Step(next, lane.Now, _effects);
                 _repair.Save(Node);
+                Counters.OnRole(Node.Role);
                 foreach (ref readonly RaftEffect effect in _effects.All) CarryOut(effect, lane);
             }
         }
@@ -159,6 +162,7 @@ internal sealed class RaftDriver
             case RaftEffectKind.HighWatermarkAdvanced:
                 long committed = _log.FindBatchStart(effect.Offset);
                 _log.OnCommitted(committed);
+                Counters.OnCommitted(committed);
                 _events.OnCommitted(committed);
                 break;
             case RaftEffectKind.LeaderChanged:
@@ -193,6 +197,7 @@ internal sealed class RaftDriver
         byte[] bytes = batch.Control is { } records ? _writer.EncodeControl(records, batch.BaseOffset, batch.Epoch, lane.NowMs)
             : (byte[])batch.Payload!;
         _log.Append(bytes, batch.BaseOffset, batch.Epoch, lane.NowMs);
+        Counters.OnWritten(batch, Node.Role == RaftRoleKind.Leader);
         _inputs.Enqueue(RaftInput.Appended(batch.EndOffset));
     }
 

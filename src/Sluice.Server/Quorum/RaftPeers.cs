@@ -10,7 +10,8 @@ namespace Sluice.Server.Quorum;
 /// Sends the messages of the raft node to the other members of the quorum. The connections belong to the metadata lane and not to a
 /// processor loop, so that busy clients can't delay an election. Fetches have their own connections, because they wait at the leader.
 /// </summary>
-internal sealed class RaftPeers(MetadataServices services, ITransport transport, Lane lane, QuorumAddresses addresses)
+internal sealed class RaftPeers(
+    MetadataServices services, ITransport transport, Lane lane, QuorumAddresses addresses, QuorumCounters counters)
 {
     /// <summary>Stands for the id of a node that is asked for its features, because anybody may claim to be that node.</summary>
     private const int ProbedId = int.MinValue;
@@ -25,6 +26,7 @@ internal sealed class RaftPeers(MetadataServices services, ITransport transport,
         ClientId = string.Create(System.Globalization.CultureInfo.InvariantCulture, $"raft-client-{services.Settings.NodeId}"),
         RequestTimeoutMs = services.Settings.Quorum.RequestTimeoutMs,
         Security = services.Security,
+        Traffic = counters.Traffic,
     };
 
     /// <summary>A leader says where it listens.</summary>

@@ -36,9 +36,14 @@ internal sealed class ApiVersionsHandler(Func<ApiTable> table, Func<short> kraft
         var request = new ApiVersionsRequest();
         request.Read(ref body, context.ApiVersion);
         bool valid = context.ApiVersion < 3 || (IsValidName(request.ClientSoftwareName) && IsValidName(request.ClientSoftwareVersion));
-        if (valid && context.ApiVersion >= 3 && view.Settings.HasClientTelemetry)
-            context.Connection.Software = (request.ClientSoftwareName, request.ClientSoftwareVersion);
+        if (valid && context.ApiVersion >= 3) NoteSoftware(context, view, request.ClientSoftwareName, request.ClientSoftwareVersion);
         context.Respond(valid ? Describe(context, view) : new ApiVersionsResponse { ErrorCode = (short)ErrorCode.InvalidRequest });
+    }
+
+    private static void NoteSoftware(RequestContext context, BrokerView view, string name, string version)
+    {
+        context.Connection.UncountSoftware ??= context.Loop.Counters.Software.Add(context.Listener.Name, name, version);
+        if (view.Settings.HasClientTelemetry) context.Connection.Software = (name, version);
     }
 
     private ApiVersionsResponse Describe(RequestContext context, BrokerView view)

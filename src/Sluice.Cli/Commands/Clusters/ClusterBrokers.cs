@@ -9,9 +9,11 @@ namespace Sluice.Cli.Commands.Clusters;
 internal sealed class ClusterBrokers : FriendlyCommand
 {
     public ClusterBrokers()
-        : base("brokers", "Lists the brokers, with their partitions and sizes.", SharedFlags.Cluster | SharedFlags.Output)
+        : base("brokers", "Lists the brokers, with their partitions, sizes and versions.",
+            SharedFlags.Cluster | SharedFlags.Output)
     {
-        Remarks = "A broker is fenced while it is down, starting or cut off. The numbers include Kafka's own topics.";
+        Remarks = "A broker is fenced while it is down, starting or cut off. The numbers include Kafka's own topics. "
+            + "Apache Kafka and Sluice 0.2.0 don't tell their version.";
         Examples = [new("See whether the brokers have equal shares", "sluice cluster brokers")];
     }
 
@@ -23,7 +25,9 @@ internal sealed class ClusterBrokers : FriendlyCommand
         var topics = await admin.DescribeTopicsAsync(await admin.ListTopicsAsync(includeInternal: true));
         PartitionDescription[] partitions = [.. topics.SelectMany(static topic => topic.Value?.Partitions ?? [])];
         var disks = await run.TryReadAsync("sizes", limit => admin.DescribeLogDirectoriesAsync(null, limit));
-        var table = new Table("broker", "address", "rack", "state", "leaders", "replicas", "sizeBytes");
+        int[] running = [.. cluster.Brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.Id)];
+        var storages = disks is null ? null : await run.TryReadAsync("versions", limit => admin.DescribeStorageAsync(running, limit));
+        var table = new Table("broker", "address", "rack", "state", "leaders", "replicas", "sizeBytes", "version");
         foreach (BrokerDescription broker in cluster.Brokers)
         {
             IReadOnlyList<LogDirectoryDescription>? directories = disks?.FirstOrDefault(one => one.Item == broker.Id)?.Value;
@@ -34,7 +38,8 @@ internal sealed class ClusterBrokers : FriendlyCommand
                 broker.IsFenced ? (Cell)"fenced" with { Tint = Tint.Red } : (Cell)"up" with { Tint = Tint.Green },
                 Cell.Count(partitions.Count(one => one.Leader == broker.Id)),
                 Cell.Count(partitions.Count(one => one.Replicas.Contains(broker.Id))),
-                Cell.Size(directories?.SelectMany(static directory => directory.Replicas).Sum(static replica => replica.SizeBytes)));
+                Cell.Size(directories?.SelectMany(static directory => directory.Replicas).Sum(static replica => replica.SizeBytes)),
+                storages?.FirstOrDefault(one => one.Item == broker.Id)?.Value?.BrokerVersion);
         }
         run.Print(table);
         return ExitCode.Ok;

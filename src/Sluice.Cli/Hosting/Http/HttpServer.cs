@@ -32,23 +32,28 @@ internal sealed partial class HttpServer : IDisposable
 
     /// <summary>
     /// Opens the ports. Returns null if there are no listeners, or if a port cannot be opened: the broker goes on without the pages then,
-    /// and the log says why.
+    /// and the log says why. If the ports of <see cref="ExporterAgent"/> are to blame, it goes on with the others.
     /// </summary>
     public static HttpServer? TryStart(
-        IReadOnlyList<ListenerEndpoint> listeners, NodeTelemetry telemetry, ILogger log, ConsoleHost? console = null)
+        IReadOnlyList<ListenerEndpoint> listeners, NodeTelemetry telemetry, ILogger log, ConsoleHost? console = null,
+        IReadOnlyList<ListenerEndpoint>? agents = null)
     {
-        if (listeners.Count == 0) return null;
-        var server = new HttpServer(new TelemetryPages(telemetry, log, console));
+        agents ??= [];
+        List<ListenerEndpoint> all = ExporterAgent.Merge(listeners, agents);
+        if (all.Count == 0) return null;
+        var server = new HttpServer(new TelemetryPages(telemetry, log, console) { AgentPorts = [.. agents.Select(one => one.Port)] });
         try
         {
-            server._server.StartAsync(listeners.Select(one => new WebListener(one.Host, one.Port)), server._pages).GetAwaiter().GetResult();
+            server._server.StartAsync(all.Select(one => new WebListener(one.Host, one.Port)), server._pages).GetAwaiter().GetResult();
             return server;
         }
         catch (IOException failure)
         {
-            NotListening(log, string.Join(", ", listeners).ToLowerInvariant(), failure.Message.TrimEnd('.'), OwnSettings.HttpListeners);
+            string source = agents.Count > 0 ? "the -javaagent" : OwnSettings.HttpListeners;
+            string addresses = string.Join(", ", agents.Count > 0 ? agents : listeners).ToLowerInvariant();
+            NotListening(log, addresses, failure.Message.TrimEnd('.'), source);
             server.Dispose();
-            return null;
+            return agents.Count > 0 ? TryStart(listeners, telemetry, log, console) : null;
         }
     }
 

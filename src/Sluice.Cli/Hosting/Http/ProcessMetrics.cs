@@ -19,8 +19,33 @@ internal static class ProcessMetrics
         {
             text.Add("process_open_fds", "Open files and connections.", Directory.EnumerateFileSystemEntries("/proc/self/fd").Count());
             text.Add("process_max_fds", "How many files and connections may be open.", ProcessCalls.DescriptorLimit().Value);
+            WriteDiskBytes(text);
         }
         WriteCollector(text);
+    }
+
+    /// <summary>Kafka has these two among its own metrics.</summary>
+    private static void WriteDiskBytes(PrometheusText text)
+    {
+        string[] lines = ReadIoCounters();
+        foreach ((string name, string verb) in new[] { ("read_bytes", "read from"), ("write_bytes", "written to") })
+        {
+            text.Begin("kafka_server_kafkaserver_linux_disk_" + name, $"Bytes that the process has {verb} disks.", isCounter: true);
+            string? line = lines.FirstOrDefault(line => line.StartsWith(name + ':', StringComparison.Ordinal));
+            if (long.TryParse(line?[(name.Length + 1)..], CultureInfo.InvariantCulture, out long bytes)) text.Add(bytes);
+        }
+    }
+
+    private static string[] ReadIoCounters()
+    {
+        try
+        {
+            return File.ReadAllLines("/proc/self/io");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return []; // Not all kernels and sandboxes have the file.
+        }
     }
 
     private static void WriteCollector(PrometheusText text)

@@ -24,6 +24,9 @@ internal sealed partial class TelemetryPages(NodeTelemetry telemetry, ILogger lo
     /// <summary>One page at a time, because it can be long if there are many partitions.</summary>
     private readonly SemaphoreSlim _metrics = new(1);
 
+    /// <summary>The ports on which the pages stand in for jmx_exporter, which has its metrics at the root too.</summary>
+    public IReadOnlyList<int> AgentPorts { get; init; } = [];
+
     public void Dispose() => _metrics.Dispose();
 
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
@@ -40,7 +43,8 @@ internal sealed partial class TelemetryPages(NodeTelemetry telemetry, ILogger lo
         return context.Request.Path.Value switch
         {
             "/metrics" => WriteMetrics(context),
-            "/health/live" => WriteLive(context),
+            "/" when AgentPorts.Contains(context.Connection.LocalPort) => WriteMetrics(context),
+            "/health/live" or "/-/healthy" => WriteLive(context),
             "/health/ready" => telemetry.NotReadyReason is { } reason
                 ? Respond(context, StatusCodes.Status503ServiceUnavailable, reason)
                 : Respond(context, StatusCodes.Status200OK, "The node is ready."),

@@ -3,6 +3,9 @@ namespace Sluice;
 /// <summary>What is wrong with the storage of a Sluice broker, and what it has repaired since its start.</summary>
 public sealed record StorageDescription
 {
+    /// <summary>The release of Sluice that the broker runs, such as 0.3.0, or null if it is too old to tell.</summary>
+    public string? BrokerVersion { get; init; }
+
     /// <summary>The replicas that are damaged now.</summary>
     public IReadOnlyList<DamageDescription> Damage { get; init; } = [];
 

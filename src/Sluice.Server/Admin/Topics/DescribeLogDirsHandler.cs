@@ -26,7 +26,7 @@ internal sealed class DescribeLogDirsHandler(
         foreach (DescribeLogDirsRequestTopic topic in request.Topics ?? []) wanted!.Of(topic.Topic).UnionWith(topic.Partitions);
         var response = new DescribeLogDirsResponse();
         foreach (LogDirectory directory in directories) response.Results.Add(Describe(directory, view, wanted, request.IncludeTiered));
-        if (request.IncludeStorage) response.Storage = repairs.Describe(view);
+        if (request.IncludeStorage) (response.Storage, response.SluiceVersion) = (repairs.Describe(view), NodeVersion.Text);
         context.Respond(response);
     }
 

@@ -31,6 +31,9 @@ internal sealed class ListenerCounters(string name)
 
     public long Open => Opened + Moved - Closed;
 
+    /// <summary>For the reader of the metrics.</summary>
+    public (RecentRate Opened, RecentRate Closed) Rates { get; } = (new(), new());
+
     public long CountOf(LoginOutcome outcome) => Volatile.Read(ref _logins[(int)outcome]);
 
     public void OnLogin(LoginOutcome outcome) => _logins[(int)outcome]++;

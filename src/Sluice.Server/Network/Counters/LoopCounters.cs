@@ -32,6 +32,8 @@ internal sealed class LoopCounters
 
     public TransactionCounters Transactions { get; } = new();
 
+    public SoftwareCounts Software { get; } = new();
+
     /// <summary>The writes that this node's share coordinator has committed.</summary>
     public Durations ShareStateWrites { get; } = new();
 

@@ -16,6 +16,11 @@ internal sealed class QuotaMeters(QuotaSettings settings, TimeProvider time, Mem
     private const int FirstCleanup = 1024;
     private const int CleanupPauseMs = 1000;
 
+    /// <summary>Clients choose their ids, so the metrics have only so many meters, and none with a longer name.</summary>
+    private const int MaxShown = 10_000;
+
+    private const int MaxShownNameLength = 500;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<(QuotaKind Kind, QuotaOwner Owner), QuotaMeter> _meters = [];
     private int _cleanupAt = FirstCleanup;
@@ -35,6 +40,19 @@ internal sealed class QuotaMeters(QuotaSettings settings, TimeProvider time, Mem
     public QuotaMeter[] All()
     {
         lock (_gate) return [.. _meters.Values];
+    }
+
+    /// <summary>Reads the meters for the metrics.</summary>
+    public List<QuotaReading> Read()
+    {
+        KeyValuePair<(QuotaKind Kind, QuotaOwner Owner), QuotaMeter>[] shown;
+        lock (_gate) shown = [.. _meters.Take(MaxShown)];
+        long periodMs = (long)settings.Samples * WindowMs;
+        return
+        [
+            .. shown.Where(static one => one.Key.Owner.User?.Length + one.Key.Owner.ClientId?.Length is null or <= MaxShownNameLength)
+                .Select(one => one.Value.Read(one.Key.Kind, periodMs)).OfType<QuotaReading>(),
+        ];
     }
 
     /// <summary>Returns the quotas that apply to a request.</summary>

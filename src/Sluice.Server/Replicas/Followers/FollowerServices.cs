@@ -43,6 +43,8 @@ internal sealed record FollowerServices
 
     public required ILogger Log { get; init; }
 
+    public FetchRates Rates { get; } = new();
+
     /// <summary>Returns the settings of a connection over which this node reads the logs of another broker.</summary>
     public PeerSettings SettingsFor(string purpose, int brokerId) => new()
     {

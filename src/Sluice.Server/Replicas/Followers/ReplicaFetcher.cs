@@ -34,6 +34,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     private HashSet<FollowedPartition> _lagging = [];
     private PeerConnection? _connection;
     private ActionTimer? _timer;
+    private FetchRates.Counter? _fetches;
     private long _brokerEpoch; // of this process, also if another one has registered with its id since
     private bool _isFetching;
     private int _pendingWrites; // what must end before the next fetch: appends, and flushes if followers wait for them
@@ -110,6 +111,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         if (!_partitions.TryGetValue(KeyOf(partition), out FollowedPartition? known) || known.Partition != partition) return;
         _partitions.Remove(KeyOf(partition));
         Leave(known);
+        if (_partitions.Count == 0) StopCounting();
     }
 
     /// <summary>Ends everything, because the node stops.</summary>
@@ -117,12 +119,19 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
     {
         _partitions.Clear();
         _paused.Clear();
+        StopCounting();
         _connection?.Close();
         _connection = null;
         if (_timer is not null) lane.Disarm(_timer);
     }
 
     private static (Uuid, int) KeyOf(Partition partition) => (partition.TopicId, partition.Name.Partition);
+
+    private void StopCounting()
+    {
+        if (_fetches is not null) services.Rates.Close(_fetches);
+        _fetches = null;
+    }
 
     private void Leave(FollowedPartition followed)
     {
@@ -149,6 +158,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         if (services.IsRegistered(image)) _brokerEpoch = image.Cluster.Broker(nodeId)!.Epoch;
         request.ReplicaState = new() { ReplicaId = nodeId, ReplicaEpoch = _brokerEpoch };
         _isFetching = true;
+        if (_partitions.Count > 0) (_fetches ??= services.Rates.Open(lane.Now)).Add();
         connection.Send(new FetchCall(this, connection, request) { LowestVersion = FetchedPartitions.LowestVersion });
     }
 

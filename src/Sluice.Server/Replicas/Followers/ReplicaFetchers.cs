@@ -18,6 +18,8 @@ internal sealed class ReplicaFetchers(FollowerServices services)
     private IReadOnlyList<ProcessorLoop> _loops = [];
     private int _count = 1;
 
+    public FetchRates Rates => services.Rates;
+
     /// <summary>The loops that do the work. Must be called before the first partition follows.</summary>
     public void UseLoops(IReadOnlyList<ProcessorLoop> loops) => _loops = loops;
 

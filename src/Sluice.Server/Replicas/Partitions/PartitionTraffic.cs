@@ -12,6 +12,7 @@ internal sealed class PartitionTraffic
     private long _bytesOut;
     private long _bytesRejected;
     private long _failedProduces;
+    private long _failedFetches;
     private long _replicatedIn;
     private long _replicatedOut;
 
@@ -36,6 +37,9 @@ internal sealed class PartitionTraffic
 
     /// <summary>The batches from producers that were refused.</summary>
     public long FailedProduces => Volatile.Read(ref _failedProduces);
+
+    /// <summary>The reads that were refused.</summary>
+    public long FailedFetches => Volatile.Read(ref _failedFetches);
 
     /// <summary>Counts the batches that were appended.</summary>
     public void OnAppended(ReadOnlySpan<BatchAppend> batches)
@@ -76,6 +80,9 @@ internal sealed class PartitionTraffic
         if (error == ErrorCode.MessageTooLarge) Interlocked.Add(ref _bytesRejected, bytes);
     }
 
+    /// <summary>Counts a refused read, from any lane.</summary>
+    public void OnFetchRefused() => Interlocked.Increment(ref _failedFetches);
+
     /// <summary>Adds the counters of another partition. Only for one lane or thread at a time.</summary>
     public void Add(PartitionTraffic other)
     {
@@ -88,6 +95,7 @@ internal sealed class PartitionTraffic
         _bytesOut += other.BytesOut;
         _bytesRejected += other.BytesRejected;
         _failedProduces += other.FailedProduces;
+        _failedFetches += other.FailedFetches;
         _replicatedIn += other.ReplicatedIn;
         _replicatedOut += other.ReplicatedOut;
     }
@@ -107,6 +115,7 @@ internal sealed class PartitionTraffic
         _bytesOut = Math.Max(_bytesOut, other._bytesOut);
         _bytesRejected = Math.Max(_bytesRejected, other._bytesRejected);
         _failedProduces = Math.Max(_failedProduces, other._failedProduces);
+        _failedFetches = Math.Max(_failedFetches, other._failedFetches);
         _replicatedIn = Math.Max(_replicatedIn, other._replicatedIn);
         _replicatedOut = Math.Max(_replicatedOut, other._replicatedOut);
     }

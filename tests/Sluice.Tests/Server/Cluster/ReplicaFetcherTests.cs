@@ -118,7 +118,7 @@ public sealed class ReplicaFetcherTests
     }
 
     private int CountConnections() => (int)Leader.Metrics()
-        .Where(static metric => metric.Key.Contains("connection_count{listener=\"PLAINTEXT\"", StringComparison.Ordinal))
+        .Where(static metric => metric.Key.Contains("server_metrics_connection_count{listener=\"PLAINTEXT\"", StringComparison.Ordinal))
         .Sum(static metric => metric.Value);
 
     /// <summary>Lets the follower miss records, and returns how many MiB each response brings it afterwards.</summary>

@@ -23,7 +23,7 @@ public sealed class MovingConnectionTests
     }
 
     private IEnumerable<double> OpenConnections => _node.Metrics()
-        .Where(static metric => metric.Key.Contains("connection_count{listener=\"PLAINTEXT", StringComparison.Ordinal))
+        .Where(static metric => metric.Key.Contains("server_metrics_connection_count{listener=\"PLAINTEXT", StringComparison.Ordinal))
         .OrderBy(static metric => metric.Key, StringComparer.Ordinal)
         .Select(static metric => metric.Value);
 
