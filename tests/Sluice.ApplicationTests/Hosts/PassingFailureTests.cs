@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text;
-using System.Text.Json;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Sluice.Hosting;
@@ -14,18 +13,6 @@ namespace Sluice.ApplicationTests.Hosts;
 public sealed class PassingFailureTests : TestHost
 {
     private const string Check = "sluice-listener:orders";
-
-    private static readonly Dictionary<string, Exception> Failures = new()
-    {
-        ["http"] = new JsonException("wrapped", new HttpRequestException()),
-        ["io"] = new IOException(),
-        ["memory"] = new InsufficientMemoryException(),
-        ["unknown"] = new InvalidOperationException(),
-        ["format"] = new FormatException(),
-        ["end"] = new EndOfStreamException(),
-        ["json"] = new JsonException(),
-        ["refused"] = new KafkaException(new Error(ErrorCode.ResourceNotFound, "SLU7005", "There is no such schema.")),
-    };
 
     private readonly MoodySerde _serde = new();
     private TestCluster _cluster = null!;
@@ -44,7 +31,7 @@ public sealed class PassingFailureTests : TestHost
     {
         await PrepareAsync("a", "b", "c");
         Set($"Kafka:Listeners:orders:{setting}");
-        _serde.Failure = Failures[failure];
+        _serde.Failure = SerdeFailures.ByName[failure];
         if (isBatch) App.MapTopic("orders", (IReadOnlyList<Ticket> tickets) => tickets.ToList().ForEach(ticket => See(ticket.Text)));
         else App.MapTopic("orders", (Ticket ticket) => See(ticket.Text));
         await App.StartAsync(Token);
@@ -65,7 +52,7 @@ public sealed class PassingFailureTests : TestHost
         await PrepareAsync("a");
         App.MapTopic("orders", (Ticket ticket, MessageContext context) =>
         {
-            if (context.Attempt == 1) throw _serde.Failure = Failures["unknown"];
+            if (context.Attempt == 1) throw _serde.Failure = SerdeFailures.ByName["unknown"];
             See($"{ticket.Text} {ticket.Topic} {context.Topic}");
         }).WithRetry(1, TimeSpan.Zero).WithDeadLetter();
         await App.StartAsync(Token);
@@ -84,7 +71,7 @@ public sealed class PassingFailureTests : TestHost
     public async Task What_parsers_throw_or_the_application_vouches_for_makes_a_dead_letter(string failure)
     {
         await PrepareAsync("a");
-        _serde.Failure = Failures[failure];
+        _serde.Failure = SerdeFailures.ByName[failure];
         App.MapTopic("orders", static (Ticket _) => { }).WithDeadLetter()
             .Configure(static options => options.Retry.ShouldRetry = static cause => cause is not InvalidOperationException);
         await App.StartAsync(Token);
@@ -115,7 +102,7 @@ public sealed class PassingFailureTests : TestHost
     public async Task A_transactional_processor_tries_the_record_again()
     {
         await PrepareAsync("a", "b");
-        _serde.Failure = Failures["io"];
+        _serde.Failure = SerdeFailures.ByName["io"];
         await using var processor = Kafka.CreateTransactionalProcessor<string, Ticket, string, string>(
             new ConsumerConfig { GroupId = "x", AutoOffsetReset = AutoOffsetReset.Earliest }, new ProducerConfig { TransactionalId = "x" });
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
