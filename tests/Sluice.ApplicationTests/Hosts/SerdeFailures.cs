@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Sluice.Protocol;
 
 namespace Sluice.ApplicationTests.Hosts;
 
