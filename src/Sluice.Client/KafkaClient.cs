@@ -48,6 +48,9 @@ public sealed class KafkaClient : IAsyncDisposable
     /// <summary>Manages the cluster: its topics, groups, settings and brokers.</summary>
     public IAdminClient Admin { get; }
 
+    /// <summary>The thread that sends and receives for this client. Libraries that offer blocking calls need it.</summary>
+    public ClientThread Thread => _runtime.Thread;
+
     /// <summary>What the client knows now, without asking a broker. Health checks can call this as often as they like.</summary>
     public ClientStatus Status => new(
         _metadata.View.Brokers.Count, _connections.OpenCount, _metadata.Health.LastResponse, _metadata.Health.LastError)
@@ -129,7 +132,7 @@ public sealed class KafkaClient : IAsyncDisposable
         Consumer<string?, TValue> consumer = OpenConsumer<string?, TValue>(settings, null);
         await using ConfiguredAsyncDisposable closing = consumer.ConfigureAwait(false);
         if (group is not null) consumer.Subscribe(topic);
-        else consumer.AssignAll(topic, await _metadata.CountPartitionsAsync(topic, cancellationToken).ConfigureAwait(false));
+        else consumer.AssignAll(topic, await _metadata.CountPartitionsAsync(topic, cancellationToken).Stay());
         await foreach (ConsumeResult<string?, TValue> record in consumer.ConsumeAsync(cancellationToken).ConfigureAwait(false))
             yield return record;
     }
@@ -203,11 +206,11 @@ public sealed class KafkaClient : IAsyncDisposable
     public async Task CloseAsync(CancellationToken cancellationToken = default)
     {
         Task consumers = _consumers.CloseAsync(cancellationToken); // first, because their callbacks may send records
-        await consumers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await consumers.StayQuietly();
         Task producers = _producers.CloseAsync(cancellationToken);
-        await producers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await producers.StayQuietly();
         _metadata.Dispose();
-        await _connections.DisposeAsync().ConfigureAwait(false);
-        await Task.WhenAll(producers, consumers).ConfigureAwait(false);
+        await _connections.DisposeAsync().Stay();
+        await Task.WhenAll(producers, consumers).Stay();
     }
 }

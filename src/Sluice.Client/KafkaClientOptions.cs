@@ -6,9 +6,11 @@ namespace Sluice;
 /// <summary>The parts of a client that are code and not settings.</summary>
 public sealed class KafkaClientOptions
 {
+    /// <summary>The client's own thread logs too, so the loggers must not wait for the client.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
 
     /// <summary>All timers of the client use it, so that tests can move the time.</summary>
+    /// <remarks>With the system's clock, the timers run on the client's own thread. Another clock runs them itself.</remarks>
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 
     /// <summary>Knows how keys and values are written and read.</summary>

@@ -43,14 +43,14 @@ internal sealed class OpenClients
         lock (_lock) _isClosed = true;
         return Task.WhenAll(ToArray().Select(async client =>
         {
-            await client.CloseAsync(cancellationToken).ConfigureAwait(false);
-            await client.Closed.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await client.CloseAsync(cancellationToken).Stay();
+            await client.Closed.WaitAsync(cancellationToken).Stay();
         }));
     }
 
     private async Task RemoveLaterAsync(IOpenClient client)
     {
-        await client.Closed.ConfigureAwait(false);
+        await client.Closed.Stay();
         lock (_lock) _open.Remove(client);
     }
 }

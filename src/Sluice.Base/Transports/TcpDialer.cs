@@ -33,16 +33,9 @@ public sealed class TcpDialer
     public async ValueTask<Stream> DialAsync(string host, int port, CancellationToken cancellationToken) =>
         new NetworkStream(await ConnectAsync(host, port, cancellationToken).ConfigureAwait(false), ownsSocket: true);
 
-    /// <summary>Like <see cref="DialAsync"/>, but returns the socket.</summary>
-    public async Task<Socket> ConnectAsync(string host, int port, CancellationToken cancellationToken)
-    {
-        if (IPAddress.TryParse(host, out IPAddress? literal))
-            return await ConnectAsync(literal, port, cancellationToken).ConfigureAwait(false);
-        Task<IPAddress[]> lookup = Dns.GetHostAddressesAsync(host, cancellationToken);
-        Abandon(lookup, static _ => { }); // The system can't cancel it, so it may fail when nobody waits any more.
-        IPAddress[] addresses = await lookup.WaitAsync(cancellationToken).ConfigureAwait(false);
-        return await ConnectAsync(addresses, port, cancellationToken).ConfigureAwait(false);
-    }
+    /// <summary>Like <see cref="DialAsync"/>, but returns the socket. The task ends without the thread pool.</summary>
+    public Task<Socket> ConnectAsync(string host, int port, CancellationToken cancellationToken) => ConnectAsync(
+        () => IPAddress.TryParse(host, out IPAddress? literal) ? [literal] : Dns.GetHostAddresses(host), port, cancellationToken);
 
     /// <summary>
     /// An address has accepted a connection, but nothing responded there, as with a frozen process or a proxy without a server. From now on
@@ -55,26 +48,55 @@ public sealed class TcpDialer
     }
 
     /// <exception cref="SocketException">No address accepts a connection. The exception is a refusal, if there was one.</exception>
-    internal async Task<Socket> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken)
+    internal Task<Socket> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken) =>
+        ConnectAsync(() => addresses, port, cancellationToken);
+
+    /// <summary>It takes a thread, because .NET's asynchronous lookups and connects need the pool, which may be blocked.</summary>
+    private Task<Socket> ConnectAsync(Func<IPAddress[]> lookUp, int port, CancellationToken cancellationToken)
+    {
+        var done = new TaskCompletionSource<Socket>(TaskCreationOptions.RunContinuationsAsynchronously);
+        new Thread(Run) { IsBackground = true, Name = "dialer" }.UnsafeStart();
+        return done.Task;
+
+        void Run()
+        {
+            // The system can't cancel a lookup, but the caller need not wait for it.
+            using CancellationTokenRegistration canceling = cancellationToken.Register(() => done.TrySetCanceled(cancellationToken));
+            try
+            {
+                Socket socket = Race(lookUp(), port, cancellationToken);
+                if (!done.TrySetResult(socket)) socket.Dispose();
+            }
+#pragma warning disable CA1031 // The caller gets it.
+            catch (Exception failure)
+#pragma warning restore CA1031
+            {
+                if (cancellationToken.IsCancellationRequested) done.TrySetCanceled(cancellationToken);
+                else done.TrySetException(failure);
+            }
+        }
+    }
+
+    private Socket Race(IPAddress[] addresses, int port, CancellationToken cancellationToken)
     {
         var waiting = new Queue<IPAddress>(
             HostAddress.Order(addresses).OrderBy(address => _unanswered.GetValueOrDefault(new IPEndPoint(address, port))));
-        using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        List<Task<Socket>> attempts = [];
+        List<Socket> attempts = [];
         SocketException? failure = null;
         try
         {
             while (waiting.Count + attempts.Count > 0)
             {
-                if (waiting.TryDequeue(out IPAddress? next)) attempts.Add(ConnectAsync(next, port, race.Token));
-                Task stagger = Task.Delay(waiting.Count > 0 ? RacingConnection.StaggerMs : Timeout.Infinite, race.Token);
-                await Task.WhenAny([.. attempts, stagger]).ConfigureAwait(false);
                 cancellationToken.ThrowIfCancellationRequested();
-                if (attempts.Find(static attempt => attempt.IsCompleted) is not { } ended) continue;
-                attempts.Remove(ended);
                 try
                 {
-                    return await ended.ConfigureAwait(false);
+                    if (waiting.TryDequeue(out IPAddress? next)) attempts.Add(Begin(next, port));
+                    List<Socket> connected = [.. attempts];
+                    List<Socket> failed = [.. attempts]; // Windows reports a failure only here
+                    Socket.Select(null, connected, failed, RacingConnection.StaggerMs * 1000);
+                    if (connected.Concat(failed).FirstOrDefault() is not { } ended) continue;
+                    attempts.Remove(ended);
+                    return Finish(ended);
                 }
                 catch (SocketException e)
                 {
@@ -86,18 +108,38 @@ public sealed class TcpDialer
         }
         finally
         {
-            await race.CancelAsync().ConfigureAwait(false);
-            foreach (Task<Socket> loser in attempts) Abandon(loser, static socket => socket.Dispose());
+            foreach (Socket loser in attempts) loser.Dispose();
         }
     }
 
-    private static async Task<Socket> ConnectAsync(IPAddress address, int port, CancellationToken cancellationToken)
+    private static Socket Begin(IPAddress address, int port)
     {
-        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, Blocking = false };
         try
         {
-            await socket.ConnectAsync(address, port, cancellationToken).ConfigureAwait(false);
+            socket.Connect(address, port);
+        }
+        catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
+        {
+            // It has begun.
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+        return socket;
+    }
+
+    private static Socket Finish(Socket socket)
+    {
+        try
+        {
+            if (socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error) is int error and not 0)
+                throw new SocketException(error);
+            if (!socket.Connected) throw new SocketException((int)SocketError.ConnectionReset);
             _ = socket.RemoteEndPoint; // The socket keeps it. After a reset, the system would not tell it any more.
+            socket.Blocking = true;
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, SecondsBeforeCheck);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, SecondsBetweenChecks);
@@ -109,15 +151,4 @@ public sealed class TcpDialer
             throw;
         }
     }
-
-    /// <summary>Looks at the end of a task that nobody may wait for, so that its failure doesn't count as unobserved.</summary>
-    private static void Abandon<T>(Task<T> task, Action<T> onResult) => _ = task.ContinueWith(
-        ended =>
-        {
-            if (ended.IsCompletedSuccessfully) onResult(ended.Result);
-            else _ = ended.Exception;
-        },
-        CancellationToken.None,
-        TaskContinuationOptions.ExecuteSynchronously,
-        TaskScheduler.Default);
 }

@@ -13,8 +13,7 @@ internal sealed class AclAdmin(AdminCalls calls, AdminRequests requests)
     public Task<IReadOnlyList<Acl>> ListAclsAsync(AclFilter filter, CancellationToken cancellationToken) => calls.RunAsync(
         async Task<IReadOnlyList<Acl>> (token) =>
         {
-            var response = await requests.SendToAnyAsync<DescribeAclsResponse>(ApiKey.DescribeAcls, ToSearch(filter), token)
-                .ConfigureAwait(false);
+            var response = await requests.SendToAnyAsync<DescribeAclsResponse>(ApiKey.DescribeAcls, ToSearch(filter), token).Stay();
             AdminErrors.OfBroker("list the ACLs", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
             return
             [
@@ -39,8 +38,7 @@ internal sealed class AclAdmin(AdminCalls calls, AdminRequests requests)
         async (open, token) =>
         {
             var request = new DeleteAclsRequest { Filters = [.. open.Select(ToDeletion)] };
-            var response = await requests.SendToControllerAsync<DeleteAclsResponse>(ApiKey.DeleteAcls, request, token)
-                .ConfigureAwait(false);
+            var response = await requests.SendToControllerAsync<DeleteAclsResponse>(ApiKey.DeleteAcls, request, token).Stay();
             return open.Zip(response.FilterResults, Read);
         },
         cancellationToken);
@@ -50,8 +48,7 @@ internal sealed class AclAdmin(AdminCalls calls, AdminRequests requests)
         {
             var request = new DescribeClusterRequest { IncludeClusterAuthorizedOperations = true };
             if (requests.UsesControllers) request.EndpointType = AdminRequests.ControllerEndpoints;
-            var response = await requests.SendToAnyAsync<DescribeClusterResponse>(ApiKey.DescribeCluster, request, token)
-                .ConfigureAwait(false);
+            var response = await requests.SendToAnyAsync<DescribeClusterResponse>(ApiKey.DescribeCluster, request, token).Stay();
             AdminErrors.OfBroker("describe the cluster", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
             return ReadOperations(response.ClusterAuthorizedOperations) ?? [];
         },
@@ -60,8 +57,7 @@ internal sealed class AclAdmin(AdminCalls calls, AdminRequests requests)
     private async Task<IEnumerable<AdminResult<Acl>>> CreateAsync(IReadOnlyList<Acl> acls, CancellationToken cancellationToken)
     {
         var request = new CreateAclsRequest { Creations = [.. acls.Select(ToCreation)] };
-        var response = await requests.SendToControllerAsync<CreateAclsResponse>(ApiKey.CreateAcls, request, cancellationToken)
-            .ConfigureAwait(false);
+        var response = await requests.SendToControllerAsync<CreateAclsResponse>(ApiKey.CreateAcls, request, cancellationToken).Stay();
         return acls.Zip(response.Results, static (acl, result) => new AdminResult<Acl>(
             acl, AdminErrors.OfController($"create an ACL for {acl.Principal}", result.ErrorCode, result.ErrorMessage)));
     }

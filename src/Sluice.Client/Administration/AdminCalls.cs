@@ -33,9 +33,9 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
         {
             try
             {
-                if (attempts > 0) await Task.Delay(backoff.After(attempts), runtime.Time, either.Token).ConfigureAwait(false);
+                if (attempts > 0) await Task.Delay(backoff.After(attempts), runtime.Time, either.Token).Stay();
                 attempts++;
-                return await attempt(either.Token).ConfigureAwait(false);
+                return await attempt(either.Token).Stay();
             }
             catch (KafkaException failure) when (IsWorthRepeating(failure.Error, ref firstUnknownTopic))
             {
@@ -72,7 +72,7 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
         var results = new Dictionary<TItem, TResult>();
         try
         {
-            await RunAsync(RepeatAsync, cancellationToken, operation).ConfigureAwait(false);
+            await RunAsync(RepeatAsync, cancellationToken, operation).Stay();
         }
         catch (KafkaException) when (all.All(results.ContainsKey))
         {
@@ -83,7 +83,7 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
         async Task<bool> RepeatAsync(CancellationToken token)
         {
             TItem[] open = [.. all.Where(item => !results.TryGetValue(item, out TResult? known) || known.Error is { IsRetriable: true })];
-            foreach (TResult result in await attempt(open, token).ConfigureAwait(false)) results[result.Item] = result;
+            foreach (TResult result in await attempt(open, token).Stay()) results[result.Item] = result;
             if (!open.All(results.ContainsKey)) throw AdminErrors.IncompleteResponse(operation);
             // Unknown topics are repeated for a shorter time than everything else, so that they come last.
             Error? error = open.Select(item => results[item].Error).Where(static one => one is { IsRetriable: true })
@@ -108,7 +108,7 @@ internal sealed class AdminCalls(ClientRuntime runtime, AdminRequests requests, 
             async token =>
             {
                 ArgumentNullException.ThrowIfNull(item);
-                IEnumerable<TResult> results = await attempt([item], token).ConfigureAwait(false);
+                IEnumerable<TResult> results = await attempt([item], token).Stay();
                 TResult result = results.FirstOrDefault(one => one.Item.Equals(item)) ?? throw AdminErrors.IncompleteResponse(operation);
                 result.EnsureSuccess();
                 return result;

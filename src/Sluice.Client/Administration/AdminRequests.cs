@@ -56,7 +56,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         {
             try
             {
-                return await SendAsync<TResponse>(recent, key, request, short.MaxValue, cancellationToken).ConfigureAwait(false);
+                return await SendAsync<TResponse>(recent, key, request, short.MaxValue, cancellationToken).Stay();
             }
             catch (KafkaException failure) when (failure.IsRetriable)
             {
@@ -69,11 +69,11 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
             }
         }
         ClusterView view = _known.Brokers.Count > 0 ? _known : metadata.View;
-        return await new AnyBroker(runtime, connections).RequestAsync(view, AskAsync, cancellationToken).ConfigureAwait(false);
+        return await new AnyBroker(runtime, connections).RequestAsync(view, AskAsync, cancellationToken).Stay();
 
         async Task<TResponse> AskAsync(BrokerConnection connection, CancellationToken token)
         {
-            TResponse response = await SendAsync<TResponse>(connection, key, request, short.MaxValue, token).ConfigureAwait(false);
+            TResponse response = await SendAsync<TResponse>(connection, key, request, short.MaxValue, token).Stay();
             _recent = connection;
             return response;
         }
@@ -88,10 +88,10 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         where TResponse : IMessage, new()
     {
         if (!_findsController && !UsesControllers)
-            return await SendToFirstAsync<TResponse>(key, request, cancellationToken).ConfigureAwait(false);
-        MetadataResponse response = await FindNodesAsync(cancellationToken).ConfigureAwait(false);
+            return await SendToFirstAsync<TResponse>(key, request, cancellationToken).Stay();
+        MetadataResponse response = await FindNodesAsync(cancellationToken).Stay();
         return Responsibilities.ReadBrokers(response).TryGetValue(response.ControllerId, out BrokerNode controller)
-            ? await SendAsync<TResponse>(controller, key, request, cancellationToken).ConfigureAwait(false)
+            ? await SendAsync<TResponse>(controller, key, request, cancellationToken).Stay()
             : throw new KafkaException(AdminErrors.OfBroker("find the controller", (short)ErrorCode.NotController)!);
     }
 
@@ -109,24 +109,20 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         short highestVersion = short.MaxValue)
         where TResponse : IMessage, new()
     {
-        BrokerConnection connection = await connections.GetAsync(broker.Address, cancellationToken).ConfigureAwait(false);
-        return await SendAsync<TResponse>(connection, key, request, highestVersion, cancellationToken).ConfigureAwait(false);
+        BrokerConnection connection = await connections.GetAsync(broker.Address, cancellationToken).Stay();
+        return await SendAsync<TResponse>(connection, key, request, highestVersion, cancellationToken).Stay();
     }
 
     /// <summary>Sends a request to one broker, and returns the response without copying it. The caller must dispose it.</summary>
     public async Task<(ResponseFrame Frame, short Version)> SendForFrameAsync(
         BrokerNode broker, ApiKey key, IMessage request, short highestVersion, CancellationToken cancellationToken)
     {
-        BrokerConnection connection = await connections.GetAsync(broker.Address, cancellationToken).ConfigureAwait(false);
+        BrokerConnection connection = await connections.GetAsync(broker.Address, cancellationToken).Stay();
         short version = connection.Versions.Choose(key, highestVersion, connection.Address);
         var frame = new RequestFrame(key, version, runtime.Settings.ClientId);
         request.Write(frame.Writer, version);
-        Task<ResponseFrame> response = await connection.SendAsync(frame, runtime.Settings.RequestTimeout, cancellationToken)
-            .ConfigureAwait(false);
-
-        // The application's code must not run on the loop that reads the connection.
-        Task<ResponseFrame> arrival = response.WaitOrDisposeAsync(cancellationToken).AsTask();
-        return (await arrival.ConfigureAwait(ConfigureAwaitOptions.ForceYielding), version);
+        Task<ResponseFrame> response = await connection.SendAsync(frame, runtime.Settings.RequestTimeout, cancellationToken).Stay();
+        return (await response.WaitOrDisposeAsync(cancellationToken).Stay(), version);
     }
 
     /// <summary>
@@ -140,22 +136,22 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
             Topics = names is null ? null : [.. names.Select(static name => new MetadataRequestTopic { Name = name })],
             AllowAutoTopicCreation = false,
         };
-        return Remember(await SendToAnyAsync<MetadataResponse>(ApiKey.Metadata, request, cancellationToken).ConfigureAwait(false));
+        return Remember(await SendToAnyAsync<MetadataResponse>(ApiKey.Metadata, request, cancellationToken).Stay());
     }
 
     /// <summary>Returns the brokers that are running.</summary>
     public async Task<IReadOnlyDictionary<int, BrokerNode>> FindBrokersAsync(CancellationToken cancellationToken) =>
-        Responsibilities.ReadBrokers(await FindNodesAsync(cancellationToken).ConfigureAwait(false));
+        Responsibilities.ReadBrokers(await FindNodesAsync(cancellationToken).Stay());
 
     /// <summary>Returns a broker that is running.</summary>
     /// <exception cref="KafkaException">There is no such broker.</exception>
     public async Task<BrokerNode> FindBrokerAsync(int id, CancellationToken cancellationToken) =>
-        (await FindBrokersAsync([id], cancellationToken).ConfigureAwait(false)).Single();
+        (await FindBrokersAsync([id], cancellationToken).Stay()).Single();
 
     /// <summary>Returns some of the brokers that are running.</summary>
     public async Task<Routes<int>> FindBrokersAsync(IReadOnlyList<int> ids, CancellationToken cancellationToken)
     {
-        IReadOnlyDictionary<int, BrokerNode> brokers = await FindBrokersAsync(cancellationToken).ConfigureAwait(false);
+        IReadOnlyDictionary<int, BrokerNode> brokers = await FindBrokersAsync(cancellationToken).Stay();
         var routes = new Routes<int>();
         foreach (int id in ids)
         {
@@ -170,7 +166,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         IReadOnlyList<TopicPartition> partitions, CancellationToken cancellationToken)
     {
         IEnumerable<string> topics = partitions.Select(static one => one.Topic).Distinct();
-        return Responsibilities.ReadLeaders(await FindTopicsAsync(topics, cancellationToken).ConfigureAwait(false), partitions);
+        return Responsibilities.ReadLeaders(await FindTopicsAsync(topics, cancellationToken).Stay(), partitions);
     }
 
     /// <summary>Returns the coordinators of groups.</summary>
@@ -190,7 +186,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
             // Older brokers take one id at a time.
             bool isAll = false;
             FindCoordinatorResponse response = await SendToAnyAsync<FindCoordinatorResponse>(ApiKey.FindCoordinator, Ask, cancellationToken)
-                .ConfigureAwait(false);
+                .Stay();
             Responsibilities.ReadCoordinators(response, first, routes, ofTransactions ? "transactional id" : "group");
             open = isAll ? [] : open.Skip(1);
 
@@ -206,10 +202,10 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     /// <summary>Returns the nodes that this client talks to, and which of them takes requests for the controller.</summary>
     private async Task<MetadataResponse> FindNodesAsync(CancellationToken cancellationToken)
     {
-        if (!UsesControllers) return await FindTopicsAsync([], cancellationToken).ConfigureAwait(false);
+        if (!UsesControllers) return await FindTopicsAsync([], cancellationToken).Stay();
         var response = await SendToFirstAsync<DescribeClusterResponse>(
             ApiKey.DescribeCluster, static _ => new DescribeClusterRequest { EndpointType = ControllerEndpoints }, cancellationToken)
-            .ConfigureAwait(false);
+            .Stay();
         AdminErrors.OfBroker("find the controllers", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
         return Remember(new MetadataResponse
         {
@@ -243,8 +239,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         try
         {
             return await connection.RequestAsync<TResponse>(
-                key, request(version), runtime.Settings.ClientId, runtime.Settings.RequestTimeout, cancellationToken, version)
-                .ConfigureAwait(false);
+                key, request(version), runtime.Settings.ClientId, runtime.Settings.RequestTimeout, cancellationToken, version).Stay();
         }
         catch (InvalidOperationException missing) when (missing is not ObjectDisposedException)
         {

@@ -28,9 +28,9 @@ internal sealed class BatchAdmin(AdminCalls calls, AdminRequests requests, IAdmi
         return calls.RunAsync<IReadOnlyList<AdminResult<TopicPartition, ReplicaBatches>>>(
             async token =>
             {
-                BrokerNode node = await requests.FindBrokerAsync(broker, token).ConfigureAwait(false);
+                BrokerNode node = await requests.FindBrokerAsync(broker, token).Stay();
                 var response = await requests.SendAsync<FetchResponse>(
-                    node, ApiKey.Fetch, _ => request, token, FetchResponseReader.LastVersionWithNames).ConfigureAwait(false);
+                    node, ApiKey.Fetch, _ => request, token, FetchResponseReader.LastVersionWithNames).Stay();
                 AdminErrors.OfBroker($"read the replicas of broker {broker}", response.ErrorCode).ThrowIfAny();
                 return
                 [
@@ -55,18 +55,18 @@ internal sealed class BatchAdmin(AdminCalls calls, AdminRequests requests, IAdmi
         string action = $"read {position.TopicPartition}";
         for (int attempt = 1; attempt <= MaxEmptyResponses; attempt++)
         {
-            StoredBatches part = (await calls.RunAsync(FetchAsync, cancellationToken).ConfigureAwait(false)).EnsureSuccess();
+            StoredBatches part = (await calls.RunAsync(FetchAsync, cancellationToken).Stay()).EnsureSuccess();
             if (part.SizeBytes > 0 || part.NextOffset <= position.Offset.Value) return part;
             part.Dispose(); // it has no batches that would need the memory
-            if (attempt == 2 && await _gaps.IsCompactedAwayAsync(position, cancellationToken).ConfigureAwait(false)) return part;
+            if (attempt == 2 && await _gaps.IsCompactedAwayAsync(position, cancellationToken).Stay()) return part;
         }
         throw AdminErrors.NotDelivered(position, leader).ToException();
 
         async Task<AdminResult<int, StoredBatches>> FetchAsync(CancellationToken token)
         {
-            BrokerNode node = await requests.FindBrokerAsync(leader, token).ConfigureAwait(false);
+            BrokerNode node = await requests.FindBrokerAsync(leader, token).Stay();
             (ResponseFrame frame, short version) = await requests.SendForFrameAsync(
-                node, ApiKey.Fetch, request, LastVersionOfLeaders, token).ConfigureAwait(false);
+                node, ApiKey.Fetch, request, LastVersionOfLeaders, token).Stay();
             using (frame)
             {
                 FetchResult result = ReadResult(frame, version, action);

@@ -13,15 +13,14 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
         {
             try
             {
-                var response = await requests.SendToAnyAsync<DescribeClusterResponse>(ApiKey.DescribeCluster, AskForNodes, token)
-                    .ConfigureAwait(false);
+                var response = await requests.SendToAnyAsync<DescribeClusterResponse>(ApiKey.DescribeCluster, AskForNodes, token).Stay();
                 AdminErrors.OfBroker("describe the cluster", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
                 return Describe(response.ClusterId, response.ControllerId, response.Brokers.Select(static one =>
                     new BrokerDescription(one.BrokerId, one.Host, one.Port, one.Rack, one.IsFenced)));
             }
             catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion && !requests.UsesControllers)
             {
-                MetadataResponse response = await requests.FindTopicsAsync([], token).ConfigureAwait(false);
+                MetadataResponse response = await requests.FindTopicsAsync([], token).Stay();
                 return Describe(response.ClusterId ?? "", response.ControllerId, response.Brokers.Select(static one =>
                     new BrokerDescription(one.NodeId, one.Host, one.Port, one.Rack, IsFenced: false)));
             }
@@ -36,7 +35,7 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
             async token =>
             {
                 var response = await requests.SendToControllerAsync<UnregisterBrokerResponse>(
-                    ApiKey.UnregisterBroker, _ => missing.OnSending(request), token).ConfigureAwait(false);
+                    ApiKey.UnregisterBroker, _ => missing.OnSending(request), token).Stay();
                 missing.OnResponse();
                 short code = missing.IgnoreIfRepeated(response.ErrorCode, ErrorCode.BrokerIdNotRegistered);
                 AdminErrors.OfController($"unregister broker {broker}", code, response.ErrorMessage).ThrowIfAny();
@@ -46,14 +45,14 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
     }
 
     public Task<ClusterFeatures> DescribeFeaturesAsync(int? node, CancellationToken cancellationToken) => calls.RunAsync(
-        async token => ReadFeatures(await AskForVersionsAsync(node, "describe the features", token).ConfigureAwait(false)),
+        async token => ReadFeatures(await AskForVersionsAsync(node, "describe the features", token).Stay()),
         cancellationToken);
 
     public Task<IReadOnlyList<ApiVersionRange>> DescribeApiVersionsAsync(int node, CancellationToken cancellationToken) =>
         calls.RunAsync<IReadOnlyList<ApiVersionRange>>(
             async token =>
             {
-                ApiVersionsResponse response = await AskForVersionsAsync(node, "describe the APIs", token).ConfigureAwait(false);
+                ApiVersionsResponse response = await AskForVersionsAsync(node, "describe the APIs", token).Stay();
                 return
                 [
                     .. from api in response.ApiKeys
@@ -69,8 +68,7 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
         return calls.RunAsync(
             async token =>
             {
-                var response = await requests.SendToControllerAsync<UpdateFeaturesResponse>(ApiKey.UpdateFeatures, Ask, token)
-                    .ConfigureAwait(false);
+                var response = await requests.SendToControllerAsync<UpdateFeaturesResponse>(ApiKey.UpdateFeatures, Ask, token).Stay();
                 AdminErrors.OfController("update the features", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
                 foreach (UpdateFeaturesResponseResult one in response.Results)
                     AdminErrors.OfController($"update the feature {one.Feature}", one.ErrorCode, one.ErrorMessage).ThrowIfAny();
@@ -117,9 +115,9 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
         };
         Task<ApiVersionsResponse> sending = node is { } id
             ? requests.SendAsync<ApiVersionsResponse>(
-                await requests.FindBrokerAsync(id, cancellationToken).ConfigureAwait(false), ApiKey.ApiVersions, request, cancellationToken)
+                await requests.FindBrokerAsync(id, cancellationToken).Stay(), ApiKey.ApiVersions, request, cancellationToken)
             : requests.SendToAnyAsync<ApiVersionsResponse>(ApiKey.ApiVersions, request, cancellationToken);
-        ApiVersionsResponse response = await sending.ConfigureAwait(false);
+        ApiVersionsResponse response = await sending.Stay();
         AdminErrors.OfBroker(action, response.ErrorCode).ThrowIfAny();
         return response;
     }

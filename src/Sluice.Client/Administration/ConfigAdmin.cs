@@ -9,7 +9,7 @@ internal sealed class ConfigAdmin(AdminCalls calls, AdminRequests requests)
         ConfigTarget target, CancellationToken cancellationToken)
     {
         AdminResult<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>> result =
-            await calls.RunForOneAsync(target, DescribeAsync, cancellationToken).ConfigureAwait(false);
+            await calls.RunForOneAsync(target, DescribeAsync, cancellationToken).Stay();
         return result.EnsureSuccess();
     }
 
@@ -33,8 +33,7 @@ internal sealed class ConfigAdmin(AdminCalls calls, AdminRequests requests)
         return calls.RunAsync<IReadOnlyList<ConfigTarget>>(
             async token =>
             {
-                var response = await requests.SendToAnyAsync<ListConfigResourcesResponse>(ApiKey.ListConfigResources, Ask, token)
-                    .ConfigureAwait(false);
+                var response = await requests.SendToAnyAsync<ListConfigResourcesResponse>(ApiKey.ListConfigResources, Ask, token).Stay();
                 AdminErrors.OfBroker("list what has settings", response.ErrorCode).ThrowIfAny();
                 return [.. response.ConfigResources.Select(static one => Read(one.ResourceType, one.ResourceName))];
             },
@@ -120,13 +119,12 @@ internal sealed class ConfigAdmin(AdminCalls calls, AdminRequests requests)
         var results = new List<TResult>();
         if (byBroker.Contains(null))
         {
-            TResponse response = await requests.SendToControllerAsync<TResponse>(key, write(byBroker[null]), cancellationToken)
-                .ConfigureAwait(false);
+            TResponse response = await requests.SendToControllerAsync<TResponse>(key, write(byBroker[null]), cancellationToken).Stay();
             results.AddRange(read(response));
         }
         int[] brokers = [.. byBroker.Where(static one => one.Key is not null).Select(static one => one.Key!.Value)];
         if (brokers.Length == 0) return results;
-        Routes<int> nodes = await requests.FindBrokersAsync(brokers, cancellationToken).ConfigureAwait(false);
+        Routes<int> nodes = await requests.FindBrokersAsync(brokers, cancellationToken).Stay();
         var routes = new Routes<ConfigTarget>();
         foreach ((BrokerNode node, List<int> ids) in nodes.ByBroker)
         {
@@ -138,9 +136,9 @@ internal sealed class ConfigAdmin(AdminCalls calls, AdminRequests requests)
         }
         results.AddRange(await routes.SendAsync(
             async (node, some) =>
-                read(await requests.SendAsync<TResponse>(node, key, write(some), cancellationToken).ConfigureAwait(false)),
+                read(await requests.SendAsync<TResponse>(node, key, write(some), cancellationToken).Stay()),
             fail,
-            cancellationToken).ConfigureAwait(false));
+            cancellationToken).Stay());
         return results;
     }
 

@@ -16,7 +16,7 @@ internal sealed class DelegationTokenAdmin(AdminCalls calls, AdminRequests reque
             async token =>
             {
                 var response = await requests.SendToControllerAsync<CreateDelegationTokenResponse>(
-                    ApiKey.CreateDelegationToken, request, token).ConfigureAwait(false);
+                    ApiKey.CreateDelegationToken, request, token).Stay();
                 AdminErrors.OfController("create a delegation token", response.ErrorCode).ThrowIfAny();
                 var actual = new KafkaPrincipal(response.PrincipalType, response.PrincipalName);
                 return new DelegationToken(response.TokenId, response.Hmac, actual)
@@ -38,7 +38,7 @@ internal sealed class DelegationTokenAdmin(AdminCalls calls, AdminRequests reque
             async token =>
             {
                 var response = await requests.SendToControllerAsync<RenewDelegationTokenResponse>(
-                    ApiKey.RenewDelegationToken, request, token).ConfigureAwait(false);
+                    ApiKey.RenewDelegationToken, request, token).Stay();
                 AdminErrors.OfController("renew the delegation token", response.ErrorCode).ThrowIfAny();
                 return ReadTime(response.ExpiryTimestampMs);
             },
@@ -52,7 +52,7 @@ internal sealed class DelegationTokenAdmin(AdminCalls calls, AdminRequests reque
             async token =>
             {
                 var response = await requests.SendToControllerAsync<ExpireDelegationTokenResponse>(
-                    ApiKey.ExpireDelegationToken, request, token).ConfigureAwait(false);
+                    ApiKey.ExpireDelegationToken, request, token).Stay();
                 AdminErrors.OfController("expire the delegation token", response.ErrorCode).ThrowIfAny();
                 return ReadTime(response.ExpiryTimestampMs);
             },
@@ -71,7 +71,7 @@ internal sealed class DelegationTokenAdmin(AdminCalls calls, AdminRequests reque
             async Task<IReadOnlyList<DelegationToken>> (token) =>
             {
                 var response = await requests.SendToAnyAsync<DescribeDelegationTokenResponse>(
-                    ApiKey.DescribeDelegationToken, request, token).ConfigureAwait(false);
+                    ApiKey.DescribeDelegationToken, request, token).Stay();
                 AdminErrors.OfBroker("list the delegation tokens", response.ErrorCode).ThrowIfAny();
                 return [.. response.Tokens.Select(Read)];
             },

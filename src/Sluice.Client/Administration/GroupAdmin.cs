@@ -7,7 +7,7 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
 {
     public Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellationToken) => calls.RunAsync(
         async Task<IReadOnlyList<GroupListing>> (token) =>
-            [.. (await ListAsync([], token).ConfigureAwait(false)).OrderBy(static group => group.Id, StringComparer.Ordinal)],
+            [.. (await ListAsync([], token).Stay()).OrderBy(static group => group.Id, StringComparer.Ordinal)],
         cancellationToken);
 
     public Task<IReadOnlyList<GroupListing>> FindGroupsAsync(IEnumerable<GroupState> states, CancellationToken cancellationToken)
@@ -18,8 +18,7 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
 
     public async Task<GroupDescription> DescribeGroupAsync(string group, CancellationToken cancellationToken)
     {
-        AdminResult<string, GroupDescription> result = await calls.RunForOneAsync(group, DescribeAsync, cancellationToken)
-            .ConfigureAwait(false);
+        AdminResult<string, GroupDescription> result = await calls.RunForOneAsync(group, DescribeAsync, cancellationToken).Stay();
         return result.EnsureSuccess();
     }
 
@@ -55,9 +54,9 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
                 Members = [.. from id in ids
                               select new LeaveGroupRequestMember { MemberId = byId[id].Id, GroupInstanceId = byId[id].InstanceId }],
             };
-            BrokerNode coordinator = (await requests.FindCoordinatorsAsync([group], token).ConfigureAwait(false)).Single();
+            BrokerNode coordinator = (await requests.FindCoordinatorsAsync([group], token).Stay()).Single();
             var response = await requests.SendAsync<LeaveGroupResponse>(
-                coordinator, ApiKey.LeaveGroup, _ => missing.OnSending(request), token).ConfigureAwait(false);
+                coordinator, ApiKey.LeaveGroup, _ => missing.OnSending(request), token).Stay();
             missing.OnResponse();
             AdminErrors.OfBroker($"remove members of the group \"{group}\"", response.ErrorCode).ThrowIfAny();
 
@@ -69,9 +68,9 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
 
     private async Task<IReadOnlyList<GroupListing>> ListAsync(string[] states, CancellationToken cancellationToken)
     {
-        IEnumerable<BrokerNode> brokers = (await requests.FindBrokersAsync(cancellationToken).ConfigureAwait(false)).Values;
+        IEnumerable<BrokerNode> brokers = (await requests.FindBrokersAsync(cancellationToken).Stay()).Values;
         IEnumerable<GroupListing>[] groups = await Task.WhenAll(brokers.Select(broker => ListAsync(broker, states, cancellationToken)))
-            .ConfigureAwait(false);
+            .Stay();
         // A group that moves to another coordinator just now may be there twice.
         return [.. groups.SelectMany(static one => one).DistinctBy(static group => group.Id)];
     }
@@ -79,7 +78,7 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
     private async Task<IEnumerable<GroupListing>> ListAsync(BrokerNode broker, string[] states, CancellationToken cancellationToken)
     {
         var response = await requests.SendAsync<ListGroupsResponse>(
-            broker, ApiKey.ListGroups, new ListGroupsRequest { StatesFilter = [.. states] }, cancellationToken).ConfigureAwait(false);
+            broker, ApiKey.ListGroups, new ListGroupsRequest { StatesFilter = [.. states] }, cancellationToken).Stay();
         AdminErrors.OfBroker($"list the groups of broker {broker.Id}", response.ErrorCode).ThrowIfAny();
         return response.Groups.Select(GroupReader.Read);
     }
@@ -87,24 +86,24 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
     private async Task<IEnumerable<AdminResult<string, GroupDescription>>> DescribeAsync(
         IReadOnlyList<string> groups, CancellationToken cancellationToken)
     {
-        Routes<string> coordinators = await requests.FindCoordinatorsAsync(groups, cancellationToken).ConfigureAwait(false);
+        Routes<string> coordinators = await requests.FindCoordinatorsAsync(groups, cancellationToken).Stay();
         return await coordinators.SendAsync(
             (coordinator, some) => new GroupDescriber(requests, coordinator, cancellationToken).DescribeAsync(some),
             static (group, error) => new AdminResult<string, GroupDescription>(group, null, error),
-            cancellationToken).ConfigureAwait(false);
+            cancellationToken).Stay();
     }
 
     private async Task<IEnumerable<AdminResult<string>>> DeleteAsync(
         IReadOnlyList<string> groups, MissingResponses missing, CancellationToken cancellationToken)
     {
         bool isRepeated = missing.Any;
-        Routes<string> coordinators = await requests.FindCoordinatorsAsync(groups, cancellationToken).ConfigureAwait(false);
+        Routes<string> coordinators = await requests.FindCoordinatorsAsync(groups, cancellationToken).Stay();
         return await coordinators.SendAsync(
             async (broker, some) =>
             {
                 var request = new DeleteGroupsRequest { GroupsNames = [.. some] };
                 var response = await requests.SendAsync<DeleteGroupsResponse>(
-                    broker, ApiKey.DeleteGroups, _ => missing.OnSending(request), cancellationToken).ConfigureAwait(false);
+                    broker, ApiKey.DeleteGroups, _ => missing.OnSending(request), cancellationToken).Stay();
                 missing.OnResponse();
                 return response.Results.Select(one => new AdminResult<string>(
                     one.GroupId,
@@ -113,6 +112,6 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
                         : AdminErrors.OfBroker($"delete the group \"{one.GroupId}\"", one.ErrorCode)));
             },
             static (group, error) => new AdminResult<string>(group, error),
-            cancellationToken).ConfigureAwait(false);
+            cancellationToken).Stay();
     }
 }

@@ -17,7 +17,7 @@ internal sealed class GroupDescriber(AdminRequests requests, BrokerNode coordina
         foreach (Func<List<string>, Task> add in kinds)
         {
             List<string> open = [.. groups.Where(id => _found.GetValueOrDefault(id) is null or { Error.Code: ErrorCode.GroupIdNotFound })];
-            if (open.Count > 0) await add(open).ConfigureAwait(false);
+            if (open.Count > 0) await add(open).Stay();
         }
         return _found.Values;
     }
@@ -45,7 +45,7 @@ internal sealed class GroupDescriber(AdminRequests requests, BrokerNode coordina
             coordinator,
             ApiKey.DescribeGroups,
             version => new DescribeGroupsRequest { Groups = groups, IncludeAuthorizedOperations = version >= OperationsVersion },
-            cancellationToken).ConfigureAwait(false);
+            cancellationToken).Stay();
         foreach (DescribeGroupsResponseGroup group in response.Groups)
         {
             // Brokers before Kafka 4.0 say that a group is dead if they don't know it.
@@ -60,7 +60,7 @@ internal sealed class GroupDescriber(AdminRequests requests, BrokerNode coordina
     {
         try
         {
-            var response = await requests.SendAsync<TResponse>(coordinator, key, request, cancellationToken).ConfigureAwait(false);
+            var response = await requests.SendAsync<TResponse>(coordinator, key, request, cancellationToken).Stay();
             foreach (Described one in read(response))
             {
                 if (one.Error?.Code is not (ErrorCode.GroupIdNotFound or ErrorCode.UnsupportedVersion)) _found[one.Item] = one;

@@ -6,19 +6,17 @@ internal sealed class GroupLagAdmin(AdminCalls calls, AdminRequests requests)
     public async Task<GroupLag> DescribeGroupLagAsync(string group, CancellationToken cancellationToken)
     {
         AdminCalls together = calls.Together();
-        GroupDescription description = await new GroupAdmin(together, requests).DescribeGroupAsync(group, cancellationToken)
-            .ConfigureAwait(false);
+        GroupDescription description = await new GroupAdmin(together, requests).DescribeGroupAsync(group, cancellationToken).Stay();
         IReadOnlyList<ShareGroupOffset>? shared = description.Kind == GroupKind.Share
-            ? await new ShareOffsetAdmin(together, requests).ListShareGroupOffsetsAsync(group, cancellationToken).ConfigureAwait(false)
+            ? await new ShareOffsetAdmin(together, requests).ListShareGroupOffsetsAsync(group, cancellationToken).Stay()
             : null;
         IReadOnlyList<TopicPartitionOffset> committed = shared is not null
             ? [.. shared.Select(static one => new TopicPartitionOffset(one.Partition.Topic, one.Partition.Partition, one.Start))]
-            : await new GroupOffsetAdmin(together, requests).ListGroupOffsetsAsync(group, null, stable: false, cancellationToken)
-                .ConfigureAwait(false);
+            : await new GroupOffsetAdmin(together, requests).ListGroupOffsetsAsync(group, null, stable: false, cancellationToken).Stay();
         IEnumerable<TopicPartition> all = committed.Select(static one => one.TopicPartition)
             .Concat(description.Members.SelectMany(static member => member.Partitions)).Distinct();
         IReadOnlyList<AdminResult<TopicPartition, PartitionOffset>> ends = await new PartitionAdmin(together, requests)
-            .ListOffsetsAsync(all, OffsetSpec.Latest, IsolationLevel.ReadUncommitted, cancellationToken).ConfigureAwait(false);
+            .ListOffsetsAsync(all, OffsetSpec.Latest, IsolationLevel.ReadUncommitted, cancellationToken).Stay();
 
         // The source topics of a task can have different numbers of partitions, so a member may seem to read some that don't exist.
         bool isStreams = description.Kind == GroupKind.Streams;

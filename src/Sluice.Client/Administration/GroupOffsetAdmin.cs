@@ -17,9 +17,8 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
         return calls.RunAsync<IReadOnlyList<TopicPartitionOffset>>(
             async token =>
             {
-                BrokerNode coordinator = await FindCoordinatorAsync(group, token).ConfigureAwait(false);
-                IReadOnlyList<TopicPartitionOffset> offsets = await FetchAsync(coordinator, group, asked, stable, token)
-                    .ConfigureAwait(false);
+                BrokerNode coordinator = await FindCoordinatorAsync(group, token).Stay();
+                IReadOnlyList<TopicPartitionOffset> offsets = await FetchAsync(coordinator, group, asked, stable, token).Stay();
                 return [.. offsets.OrderBy(static one => one.TopicPartition)];
             },
             cancellationToken);
@@ -31,11 +30,11 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
 
         async Task<IEnumerable<OffsetsResult>> FetchAllAsync(IReadOnlyList<string> open, CancellationToken token)
         {
-            Routes<string> coordinators = await requests.FindCoordinatorsAsync(open, token).ConfigureAwait(false);
+            Routes<string> coordinators = await requests.FindCoordinatorsAsync(open, token).Stay();
             return await coordinators.SendAsync<OffsetsResult>(
                 (coordinator, some) => FetchManyAsync(coordinator, some, token),
                 static (group, error) => new OffsetsResult(group, null, error),
-                token).ConfigureAwait(false);
+                token).Stay();
         }
     }
 
@@ -58,9 +57,9 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
                     }),
                 ],
             };
-            BrokerNode coordinator = await FindCoordinatorAsync(group, token).ConfigureAwait(false);
+            BrokerNode coordinator = await FindCoordinatorAsync(group, token).Stay();
             var response = await requests.SendAsync<OffsetCommitResponse>(
-                coordinator, ApiKey.OffsetCommit, _ => request, token, LastVersionWithNames).ConfigureAwait(false);
+                coordinator, ApiKey.OffsetCommit, _ => request, token, LastVersionWithNames).Stay();
             return from topic in response.Topics
                    from one in topic.Partitions
                    let partition = new TopicPartition(topic.Name, one.PartitionIndex)
@@ -90,9 +89,9 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
                     }),
                 ],
             };
-            BrokerNode coordinator = await FindCoordinatorAsync(group, token).ConfigureAwait(false);
+            BrokerNode coordinator = await FindCoordinatorAsync(group, token).Stay();
             var response = await requests.SendAsync<OffsetDeleteResponse>(
-                coordinator, ApiKey.OffsetDelete, _ => missing.OnSending(request), token).ConfigureAwait(false);
+                coordinator, ApiKey.OffsetDelete, _ => missing.OnSending(request), token).Stay();
             missing.OnResponse();
             // A group without members ends with its last offset.
             if (response.ErrorCode == (short)ErrorCode.GroupIdNotFound && missing.Any)
@@ -126,7 +125,7 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
             ApiKey.OffsetFetch,
             version => OffsetFetches.Create(group, asked, stable, version),
             cancellationToken,
-            LastVersionWithNames).ConfigureAwait(false);
+            LastVersionWithNames).Stay();
         return ReadOffsets(group, response);
     }
 
@@ -139,8 +138,7 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
         {
             OffsetFetchRequest request = new();
             var response = await requests.SendAsync<OffsetFetchResponse>(
-                coordinator, ApiKey.OffsetFetch, version => request = Write(version), cancellationToken, LastVersionWithNames)
-                .ConfigureAwait(false);
+                coordinator, ApiKey.OffsetFetch, version => request = Write(version), cancellationToken, LastVersionWithNames).Stay();
             if (request.Groups.Count <= 1)
             {
                 results.Add(Read(groups[results.Count], response));
@@ -175,7 +173,7 @@ internal sealed class GroupOffsetAdmin(AdminCalls calls, AdminRequests requests)
         response, (code, _) => new KafkaException(AdminErrors.OfBroker($"list the offsets of the group \"{group}\"", (short)code)!));
 
     private async Task<BrokerNode> FindCoordinatorAsync(string group, CancellationToken cancellationToken) =>
-        (await requests.FindCoordinatorsAsync([group], cancellationToken).ConfigureAwait(false)).Single();
+        (await requests.FindCoordinatorsAsync([group], cancellationToken).Stay()).Single();
 
     private static OffsetCommitRequestPartition WriteCommit(TopicPartitionOffset one) => new()
     {

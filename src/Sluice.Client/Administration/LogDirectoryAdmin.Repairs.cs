@@ -54,12 +54,12 @@ internal sealed partial class LogDirectoryAdmin
         Func<int, Error, TResult> fail, CancellationToken cancellationToken)
         where TResponse : IMessage, new()
     {
-        Routes<int> routes = await requests.FindBrokersAsync(brokers, cancellationToken).ConfigureAwait(false);
+        Routes<int> routes = await requests.FindBrokersAsync(brokers, cancellationToken).Stay();
         return await routes.SendAsync<TResult>(
             async (node, _) =>
-                [read(node.Id, await requests.SendAsync<TResponse>(node, key, request, cancellationToken).ConfigureAwait(false))],
+                [read(node.Id, await requests.SendAsync<TResponse>(node, key, request, cancellationToken).Stay())],
             fail,
-            cancellationToken).ConfigureAwait(false);
+            cancellationToken).Stay();
     }
 
     private static AdminResult<int, StorageDescription> Read(int broker, DescribeLogDirsResponse response)

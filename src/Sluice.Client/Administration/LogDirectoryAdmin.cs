@@ -10,13 +10,11 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
     {
         if (brokers is null)
         {
-            IReadOnlyDictionary<int, BrokerNode> running = await calls.RunAsync(requests.FindBrokersAsync, cancellationToken)
-                .ConfigureAwait(false);
+            IReadOnlyDictionary<int, BrokerNode> running = await calls.RunAsync(requests.FindBrokersAsync, cancellationToken).Stay();
             brokers = running.Keys.Order();
         }
         var request = new DescribeLogDirsRequest { Topics = null, IncludeTiered = true };
-        return await calls.RunForEachAsync(brokers, (open, token) => DescribeAsync(open, request, token), cancellationToken)
-            .ConfigureAwait(false);
+        return await calls.RunForEachAsync(brokers, (open, token) => DescribeAsync(open, request, token), cancellationToken).Stay();
     }
 
     public Task<IReadOnlyList<AdminResult<int, IReadOnlyList<LogDirectoryDescription>>>> DescribeReplicaLogDirectoriesAsync(
@@ -60,9 +58,8 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
                     }),
                 ],
             };
-            BrokerNode node = await requests.FindBrokerAsync(broker, token).ConfigureAwait(false);
-            var response = await requests.SendAsync<AlterReplicaLogDirsResponse>(node, ApiKey.AlterReplicaLogDirs, request, token)
-                .ConfigureAwait(false);
+            BrokerNode node = await requests.FindBrokerAsync(broker, token).Stay();
+            var response = await requests.SendAsync<AlterReplicaLogDirsResponse>(node, ApiKey.AlterReplicaLogDirs, request, token).Stay();
             return from topic in response.Results
                    from one in topic.Partitions
                    let partition = new TopicPartition(topic.TopicName, one.PartitionIndex)
@@ -77,12 +74,12 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
     private async Task<IEnumerable<AdminResult<int, IReadOnlyList<LogDirectoryDescription>>>> DescribeAsync(
         IReadOnlyList<int> brokers, DescribeLogDirsRequest request, CancellationToken cancellationToken)
     {
-        Routes<int> routes = await requests.FindBrokersAsync(brokers, cancellationToken).ConfigureAwait(false);
+        Routes<int> routes = await requests.FindBrokersAsync(brokers, cancellationToken).Stay();
         return await routes.SendAsync(
             async (node, _) =>
             {
                 var response = await requests.SendAsync<DescribeLogDirsResponse>(node, ApiKey.DescribeLogDirs, request, cancellationToken)
-                    .ConfigureAwait(false);
+                    .Stay();
                 return
                 [
                     new AdminResult<int, IReadOnlyList<LogDirectoryDescription>>(
@@ -92,7 +89,7 @@ internal sealed partial class LogDirectoryAdmin(AdminCalls calls, AdminRequests 
                 ];
             },
             static (broker, error) => new AdminResult<int, IReadOnlyList<LogDirectoryDescription>>(broker, null, error),
-            cancellationToken).ConfigureAwait(false);
+            cancellationToken).Stay();
     }
 
     private static LogDirectoryDescription Read(DescribeLogDirsResponseResult directory)

@@ -9,13 +9,12 @@ internal sealed class LogGaps(IAdminClient admin)
     /// <summary>Returns true if the log has no records from the position on.</summary>
     public async Task<bool> IsCompactedAwayAsync(TopicPartitionOffset position, CancellationToken cancellationToken)
     {
-        var configs = await admin.DescribeConfigsAsync([ConfigTarget.Topic(position.Topic)], cancellationToken: cancellationToken)
-            .ConfigureAwait(false);
+        var configs = await admin.DescribeConfigsAsync([ConfigTarget.Topic(position.Topic)], cancellationToken: cancellationToken).Stay();
 
         // Compacted topics have no tiered storage.
         if (configs[0].Error is not { IsAuthorizationFailure: true })
             return configs[0].EnsureSuccess()["cleanup.policy"].Value?.Contains("compact", StringComparison.Ordinal) == true;
-        return await IsLocalAsync(position, cancellationToken).ConfigureAwait(false);
+        return await IsLocalAsync(position, cancellationToken).Stay();
     }
 
     /// <summary>Needs no permission beyond that to read. Brokers return the records on their own disks, or else an error.</summary>
@@ -24,7 +23,7 @@ internal sealed class LogGaps(IAdminClient admin)
         try
         {
             var starts = await admin.ListOffsetsAsync(
-                [position.TopicPartition], OffsetSpec.EarliestLocal, cancellationToken: cancellationToken).ConfigureAwait(false);
+                [position.TopicPartition], OffsetSpec.EarliestLocal, cancellationToken: cancellationToken).Stay();
             return starts[0].EnsureSuccess().Offset.Value <= position.Offset.Value;
         }
         catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)

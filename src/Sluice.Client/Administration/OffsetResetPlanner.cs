@@ -8,7 +8,7 @@ internal sealed class OffsetResetPlanner(IAdminClient admin)
     {
         if (to == StartFrom.Committed) throw new ArgumentException("The committed offsets are those that would be reset.", nameof(to));
         IReadOnlyList<AdminResult<string, TopicDescription>> descriptions = await admin.DescribeTopicsAsync(topics, cancellationToken)
-            .ConfigureAwait(false);
+            .Stay();
         List<TopicPartition> partitions =
         [
             .. from description in descriptions
@@ -16,13 +16,13 @@ internal sealed class OffsetResetPlanner(IAdminClient admin)
                select new TopicPartition(description.Item, one.Id),
         ];
         partitions.Sort();
-        Dictionary<TopicPartition, Offset> targets = await FindAsync(partitions, to, cancellationToken).ConfigureAwait(false);
-        GroupDescription? found = await FindGroupAsync(group, cancellationToken).ConfigureAwait(false);
+        Dictionary<TopicPartition, Offset> targets = await FindAsync(partitions, to, cancellationToken).Stay();
+        GroupDescription? found = await FindGroupAsync(group, cancellationToken).Stay();
         bool isShare = found?.Kind == GroupKind.Share;
         Dictionary<TopicPartition, Offset> current = isShare
-            ? (await admin.ListShareGroupOffsetsAsync(group, cancellationToken).ConfigureAwait(false))
+            ? (await admin.ListShareGroupOffsetsAsync(group, cancellationToken).Stay())
                 .ToDictionary(static one => one.Partition, static one => one.Start)
-            : (await admin.ListGroupOffsetsAsync(group, partitions, cancellationToken).ConfigureAwait(false))
+            : (await admin.ListGroupOffsetsAsync(group, partitions, cancellationToken).Stay())
                 .ToDictionary(static one => one.TopicPartition, static one => one.Offset);
         return new OffsetResetPlan(
             admin,
@@ -39,14 +39,14 @@ internal sealed class OffsetResetPlanner(IAdminClient admin)
             : to == StartFrom.Beginning ? OffsetSpec.Earliest : OffsetSpec.Latest;
         var found = new Dictionary<TopicPartition, Offset>();
         // Where nothing is as new as the time, the group waits at the end. An end from later could be behind records that are new enough.
-        if (to.StartTime is not null) await AddAsync(OffsetSpec.Latest).ConfigureAwait(false);
-        await AddAsync(spec).ConfigureAwait(false);
+        if (to.StartTime is not null) await AddAsync(OffsetSpec.Latest).Stay();
+        await AddAsync(spec).Stay();
         return found;
 
         async Task AddAsync(OffsetSpec at)
         {
             IReadOnlyList<AdminResult<TopicPartition, PartitionOffset>> results = await admin.ListOffsetsAsync(
-                partitions, at, IsolationLevel.ReadUncommitted, cancellationToken).ConfigureAwait(false);
+                partitions, at, IsolationLevel.ReadUncommitted, cancellationToken).Stay();
             foreach (AdminResult<TopicPartition, PartitionOffset> one in results)
             {
                 Offset offset = one.EnsureSuccess().Offset;
@@ -59,7 +59,7 @@ internal sealed class OffsetResetPlanner(IAdminClient admin)
     {
         try
         {
-            return await admin.DescribeGroupAsync(group, cancellationToken).ConfigureAwait(false);
+            return await admin.DescribeGroupAsync(group, cancellationToken).Stay();
         }
         catch (KafkaException failure) when (failure.Error.Code == ErrorCode.GroupIdNotFound)
         {

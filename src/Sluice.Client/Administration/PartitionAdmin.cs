@@ -20,7 +20,7 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
             BrokerNode leader, IReadOnlyList<TopicPartition> open, CancellationToken token)
         {
             var response = await requests.SendAsync<ListOffsetsResponse>(
-                leader, ApiKey.ListOffsets, version => WriteOffsetQuery(open, at, isolationLevel, version), token).ConfigureAwait(false);
+                leader, ApiKey.ListOffsets, version => WriteOffsetQuery(open, at, isolationLevel, version), token).Stay();
             return from topic in response.Topics
                    from one in topic.Partitions
                    let partition = new TopicPartition(topic.Name, one.PartitionIndex)
@@ -64,8 +64,7 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
                 ],
                 TimeoutMs = requests.TimeoutMs,
             };
-            var response = await requests.SendAsync<DeleteRecordsResponse>(leader, ApiKey.DeleteRecords, request, token)
-                .ConfigureAwait(false);
+            var response = await requests.SendAsync<DeleteRecordsResponse>(leader, ApiKey.DeleteRecords, request, token).Stay();
             return from topic in response.Topics
                    from one in topic.Partitions
                    let partition = new TopicPartition(topic.Name, one.PartitionIndex)
@@ -86,10 +85,10 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
         async Task<IEnumerable<AdminResult<TopicPartition, IReadOnlyList<ProducerDescription>>>> AskBrokerAsync(
             IReadOnlyList<TopicPartition> open, CancellationToken token)
         {
-            BrokerNode node = await requests.FindBrokerAsync(broker.Value, token).ConfigureAwait(false);
+            BrokerNode node = await requests.FindBrokerAsync(broker.Value, token).Stay();
 
             // It is useless to ask a broker again that has no replica.
-            return (await DescribeAsync(node, open, token).ConfigureAwait(false)).Select(static one =>
+            return (await DescribeAsync(node, open, token).Stay()).Select(static one =>
                 one.Error is { Code: ErrorCode.NotLeaderOrFollower } ? one with { Error = one.Error with { IsRetriable = false } } : one);
         }
 
@@ -106,8 +105,7 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
                     }),
                 ],
             };
-            var response = await requests.SendAsync<DescribeProducersResponse>(node, ApiKey.DescribeProducers, request, token)
-                .ConfigureAwait(false);
+            var response = await requests.SendAsync<DescribeProducersResponse>(node, ApiKey.DescribeProducers, request, token).Stay();
             return from topic in response.Topics
                    from one in topic.Partitions
                    let partition = new TopicPartition(topic.Name, one.PartitionIndex)
@@ -129,11 +127,11 @@ internal sealed class PartitionAdmin(AdminCalls calls, AdminRequests requests)
 
         async Task<IEnumerable<AdminResult<TopicPartition, TValue>>> AskAsync(IReadOnlyList<TopicPartition> open, CancellationToken token)
         {
-            Routes<TopicPartition> leaders = await requests.FindLeadersAsync(open, token).ConfigureAwait(false);
+            Routes<TopicPartition> leaders = await requests.FindLeadersAsync(open, token).Stay();
             return await leaders.SendAsync(
                 (leader, some) => send(leader, some, token),
                 static (partition, error) => new AdminResult<TopicPartition, TValue>(partition, null, error),
-                token).ConfigureAwait(false);
+                token).Stay();
         }
     }
 

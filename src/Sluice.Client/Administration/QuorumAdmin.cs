@@ -16,8 +16,7 @@ internal sealed class QuorumAdmin(AdminCalls calls, AdminRequests requests)
         return calls.RunAsync(
             async token =>
             {
-                var response = await requests.SendToControllerAsync<DescribeQuorumResponse>(ApiKey.DescribeQuorum, request, token)
-                    .ConfigureAwait(false);
+                var response = await requests.SendToControllerAsync<DescribeQuorumResponse>(ApiKey.DescribeQuorum, request, token).Stay();
                 const string Action = "describe the quorum";
                 AdminErrors.OfController(Action, response.ErrorCode, response.ErrorMessage).ThrowIfAny();
                 DescribeQuorumResponsePartition quorum = response.Topics.SelectMany(static topic => topic.Partitions).FirstOrDefault()
@@ -49,7 +48,7 @@ internal sealed class QuorumAdmin(AdminCalls calls, AdminRequests requests)
             async token =>
             {
                 var response = await requests.SendToControllerAsync<AddRaftVoterResponse>(
-                    ApiKey.AddRaftVoter, _ => missing.OnSending(request), token).ConfigureAwait(false);
+                    ApiKey.AddRaftVoter, _ => missing.OnSending(request), token).Stay();
                 missing.OnResponse();
                 short code = missing.IgnoreIfRepeated(response.ErrorCode, ErrorCode.DuplicateVoter);
                 AdminErrors.OfController($"make node {controller} a voter", code, response.ErrorMessage).ThrowIfAny();
@@ -66,7 +65,7 @@ internal sealed class QuorumAdmin(AdminCalls calls, AdminRequests requests)
             async token =>
             {
                 var response = await requests.SendToControllerAsync<RemoveRaftVoterResponse>(
-                    ApiKey.RemoveRaftVoter, _ => missing.OnSending(request), token).ConfigureAwait(false);
+                    ApiKey.RemoveRaftVoter, _ => missing.OnSending(request), token).Stay();
                 missing.OnResponse();
                 short code = missing.IgnoreIfRepeated(response.ErrorCode, ErrorCode.VoterNotFound);
                 AdminErrors.OfController($"remove the voter {controller}", code, response.ErrorMessage).ThrowIfAny();

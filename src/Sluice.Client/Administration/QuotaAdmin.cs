@@ -13,7 +13,7 @@ internal sealed class QuotaAdmin(AdminCalls calls, AdminRequests requests)
         async Task<IReadOnlyList<ClientQuota>> (token) =>
         {
             var response = await requests.SendToAnyAsync<DescribeClientQuotasResponse>(
-                ApiKey.DescribeClientQuotas, new DescribeClientQuotasRequest(), token).ConfigureAwait(false);
+                ApiKey.DescribeClientQuotas, new DescribeClientQuotasRequest(), token).Stay();
             AdminErrors.OfBroker("describe the quotas", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
             return [.. (response.Entries ?? []).Select(Read)];
         },
@@ -44,7 +44,7 @@ internal sealed class QuotaAdmin(AdminCalls calls, AdminRequests requests)
             async token =>
             {
                 var response = await requests.SendToControllerAsync<AlterClientQuotasResponse>(ApiKey.AlterClientQuotas, request, token)
-                    .ConfigureAwait(false);
+                    .Stay();
                 foreach (AlterClientQuotasResponseEntry entry in response.Entries)
                     AdminErrors.OfController($"change the quota of {clients}", entry.ErrorCode, entry.ErrorMessage).ThrowIfAny();
                 return true;

@@ -14,7 +14,7 @@ internal sealed class ReplicaAdmin(AdminCalls calls, AdminRequests requests)
 
         async Task<IReadOnlyList<AdminResult<TopicPartition>>> ElectAllAsync(CancellationToken token)
         {
-            AdminResult<TopicPartition>[] results = [.. await ElectAsync(null, token).ConfigureAwait(false)];
+            AdminResult<TopicPartition>[] results = [.. await ElectAsync(null, token).Stay()];
             // A broker with ZooKeeper that isn't the controller says so for each partition.
             results.FirstOrDefault(static one => one.Error?.Code == ErrorCode.NotController)?.EnsureSuccess();
             return results;
@@ -31,8 +31,7 @@ internal sealed class ReplicaAdmin(AdminCalls calls, AdminRequests requests)
                 }).ToList(),
                 TimeoutMs = requests.TimeoutMs,
             };
-            var response = await requests.SendToControllerAsync<ElectLeadersResponse>(ApiKey.ElectLeaders, request, token)
-                .ConfigureAwait(false);
+            var response = await requests.SendToControllerAsync<ElectLeadersResponse>(ApiKey.ElectLeaders, request, token).Stay();
             AdminErrors.OfController("elect leaders", response.ErrorCode).ThrowIfAny();
             return from topic in response.ReplicaElectionResults
                    from one in topic.PartitionResult
@@ -72,7 +71,7 @@ internal sealed class ReplicaAdmin(AdminCalls calls, AdminRequests requests)
                 TimeoutMs = requests.TimeoutMs,
             };
             var response = await requests.SendToControllerAsync<AlterPartitionReassignmentsResponse>(
-                ApiKey.AlterPartitionReassignments, _ => missing.OnSending(request), token).ConfigureAwait(false);
+                ApiKey.AlterPartitionReassignments, _ => missing.OnSending(request), token).Stay();
             missing.OnResponse();
             AdminErrors.OfController("move partitions", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
             return from topic in response.Responses
@@ -99,7 +98,7 @@ internal sealed class ReplicaAdmin(AdminCalls calls, AdminRequests requests)
             async token =>
             {
                 var response = await requests.SendToControllerAsync<ListPartitionReassignmentsResponse>(
-                    ApiKey.ListPartitionReassignments, request, token).ConfigureAwait(false);
+                    ApiKey.ListPartitionReassignments, request, token).Stay();
                 AdminErrors.OfController("list the partitions that move", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
                 return
                 [

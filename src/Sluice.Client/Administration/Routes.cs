@@ -39,15 +39,14 @@ internal sealed class Routes<TItem> where TItem : notnull
         Func<TItem, Error, TResult> fail,
         CancellationToken cancellationToken)
     {
-        IEnumerable<TResult>[] results = await Task.WhenAll(_byBroker.Select(pair => SendOneAsync(pair.Key, pair.Value)))
-            .ConfigureAwait(false);
+        IEnumerable<TResult>[] results = await Task.WhenAll(_byBroker.Select(pair => SendOneAsync(pair.Key, pair.Value))).Stay();
         return [.. results.SelectMany(static one => one), .. _failures.Select(pair => fail(pair.Key, pair.Value))];
 
         async Task<IEnumerable<TResult>> SendOneAsync(BrokerNode broker, List<TItem> items)
         {
             try
             {
-                return await send(broker, items).ConfigureAwait(false);
+                return await send(broker, items).Stay();
             }
             catch (KafkaException failure)
             {

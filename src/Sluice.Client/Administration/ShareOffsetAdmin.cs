@@ -12,8 +12,7 @@ internal sealed class ShareOffsetAdmin(AdminCalls calls, AdminRequests requests)
         return calls.RunAsync<IReadOnlyList<ShareGroupOffset>>(
             async token => Read(
                 group,
-                await SendAsync<DescribeShareGroupOffsetsResponse>(group, ApiKey.DescribeShareGroupOffsets, _ => request, token)
-                    .ConfigureAwait(false)),
+                await SendAsync<DescribeShareGroupOffsetsResponse>(group, ApiKey.DescribeShareGroupOffsets, _ => request, token).Stay()),
             cancellationToken);
     }
 
@@ -37,7 +36,7 @@ internal sealed class ShareOffsetAdmin(AdminCalls calls, AdminRequests requests)
                 ],
             };
             var response = await SendAsync<AlterShareGroupOffsetsResponse>(group, ApiKey.AlterShareGroupOffsets, _ => request, token)
-                .ConfigureAwait(false);
+                .Stay();
             string action = $"set offsets of the share group \"{group}\"";
             AdminErrors.OfBroker(action, response.ErrorCode, response.ErrorMessage).ThrowIfAny();
             return from topic in response.Responses
@@ -61,7 +60,7 @@ internal sealed class ShareOffsetAdmin(AdminCalls calls, AdminRequests requests)
                 GroupId = group, Topics = [.. open.Select(static name => new DeleteShareGroupOffsetsRequestTopic { TopicName = name })],
             };
             var response = await SendAsync<DeleteShareGroupOffsetsResponse>(
-                group, ApiKey.DeleteShareGroupOffsets, _ => missing.OnSending(request), token).ConfigureAwait(false);
+                group, ApiKey.DeleteShareGroupOffsets, _ => missing.OnSending(request), token).Stay();
             missing.OnResponse();
             string action = $"delete offsets of the share group \"{group}\"";
             AdminErrors.OfBroker(action, response.ErrorCode, response.ErrorMessage).ThrowIfAny();
@@ -102,7 +101,7 @@ internal sealed class ShareOffsetAdmin(AdminCalls calls, AdminRequests requests)
         string group, ApiKey key, Func<short, IMessage> request, CancellationToken cancellationToken)
         where TResponse : IMessage, new()
     {
-        BrokerNode coordinator = (await requests.FindCoordinatorsAsync([group], cancellationToken).ConfigureAwait(false)).Single();
-        return await requests.SendAsync<TResponse>(coordinator, key, request, cancellationToken).ConfigureAwait(false);
+        BrokerNode coordinator = (await requests.FindCoordinatorsAsync([group], cancellationToken).Stay()).Single();
+        return await requests.SendAsync<TResponse>(coordinator, key, request, cancellationToken).Stay();
     }
 }

@@ -26,14 +26,13 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
         var admin = new TopicAdmin(calls.Together(), requests);
         try
         {
-            await admin.CreateTopicAsync(name, partitions, replicationFactor, configs, cancellationToken).ConfigureAwait(false);
+            await admin.CreateTopicAsync(name, partitions, replicationFactor, configs, cancellationToken).Stay();
             return true;
         }
         catch (KafkaException failure) when (failure.Error.Code is ErrorCode.TopicAlreadyExists or ErrorCode.TopicAuthorizationFailed)
         {
             // Brokers check first whether a program may create topics. Many may not, but find theirs.
-            IReadOnlyList<AdminResult<string, TopicDescription>> found = await admin.DescribeTopicsAsync([name], cancellationToken)
-                .ConfigureAwait(false);
+            IReadOnlyList<AdminResult<string, TopicDescription>> found = await admin.DescribeTopicsAsync([name], cancellationToken).Stay();
             if (!found[0].IsSuccess && failure.Error.Code == ErrorCode.TopicAuthorizationFailed) throw;
             int count = found[0].EnsureSuccess().Partitions.Count;
             if (count < partitions) throw AdminErrors.TooFewPartitions(name, count, partitions);
@@ -67,7 +66,7 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
     public Task<IReadOnlyList<string>> ListTopicsAsync(bool includeInternal, CancellationToken cancellationToken) => calls.RunAsync(
         async Task<IReadOnlyList<string>> (token) =>
         {
-            MetadataResponse response = await requests.FindTopicsAsync(null, token).ConfigureAwait(false);
+            MetadataResponse response = await requests.FindTopicsAsync(null, token).Stay();
             return
             [
                 .. response.Topics.Where(topic => includeInternal || !topic.IsInternal).Select(static topic => topic.Name!)
@@ -78,8 +77,7 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
 
     public async Task<TopicDescription> DescribeTopicAsync(string name, CancellationToken cancellationToken)
     {
-        AdminResult<string, TopicDescription> result = await calls.RunForOneAsync(name, _describer.DescribeAsync, cancellationToken)
-            .ConfigureAwait(false);
+        AdminResult<string, TopicDescription> result = await calls.RunForOneAsync(name, _describer.DescribeAsync, cancellationToken).Stay();
         return result.EnsureSuccess();
     }
 
@@ -114,12 +112,12 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
         async Task<IEnumerable<AdminResult<string>>> SendAsync(IReadOnlyList<string> topics, CancellationToken token)
         {
             var response = await requests.SendToControllerAsync<CreatePartitionsResponse>(
-                ApiKey.CreatePartitions, _ => missing.OnSending(request), token).ConfigureAwait(false);
+                ApiKey.CreatePartitions, _ => missing.OnSending(request), token).Stay();
             missing.OnResponse();
             // The controller refuses the number that a topic already has, also if it comes from an earlier request of this call.
             bool isDone = !validateOnly && missing.Any
                 && response.Results.Exists(static one => one.ErrorCode == (short)ErrorCode.InvalidPartitions)
-                && !await HasMorePartitionsAsync(topic, count, token).ConfigureAwait(false);
+                && !await HasMorePartitionsAsync(topic, count, token).Stay();
             return response.Results.Select(one => new AdminResult<string>(
                 one.Name,
                 isDone ? null : AdminErrors.OfController($"add partitions to the topic \"{one.Name}\"", one.ErrorCode, one.ErrorMessage)));
@@ -129,7 +127,7 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
     /// <summary>Returns true if a topic has more partitions than that. The broker may not have heard of the newest ones yet.</summary>
     private async Task<bool> HasMorePartitionsAsync(string topic, int count, CancellationToken cancellationToken)
     {
-        MetadataResponse response = await requests.FindTopicsAsync([topic], cancellationToken).ConfigureAwait(false);
+        MetadataResponse response = await requests.FindTopicsAsync([topic], cancellationToken).Stay();
         return response.Topics.Exists(one => one.Partitions.Count > count);
     }
 
@@ -141,7 +139,7 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
             Topics = [.. topics.Select(Write)], TimeoutMs = requests.TimeoutMs, ValidateOnly = validateOnly,
         };
         var response = await requests.SendToControllerAsync<CreateTopicsResponse>(
-            ApiKey.CreateTopics, version => missing.OnSending(Ask(version)), cancellationToken).ConfigureAwait(false);
+            ApiKey.CreateTopics, version => missing.OnSending(Ask(version)), cancellationToken).Stay();
         missing.OnResponse();
         return response.Topics.Select(one => new AdminResult<string, CreatedTopic>(
             one.Name,
@@ -178,7 +176,7 @@ internal sealed class TopicAdmin(AdminCalls calls, AdminRequests requests)
         IReadOnlyList<string> names, MissingResponses missing, CancellationToken cancellationToken)
     {
         var response = await requests.SendToControllerAsync<DeleteTopicsResponse>(
-            ApiKey.DeleteTopics, version => missing.OnSending(Ask(version)), cancellationToken).ConfigureAwait(false);
+            ApiKey.DeleteTopics, version => missing.OnSending(Ask(version)), cancellationToken).Stay();
         missing.OnResponse();
         return response.Responses.Select(one => new AdminResult<string>(
             one.Name ?? "",

@@ -10,18 +10,18 @@ internal sealed class TopicDescriber(AdminRequests requests)
     {
         try
         {
-            return await DescribePagesAsync(names, cancellationToken).ConfigureAwait(false);
+            return await DescribePagesAsync(names, cancellationToken).Stay();
         }
         catch (KafkaException failure) when (failure.Error.Code == ErrorCode.UnsupportedVersion)
         {
-            MetadataResponse response = await requests.FindTopicsAsync(names, cancellationToken).ConfigureAwait(false);
+            MetadataResponse response = await requests.FindTopicsAsync(names, cancellationToken).Stay();
             return response.Topics.Select(Read);
         }
     }
 
     public async Task<IReadOnlyList<TopicDescription>> DescribeAllAsync(CancellationToken cancellationToken)
     {
-        MetadataResponse response = await requests.FindTopicsAsync(null, cancellationToken).ConfigureAwait(false);
+        MetadataResponse response = await requests.FindTopicsAsync(null, cancellationToken).Stay();
         return [.. response.Topics.Select(static topic => Read(topic).Value).OfType<TopicDescription>()];
     }
 
@@ -38,7 +38,7 @@ internal sealed class TopicDescriber(AdminRequests requests)
                 Topics = [.. names.Select(static name => new DescribeTopicPartitionsRequestTopic { Name = name })], Cursor = cursor,
             };
             var response = await requests.SendToAnyAsync<DescribeTopicPartitionsResponse>(
-                ApiKey.DescribeTopicPartitions, request, cancellationToken).ConfigureAwait(false);
+                ApiKey.DescribeTopicPartitions, request, cancellationToken).Stay();
             pages.AddRange(response.Topics.Where(static page => page.Name is not null));
             if (response.NextCursor is not { } next) break;
             // Topics come in the order of their names. Otherwise, the pages might never end.

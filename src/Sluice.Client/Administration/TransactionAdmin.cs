@@ -40,9 +40,9 @@ internal sealed class TransactionAdmin(AdminCalls calls, AdminRequests requests)
 
         async Task<IEnumerable<AdminResult<TopicPartition>>> AbortAsync(IReadOnlyList<TopicPartition> only, CancellationToken token)
         {
-            BrokerNode leader = (await requests.FindLeadersAsync(only, token).ConfigureAwait(false)).Single();
+            BrokerNode leader = (await requests.FindLeadersAsync(only, token).Stay()).Single();
             var response = await requests.SendAsync<WriteTxnMarkersResponse>(
-                leader, ApiKey.WriteTxnMarkers, new WriteTxnMarkersRequest { Markers = [marker] }, token).ConfigureAwait(false);
+                leader, ApiKey.WriteTxnMarkers, new WriteTxnMarkersRequest { Markers = [marker] }, token).Stay();
             string action = $"abort the transaction of producer {producer.Id} in {partition}";
             return response.Markers.SelectMany(static one => one.Topics).SelectMany(static topic => topic.Partitions)
                 .Select(one => new AdminResult<TopicPartition>(partition, AdminErrors.OfBroker(action, one.ErrorCode)));
@@ -51,8 +51,8 @@ internal sealed class TransactionAdmin(AdminCalls calls, AdminRequests requests)
 
     private async Task<IReadOnlyList<TransactionListing>> ListAsync(ListTransactionsRequest request, CancellationToken token)
     {
-        IEnumerable<BrokerNode> brokers = (await requests.FindBrokersAsync(token).ConfigureAwait(false)).Values;
-        IEnumerable<TransactionListing>[] lists = await Task.WhenAll(brokers.Select(AskAsync)).ConfigureAwait(false);
+        IEnumerable<BrokerNode> brokers = (await requests.FindBrokersAsync(token).Stay()).Values;
+        IEnumerable<TransactionListing>[] lists = await Task.WhenAll(brokers.Select(AskAsync)).Stay();
 
         // An id that moves to another coordinator just now may be there twice.
         return [.. lists.SelectMany(static list => list).DistinctBy(static one => one.TransactionalId)
@@ -60,8 +60,7 @@ internal sealed class TransactionAdmin(AdminCalls calls, AdminRequests requests)
 
         async Task<IEnumerable<TransactionListing>> AskAsync(BrokerNode broker)
         {
-            var response = await requests.SendAsync<ListTransactionsResponse>(broker, ApiKey.ListTransactions, request, token)
-                .ConfigureAwait(false);
+            var response = await requests.SendAsync<ListTransactionsResponse>(broker, ApiKey.ListTransactions, request, token).Stay();
             AdminErrors.OfBroker($"list the transactions of broker {broker.Id}", response.ErrorCode).ThrowIfAny();
             return response.TransactionStates.Select(
                 one => new TransactionListing(one.TransactionalId, broker.Id, one.ProducerId, ReadState(one.TransactionState)));
@@ -71,14 +70,14 @@ internal sealed class TransactionAdmin(AdminCalls calls, AdminRequests requests)
     private async Task<IEnumerable<AdminResult<string, TransactionDescription>>> DescribeAsync(
         IReadOnlyList<string> ids, CancellationToken token)
     {
-        Routes<string> coordinators = await requests.FindCoordinatorsAsync(ids, ofTransactions: true, token).ConfigureAwait(false);
-        return await coordinators.SendAsync(AskAsync, static (id, error) => new(id, null, error), token).ConfigureAwait(false);
+        Routes<string> coordinators = await requests.FindCoordinatorsAsync(ids, ofTransactions: true, token).Stay();
+        return await coordinators.SendAsync(AskAsync, static (id, error) => new(id, null, error), token).Stay();
 
         async Task<IEnumerable<AdminResult<string, TransactionDescription>>> AskAsync(BrokerNode broker, IReadOnlyList<string> some)
         {
             var request = new DescribeTransactionsRequest { TransactionalIds = [.. some] };
             var response = await requests.SendAsync<DescribeTransactionsResponse>(broker, ApiKey.DescribeTransactions, request, token)
-                .ConfigureAwait(false);
+                .Stay();
             return response.TransactionStates.Select(one => new AdminResult<string, TransactionDescription>(
                 one.TransactionalId,
                 Read(one, broker.Id),
@@ -88,8 +87,8 @@ internal sealed class TransactionAdmin(AdminCalls calls, AdminRequests requests)
 
     private async Task<IEnumerable<AdminResult<string>>> FenceAsync(IReadOnlyList<string> ids, CancellationToken token)
     {
-        Routes<string> coordinators = await requests.FindCoordinatorsAsync(ids, ofTransactions: true, token).ConfigureAwait(false);
-        return await coordinators.SendAsync(AskAsync, static (id, error) => new(id, error), token).ConfigureAwait(false);
+        Routes<string> coordinators = await requests.FindCoordinatorsAsync(ids, ofTransactions: true, token).Stay();
+        return await coordinators.SendAsync(AskAsync, static (id, error) => new(id, error), token).Stay();
 
         async Task<IEnumerable<AdminResult<string>>> AskAsync(BrokerNode broker, IReadOnlyList<string> some)
         {
@@ -97,8 +96,7 @@ internal sealed class TransactionAdmin(AdminCalls calls, AdminRequests requests)
             foreach (string id in some)
             {
                 var request = new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = FencingTimeoutMs };
-                var response = await requests.SendAsync<InitProducerIdResponse>(broker, ApiKey.InitProducerId, request, token)
-                    .ConfigureAwait(false);
+                var response = await requests.SendAsync<InitProducerIdResponse>(broker, ApiKey.InitProducerId, request, token).Stay();
                 results.Add(new(id, AdminErrors.OfBroker($"fence the producer of \"{id}\"", response.ErrorCode)));
             }
             return results;

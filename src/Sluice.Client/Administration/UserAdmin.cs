@@ -14,7 +14,7 @@ internal sealed class UserAdmin(AdminCalls calls, AdminRequests requests)
             {
                 var request = new DescribeUserScramCredentialsRequest { Users = user is null ? null : [new() { Name = user }] };
                 var response = await requests.SendToAnyAsync<DescribeUserScramCredentialsResponse>(
-                    ApiKey.DescribeUserScramCredentials, request, token).ConfigureAwait(false);
+                    ApiKey.DescribeUserScramCredentials, request, token).Stay();
                 AdminErrors.OfBroker("list the users", response.ErrorCode, response.ErrorMessage).ThrowIfAny();
                 return [.. response.Results.OrderBy(static one => one.User, StringComparer.Ordinal).SelectMany(Read)];
             },
@@ -56,7 +56,7 @@ internal sealed class UserAdmin(AdminCalls calls, AdminRequests requests)
             async token =>
             {
                 var response = await requests.SendToControllerAsync<AlterUserScramCredentialsResponse>(
-                    ApiKey.AlterUserScramCredentials, _ => missing.OnSending(request), token).ConfigureAwait(false);
+                    ApiKey.AlterUserScramCredentials, _ => missing.OnSending(request), token).Stay();
                 missing.OnResponse();
                 if (response.Results is not [var result]) throw AdminErrors.IncompleteResponse(operation);
                 short code = missing.IgnoreIfRepeated(result.ErrorCode, ErrorCode.ResourceNotFound);

@@ -4,6 +4,7 @@ namespace Sluice.Configuration;
 internal static class SecurityChecks
 {
     public const string Protocol = "security.protocol";
+    public const string Verification = "enable.ssl.certificate.verification";
 
     /// <summary>The settings in each row say the same in different ways.</summary>
     private static readonly string[][] Alternatives =
@@ -32,6 +33,11 @@ internal static class SecurityChecks
         {
             const string Message = "sasl.password is set, but sasl.mechanism is not. Its default, GSSAPI, is for Kerberos.";
             problems.AddError("SLU6032", "sasl.mechanism", Message, "Set it to PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512.");
+        }
+        if (UsesTls(values) && values.Find(Verification) is { Problem: null } && !values.Flag(Verification))
+        {
+            const string Message = $"{Verification} is false, so anybody on the way can pose as a broker, and read passwords and records.";
+            problems.AddWarning("SLU8013", Verification, Message, "Remove it, and put the brokers' authority into ssl.ca.location.");
         }
 
         bool Has(string name) => values.Find(name) is { Text.Length: > 0 };

@@ -12,14 +12,14 @@ internal sealed class AsyncSignal : IValueTaskSource
     private const int Waiting = 1;
     private const int Signaled = 2;
 
-    private ManualResetValueTaskSourceCore<bool> _core;
+    private ManualResetValueTaskSourceCore<bool> _core = new() { RunContinuationsAsynchronously = true };
     private int _state;
 
     /// <summary>Wakes the loop. Any thread may call it.</summary>
-    public void Set() => Set(runsHere: false);
-
-    /// <summary>Lets the loop run on this thread if it waits. The caller must hold no lock.</summary>
-    public void SetAndRun() => Set(runsHere: true);
+    public void Set()
+    {
+        if (Interlocked.Exchange(ref _state, Signaled) == Waiting) _core.SetResult(true);
+    }
 
     /// <summary>Waits for a signal. Only one caller may wait.</summary>
     public ValueTask WaitAsync()
@@ -29,13 +29,6 @@ internal sealed class AsyncSignal : IValueTaskSource
     }
 
     public void Clear() => Interlocked.Exchange(ref _state, Idle);
-
-    private void Set(bool runsHere)
-    {
-        if (Interlocked.Exchange(ref _state, Signaled) != Waiting) return;
-        _core.RunContinuationsAsynchronously = !runsHere;
-        _core.SetResult(true);
-    }
 
     void IValueTaskSource.GetResult(short token) => _core.GetResult(token);
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Net.Sockets;
 using Sluice.Logins;
 using Sluice.Protocol.Wire;
 
@@ -9,6 +8,7 @@ namespace Sluice.Connections;
 /// A connection to a broker. Many requests can be under way, and the broker responds in their order. When something goes wrong, the
 /// connection ends, and so do all of its requests: nobody can know what became of them.
 /// </summary>
+/// <remarks>Only the client's thread takes the turn to send, so that a caller that waits for the pool holds up no heartbeat.</remarks>
 internal sealed class BrokerConnection : IAsyncDisposable
 {
     /// <summary>A broker that announces more is not believed.</summary>
@@ -21,19 +21,21 @@ internal sealed class BrokerConnection : IAsyncDisposable
     private const long Expansion = 12;
 
     private readonly Stream _stream;
+    private readonly ClientThread _thread;
     private readonly CancellationTokenSource _closing = new();
     private readonly ResponseQueue _responses;
-    private readonly SemaphoreSlim _sending = new(1, 1);
+    private readonly Turn _sending = new();
     private readonly List<ArraySegment<byte>> _pieces = []; // of the request that is being sent
     private readonly Task _receiving;
     private volatile bool _hasServed;
 
-    public BrokerConnection(Stream stream, BrokerAddress address, TimeProvider time)
+    public BrokerConnection(Stream stream, BrokerAddress address, TimeProvider time, ClientThread thread)
     {
         _stream = stream;
+        _thread = thread;
         Address = address;
         _responses = new ResponseQueue(time, () => End(ClientErrors.RequestTimedOut(address)));
-        _receiving = ReceiveAsync();
+        using (thread.Adopt()) _receiving = ReceiveAsync();
     }
 
     public BrokerAddress Address { get; }
@@ -78,8 +80,8 @@ internal sealed class BrokerConnection : IAsyncDisposable
         short version = Versions.Choose(key, highestVersion, Address);
         var frame = new RequestFrame(key, version, clientId);
         request.Write(frame.Writer, version);
-        Task<ResponseFrame> response = await SendAsync(frame, timeout, cancellationToken).ConfigureAwait(false);
-        using ResponseFrame bytes = await response.WaitOrDisposeAsync(cancellationToken).ConfigureAwait(false);
+        Task<ResponseFrame> response = await SendAsync(frame, timeout, cancellationToken).Stay();
+        using ResponseFrame bytes = await response.WaitOrDisposeAsync(cancellationToken).Stay();
         return Read<TResponse>(bytes, key, version);
     }
 
@@ -89,11 +91,12 @@ internal sealed class BrokerConnection : IAsyncDisposable
     /// </summary>
     public async ValueTask<Task<ResponseFrame>> SendAsync(RequestFrame request, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _thread.Enter();
+        await _sending.WaitAsync(cancellationToken).Stay();
         try
         {
-            if (Login is { } login) await login.RenewIfDueAsync(cancellationToken).ConfigureAwait(false);
-            Task<ResponseFrame> response = await SendInTurnAsync(request, timeout).ConfigureAwait(false);
+            if (Login is { } login) await login.RenewIfDueAsync(cancellationToken).Stay();
+            Task<ResponseFrame> response = await SendInTurnAsync(request, timeout).Stay();
             Login?.OnSent(request.Key, response, timeout);
             return response;
         }
@@ -109,9 +112,8 @@ internal sealed class BrokerConnection : IAsyncDisposable
         PendingResponse? pending = null;
         try
         {
-            // Records are checked while they are in the cache of this processor, and no other thread has to wake up for it.
-            pending = _responses.TryAdd(timeout, continuesInline: request.Key == ApiKey.Fetch) ?? throw Lost();
-            await WriteAsync(request, pending.CorrelationId).ConfigureAwait(false);
+            pending = _responses.TryAdd(timeout) ?? throw Lost();
+            await WriteAsync(request, pending.CorrelationId).Stay();
             return pending.Task;
         }
         catch
@@ -125,10 +127,11 @@ internal sealed class BrokerConnection : IAsyncDisposable
     public async ValueTask RenewSessionAsync(CancellationToken cancellationToken)
     {
         if (Login is not { } login) return;
-        await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _thread.Enter();
+        await _sending.WaitAsync(cancellationToken).Stay();
         try
         {
-            await login.RenewIfDueAsync(cancellationToken).ConfigureAwait(false);
+            await login.RenewIfDueAsync(cancellationToken).Stay();
         }
         finally
         {
@@ -139,12 +142,13 @@ internal sealed class BrokerConnection : IAsyncDisposable
     /// <summary>Sends a request to which the broker doesn't respond.</summary>
     public async ValueTask SendWithoutResponseAsync(RequestFrame request, CancellationToken cancellationToken)
     {
-        await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _thread.Enter();
+        await _sending.WaitAsync(cancellationToken).Stay();
         try
         {
-            if (Login is { } login) await login.RenewIfDueAsync(cancellationToken).ConfigureAwait(false);
+            if (Login is { } login) await login.RenewIfDueAsync(cancellationToken).Stay();
             if (!_responses.TryBeginWrite(WriteTimeout)) throw Lost();
-            await WriteAsync(request, correlationId: 0).ConfigureAwait(false);
+            await WriteAsync(request, correlationId: 0).Stay();
         }
         finally
         {
@@ -172,8 +176,8 @@ internal sealed class BrokerConnection : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         End(ClientErrors.ConnectionClosed(Address));
-        await _receiving.ConfigureAwait(false);
-        await _responses.DisposeAsync().ConfigureAwait(false);
+        await _receiving.Stay();
+        await _responses.DisposeAsync().Stay();
     }
 
     private KafkaException Lost() => ClientErrors.ConnectionLost(Address, _responses.End!);
@@ -185,12 +189,12 @@ internal sealed class BrokerConnection : IAsyncDisposable
         try
         {
             request.Complete(correlationId, text, _pieces);
-            if (_pieces.Count > 1 && _stream is NetworkStream network)
+            if (_pieces.Count > 1 && _stream is SocketStream socket)
             {
-                await network.Socket.SendAsync(_pieces, SocketFlags.None).ConfigureAwait(false);
+                await socket.WriteAsync(_pieces, _closing.Token).Stay();
                 return;
             }
-            foreach (ArraySegment<byte> piece in _pieces) await _stream.WriteAsync(piece, _closing.Token).ConfigureAwait(false);
+            foreach (ArraySegment<byte> piece in _pieces) await _stream.WriteAsync(piece, _closing.Token).Stay();
         }
 #pragma warning disable CA1031 // Whatever a stream throws ends the connection.
         catch (Exception failure)
@@ -214,15 +218,15 @@ internal sealed class BrokerConnection : IAsyncDisposable
         {
             while (true)
             {
-                (int size, int correlationId) = await reader.ReadHeadAsync().ConfigureAwait(false);
+                (int size, int correlationId) = await reader.ReadHeadAsync().Stay();
                 CheckHead(size, correlationId);
                 using IDisposable? reserved = ReserveMemory?.Invoke(size);
                 if (ReserveMemory is null || reserved is not null)
                 {
-                    Deliver(await reader.ReadRestAsync(size).ConfigureAwait(false));
+                    Deliver(await reader.ReadRestAsync(size).Stay());
                     continue;
                 }
-                await reader.SkipRestAsync(size).ConfigureAwait(false);
+                await reader.SkipRestAsync(size).Stay();
                 _responses.Take()?.TrySetException(ClientErrors.NoMemory(Address, size));
             }
         }
@@ -256,7 +260,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
         if (_responses.TryEnd(reason) is not { } lost) return;
         try
         {
-            _closing.Cancel(); // first, because a socket that is closed while it reads forgets what it still has to send
+            _closing.CancelWithoutPool(); // first, because a socket that is closed while it reads forgets what it still has to send
             _stream.Dispose();
         }
 #pragma warning disable CA1031 // Whoever waits for a response must hear of the end, whatever the stream does.
@@ -265,10 +269,6 @@ internal sealed class BrokerConnection : IAsyncDisposable
         {
             // Nothing more can be done with the stream.
         }
-        foreach (PendingResponse one in lost)
-        {
-            one.TrySetException(reason);
-            _ = one.Task.Exception; // observed, because its request may not have been sent
-        }
+        foreach (PendingResponse one in lost) one.TrySetException(reason);
     }
 }

@@ -34,11 +34,11 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
 
     public async ValueTask DisposeAsync()
     {
-        await _disposal.CancelAsync().ConfigureAwait(false);
+        _disposal.CancelWithoutPool();
         foreach (Slot slot in _slots.Values)
         {
-            await slot.Opening.WaitAsync().ConfigureAwait(false);
-            if (slot.Connection is { } connection) await connection.DisposeAsync().ConfigureAwait(false);
+            await slot.Opening.WaitAsync(CancellationToken.None).Stay();
+            if (slot.Connection is { } connection) await connection.DisposeAsync().Stay();
             slot.Opening.Release();
         }
     }
@@ -48,20 +48,21 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _disposal.Token);
         KafkaException? known = slot.Failure;
-        await slot.Opening.WaitAsync(either.Token).ConfigureAwait(false);
+        await runtime.Thread.Enter(); // others wait for the result, also if this caller waits for the pool
+        await slot.Opening.WaitAsync(either.Token).Stay();
         try
         {
             if (slot.Connection is { IsOpen: true } open) return open;
             // Otherwise, the last of many calls would wait for the failures of all others.
             if (slot.Failure is { } failure && failure != known) throw failure.Error.ToException(failure);
             either.Token.ThrowIfCancellationRequested();
-            if (!slot.IsForgotten) return await ReplaceAsync(slot, either.Token).ConfigureAwait(false);
+            if (!slot.IsForgotten) return await ReplaceAsync(slot, either.Token).Stay();
         }
         finally
         {
             slot.Opening.Release();
         }
-        return await GetAsync(slot.Address, cancellationToken).ConfigureAwait(false);
+        return await GetAsync(slot.Address, cancellationToken).Stay();
     }
 
     /// <summary>Opens a connection instead of one that has ended.</summary>
@@ -72,15 +73,15 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
             // Some brokers accept every connection and then close it. That isn't a success.
             if (old.HasServed) slot.Failures = 0;
             slot.Connection = null;
-            await old.DisposeAsync().ConfigureAwait(false);
+            await old.DisposeAsync().Stay();
         }
         var backoff = new Backoff(runtime.Settings.ReconnectBackoff, runtime.Settings.ReconnectBackoffMax);
         TimeSpan wait = backoff.After(slot.Failures) - runtime.Time.GetElapsedTime(slot.LastAttempt);
-        if (wait > TimeSpan.Zero) await Task.Delay(wait, runtime.Time, cancellationToken).ConfigureAwait(false);
-        if (_slots.Count > MaxBrokers) await ForgetOneAsync(slot).ConfigureAwait(false);
+        if (wait > TimeSpan.Zero) await Task.Delay(wait, runtime.Time, cancellationToken).Stay();
+        if (_slots.Count > MaxBrokers) await ForgetOneAsync(slot).Stay();
         try
         {
-            BrokerConnection opened = await _opener.OpenAsync(slot.Address, cancellationToken).ConfigureAwait(false);
+            BrokerConnection opened = await _opener.OpenAsync(slot.Address, cancellationToken).Stay();
             slot.OnAttempt(runtime.Time.GetTimestamp(), null);
             return slot.Connection = opened;
         }
@@ -104,16 +105,16 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
             if (slot == except || slot.Connection is { IsOpen: true, IsIdle: false }) continue;
             if (oldest is null || slot.LastUse < oldest.LastUse) oldest = slot;
         }
-        if (oldest is null || !await oldest.Opening.WaitAsync(0).ConfigureAwait(false)) return;
+        if (oldest is null || !oldest.Opening.TryTake()) return;
         oldest.IsForgotten = true;
         _slots.TryRemove(oldest.Address, out _);
-        if (oldest.Connection is { } connection) await connection.DisposeAsync().ConfigureAwait(false);
+        if (oldest.Connection is { } connection) await connection.DisposeAsync().Stay();
         oldest.Opening.Release();
     }
 
     private sealed class Slot(BrokerAddress address)
     {
-        public SemaphoreSlim Opening { get; } = new(1, 1); // for everything that changes here, except LastUse
+        public Turn Opening { get; } = new(); // for everything that changes here, except LastUse
 
         public volatile BrokerConnection? Connection;
 

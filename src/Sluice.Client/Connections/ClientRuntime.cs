@@ -21,6 +21,9 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
 
     private ILoggerFactory Loggers { get; } = Loggers;
 
+    /// <summary>Runs the loops.</summary>
+    public ClientThread Thread { get; init; } = new();
+
     /// <summary>The meter and the activity source to which the client reports.</summary>
     public ClientTelemetry Telemetry { get; init; } = ClientTelemetry.Shared;
 
@@ -58,12 +61,14 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
     public static ClientRuntime Create(ClientConfig config, KafkaClientOptions options)
     {
         var tcp = new TcpDialer();
+        var thread = new ClientThread();
         var runtime = new ClientRuntime(
             config.ToClientSettings(),
-            options.TimeProvider,
+            options.TimeProvider == TimeProvider.System ? thread.Time : options.TimeProvider,
             options.LoggerFactory ?? NullLoggerFactory.Instance,
-            options.Dial is { } dial ? new Dialer(dial) : tcp.DialAsync)
+            options.Dial is { } dial ? new Dialer(dial) : DialAsync)
         {
+            Thread = thread,
             Tcp = options.Dial is null ? tcp : null,
             Telemetry = options.Telemetry,
             Tracing = options.Tracing,
@@ -72,5 +77,8 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
             ReserveMemory = options.ReserveMemory,
         };
         return runtime with { Security = ClientSecurity.Load(config.Values, options, runtime.CreateLogger(LogCategory)) };
+
+        async ValueTask<Stream> DialAsync(string host, int port, CancellationToken cancellationToken) =>
+            new SocketStream(await tcp.ConnectAsync(host, port, cancellationToken).Stay(), thread.Loop);
     }
 }

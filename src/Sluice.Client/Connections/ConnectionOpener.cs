@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Net;
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Sluice.Logins;
 using Sluice.Protocol.Messages;
@@ -24,7 +23,7 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
 
     /// <exception cref="KafkaException">The broker can't be reached, doesn't speak Kafka's protocol, or refuses the client.</exception>
     public async Task<BrokerConnection> OpenAsync(BrokerAddress address, CancellationToken cancellationToken) =>
-        (await LogInAsync(address, cancellationToken).ConfigureAwait(false)).Connection;
+        (await LogInAsync(address, cancellationToken).Stay()).Connection;
 
     /// <summary>Opens a connection, describes it, and closes it.</summary>
     public static Task<ConnectionDescription> CheckAsync(ClientRuntime runtime, string host, int port, CancellationToken cancellationToken)
@@ -37,7 +36,7 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
 
     private async Task<ConnectionDescription> CheckAsync(BrokerAddress address, CancellationToken cancellationToken)
     {
-        (BrokerConnection connection, TlsHandshake? tls) = await LogInAsync(address, cancellationToken).ConfigureAwait(false);
+        (BrokerConnection connection, TlsHandshake? tls) = await LogInAsync(address, cancellationToken).Stay();
         await using ConfiguredAsyncDisposable closing = connection.ConfigureAwait(false);
         if (Security.Credential is null && connection.Versions.Has(ApiKey.SaslHandshake))
         {
@@ -47,7 +46,7 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
                 new SaslHandshakeRequest { Mechanism = "NONE" },
                 runtime.Settings.ClientId,
                 runtime.Settings.RequestTimeout,
-                cancellationToken).ConfigureAwait(false);
+                cancellationToken).Stay();
             if (response.Mechanisms.Count > 0) throw LoginErrors.LoginExpected(address, tls is not null, response.Mechanisms);
         }
         return new ConnectionDescription(connection.Versions.Describe())
@@ -62,11 +61,12 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
     private async Task<(BrokerConnection Connection, TlsHandshake? Tls)> LogInAsync(
         BrokerAddress address, CancellationToken cancellationToken)
     {
+        await runtime.Thread.Enter();
         for (int attempt = 1; ; attempt++)
         {
             TlsHandshake? tls = Security.Certificates is { } own ? new(own, address, Security.Credential is not null) : null;
-            (Stream stream, EndPoint? remote) = await ConnectAsync(address, tls, cancellationToken).ConfigureAwait(false);
-            var connection = new BrokerConnection(stream, address, runtime.Time)
+            (Stream stream, EndPoint? remote) = await ConnectAsync(address, tls, cancellationToken).Stay();
+            var connection = new BrokerConnection(stream, address, runtime.Time, runtime.Thread)
             {
                 ReserveMemory = runtime.ReserveMemory,
                 WriteTimeout = runtime.Settings.RequestTimeout,
@@ -75,12 +75,12 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
             BrokerVersions? versions = null;
             try
             {
-                versions = await AskForVersionsAsync(connection, cancellationToken).ConfigureAwait(false);
+                versions = await AskForVersionsAsync(connection, cancellationToken).Stay();
                 connection.Hint = Security.Credential is null ? LoginErrors.MayExpectLogin(tls is not null) : null;
                 if (Security.Credential is { } credential)
                 {
                     connection.Login = new BrokerLogin(connection, versions, runtime, credential);
-                    await connection.Login.LogInAsync(cancellationToken).ConfigureAwait(false);
+                    await connection.Login.LogInAsync(cancellationToken).Stay();
                 }
                 connection.Versions = versions;
                 return (connection, tls);
@@ -88,11 +88,11 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
             catch (Exception failure)
             {
                 if (versions is null) OnUnanswered(remote);
-                await connection.DisposeAsync().ConfigureAwait(false);
+                await connection.DisposeAsync().Stay();
                 if (versions is not null || failure is not KafkaException lost || tls?.MayBeRefusal(lost) != true) throw;
                 if (attempt == SilentRefusals || TlsHandshake.IsAlert(lost)) throw tls.ToRefusal(lost);
             }
-            await Task.Delay(runtime.Settings.ReconnectBackoff, runtime.Time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(runtime.Settings.ReconnectBackoff, runtime.Time, cancellationToken).Stay();
         }
     }
 
@@ -106,9 +106,9 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
         EndPoint? remote = null;
         try
         {
-            stream = await runtime.Dial(address.Host, address.Port, either.Token).ConfigureAwait(false);
-            remote = runtime.Tcp is null ? null : (stream as NetworkStream)?.Socket.RemoteEndPoint;
-            Stream ready = tls is null ? stream : await tls.RunAsync(stream, either.Token).ConfigureAwait(false);
+            stream = await runtime.Dial(address.Host, address.Port, either.Token).Stay();
+            remote = runtime.Tcp is null ? null : (stream as SocketStream)?.Socket.RemoteEndPoint;
+            Stream ready = tls is null ? stream : await tls.RunAsync(stream, runtime.Thread, either.Token).Stay();
             (EndPoint? answering, remote) = (remote, null);
             return (ready, answering);
         }
@@ -143,10 +143,10 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
 
     private async Task<BrokerVersions> AskForVersionsAsync(BrokerConnection connection, CancellationToken cancellationToken)
     {
-        ApiVersionsResponse response = await AskAsync(connection, NewestVersion, cancellationToken).ConfigureAwait(false);
+        ApiVersionsResponse response = await AskAsync(connection, NewestVersion, cancellationToken).Stay();
         // An older broker responds in version 0 and says which versions it has.
         if (response.ErrorCode == (short)ErrorCode.UnsupportedVersion)
-            response = await AskAsync(connection, 0, cancellationToken).ConfigureAwait(false);
+            response = await AskAsync(connection, 0, cancellationToken).Stay();
         if (response.ErrorCode != 0) throw ClientErrors.Refused(connection.Address, ApiKey.ApiVersions, (ErrorCode)response.ErrorCode);
         return new BrokerVersions(response.ApiKeys);
     }
@@ -158,8 +158,8 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
         var frame = new RequestFrame(ApiKey.ApiVersions, version, runtime.Settings.ClientId);
         request.Write(frame.Writer, version);
         Task<ResponseFrame> response = await connection.SendAsync(
-            frame, runtime.Settings.ConnectTimeout, cancellationToken).ConfigureAwait(false);
-        using ResponseFrame bytes = await response.WaitOrDisposeAsync(cancellationToken).ConfigureAwait(false);
+            frame, runtime.Settings.ConnectTimeout, cancellationToken).Stay();
+        using ResponseFrame bytes = await response.WaitOrDisposeAsync(cancellationToken).Stay();
         return connection.Read<ApiVersionsResponse>(bytes, ApiKey.ApiVersions, IsRefusal(bytes) ? (short)0 : version);
     }
 

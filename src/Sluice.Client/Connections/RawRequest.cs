@@ -10,13 +10,13 @@ internal sealed class RawRequest(ApiKey api, short version, byte[] body)
     {
         var address = new BrokerAddress(host, port);
         if (!address.IsPossible) throw new ArgumentException($"{address} is not the address of a node.", nameof(host));
-        BrokerConnection connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
+        BrokerConnection connection = await connections.GetAsync(address, cancellationToken).Stay();
         if (connection.Versions.Choose(api, version, address) != version) throw ClientErrors.UnsupportedApi(address, api);
         var frame = new RequestFrame(api, version, runtime.Settings.ClientId);
         frame.Writer.WriteRaw(body);
         Task<ResponseFrame> sent =
-            await connection.SendAsync(frame, runtime.Settings.RequestTimeout, cancellationToken).ConfigureAwait(false);
-        using ResponseFrame response = await sent.WaitOrDisposeAsync(cancellationToken).ConfigureAwait(false);
+            await connection.SendAsync(frame, runtime.Settings.RequestTimeout, cancellationToken).Stay();
+        using ResponseFrame response = await sent.WaitOrDisposeAsync(cancellationToken).Stay();
         WireReader reader = response.OpenReader(api, version);
         return reader.ReadSpan(reader.Remaining).ToArray();
     }

@@ -41,12 +41,12 @@ internal sealed class ResponseQueue : IAsyncDisposable
     }
 
     /// <summary>Adds a request that is written next. Returns null if the queue has ended.</summary>
-    public PendingResponse? TryAdd(TimeSpan timeout, bool continuesInline)
+    public PendingResponse? TryAdd(TimeSpan timeout)
     {
         lock (_lock)
         {
             if (!TryBeginWrite(timeout)) return null;
-            var pending = new PendingResponse(_nextCorrelationId, _writeDeadline, continuesInline);
+            var pending = new PendingResponse(_nextCorrelationId, _writeDeadline);
             _nextCorrelationId = (_nextCorrelationId + 1) & int.MaxValue;
             _pending.Enqueue(pending);
             return pending;

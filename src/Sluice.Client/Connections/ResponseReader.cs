@@ -20,7 +20,7 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
     private const int MaxLowWaterBytes = 4 << 20;
 
     private readonly byte[] _buffer = new byte[BufferBytes];
-    private Socket? _socket = OperatingSystem.IsLinux() ? (stream as NetworkStream)?.Socket : null; // null if it has no low-water mark
+    private Socket? _socket = OperatingSystem.IsLinux() ? (stream as SocketStream)?.Socket : null; // null if it has no low-water mark
     private int _start;
     private int _end;
 
@@ -36,7 +36,7 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
                 _end -= _start;
                 _start = 0;
             }
-            int read = await stream.ReadAsync(_buffer.AsMemory(_end), closed).ConfigureAwait(false);
+            int read = await stream.ReadAsync(_buffer.AsMemory(_end), closed).Stay();
             if (read == 0) throw ClosedByBroker();
             _end += read;
         }
@@ -50,12 +50,12 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
     {
         _start += sizeof(int);
         byte[] first = size > MaxUnprovenBytes ? new byte[size / ProvenPart] : [];
-        if (first.Length > 0) await FillAsync(first).ConfigureAwait(false);
+        if (first.Length > 0) await FillAsync(first).Stay();
         var response = new ResponseFrame(size);
         try
         {
             first.CopyTo(response.Memory);
-            await FillAsync(response.Memory[first.Length..]).ConfigureAwait(false);
+            await FillAsync(response.Memory[first.Length..]).Stay();
             return response;
         }
         catch
@@ -71,7 +71,7 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
     {
         _start += sizeof(int);
         byte[] piece = new byte[BufferBytes];
-        for (; size > 0; size -= piece.Length) await FillAsync(piece.AsMemory(0, Math.Min(size, piece.Length))).ConfigureAwait(false);
+        for (; size > 0; size -= piece.Length) await FillAsync(piece.AsMemory(0, Math.Min(size, piece.Length))).Stay();
     }
 
     private async ValueTask FillAsync(Memory<byte> target)
@@ -84,7 +84,7 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
         while (!target.IsEmpty)
         {
             if (isLarge) WakeAfter(target.Length);
-            int read = await stream.ReadAsync(target, closed).ConfigureAwait(false);
+            int read = await stream.ReadAsync(target, closed).Stay();
             if (read == 0) throw ClosedByBroker();
             target = target[read..];
         }
@@ -92,8 +92,8 @@ internal sealed class ResponseReader(Stream stream, CancellationToken closed)
     }
 
     /// <summary>
-    /// Lets a read wait until so many bytes have arrived. Otherwise, each piece of a large response wakes a thread of the pool, which then
-    /// spins for longer than the piece takes to copy.
+    /// Lets a read wait until so many bytes have arrived. Otherwise, each piece of a large response wakes the thread, which costs more
+    /// than copying the piece.
     /// </summary>
     private void WakeAfter(int bytes)
     {

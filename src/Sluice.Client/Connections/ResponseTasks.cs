@@ -22,7 +22,7 @@ internal static class ResponseTasks
     {
         try
         {
-            return await response.WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await response.WaitAsync(cancellationToken).Stay();
         }
         catch (OperationCanceledException)
         {

@@ -44,7 +44,7 @@ internal sealed class BrokerFetcher(
     {
         try
         {
-            BrokerConnection connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
+            BrokerConnection connection = await connections.GetAsync(address, cancellationToken).Stay();
             // With its id, a topic can't be taken for a new one with the same name, in which the offset means something else.
             bool hasIds = fetches.TrueForAll(static one => !one.TopicId.IsZero);
             short version = connection.Versions.Choose(
@@ -52,7 +52,7 @@ internal sealed class BrokerFetcher(
             if (EpochLookup.IsNeeded(connection, version, fetches))
             {
                 foreach ((PlannedFetch fetch, ErrorCode refusal, long endOffset) in
-                    await EpochLookup.FindAsync(connection, settings, fetches, cancellationToken).ConfigureAwait(false))
+                    await EpochLookup.FindAsync(connection, settings, fetches, cancellationToken).Stay())
                 {
                     OnEpochEnd(fetch, refusal, endOffset);
                 }
@@ -61,8 +61,8 @@ internal sealed class BrokerFetcher(
             RequestFrame request = Write(fetches, maxBytes, version);
             TimeSpan sentAt = runtime.Uptime;
             Task<ResponseFrame> response = await connection.SendAsync(
-                request, settings.RequestTimeout + settings.FetchMaxWait, cancellationToken).ConfigureAwait(false);
-            using ResponseFrame frame = await response.WaitOrDisposeAsync(cancellationToken).ConfigureAwait(false);
+                request, settings.RequestTimeout + settings.FetchMaxWait, cancellationToken).Stay();
+            using ResponseFrame frame = await response.WaitOrDisposeAsync(cancellationToken).Stay();
             var results = new List<FetchResult>();
             (ErrorCode error, int sessionId, int throttleTimeMs) = FetchResponseReader.Read(frame, version, FindNames(fetches), results);
             assignment.Metrics?.OnFetched(sentAt, frame.Length, throttleTimeMs);
@@ -92,7 +92,7 @@ internal sealed class BrokerFetcher(
         finally
         {
             _isBusy = false;
-            assignment.Changed.SetAndRun(); // the next fetch is sent without waking another thread
+            assignment.Changed.Set();
         }
     }
 

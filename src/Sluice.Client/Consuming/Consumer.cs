@@ -17,7 +17,8 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
     private readonly RecordLoop<TKey, TValue> _loop;
     private readonly ConsumerSpans _spans;
     private readonly int _maxPollRecords;
-    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly bool _joinsOnSubscribe;
+    private readonly Promise _closed = new();
     private BatchOrigin? _origin; // of the last batch
     private bool _isLooping;
     private bool _isClosed;
@@ -36,6 +37,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         var decoder = new RecordDecoder<TKey, TValue>(
             options.KeyDeserializer ?? serdes.Get<TKey>(), options.ValueDeserializer ?? serdes.Get<TValue>());
         _maxPollRecords = settings.MaxPollRecords;
+        _joinsOnSubscribe = options.JoinsOnSubscribe;
         _core = new ConsumerCore(settings, runtime, metadata, shared, callbacks);
         _loop = new RecordLoop<TKey, TValue>(_core.Assignment, decoder, _core.Work);
         _spans = new ConsumerSpans(settings, runtime, _core.Metadata);
@@ -62,14 +64,14 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
     {
         if (topics.IsEmpty) throw new ArgumentException("Name at least one topic. To read none, call UnsubscribeAsync.", nameof(topics));
         foreach (string topic in topics) TopicName.ThrowIfInvalid(topic, nameof(topics));
-        _core.Subscribe(new GroupSubscription(topics.ToArray()));
+        _core.Subscribe(new GroupSubscription(topics.ToArray()), _joinsOnSubscribe);
     }
 
     public void SubscribePattern(string pattern)
     {
         ArgumentException.ThrowIfNullOrEmpty(pattern);
         _ = new Regex(pattern); // throws if it is malformed
-        _core.Subscribe(new GroupSubscription([], pattern));
+        _core.Subscribe(new GroupSubscription([], pattern), _joinsOnSubscribe);
     }
 
     public void Assign(params ReadOnlySpan<TopicPartitionOffset> partitions)
@@ -96,7 +98,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         }
         try
         {
-            await _core.UnsubscribeAsync().ConfigureAwait(false);
+            await _core.UnsubscribeAsync().Stay();
         }
         finally
         {
@@ -123,7 +125,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         RecordLoop<TKey, TValue> loop = BeginLoop();
         try
         {
-            return await loop.TryMoveNextAsync(limit.Token, cancellationToken).ConfigureAwait(false) ? loop.Current : null;
+            return await loop.TryMoveNextAsync(limit.Token, cancellationToken).Stay() ? loop.Current : null;
         }
         finally
         {
@@ -140,7 +142,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         try
         {
             DateTimeOffset start = _core.Time.GetUtcNow();
-            int count = await loop.ReadManyAsync(buffer, limit.Token, cancellationToken).ConfigureAwait(false);
+            int count = await loop.ReadManyAsync(buffer, limit.Token, cancellationToken).Stay();
             _spans.OnPolled(buffer[..count], start);
             return count;
         }
@@ -195,18 +197,18 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
         if (Interlocked.Exchange(ref _isClosed, true)) return;
         try
         {
-            await _core.LeaveAsync(cancellationToken).ConfigureAwait(false);
+            await _core.LeaveAsync(cancellationToken).Stay();
         }
         finally
         {
             Task disposal = _core.DisposeAsync().AsTask();
-            await disposal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            _closed.SetResult();
-            await disposal.ConfigureAwait(false);
+            await disposal.StayQuietly();
+            _closed.TrySetResult();
+            await disposal.Stay();
         }
     }
 
-    public async ValueTask DisposeAsync() => await CloseAsync(CancellationToken.None).ConfigureAwait(false);
+    public async ValueTask DisposeAsync() => await CloseAsync(CancellationToken.None).Stay();
 
     /// <exception cref="InvalidOperationException">Another loop is running.</exception>
     internal RecordLoop<TKey, TValue> BeginLoop()
@@ -242,7 +244,7 @@ internal sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>, IOpenCli
             {
                 DateTimeOffset start = _core.Time.GetUtcNow();
                 List<ConsumeResult<TKey, TValue>> batch =
-                    await loop.ReadBatchAsync(maxRecords, options, _core.Time, cancellationToken).ConfigureAwait(false);
+                    await loop.ReadBatchAsync(maxRecords, options, _core.Time, cancellationToken).Stay();
                 _spans.OnPolled(batch, start);
                 yield return new ConsumeBatch<TKey, TValue>(this, batch) { Origin = _origin };
             }

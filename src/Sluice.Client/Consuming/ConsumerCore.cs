@@ -72,10 +72,13 @@ internal sealed class ConsumerCore : IAsyncDisposable
     }
 
     /// <summary>Reads topics as a member of the group from now on.</summary>
-    public void Subscribe(GroupSubscription subscription)
+    public void Subscribe(GroupSubscription subscription, bool joinsNow = false)
     {
         if (!Group.HasSubscription) Assign([]);
         Group.Subscribe(subscription);
+        if (!joinsNow || Assignment.IsLeaving) return;
+        Work.Activity.OnPoll(); // max.poll.interval.ms counts from here
+        Group.Join();
     }
 
     /// <summary>Leaves the group, or stops reading fixed partitions. A loop is running, and revokes them between two records.</summary>
@@ -94,8 +97,8 @@ internal sealed class ConsumerCore : IAsyncDisposable
         try
         {
             if (_group is null) return;
-            await Work.DoUntilAsync(_group.LeaveAsync(), CancellationToken.None).ConfigureAwait(false);
-            await _group.CommitProcessedAsync(CancellationToken.None).ConfigureAwait(false); // of fixed partitions
+            await Work.DoUntilAsync(_group.LeaveAsync(), CancellationToken.None).Stay();
+            await _group.CommitProcessedAsync(CancellationToken.None).Stay(); // of fixed partitions
         }
         finally
         {
@@ -148,9 +151,9 @@ internal sealed class ConsumerCore : IAsyncDisposable
         using var limit = new CancellationTokenSource(_callbackLimit, Time);
         using CancellationTokenRegistration atLimit = limit.Token.Register(Work.Abandon);
         Task leaving = _group.LeaveAsync();
-        await Task.WhenAny(loopEnds, leaving).WaitAsync(cancellationToken).ConfigureAwait(false);
-        await Work.DoUntilAsync(leaving, cancellationToken).ConfigureAwait(false);
-        await _group.CommitProcessedAsync(cancellationToken).ConfigureAwait(false); // of fixed partitions
+        await Task.WhenAny(loopEnds, leaving).WaitAsync(cancellationToken).Stay();
+        await Work.DoUntilAsync(leaving, cancellationToken).Stay();
+        await _group.CommitProcessedAsync(cancellationToken).Stay(); // of fixed partitions
     }
 
     public async ValueTask DisposeAsync()
@@ -159,11 +162,11 @@ internal sealed class ConsumerCore : IAsyncDisposable
         Work.Abandon();
         try
         {
-            if (_group is not null) await _group.DisposeAsync().ConfigureAwait(false);
+            if (_group is not null) await _group.DisposeAsync().Stay();
         }
         finally
         {
-            await _fetcher.DisposeAsync().ConfigureAwait(false);
+            await _fetcher.DisposeAsync().Stay();
             _ownMetadata?.Dispose();
             Assignment.Change(static all => all.Clear()); // gives the memory of the records back
         }

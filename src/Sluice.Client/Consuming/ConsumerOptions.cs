@@ -19,6 +19,9 @@ public sealed class ConsumerOptions<TKey, TValue>
     /// <summary>For these topics, <c>auto.offset.reset</c> is always <c>earliest</c>, because no record may be left out.</summary>
     public IReadOnlyCollection<string> TopicsFromBeginning { get; set; } = [];
 
+    /// <summary>True if the consumer joins its group when it subscribes, and not only when the application asks for records.</summary>
+    public bool JoinsOnSubscribe { get; set; }
+
     /// <summary>The consumer has got partitions, and hasn't read from them yet. If this throws, the next loop calls it again.</summary>
     public RebalanceCallback<TKey, TValue>? OnAssigned { get; set; }
 

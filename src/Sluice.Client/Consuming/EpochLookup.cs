@@ -28,8 +28,7 @@ internal static class EpochLookup
     {
         List<PlannedFetch> wanted = fetches.FindAll(static one => one.LastEpoch >= 0);
         OffsetForLeaderEpochResponse response = await connection.RequestAsync<OffsetForLeaderEpochResponse>(
-            ApiKey.OffsetForLeaderEpoch, Write(wanted), settings.ClientId, settings.RequestTimeout, cancellationToken)
-            .ConfigureAwait(false);
+            ApiKey.OffsetForLeaderEpoch, Write(wanted), settings.ClientId, settings.RequestTimeout, cancellationToken).Stay();
         var found = new Dictionary<TopicPartition, OffsetForLeaderEpochResponsePartition>();
         foreach (OffsetForLeaderEpochResponseTopic topic in response.Topics)
         {

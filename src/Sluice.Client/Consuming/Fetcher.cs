@@ -43,17 +43,17 @@ internal sealed class Fetcher : IAsyncDisposable
         _lastRefresh = runtime.Time.GetTimestamp();
         _timer = runtime.Time.CreateTimer(
             static signal => ((AsyncSignal)signal!).Set(), assignment.Changed, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _loop = RunAsync();
+        using (runtime.Thread.Adopt()) _loop = RunAsync();
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _disposal.CancelAsync().ConfigureAwait(false);
+        _disposal.CancelWithoutPool();
         _assignment.Changed.Set();
-        await _loop.ConfigureAwait(false);
-        foreach (BrokerFetcher broker in _brokers.Values) await broker.LastFetch.ConfigureAwait(false);
-        await _connections.DisposeAsync().ConfigureAwait(false);
-        await _timer.DisposeAsync().ConfigureAwait(false);
+        await _loop.Stay();
+        foreach (BrokerFetcher broker in _brokers.Values) await broker.LastFetch.Stay();
+        await _connections.DisposeAsync().Stay();
+        await _timer.DisposeAsync().Stay();
         _disposal.Dispose();
     }
 
@@ -61,10 +61,9 @@ internal sealed class Fetcher : IAsyncDisposable
     {
         while (true)
         {
-            // The last step may have run on the receive loop of a connection, which must get its thread back.
             ValueTask change = _assignment.Changed.WaitAsync();
-            if (change.IsCompleted) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            await change.ConfigureAwait(false);
+            if (change.IsCompleted) await _runtime.Thread.Yield(); // the other loops need their turn
+            await change.Stay();
             _assignment.Changed.Clear();
             if (_disposal.IsCancellationRequested) return;
             TimeSpan next = TryStep();
@@ -119,7 +118,7 @@ internal sealed class Fetcher : IAsyncDisposable
     private async Task FindLeadersAsync()
     {
         Task refresh = _metadata.RefreshAsync(_assignment.Ids.Select(static one => one.Topic));
-        await refresh.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await refresh.StayQuietly();
         if (refresh.IsCompletedSuccessfully) _assignment.Changed.Set();
         else if (refresh.Exception?.InnerException is KafkaAuthenticationException refusal) _assignment.Fail(refusal);
     }
@@ -148,7 +147,7 @@ internal sealed class Fetcher : IAsyncDisposable
         {
             IReadOnlyDictionary<TopicPartition, TopicPartitionOffset> committed = _committed is null
                 ? new Dictionary<TopicPartition, TopicPartitionOffset>()
-                : await _committed([.. partitions.Select(static one => one.Id)], _disposal.Token).ConfigureAwait(false);
+                : await _committed([.. partitions.Select(static one => one.Id)], _disposal.Token).Stay();
             long? FindReset(AssignedPartition partition) => OffsetReset.FindTimestamp(_settings, partition.Id.Topic, _runtime.Time);
             foreach (AssignedPartition partition in partitions)
             {
@@ -185,7 +184,7 @@ internal sealed class Fetcher : IAsyncDisposable
                    select new OffsetQuery(one.Id, epoch, one.SoughtTimestamp!.Value),
             ];
             Dictionary<TopicPartition, FoundOffset> found =
-                await _offsets.FindAsync(leader, queries, _disposal.Token).ConfigureAwait(false);
+                await _offsets.FindAsync(leader, queries, _disposal.Token).Stay();
             End(partitions, partition =>
             {
                 if (!found.TryGetValue(partition.Id, out FoundOffset offset)) Postpone(partition);

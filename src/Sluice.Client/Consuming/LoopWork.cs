@@ -13,7 +13,7 @@ internal sealed class LoopWork(Assignment assignment)
     private readonly ConcurrentQueue<Item> _items = new();
     private readonly AsyncLocal<Item?> _current = new(); // the work that the calling code is part of
     private readonly Lock _lock = new(); // for everything below
-    private readonly TaskCompletionSource _hasLeft = new(TaskCreationOptions.RunContinuationsAsynchronously); // and will not come back
+    private readonly Promise _hasLeft = new(); // and will not come back
     private bool _isInLoop;
     private bool _isClosed;
     private Action? _afterStep;
@@ -86,6 +86,7 @@ internal sealed class LoopWork(Assignment assignment)
     }
 
     /// <summary>Cancels the token of the work that runs now or later, and doesn't wait for it any longer.</summary>
+    /// <remarks>The application's callbacks have the token, so what they have registered runs on the pool.</remarks>
     public void Abandon() => Abandonment.CancelAsync().Ignore();
 
     /// <summary>Lets the loop do something. The task ends when it is done.</summary>
@@ -96,7 +97,7 @@ internal sealed class LoopWork(Assignment assignment)
         _items.Enqueue(item);
         assignment.Interrupt();
         using CancellationTokenRegistration registration = cancellationToken.Register(static one => ((Item)one!).Cancel(), item);
-        await item.Done.ConfigureAwait(false);
+        await item.Done.Stay();
     }
 
     /// <summary>Does what is waiting. What a callback of the application throws ends it.</summary>
@@ -110,7 +111,7 @@ internal sealed class LoopWork(Assignment assignment)
             Activity.IsWaiting = false; // a callback that never ends must not keep the partitions
             try
             {
-                await DoAsync(item, cancellationToken).ConfigureAwait(false);
+                await DoAsync(item, cancellationToken).Stay();
             }
             finally
             {
@@ -138,7 +139,7 @@ internal sealed class LoopWork(Assignment assignment)
             try
             {
                 while (_items.TryDequeue(out Item? item))
-                    await DoAsync(item, cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false);
+                    await DoAsync(item, cancellationToken).WaitAsync(cancellationToken).Stay();
             }
 #pragma warning disable CA1031 // Callbacks of applications can throw anything, and the consumer leaves its group all the same.
             catch (Exception thrown) when (!cancellationToken.IsCancellationRequested)
@@ -147,22 +148,22 @@ internal sealed class LoopWork(Assignment assignment)
                 failure ??= ExceptionDispatchInfo.Capture(thrown);
                 continue;
             }
-            if (!task.IsCompleted) await wake.WaitAsync().ConfigureAwait(false);
+            if (!task.IsCompleted) await wake.WaitAsync().Stay();
         }
-        await task.ConfigureAwait(false);
+        await task.Stay();
         failure?.Throw();
     }
 
     private async Task DoAsync(Item item, CancellationToken cancellationToken)
     {
         _current.Value = item; // the caller of this method doesn't see it
-        await item.DoAsync(cancellationToken, Abandonment.Token).ConfigureAwait(false);
+        await item.DoAsync(cancellationToken, Abandonment.Token).Stay();
     }
 
     /// <summary>Something to do. Either the loop begins with it, or whoever wanted it gives up.</summary>
     private sealed class Item(Func<CancellationToken, Task> action)
     {
-        private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly Promise _done = new();
         private int _isTaken;
 
         public Task Done => _done.Task;
@@ -181,8 +182,8 @@ internal sealed class LoopWork(Assignment assignment)
                 Task running = action(either.Token);
                 running.Ignore();
                 // Waiting for this token first ensures that the work sees it canceled before its source is disposed.
-                await running.WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                await running.WaitAsync(abandoned).ConfigureAwait(false);
+                await running.WaitAsync(either.Token).StayQuietly();
+                await running.WaitAsync(abandoned).Stay();
             }
             catch (OperationCanceledException) when (abandoned.IsCancellationRequested)
             {

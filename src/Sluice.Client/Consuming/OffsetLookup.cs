@@ -23,8 +23,8 @@ internal sealed class OffsetLookup(ConsumerSettings settings, ClusterMetadata me
         int nodeId, OffsetQuery[] queries, CancellationToken cancellationToken)
     {
         OffsetQuery[] timed = [.. from one in queries where one.Timestamp >= 0 select one with { Timestamp = OffsetReset.End }];
-        List<FoundOffset> ends = timed.Length == 0 ? [] : await ListAsync(nodeId, timed, cancellationToken).ConfigureAwait(false);
-        var found = (await ListAsync(nodeId, queries, cancellationToken).ConfigureAwait(false))
+        List<FoundOffset> ends = timed.Length == 0 ? [] : await ListAsync(nodeId, timed, cancellationToken).Stay();
+        var found = (await ListAsync(nodeId, queries, cancellationToken).Stay())
             .DistinctBy(static one => one.Partition).ToDictionary(static one => one.Partition);
         foreach (FoundOffset end in ends)
         {
@@ -36,8 +36,8 @@ internal sealed class OffsetLookup(ConsumerSettings settings, ClusterMetadata me
 
     private async Task<List<FoundOffset>> ListAsync(int nodeId, OffsetQuery[] queries, CancellationToken cancellationToken)
     {
-        BrokerAddress address = await metadata.FindBrokerAsync(nodeId, cancellationToken).ConfigureAwait(false);
-        BrokerConnection connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
+        BrokerAddress address = await metadata.FindBrokerAsync(nodeId, cancellationToken).Stay();
+        BrokerConnection connection = await connections.GetAsync(address, cancellationToken).Stay();
         var request = new ListOffsetsRequest
         {
             ReplicaId = -1,
@@ -61,7 +61,7 @@ internal sealed class OffsetLookup(ConsumerSettings settings, ClusterMetadata me
             TimeoutMs = (int)settings.RequestTimeout.TotalMilliseconds,
         };
         ListOffsetsResponse response = await connection.RequestAsync<ListOffsetsResponse>(
-            ApiKey.ListOffsets, request, settings.ClientId, settings.RequestTimeout, cancellationToken).ConfigureAwait(false);
+            ApiKey.ListOffsets, request, settings.ClientId, settings.RequestTimeout, cancellationToken).Stay();
         return
         [
             .. response.Topics.SelectMany(static topic => topic.Partitions.Select(one => new FoundOffset(

@@ -43,7 +43,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         Begin();
         try
         {
-            return await WaitForNextAsync(limit, cancellationToken).ConfigureAwait(false);
+            return await WaitForNextAsync(limit, cancellationToken).Stay();
         }
         finally
         {
@@ -59,7 +59,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         try
         {
             assignment.SetAhead(true);
-            await WaitForNextAsync(default, cancellationToken).ConfigureAwait(false);
+            await WaitForNextAsync(default, cancellationToken).Stay();
             var batch = new List<ConsumeResult<TKey, TValue>> { Current };
             TopicPartition first = Current.TopicPartition;
             using var limit = new CancellationTokenSource(options.MaxWait, time);
@@ -76,7 +76,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
                     batch.Add(Current);
                 }
                 else if (obstacle is not null || limit.IsCancellationRequested || cancellationToken.IsCancellationRequested) break;
-                else await assignment.Arrived.WaitAsync().ConfigureAwait(false);
+                else await assignment.Arrived.WaitAsync().Stay();
             }
             OnBatch?.Invoke(_inHand.Distinct());
             return batch;
@@ -97,7 +97,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
         {
             assignment.SetAhead(true);
             decoder.Limit = 1; // the others are decoded straight into the buffer
-            return await WaitForNextAsync(limit, cancellationToken).ConfigureAwait(false) ? TakeMany(_source!, buffer.Span) : 0;
+            return await WaitForNextAsync(limit, cancellationToken).Stay() ? TakeMany(_source!, buffer.Span) : 0;
         }
         finally
         {
@@ -138,7 +138,7 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
             assignment.Arrived.Clear();
             cancellationToken.ThrowIfCancellationRequested();
             _version = assignment.Version;
-            await work.DoInLoopAsync(cancellationToken).ConfigureAwait(false);
+            await work.DoInLoopAsync(cancellationToken).Stay();
             assignment.ThrowIfFailed();
             if (_source is not null && !assignment.IsWanted(_source)) SetAside(_source);
             if (TryDecode(out NotReadyException? obstacle))
@@ -151,11 +151,11 @@ internal sealed class RecordLoop<TKey, TValue>(Assignment assignment, RecordDeco
             {
                 if (hasPrepared && limit.IsCancellationRequested) return false;
                 hasPrepared = true;
-                await obstacle.PrepareAsync(cancellationToken).ConfigureAwait(false);
+                await obstacle.PrepareAsync(cancellationToken).Stay();
                 continue;
             }
             if (limit.IsCancellationRequested) return false;
-            await assignment.Arrived.WaitAsync().ConfigureAwait(false);
+            await assignment.Arrived.WaitAsync().Stay();
         }
     }
 

@@ -42,14 +42,14 @@ internal sealed class BrokerLogin(BrokerConnection connection, BrokerVersions ve
     public async ValueTask RenewIfDueAsync(CancellationToken cancellationToken)
     {
         // The broker looks at the session when it gets to a request, which is after it has responded to the one before.
-        if (_mayWaitPastEnd) await _lastResponse.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_mayWaitPastEnd) await _lastResponse.WaitAsync(cancellationToken).StayQuietly();
         cancellationToken.ThrowIfCancellationRequested();
         if (_renewal.IsCompletedSuccessfully && runtime.Uptime >= _renewAt)
         {
             _renewal = RenewAsync();
             _renewal.Ignore();
         }
-        await _renewal.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _renewal.WaitAsync(cancellationToken).Stay();
     }
 
     private async Task RenewAsync()
@@ -57,10 +57,10 @@ internal sealed class BrokerLogin(BrokerConnection connection, BrokerVersions ve
         try
         {
             // A failure then takes no other request with it.
-            await _lastResponse.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _lastResponse.StayQuietly();
             TimeSpan pause = _notBefore - runtime.Uptime;
-            if (pause > TimeSpan.Zero) await Task.Delay(pause, runtime.Time, connection.Closing).ConfigureAwait(false);
-            await LogInAsync(isRenewal: true, connection.Closing).ConfigureAwait(false);
+            if (pause > TimeSpan.Zero) await Task.Delay(pause, runtime.Time, connection.Closing).Stay();
+            await LogInAsync(isRenewal: true, connection.Closing).Stay();
         }
         catch (Exception failure)
         {
@@ -75,7 +75,7 @@ internal sealed class BrokerLogin(BrokerConnection connection, BrokerVersions ve
     {
         BrokerAddress address = connection.Address;
         var handshake = await RequestAsync<SaslHandshakeResponse>(
-            ApiKey.SaslHandshake, new SaslHandshakeRequest { Mechanism = credential.Mechanism }, cancellationToken).ConfigureAwait(false);
+            ApiKey.SaslHandshake, new SaslHandshakeRequest { Mechanism = credential.Mechanism }, cancellationToken).Stay();
         if (isRenewal) _notBefore = runtime.Uptime + LeastInterval;
         var code = (ErrorCode)handshake.ErrorCode;
         if (code == ErrorCode.UnsupportedSaslMechanism)
@@ -85,25 +85,25 @@ internal sealed class BrokerLogin(BrokerConnection connection, BrokerVersions ve
         if (code != ErrorCode.None) throw ClientErrors.Refused(address, ApiKey.SaslHandshake, code);
 
         // A mechanism may block, and can't be interrupted. It ends by itself, at the latest when it finds the connection closed.
-        Task exchange = Task.Run(ExchangeAsync, CancellationToken.None);
+        Task exchange = ExchangeAsync();
         exchange.Ignore();
-        await exchange.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await exchange.WaitAsync(cancellationToken).Stay();
     }
 
     private async Task ExchangeAsync()
     {
         try
         {
-            using ISaslClient mechanism = credential.BeginLogin(connection.Address.Host);
+            SpareThreads spares = runtime.Thread.Spares;
+            using ISaslClient mechanism = await spares.RunAsync(() => credential.BeginLogin(connection.Address.Host)).Stay();
             var response = new SaslAuthenticateResponse();
             TimeSpan sentAt = default;
-            for (int count = 0; mechanism.Respond(response.AuthBytes) is { } message; count++)
+            for (int count = 0; await spares.RunAsync(() => mechanism.Respond(response.AuthBytes)).Stay() is { } message; count++)
             {
                 if (count == MaxMessages) throw new SaslException("The broker does not finish the login.");
                 sentAt = runtime.Uptime;
                 response = await RequestAsync<SaslAuthenticateResponse>(
-                    ApiKey.SaslAuthenticate, new SaslAuthenticateRequest { AuthBytes = message }, CancellationToken.None)
-                    .ConfigureAwait(false);
+                    ApiKey.SaslAuthenticate, new SaslAuthenticateRequest { AuthBytes = message }, CancellationToken.None).Stay();
                 var code = (ErrorCode)response.ErrorCode;
                 if (code.IsRetriable()) throw ClientErrors.Refused(connection.Address, ApiKey.SaslAuthenticate, code);
                 if (code != ErrorCode.None)
@@ -125,8 +125,8 @@ internal sealed class BrokerLogin(BrokerConnection connection, BrokerVersions ve
         short version = versions.Choose(key, short.MaxValue, connection.Address);
         var frame = new RequestFrame(key, version, runtime.Settings.ClientId);
         request.Write(frame.Writer, version);
-        Task<ResponseFrame> response = await connection.SendInTurnAsync(frame, runtime.Settings.RequestTimeout).ConfigureAwait(false);
-        using ResponseFrame bytes = await response.WaitOrDisposeAsync(cancellationToken).ConfigureAwait(false);
+        Task<ResponseFrame> response = await connection.SendInTurnAsync(frame, runtime.Settings.RequestTimeout).Stay();
+        using ResponseFrame bytes = await response.WaitOrDisposeAsync(cancellationToken).Stay();
         return connection.Read<TResponse>(bytes, key, version);
     }
 }

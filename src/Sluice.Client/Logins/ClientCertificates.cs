@@ -20,6 +20,9 @@ internal sealed class ClientCertificates
         (_settings, _sources) = Load();
     }
 
+    /// <summary>False if the application has asked to accept every certificate of a broker.</summary>
+    public bool ChecksBrokers { get; init; } = true;
+
     /// <summary>Returns the settings for a new connection. It reads files, and so it may block.</summary>
     public TlsClientSettings Refresh()
     {

@@ -40,7 +40,7 @@ internal sealed record ClientSecurity(ClientCertificates? Certificates, ISaslCre
         try
         {
             return new ClientSecurity(
-                usesTls ? new ClientCertificates(config, log) : null,
+                usesTls ? new ClientCertificates(config, log) { ChecksBrokers = values.Flag(SecurityChecks.Verification) } : null,
                 usesSasl ? CreateCredential(values.Text("sasl.mechanism")!, config, options) : null);
         }
         catch (SecurityConfigException wrong)

@@ -23,24 +23,24 @@ internal sealed class TlsHandshake(ClientCertificates certificates, BrokerAddres
 
     /// <summary>Returns the encrypted stream. It owns the given one, which is also closed if the handshake fails.</summary>
     /// <exception cref="KafkaException">The handshake has failed.</exception>
-    public async Task<Stream> RunAsync(Stream stream, CancellationToken cancellationToken)
+    public async Task<Stream> RunAsync(Stream stream, ClientThread thread, CancellationToken cancellationToken)
     {
         var tls = new SslStream(stream);
         try
         {
-            TlsClientSettings settings = await Task.Run(certificates.Refresh, cancellationToken).WaitAsync(cancellationToken)
-                .ConfigureAwait(false);
+            TlsClientSettings settings = await thread.Spares.RunAsync(certificates.Refresh).WaitAsync(cancellationToken).Stay();
             SslClientAuthenticationOptions options = settings.CreateOptions(address.Host, reason => _ownRefusal = reason);
+            if (!certificates.ChecksBrokers) options.RemoteCertificateValidationCallback = static (_, any, _, _) => any is not null;
             OwnCertificate = Describe(settings.Certificate);
             if (OwnCertificate is null) options.LocalCertificateSelectionCallback = (_, _, _, ofBroker, _) => OnAsked(ofBroker)!;
-            await tls.AuthenticateAsClientAsync(options, cancellationToken).ConfigureAwait(false);
+            await tls.AuthenticateAsClientAsync(options, cancellationToken).Stay();
             BrokerCertificate = Describe(tls.RemoteCertificate as X509Certificate2);
             Version = tls.SslProtocol.ToString().Replace("Tls1", "TLSv1.", StringComparison.Ordinal);
             return tls;
         }
         catch (Exception failure)
         {
-            await tls.DisposeAsync().ConfigureAwait(false);
+            await tls.DisposeAsync().Stay();
             if (failure is OperationCanceledException) throw;
             throw Explain(failure);
         }

@@ -22,7 +22,7 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
         {
             try
             {
-                return await RequestAsync(address, request, cancellationToken).ConfigureAwait(false);
+                return await RequestAsync(address, request, cancellationToken).Stay();
             }
             catch (KafkaException failure) when (failure.IsRetriable)
             {
@@ -47,16 +47,16 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
     private async Task<TResponse> RequestAsync<TResponse>(
         BrokerAddress address, Func<BrokerConnection, CancellationToken, Task<TResponse>> request, CancellationToken cancellationToken)
     {
-        BrokerConnection connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
+        BrokerConnection connection = await connections.GetAsync(address, cancellationToken).Stay();
         bool isOld = connection.HasServed;
         try
         {
-            return await request(connection, cancellationToken).ConfigureAwait(false);
+            return await request(connection, cancellationToken).Stay();
         }
         catch (KafkaException failure) when (isOld && failure.Error.Code == ErrorCode.NetworkException)
         {
-            connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
-            return await request(connection, cancellationToken).ConfigureAwait(false);
+            connection = await connections.GetAsync(address, cancellationToken).Stay();
+            return await request(connection, cancellationToken).Stay();
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     public long LastRefresh => Volatile.Read(ref _lastResponse);
 
     /// <summary>Ends the requests. The source isn't disposed, because loops can still ask for something.</summary>
-    public void Dispose() => _disposal.Cancel();
+    public void Dispose() => _disposal.CancelWithoutPool();
 
     /// <summary>
     /// Asks for a topic, because what is known of it may be of any age. Waits until it has partitions, because it may just be created.
@@ -64,7 +64,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
             if (isLate) throw last is BrokerUnreachableException ? last : ClientErrors.UnknownTopic(name, limit, last);
             try
             {
-                await RefreshAsync(name).WaitAsync(left, runtime.Time, cancellationToken).ConfigureAwait(false);
+                await RefreshAsync(name).WaitAsync(left, runtime.Time, cancellationToken).Stay();
                 isNews = true;
                 last = null;
             }
@@ -85,7 +85,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
 
     /// <summary>Asks how many partitions a topic has now, and waits for it as <see cref="FindTopicAsync"/> does.</summary>
     public async ValueTask<int> CountPartitionsAsync(string topic, CancellationToken cancellationToken) =>
-        (await FindTopicAsync(topic, runtime.Settings.ApiTimeout, null, cancellationToken).ConfigureAwait(false)).Partitions.Count;
+        (await FindTopicAsync(topic, runtime.Settings.ApiTimeout, null, cancellationToken).Stay()).Partitions.Count;
 
     /// <summary>Asks a broker again, and returns how long that took.</summary>
     public async ValueTask<TimeSpan> PingAsync(CancellationToken cancellationToken)
@@ -94,7 +94,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
         long start = runtime.Time.GetTimestamp();
         try
         {
-            await RefreshAsync().WaitAsync(limit, runtime.Time, cancellationToken).ConfigureAwait(false);
+            await RefreshAsync().WaitAsync(limit, runtime.Time, cancellationToken).Stay();
             return runtime.Time.GetElapsedTime(start);
         }
         catch (TimeoutException)
@@ -112,7 +112,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     public async ValueTask<BrokerAddress> FindBrokerAsync(int nodeId, CancellationToken cancellationToken)
     {
         if (_view.Brokers.TryGetValue(nodeId, out BrokerAddress address)) return address;
-        await RefreshAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        await RefreshAsync().WaitAsync(cancellationToken).Stay();
         return _view.Brokers.TryGetValue(nodeId, out address) ? address : throw ClientErrors.UnknownBroker(nodeId);
     }
 
@@ -159,8 +159,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
             Topics = topics is null ? null : [.. topics.Select(static name => new MetadataRequestTopic { Name = name })],
             AllowAutoTopicCreation = createsTopics,
         };
-        MetadataResponse response = await new AnyBroker(runtime, connections).RequestAsync(_view, SendAsync, cancellationToken)
-            .ConfigureAwait(false);
+        MetadataResponse response = await new AnyBroker(runtime, connections).RequestAsync(_view, SendAsync, cancellationToken).Stay();
         MetadataReader.RemoveUseless(response);
         return response;
 
@@ -174,16 +173,16 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     private async Task RefreshNextAsync()
     {
         // The caller still has to store the task.
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await runtime.Thread.Yield();
         Task? before;
         lock (_lock) before = _running;
-        if (before is not null) await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (before is not null) await before.StayQuietly();
         // The first repetition comes at once, because a new leader is usually known by then.
         Backoff backoff = runtime.Settings.Retry;
         TimeSpan pause = _requests < RequestsOfStart && _failures == 0
             ? TimeSpan.Zero
             : backoff.After(Math.Max(_failures, 1)) - runtime.Time.GetElapsedTime(_lastRequest);
-        if (pause > TimeSpan.Zero) await Task.Delay(pause, runtime.Time, _disposal.Token).ConfigureAwait(false);
+        if (pause > TimeSpan.Zero) await Task.Delay(pause, runtime.Time, _disposal.Token).Stay();
         HashSet<string> topics;
         lock (_lock)
         {
@@ -194,7 +193,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
         bool isComplete = false;
         try
         {
-            MetadataResponse response = await RequestAsync(topics, runtime.Settings.CreatesTopics, _disposal.Token).ConfigureAwait(false);
+            MetadataResponse response = await RequestAsync(topics, runtime.Settings.CreatesTopics, _disposal.Token).Stay();
             ClusterView view = MetadataReader.Read(_view, response, topics);
             _view = view;
             _health = new MetadataHealth(runtime.Time.GetUtcNow());

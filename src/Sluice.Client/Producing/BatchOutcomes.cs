@@ -17,7 +17,7 @@ internal sealed class BatchOutcomes(
     UnobservedFailures unobserved)
 {
     private readonly ILogger _log = runtime.CreateLogger("Sluice.Producer");
-    private readonly HandlerQueue _handlers = new();
+    private readonly HandlerQueue _handlers = new(runtime.Thread.Spares);
 
     public ProducerMetrics Metrics { get; } = new(settings, runtime);
 

@@ -12,6 +12,9 @@ namespace Sluice.Producing;
 internal sealed class BrokerSender(
     int nodeId, ProducerSettings settings, ClientRuntime runtime, BrokerConnections connections, BatchOutcomes outcomes, AsyncSignal signal)
 {
+    /// <summary>Compressing so many bytes takes about as long as waking another thread for it.</summary>
+    private const int MaxCompressedInline = 16 * 1024;
+
     /// <summary>A broker that wants more silence gets a request all the same. It can read that later.</summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(1);
 
@@ -65,41 +68,40 @@ internal sealed class BrokerSender(
         TimeSpan sentAt = default;
         try
         {
-            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // the sender goes on with other brokers
+            await runtime.Thread.Yield(); // the sender goes on with other brokers
             Task<ResponseFrame>? response = null;
             RequestFrame? request = null;
             BrokerConnection connection;
             try
             {
-                connection = await ConnectAsync(address, batches, cancellationToken).ConfigureAwait(false);
+                connection = await ConnectAsync(address, batches, cancellationToken).Stay();
                 TimeSpan now = runtime.Uptime;
                 if (batches.Exists(batch => batch.Partition.IsExpired(batch, now)))
                 {
                     // Connecting has taken too long. The sender gives up what is too old, and sends the rest again.
-                    await previous.ConfigureAwait(false);
+                    await previous.Stay();
                     foreach (ProducerBatch batch in batches) batch.Partition.Repeat(batch);
                     return;
                 }
                 short version = connection.Versions.Choose(ApiKey.Produce, HighestVersion, address);
-                using var scratch = new BoundedBuffer(0);
-                request = ProduceRequestWriter.Write(batches, version, settings, scratch);
+                request = await WriteAsync(batches, version).Stay();
                 wasSent = true;
                 sentAt = outcomes.Metrics.OnRequest(batches);
-                if (settings.Acks == 0) await connection.SendWithoutResponseAsync(request, cancellationToken).ConfigureAwait(false);
-                else response = await connection.SendAsync(request, settings.RequestTimeout, cancellationToken).ConfigureAwait(false);
+                if (settings.Acks == 0) await connection.SendWithoutResponseAsync(request, cancellationToken).Stay();
+                else response = await connection.SendAsync(request, settings.RequestTimeout, cancellationToken).Stay();
             }
             finally
             {
                 _isWriting = false;
                 signal.Set();
             }
-            await previous.ConfigureAwait(false);
+            await previous.Stay();
             if (response is null)
             {
                 foreach (ProducerBatch batch in batches) outcomes.Deliver(batch, -1, -1);
                 return;
             }
-            using ResponseFrame bytes = await response.ConfigureAwait(false);
+            using ResponseFrame bytes = await response.Stay();
             ProduceResponse result = connection.Read<ProduceResponse>(bytes, ApiKey.Produce, request.Version);
             outcomes.Metrics.OnResponse(sentAt, result.ThrottleTimeMs);
             OnResponse(batches, result);
@@ -108,7 +110,7 @@ internal sealed class BrokerSender(
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            await previous.ConfigureAwait(false);
+            await previous.Stay();
             KafkaException error = failure as KafkaException
                 ?? (failure is OperationCanceledException ? ClientErrors.ConnectionClosed(address) : ClientErrors.Unexpected(failure));
             foreach (ProducerBatch batch in batches) outcomes.OnFailure(batch, error, wasSent);
@@ -120,11 +122,24 @@ internal sealed class BrokerSender(
         }
     }
 
+    /// <summary>Spare threads compress large requests, so that several brokers can use several processors.</summary>
+    private ValueTask<RequestFrame> WriteAsync(List<ProducerBatch> batches, short version)
+    {
+        bool isHard = settings.Codec != CompressionType.None && batches.Sum(static batch => (long)batch.Size) > MaxCompressedInline;
+        return isHard ? new(runtime.Thread.Spares.RunAsync(Write)) : new(Write());
+
+        RequestFrame Write()
+        {
+            using var scratch = new BoundedBuffer(0);
+            return ProduceRequestWriter.Write(batches, version, settings, scratch);
+        }
+    }
+
     private async ValueTask<BrokerConnection> ConnectAsync(
         BrokerAddress address, List<ProducerBatch> batches, CancellationToken cancellationToken)
     {
-        BrokerConnection connection = await connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
-        await connection.RenewSessionAsync(cancellationToken).ConfigureAwait(false);
+        BrokerConnection connection = await connections.GetAsync(address, cancellationToken).Stay();
+        await connection.RenewSessionAsync(cancellationToken).Stay();
         if (settings.Acks != 0) return connection;
         TimeSpan now = runtime.Uptime;
         if (_lastConnection is not null && _lastConnection != connection)

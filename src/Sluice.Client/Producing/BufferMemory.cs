@@ -7,7 +7,8 @@ namespace Sluice.Producing;
 internal sealed class BufferMemory(long limit)
 {
     private readonly Lock _lock = new(); // for everything below
-    private TaskCompletionSource? _returned; // ends when memory is returned, if somebody waits for that
+    private Promise? _returned; // ends when memory is returned, if somebody waits for that
+    private Promise? _roomy;
     private long _used;
     private int _waiting;
     private bool _isClosed;
@@ -21,8 +22,10 @@ internal sealed class BufferMemory(long limit)
     /// <summary>True if somebody waits, so that batches should be sent before they are full.</summary>
     public bool HasWaiters => Volatile.Read(ref _waiting) > 0;
 
+    private bool IsRoomy => _used <= limit - (limit / 4);
+
     /// <summary>Whoever has it may take memory. The others wait for it in the order of their arrival.</summary>
-    private SemaphoreSlim Turn { get; } = new(1, 1);
+    private Turn Turn { get; } = new();
 
     /// <summary>Takes memory. If nothing is in use, more than the limit is given too: a single record can be that large.</summary>
     /// <param name="bytes">How much.</param>
@@ -48,6 +51,7 @@ internal sealed class BufferMemory(long limit)
         lock (_lock)
         {
             _used -= bytes;
+            if (IsRoomy) Interlocked.Exchange(ref _roomy, null)?.TrySetResult();
             WakeUp();
         }
     }
@@ -73,14 +77,14 @@ internal sealed class BufferMemory(long limit)
         lock (_lock) _waiting++;
         try
         {
-            await Turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await Turn.WaitAsync(cancellationToken).Stay();
             try
             {
                 while (true)
                 {
                     Task returned = WhenReturned(); // before the attempt, so that nothing is missed
                     if (tryAgain()) return;
-                    await returned.WaitAsync(cancellationToken).ConfigureAwait(false);
+                    await returned.WaitAsync(cancellationToken).Stay();
                 }
             }
             finally
@@ -94,9 +98,15 @@ internal sealed class BufferMemory(long limit)
         }
     }
 
+    /// <summary>Ends when a quarter of the memory is free.</summary>
+    public Task WhenRoomy()
+    {
+        lock (_lock) return IsRoomy ? Task.CompletedTask : (_roomy ??= new Promise()).Task;
+    }
+
     private Task WhenReturned()
     {
-        lock (_lock) return (_returned ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        lock (_lock) return (_returned ??= new Promise()).Task;
     }
 
     /// <summary>The caller holds the lock.</summary>

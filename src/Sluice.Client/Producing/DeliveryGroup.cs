@@ -7,7 +7,7 @@ internal sealed class DeliveryGroup
 {
     private readonly Lock _lock = new(); // for everything below
     private readonly List<DeliveryResult> _results = [];
-    private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Promise _done = new();
     private KafkaException? _failure;
     private int _left = 1; // the caller itself, until it waits
 
@@ -38,7 +38,7 @@ internal sealed class DeliveryGroup
     public async Task<DeliveryResult[]> WaitAsync(CancellationToken cancellationToken)
     {
         Complete(-1, default);
-        await _done.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _done.Task.WaitAsync(cancellationToken).Stay();
         return _failure is null ? [.. _results] : throw _failure;
     }
 

@@ -3,10 +3,10 @@ using System.Collections.Concurrent;
 namespace Sluice.Producing;
 
 /// <summary>
-/// Calls the application's delivery handlers, one at a time and in the order of the outcomes. They run in a work item of the thread
-/// pool that holds no lock, because a handler can block.
+/// Calls the application's delivery handlers, one at a time and in the order of the outcomes. They run on a spare thread that holds
+/// no lock, because a handler can block.
 /// </summary>
-internal sealed class HandlerQueue : IThreadPoolWorkItem
+internal sealed class HandlerQueue(SpareThreads spares)
 {
     private readonly ConcurrentQueue<Action> _calls = new();
     private int _count; // of the calls that haven't ended
@@ -15,18 +15,18 @@ internal sealed class HandlerQueue : IThreadPoolWorkItem
     public void Add(Action call)
     {
         _calls.Enqueue(call);
-        if (Interlocked.Increment(ref _count) == 1) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        if (Interlocked.Increment(ref _count) == 1) spares.Start(Run);
     }
 
     /// <summary>Waits for everything that was added before.</summary>
     public Task WaitAsync()
     {
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Add(done.SetResult);
+        var done = new Promise();
+        Add(() => done.TrySetResult());
         return done.Task;
     }
 
-    void IThreadPoolWorkItem.Execute()
+    private void Run()
     {
         do
         {

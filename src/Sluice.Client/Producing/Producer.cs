@@ -39,7 +39,7 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
             object state = all.Next();
             try
             {
-                await EnqueueAsync(in record, DeliveryGroup.Handler, state, cancellationToken).ConfigureAwait(false);
+                await EnqueueAsync(in record, DeliveryGroup.Handler, state, cancellationToken).Stay();
             }
             catch (KafkaException failure)
             {
@@ -47,7 +47,7 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
                 break;
             }
         }
-        return await all.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return await all.WaitAsync(cancellationToken).Stay();
     }
 
     public Task FlushAsync(CancellationToken cancellationToken = default) => core.FlushAsync(cancellationToken);
@@ -69,8 +69,8 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
 
     private static async ValueTask<DeliveryResult> WaitForDeliveryAsync(Task appending, DeliverySource delivery)
     {
-        await appending.ConfigureAwait(false);
-        return await delivery.Task.ConfigureAwait(false);
+        await appending.Stay();
+        return await delivery.Task.Stay();
     }
 
     private Task AppendAsync(
@@ -97,8 +97,12 @@ internal sealed class Producer<TKey, TValue>(ProducerCore core, ISerializer<TKey
     }
 
     // The next two are methods of their own, so that only records that wait allocate a closure.
-    private Task AppendLaterAsync(RecordTarget target, RecordCopy copy, CancellationToken cancellationToken) =>
-        core.AppendLaterAsync(target, () => copy, cancellationToken);
+    private async Task AppendLaterAsync(RecordTarget target, RecordCopy copy, CancellationToken cancellationToken)
+    {
+        Task appending;
+        using (core.Runtime.Thread.Adopt()) appending = core.AppendCopyAsync(target, copy, cancellationToken);
+        await appending.Stay();
+    }
 
     private Task SerializeLaterAsync(
         RecordTarget target, ProducerRecord<TKey, TValue> record, long timestampMs, CancellationToken cancellationToken) =>

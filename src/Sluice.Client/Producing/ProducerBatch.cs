@@ -24,7 +24,7 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
     private CompressionType _codec;
     private long _baseTimestamp;
     private long _maxTimestamp;
-    private TaskCompletionSource? _done;
+    private Promise? _done;
     private Deliveries _deliveries = new();
     private bool _isPacked; // compressed, or known not to become smaller
     private bool _isSealed; // the header is right
@@ -76,7 +76,7 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
     /// <summary>Ends when the batch has ended, after its outcome was reported.</summary>
     public Task WhenDone()
     {
-        TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Promise done = new();
         return (Interlocked.CompareExchange(ref _done, done, null) ?? done).Task;
     }
 
@@ -150,7 +150,7 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
     public void End()
     {
         ReturnMemory();
-        TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Promise done = new();
         (Interlocked.CompareExchange(ref _done, done, null) ?? done).TrySetResult();
     }
 

@@ -11,10 +11,15 @@ namespace Sluice.Producing;
 /// </summary>
 internal sealed class ProducerCore : IOpenClient
 {
+    private const int ManyBatches = 64;
+
     /// <summary>With a shorter time, a small <c>metadata.max.age.ms</c> would make each record wait for metadata.</summary>
     private static readonly TimeSpan ShortestIdleTime = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan LongestRefresh = TimeSpan.FromSeconds(1);
+
+    /// <summary>A broker that is away can hold most of the memory, and records for the others must go on.</summary>
+    private static readonly TimeSpan LongestRest = TimeSpan.FromMilliseconds(10);
 
     private readonly ProducerSettings _settings;
     private readonly ClusterMetadata _metadata;
@@ -24,7 +29,7 @@ internal sealed class ProducerCore : IOpenClient
     private readonly UnobservedFailures _unobserved = new();
     private readonly Sender _sender;
     private readonly TimeSpan _idleTime;
-    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Promise _closed = new();
     private bool _isDisposed;
 
     public ProducerCore(ProducerSettings settings, ClientRuntime runtime, ClusterMetadata metadata, PartitionerDelegate? partitioner)
@@ -81,11 +86,23 @@ internal sealed class ProducerCore : IOpenClient
         return _waiting.RunAsync(target.Topic, earlier => AppendAfterAsync(earlier, target, serialize, cancellationToken));
     }
 
+    /// <summary>
+    /// Appends a copy on the client's thread, so that it is sent also while the application can't hear of it. A caller that has filled the
+    /// buffer rests until there is room for many batches: waking a thread of the pool for each one costs as much as sending it.
+    /// </summary>
+    public async Task AppendCopyAsync(RecordTarget target, RecordCopy copy, CancellationToken cancellationToken)
+    {
+        await AppendLaterAsync(target, () => copy, cancellationToken).Stay();
+        if (_settings.BufferMemory / ManyBatches < _settings.BatchSize) return; // the buffer would run empty meanwhile
+        // The pause decides nothing, so it has the real clock, and never waits for a test to move the time.
+        await _records.Memory.WhenRoomy().WaitAsync(LongestRest, Runtime.Thread.Time, CancellationToken.None).StayQuietly();
+    }
+
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
         // The first record of a topic is not in a batch before the topic is known.
-        await _waiting.WhenAppendedAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
-        await _sender.FlushAsync(cancellationToken).ConfigureAwait(false);
+        await _waiting.WhenAppendedAsync().WaitAsync(cancellationToken).Stay();
+        await _sender.FlushAsync(cancellationToken).Stay();
         _unobserved.ThrowIfAny();
     }
 
@@ -97,16 +114,15 @@ internal sealed class ProducerCore : IOpenClient
         try
         {
             Runtime.Telemetry.Remove(_records.Memory);
-            if (Transactions is not null) await Transactions.CloseAsync(cancellationToken).ConfigureAwait(false);
+            if (Transactions is not null) await Transactions.CloseAsync(cancellationToken).Stay();
             // They have no more time than that, but a serializer that isn't ready can take longer.
-            await _waiting.WhenAppendedAsync().WaitAsync(_settings.MaxBlock, Runtime.Time, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _waiting.WhenAppendedAsync().WaitAsync(_settings.MaxBlock, Runtime.Time, cancellationToken).StayQuietly();
             _records.Memory.Close(); // what a thread is just adding is either flushed too, or refused
-            await _sender.CloseAsync(cancellationToken).ConfigureAwait(false);
+            await _sender.CloseAsync(cancellationToken).Stay();
         }
         finally
         {
-            _closed.SetResult();
+            _closed.TrySetResult();
         }
         _unobserved.ThrowIfAny();
     }
@@ -122,8 +138,7 @@ internal sealed class ProducerCore : IOpenClient
     private async Task RefreshAsync(TopicQueues topic, CancellationToken cancellationToken)
     {
         TimeSpan limit = Durations.Min(_settings.MaxBlock, LongestRefresh);
-        await _metadata.RefreshAsync(topic.Topic.Name).WaitAsync(limit, Runtime.Time, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _metadata.RefreshAsync(topic.Topic.Name).WaitAsync(limit, Runtime.Time, cancellationToken).StayQuietly();
         cancellationToken.ThrowIfCancellationRequested();
         Update(topic);
     }
@@ -132,7 +147,7 @@ internal sealed class ProducerCore : IOpenClient
     {
         TopicView found = await _metadata.FindTopicAsync(
             target.Topic, _settings.MaxBlock, mayBeOld: known => (target.Partition ?? 0) < known.Partitions.Count, cancellationToken)
-            .ConfigureAwait(false);
+            .Stay();
         TopicQueues topic = _records.Add(found);
         if (topic.Topic.Id != found.Id) Update(topic); // it was deleted and created again
         return topic;
@@ -156,12 +171,12 @@ internal sealed class ProducerCore : IOpenClient
     private async Task AppendAfterAsync(Task earlier, RecordTarget target, Func<RecordCopy> serialize, CancellationToken cancellationToken)
     {
         TimeSpan start = Runtime.Uptime;
-        TopicQueues topic = Find(in target) ?? await AddTopicAsync(target, cancellationToken).ConfigureAwait(false);
-        if (IsIdle(topic, start)) await RefreshAsync(topic, cancellationToken).ConfigureAwait(false);
-        await earlier.WaitAsync(cancellationToken).ConfigureAwait(false);
-        RecordCopy record = await SerializeWhenReadyAsync(serialize, start, cancellationToken).ConfigureAwait(false);
+        TopicQueues topic = Find(in target) ?? await AddTopicAsync(target, cancellationToken).Stay();
+        if (IsIdle(topic, start)) await RefreshAsync(topic, cancellationToken).Stay();
+        await earlier.WaitAsync(cancellationToken).Stay();
+        RecordCopy record = await SerializeWhenReadyAsync(serialize, start, cancellationToken).Stay();
         if (!TryAppendCopy(hasWaited: false))
-            await WaitForRoomAsync(target.Topic, () => TryAppendCopy(hasWaited: true), start, cancellationToken).ConfigureAwait(false);
+            await WaitForRoomAsync(target.Topic, () => TryAppendCopy(hasWaited: true), start, cancellationToken).Stay();
 
         bool TryAppendCopy(bool hasWaited)
         {
@@ -181,7 +196,7 @@ internal sealed class ProducerCore : IOpenClient
             }
             catch (NotReadyException missing) when (Runtime.Uptime - start < _settings.MaxBlock)
             {
-                await missing.PrepareAsync(cancellationToken).ConfigureAwait(false);
+                await missing.PrepareAsync(cancellationToken).Stay();
             }
         }
     }
@@ -195,7 +210,7 @@ internal sealed class ProducerCore : IOpenClient
         {
             Task room = _records.Memory.WaitAsync(tryAgain, either.Token);
             _records.Signal.Set(); // batches are sent before they are full while somebody waits
-            await room.ConfigureAwait(false);
+            await room.Stay();
         }
         catch (OperationCanceledException)
         {

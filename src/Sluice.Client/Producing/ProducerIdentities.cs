@@ -54,8 +54,8 @@ internal sealed class ProducerIdentities(ClientRuntime runtime, ClusterMetadata 
         {
             try
             {
-                await Task.Delay(backoff.After(failures), runtime.Time, cancellationToken).ConfigureAwait(false);
-                InitProducerIdResponse response = await RequestAsync(cancellationToken).ConfigureAwait(false);
+                await Task.Delay(backoff.After(failures), runtime.Time, cancellationToken).Stay();
+                InitProducerIdResponse response = await RequestAsync(cancellationToken).Stay();
                 lock (_lock) (_current, _isAsking) = (new ProducerIdentity(response.ProducerId, response.ProducerEpoch), false);
                 break;
             }
@@ -80,7 +80,7 @@ internal sealed class ProducerIdentities(ClientRuntime runtime, ClusterMetadata 
         {
             var request = new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = int.MaxValue };
             InitProducerIdResponse response = await connection.RequestAsync<InitProducerIdResponse>(
-                ApiKey.InitProducerId, request, runtime.Settings.ClientId, runtime.Settings.RequestTimeout, token).ConfigureAwait(false);
+                ApiKey.InitProducerId, request, runtime.Settings.ClientId, runtime.Settings.RequestTimeout, token).Stay();
             var code = (ErrorCode)response.ErrorCode;
             return code == ErrorCode.None ? response : throw ClientErrors.Refused(connection.Address, ApiKey.InitProducerId, code);
         },

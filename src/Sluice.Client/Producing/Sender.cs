@@ -65,7 +65,7 @@ internal sealed class Sender : IAsyncDisposable
         _outcomes = new BatchOutcomes(settings, runtime, metadata, _identities, unobserved);
         _timer = runtime.Time.CreateTimer(
             static signal => ((AsyncSignal)signal!).Set(), records.Signal, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _loop = RunAsync();
+        using (runtime.Thread.Adopt()) _loop = RunAsync();
     }
 
     public ProducerMetrics Metrics => _outcomes.Metrics;
@@ -89,9 +89,9 @@ internal sealed class Sender : IAsyncDisposable
             // A batch can be divided meanwhile, so that its second half has to be found.
             while (FindBatches(start) is { Count: > 0 } batches)
             {
-                foreach (ProducerBatch batch in batches) await batch.WhenDone().WaitAsync(cancellationToken).ConfigureAwait(false);
+                foreach (ProducerBatch batch in batches) await batch.WhenDone().WaitAsync(cancellationToken).Stay();
             }
-            await _outcomes.WhenReportedAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+            await _outcomes.WhenReportedAsync().WaitAsync(cancellationToken).Stay();
         }
         finally
         {
@@ -110,24 +110,23 @@ internal sealed class Sender : IAsyncDisposable
         try
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-            await FlushAsync(either.Token).ConfigureAwait(false);
+            await FlushAsync(either.Token).Stay();
         }
         catch (OperationCanceledException)
         {
             // Now the rest.
         }
-        await _disposal.CancelAsync().ConfigureAwait(false);
+        _disposal.CancelWithoutPool();
         _records.Signal.Set();
-        await _loop.ConfigureAwait(false);
-        await _connections.DisposeAsync().ConfigureAwait(false);
-        foreach (BrokerSender broker in _brokers.Values) await broker.LastRequest.ConfigureAwait(false);
+        await _loop.Stay();
+        await _connections.DisposeAsync().Stay();
+        foreach (BrokerSender broker in _brokers.Values) await broker.LastRequest.Stay();
         foreach (TopicQueues topic in _records.Topics)
         {
             foreach (PartitionQueue partition in topic.Partitions) Expire(partition, TimeSpan.MaxValue);
         }
-        await _outcomes.WhenReportedAsync().WaitAsync(LastReports, _runtime.Time, CancellationToken.None)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _timer.DisposeAsync().ConfigureAwait(false);
+        await _outcomes.WhenReportedAsync().WaitAsync(LastReports, _runtime.Time, CancellationToken.None).StayQuietly();
+        await _timer.DisposeAsync().Stay();
         _disposal.Dispose();
     }
 
@@ -147,7 +146,7 @@ internal sealed class Sender : IAsyncDisposable
     {
         while (!_disposal.IsCancellationRequested)
         {
-            await _records.Signal.WaitAsync().ConfigureAwait(false);
+            await _records.Signal.WaitAsync().Stay();
             _records.Signal.Clear();
             try
             {
@@ -161,7 +160,7 @@ internal sealed class Sender : IAsyncDisposable
 #pragma warning restore CA1031
             {
                 _log.SendingFailed(failure);
-                await Task.Delay(FailurePause, _runtime.Time, _disposal.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(FailurePause, _runtime.Time, _disposal.Token).StayQuietly();
                 _records.Signal.Set();
             }
         }

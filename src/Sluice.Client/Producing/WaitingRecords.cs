@@ -28,11 +28,11 @@ internal sealed class WaitingRecords
     /// <param name="append">Appends the record. It gets a task that ends when all earlier records were appended or given up.</param>
     public async Task RunAsync(string topic, Func<Task, Task> append)
     {
-        var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var own = new Promise();
         Task earlier = Add(topic, own.Task);
         try
         {
-            await append(earlier).ConfigureAwait(false);
+            await append(earlier).Stay();
         }
         finally
         {
@@ -52,14 +52,14 @@ internal sealed class WaitingRecords
     }
 
     /// <summary>A record that is given up early must not let those behind it pass those before it.</summary>
-    private async Task EndAsync(string topic, Task earlier, TaskCompletionSource own)
+    private async Task EndAsync(string topic, Task earlier, Promise own)
     {
-        await earlier.ConfigureAwait(false);
+        await earlier.Stay();
         lock (_lock)
         {
             if (_last.GetValueOrDefault(topic) == own.Task) _last.Remove(topic);
             _count = _last.Count;
         }
-        own.SetResult();
+        own.TrySetResult();
     }
 }

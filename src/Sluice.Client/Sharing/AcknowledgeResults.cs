@@ -5,11 +5,10 @@ namespace Sluice.Sharing;
 /// <summary>Tells the application what has become of its acknowledgements.</summary>
 internal sealed class AcknowledgeResults(ILogger log, Action<IReadOnlyList<AcknowledgeResult>>? callback)
 {
+    private readonly Lock _calling = new();
     private ConsumeException? _failure; // the first since the last flush
 
-    private SemaphoreSlim Turn { get; } = new(1, 1);
-
-    public async Task ReportAsync(List<Acknowledgement> done)
+    public async Task ReportAsync(List<Acknowledgement> done, SpareThreads spares)
     {
         if (done.Find(static one => one is { IsOfApplication: true, Error: not null }) is { Error: { } error } failed)
         {
@@ -18,25 +17,25 @@ internal sealed class AcknowledgeResults(ILogger log, Action<IReadOnlyList<Ackno
             Interlocked.CompareExchange(ref _failure, new ConsumeException(error) { Position = position }, null);
         }
         if (callback is null || !done.Exists(static one => one.IsOfApplication)) return;
-        await Turn.WaitAsync().ConfigureAwait(false);
+        AcknowledgeResult[] results =
+        [
+            .. from one in done
+               where one.IsOfApplication
+               select new AcknowledgeResult(one.Partition.Name, one.FirstOffset, one.LastOffset, one.Type, one.Error),
+        ];
         try
         {
-            callback(
-            [
-                .. from one in done
-                   where one.IsOfApplication
-                   select new AcknowledgeResult(one.Partition.Name, one.FirstOffset, one.LastOffset, one.Type, one.Error),
-            ]);
+            await spares.RunAsync(() =>
+            {
+                lock (_calling) callback(results);
+                return true;
+            }).Stay();
         }
 #pragma warning disable CA1031 // It is the application's exception.
         catch (Exception failure)
 #pragma warning restore CA1031
         {
             log.AcknowledgeCallbackFailed(failure);
-        }
-        finally
-        {
-            Turn.Release();
         }
     }
 

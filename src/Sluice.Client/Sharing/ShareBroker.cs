@@ -54,11 +54,11 @@ internal sealed class ShareBroker
             if ((ready.Count == 0 || !isConnected) && _fetcher.Turns?.Leave(_id) == true) _fetcher.Wake();
             ShareFetchPlan? plan = isConnected && ready.Count > 0 ? Plan(ready, now) : null;
             TimeSpan due = _unread.Where(_ => !_context.Inbox.IsAbandoned).Select(static one => one.RenewalDue).Append(Outbox.Due).Min();
-            if (plan is not null || due <= now) await RunRoundAsync(plan, isLast: false).ConfigureAwait(false);
-            else if (!isConnected && ready.Count > 0 && _context.Inbox.Wanted > 0) await ConnectAsync(closing).ConfigureAwait(false);
-            else await News.WaitAsync(FindPause(due, now), closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (plan is not null || due <= now) await RunRoundAsync(plan, isLast: false).Stay();
+            else if (!isConnected && ready.Count > 0 && _context.Inbox.Wanted > 0) await ConnectAsync(closing).Stay();
+            else await News.WaitAsync(FindPause(due, now), closing).StayQuietly();
         }
-        await RunRoundAsync(null, isLast: true).ConfigureAwait(false);
+        await RunRoundAsync(null, isLast: true).Stay();
     }
 
     private TimeSpan RefusedUntil(SharedPartition partition) => _refusals.GetValueOrDefault(partition).Until;
@@ -80,7 +80,7 @@ internal sealed class ShareBroker
     {
         try
         {
-            _session = new ShareSession(_context, await _fetcher.ConnectAsync(_id, closing).ConfigureAwait(false));
+            _session = new ShareSession(_context, await _fetcher.ConnectAsync(_id, closing).Stay());
         }
 #pragma warning disable CA1031 // The application gets what it must know.
         catch (Exception failure)
@@ -102,14 +102,14 @@ internal sealed class ShareBroker
         // Renewals have a request of their own, because a group can forbid them, and an error counts for the whole partition.
         List<Acknowledgement> renewals = all.FindAll(static one => one is { Error: null, Type: AcknowledgeType.Renew });
         List<Acknowledgement> acks = all.FindAll(static one => one is { Error: null, Type: not AcknowledgeType.Renew });
-        if (renewals.Count > 0) await TryAsync(RenewAsync(renewals), renewals).ConfigureAwait(false);
+        if (renewals.Count > 0) await TryAsync(RenewAsync(renewals), renewals).Stay();
         bool ridesOnFetch = plan is not null && !isAwaited && acks.Count > 0 && acks.All(one => plan.Partitions.Contains(one.Partition));
-        if (ridesOnFetch) await TryAsync(FetchAsync(plan!, acks), acks).ConfigureAwait(false);
+        if (ridesOnFetch) await TryAsync(FetchAsync(plan!, acks), acks).Stay();
         else if (acks.Count > 0 || (isLast && _session is { IsOpen: true, HasBegun: true }))
-            await TryAsync(_session!.AcknowledgeAsync(acks, isLast), acks).ConfigureAwait(false);
-        await _context.Results.ReportAsync(all).ConfigureAwait(false);
+            await TryAsync(_session!.AcknowledgeAsync(acks, isLast), acks).Stay();
+        await _context.Results.ReportAsync(all, _context.Runtime.Thread.Spares).Stay();
         Outbox.OnDone();
-        if (plan is not null && !ridesOnFetch && _session!.IsOpen) await TryAsync(FetchAsync(plan, []), []).ConfigureAwait(false);
+        if (plan is not null && !ridesOnFetch && _session!.IsOpen) await TryAsync(FetchAsync(plan, []), []).Stay();
     }
 
     private static void FailImpossible(List<Acknowledgement> sorted)
@@ -129,7 +129,7 @@ internal sealed class ShareBroker
     {
         try
         {
-            await request.ConfigureAwait(false);
+            await request.Stay();
             _failures = 0;
         }
 #pragma warning disable CA1031 // The application gets what it must know.
@@ -154,7 +154,7 @@ internal sealed class ShareBroker
     private async Task RenewAsync(List<Acknowledgement> renewals)
     {
         TimeSpan sentAt = _context.Now;
-        await _session!.AcknowledgeAsync(renewals, isLast: false).ConfigureAwait(false);
+        await _session!.AcknowledgeAsync(renewals, isLast: false).Stay();
         foreach (Acknowledgement one in renewals.Where(static one => one.Error is null))
             one.Origin.OnRenewed(one, sentAt, _context.Now, LockDuration);
     }
@@ -165,7 +165,7 @@ internal sealed class ShareBroker
         // Acknowledgements can't pass a fetch that waits. So it waits only about as long as the application has been working.
         TimeSpan working = Durations.Min(Durations.Max(sentAt - _lastRecords, ShortestWait), LockDuration / 8);
         if (_session!.Unacknowledged > 0 && working < plan.Wait) plan = plan with { Wait = working };
-        ShareFetchResponse response = await _session.FetchAsync(plan, acks).ConfigureAwait(false);
+        ShareFetchResponse response = await _session.FetchAsync(plan, acks).Stay();
         TimeSpan now = _context.Now;
         _notBefore = now + Durations.Min(TimeSpan.FromMilliseconds(response.ThrottleTimeMs), _context.Settings.RequestTimeout);
         List<Acquisition> arrived = Read(plan, response, out int bytes);

@@ -72,7 +72,7 @@ internal sealed class ShareConsumer<TKey, TValue> : IShareConsumer<TKey, TValue>
         BeginReading();
         try
         {
-            await _loop.MoveNextAsync(maxRecords, maxRecords, timeout, cancellationToken).ConfigureAwait(false);
+            await _loop.MoveNextAsync(maxRecords, maxRecords, timeout, cancellationToken).Stay();
             return [.. _loop.Current];
         }
         finally
@@ -84,7 +84,7 @@ internal sealed class ShareConsumer<TKey, TValue> : IShareConsumer<TKey, TValue>
     public async Task FlushAcksAsync(CancellationToken cancellationToken = default)
     {
         ObjectDisposedException.ThrowIf(_core.IsClosed, this);
-        await _core.Fetcher.FlushAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _core.Fetcher.FlushAsync().WaitAsync(cancellationToken).Stay();
         _context.Results.ThrowIfFailed();
     }
 
@@ -99,7 +99,7 @@ internal sealed class ShareConsumer<TKey, TValue> : IShareConsumer<TKey, TValue>
         try
         {
             int toFetch = _context.Settings.MaxPollRecords;
-            while (await _loop.MoveNextAsync(maxRecords, toFetch, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false))
+            while (await _loop.MoveNextAsync(maxRecords, toFetch, Timeout.InfiniteTimeSpan, cancellationToken).Stay())
                 yield return select(_loop.Current);
         }
         finally

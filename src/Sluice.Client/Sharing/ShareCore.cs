@@ -8,7 +8,7 @@ internal sealed class ShareCore : IOpenClient
 {
     private readonly ShareContext _context;
     private readonly CancellationTokenSource _closing = new();
-    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Promise _closed = new();
     private readonly Lock _lock = new(); // for the next two
     private Task? _running;
     private volatile bool _isClosed;
@@ -41,11 +41,11 @@ internal sealed class ShareCore : IOpenClient
             {
                 if (_isClosed) return;
                 CancellationToken closing = _closing.Token;
-                _running ??= Task.Run(() => Task.WhenAll(Fetcher.RunAsync(closing), Membership.RunAsync(closing)), CancellationToken.None);
+                _running ??= _context.Runtime.Thread.RunAsync(() => Task.WhenAll(Fetcher.RunAsync(closing), Membership.RunAsync(closing)));
             }
             Membership.OnWaiting();
             Fetcher.Wake();
-            await _context.Inbox.News.WaitAsync(limit, cancellationToken).ConfigureAwait(false);
+            await _context.Inbox.News.WaitAsync(limit, cancellationToken).Stay();
         }
         finally
         {
@@ -63,16 +63,15 @@ internal sealed class ShareCore : IOpenClient
             _isClosed = true;
         }
         _context.Inbox.News.Set();
-        await _closing.CancelAsync().ConfigureAwait(false);
+        _closing.CancelWithoutPool();
         Task running = _running ?? Task.CompletedTask;
-        await running.WaitAsync(_context.Settings.RequestTimeout, _context.Runtime.Time, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await Fetcher.DisposeAsync().ConfigureAwait(false);
-        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await Membership.LeaveAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await Membership.DisposeAsync().ConfigureAwait(false);
+        await running.WaitAsync(_context.Settings.RequestTimeout, _context.Runtime.Time, cancellationToken).StayQuietly();
+        await Fetcher.DisposeAsync().Stay();
+        await running.StayQuietly();
+        await Membership.LeaveAsync(cancellationToken).StayQuietly();
+        await Membership.DisposeAsync().Stay();
         Metadata.Dispose();
         _closing.Dispose();
-        _closed.SetResult();
+        _closed.TrySetResult();
     }
 }

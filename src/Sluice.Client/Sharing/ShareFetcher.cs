@@ -40,8 +40,8 @@ internal sealed class ShareFetcher(ShareContext context, ClusterMetadata metadat
 
     public async Task<BrokerConnection> ConnectAsync(int broker, CancellationToken cancellationToken)
     {
-        BrokerAddress address = await metadata.FindBrokerAsync(broker, cancellationToken).ConfigureAwait(false);
-        return await _connections.GetAsync(address, cancellationToken).ConfigureAwait(false);
+        BrokerAddress address = await metadata.FindBrokerAsync(broker, cancellationToken).Stay();
+        return await _connections.GetAsync(address, cancellationToken).Stay();
     }
 
     /// <summary>Runs until the consumer closes and all sessions have ended.</summary>
@@ -52,13 +52,13 @@ internal sealed class ShareFetcher(ShareContext context, ClusterMetadata metadat
         {
             _doubts.Clear();
             Task refresh = _assignment.Length == 0 ? Task.CompletedTask : metadata.RefreshAsync(Assignment.Select(static one => one.Topic));
-            await refresh.WaitAsync(closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await refresh.WaitAsync(closing).StayQuietly();
             failures = TryDistribute(closing) && refresh.IsCompletedSuccessfully ? 0 : failures + 1;
             TimeSpan pause = failures > 0 ? context.Settings.Retry.After(failures) : context.Settings.MetadataMaxAge;
             if (_assignment.Length == 0) pause = Timeout.InfiniteTimeSpan;
-            await _doubts.WaitAsync(pause, closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _doubts.WaitAsync(pause, closing).StayQuietly();
         }
-        await Task.WhenAll(_loops).ConfigureAwait(false);
+        await Task.WhenAll(_loops).Stay();
     }
 
     /// <summary>Closes the connections, which also ends the requests that are under way.</summary>

@@ -67,8 +67,8 @@ internal sealed class ShareMembership : IAsyncDisposable
                 _isResting = _context.Inbox.IsAbandoned;
                 if (_isResting && HasJoined) _context.Log.StoppedAsking(_context.GroupId, _context.Settings.MaxPollInterval.TotalSeconds);
                 // The consumer may be the only one with a partition, so it must not stay if nobody takes its records.
-                if (_isResting) await LeaveAsync(closing).ConfigureAwait(false);
-                else pause = await BeatAsync(_subscription!, closing).ConfigureAwait(false);
+                if (_isResting) await LeaveAsync(closing).Stay();
+                else pause = await BeatAsync(_subscription!, closing).Stay();
                 failures = 0;
             }
 #pragma warning disable CA1031 // The application gets it.
@@ -78,7 +78,7 @@ internal sealed class ShareMembership : IAsyncDisposable
                 if (!closing.IsCancellationRequested) _context.Inbox.Fail(failure);
                 pause = _context.Settings.Retry.After(++failures);
             }
-            await _news.WaitAsync(pause, closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _news.WaitAsync(pause, closing).StayQuietly();
         }
     }
 
@@ -89,8 +89,7 @@ internal sealed class ShareMembership : IAsyncDisposable
         _fetcher.Assign([]);
         try
         {
-            await _coordinator.RequestAsync(CreateRequest(LeavingEpoch, null), _context.Settings.RetryBackoffMax, cancellationToken)
-                .ConfigureAwait(false);
+            await _coordinator.RequestAsync(CreateRequest(LeavingEpoch, null), _context.Settings.RetryBackoffMax, cancellationToken).Stay();
             _context.Log.Left(_context.GroupId);
         }
         catch (KafkaException failure)
@@ -106,12 +105,12 @@ internal sealed class ShareMembership : IAsyncDisposable
     {
         if (!ReferenceEquals(subscription, _known))
         {
-            await _topics.FindAsync(subscription, closing).ConfigureAwait(false);
+            await _topics.FindAsync(subscription, closing).Stay();
             (_known, _beats) = (subscription, 0);
         }
         _mayBeKnown = true;
         ShareGroupHeartbeatResponse response = await _coordinator
-            .RequestAsync(CreateRequest(_epoch, [.. subscription.Topics]), Timeout.InfiniteTimeSpan, closing).ConfigureAwait(false);
+            .RequestAsync(CreateRequest(_epoch, [.. subscription.Topics]), Timeout.InfiniteTimeSpan, closing).Stay();
         var error = (ErrorCode)response.ErrorCode;
         if (error is ErrorCode.FencedMemberEpoch or ErrorCode.UnknownMemberId || (error == ErrorCode.GroupIdNotFound && HasJoined))
         {
@@ -129,7 +128,7 @@ internal sealed class ShareMembership : IAsyncDisposable
         _assignment = response.Assignment?.TopicPartitions ?? _assignment;
         WarnIfUnassigned();
         IReadOnlyDictionary<Uuid, string> names = await _topics
-            .FindNamesAsync([.. _assignment.Select(static one => one.TopicId)], wantsInternal: true, closing).ConfigureAwait(false);
+            .FindNamesAsync([.. _assignment.Select(static one => one.TopicId)], wantsInternal: true, closing).Stay();
         _fetcher.Assign(
         [
             .. _assignment.Where(topic => names.TryGetValue(topic.TopicId, out string? name) && subscription.Topics.Contains(name))

@@ -11,8 +11,8 @@ internal sealed class ShareOutbox(ClientRuntime runtime, Action wake)
     private readonly Lock _lock = new(); // for everything below
     private readonly List<Acquisition> _marked = [];
     private TimeSpan _due = TimeSpan.MaxValue;
-    private TaskCompletionSource? _flush; // for what is marked
-    private TaskCompletionSource? _underWay;
+    private Promise? _flush; // for what is marked
+    private Promise? _underWay;
     private bool _isClosed;
 
     /// <summary>When the acknowledgements must be sent, even without a fetch.</summary>
@@ -66,5 +66,5 @@ internal sealed class ShareOutbox(ClientRuntime runtime, Action wake)
         lock (_lock) _underWay?.TrySetResult();
     }
 
-    private static TaskCompletionSource CreateWait() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static Promise CreateWait() => new();
 }

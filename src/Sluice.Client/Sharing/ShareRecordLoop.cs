@@ -41,15 +41,14 @@ internal sealed class ShareRecordLoop<TKey, TValue>(ShareContext context, ShareC
             catch (NotReadyException missing)
             {
                 if (Current.Count > 0) return true;
-                await missing.PrepareAsync(cancellationToken).ConfigureAwait(false);
+                await missing.PrepareAsync(cancellationToken).Stay();
                 continue;
             }
             if (Current.Count > 0) return true;
             context.Inbox.ThrowIfFailed();
             double leftMs = timeout == Timeout.InfiniteTimeSpan ? int.MaxValue : Math.Ceiling((timeout - (now - start)).TotalMilliseconds);
             if (hasWaited && leftMs <= 0) break;
-            await core.WaitAsync(toFetch, TimeSpan.FromMilliseconds(Math.Clamp(leftMs, 0, int.MaxValue)), cancellationToken)
-                .ConfigureAwait(false);
+            await core.WaitAsync(toFetch, TimeSpan.FromMilliseconds(Math.Clamp(leftMs, 0, int.MaxValue)), cancellationToken).Stay();
             hasWaited = true;
         }
         return false;

@@ -33,7 +33,7 @@ internal sealed class ShareSession(ShareContext context, BrokerConnection connec
             throw ShareErrors.Refused(context.GroupId, ErrorCode.UnsupportedVersion, "The broker lacks share.acquire.mode=record_limit.");
         ShareFetchResponse response = await connection.RequestAsync<ShareFetchResponse>(
             ApiKey.ShareFetch, CreateFetch(plan, acks), context.Settings.ClientId, context.Settings.RequestTimeout + plan.Wait, default)
-            .ConfigureAwait(false);
+            .Stay();
         OnResponse(response.ErrorCode, response.ErrorMessage, response.AcquisitionLockTimeoutMs);
         _partitions = plan.Partitions;
         NoteResults(
@@ -69,7 +69,7 @@ internal sealed class ShareSession(ShareContext context, BrokerConnection connec
             }
         }
         ShareAcknowledgeResponse response = await connection.RequestAsync<ShareAcknowledgeResponse>(
-            ApiKey.ShareAcknowledge, request, context.Settings.ClientId, context.Settings.RequestTimeout, default).ConfigureAwait(false);
+            ApiKey.ShareAcknowledge, request, context.Settings.ClientId, context.Settings.RequestTimeout, default).Stay();
         OnResponse(response.ErrorCode, response.ErrorMessage, response.AcquisitionLockTimeoutMs);
         NoteResults(
             acks,

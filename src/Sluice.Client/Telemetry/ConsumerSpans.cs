@@ -84,7 +84,8 @@ internal sealed class ConsumerSpans(ConsumerSettings settings, ClientRuntime run
     {
         DateTimeOffset start = runtime.Time.GetUtcNow();
         // The caller may have a lock, with which the application's callbacks must not run.
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        if (LoopContext.Home is not null) await runtime.Thread.Yield();
+        else await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         string? topic = positions.Select(static one => one.Topic).Distinct().ToArray() is [string only] ? only : null;
         using Activity? span = !runtime.Tracing.Accepts("commit", topic) ? null : _activities.StartActivity(
             topic is null ? "commit" : $"commit {topic}", ActivityKind.Client, default(ActivityContext),
@@ -92,7 +93,7 @@ internal sealed class ConsumerSpans(ConsumerSettings settings, ClientRuntime run
         span?.Locate(metadata.View).Enrich(runtime.Tracing);
         try
         {
-            await commit.ConfigureAwait(false);
+            await commit.Stay();
         }
         catch (Exception failure)
         {

@@ -36,7 +36,7 @@ internal sealed class ProducerSpans(ClientRuntime runtime, ClusterMetadata metad
         using Activity started = Start(span, in record);
         try
         {
-            DeliveryResult result = await producer.SendAsync(AddContext(in record, span), cancellationToken).ConfigureAwait(false);
+            DeliveryResult result = await producer.SendAsync(AddContext(in record, span), cancellationToken).Stay();
             span.SetTag(SemanticNames.Partition, result.Partition.ToString(CultureInfo.InvariantCulture));
             if (!result.Offset.IsSpecial) span.SetTag(SemanticNames.Offset, result.Offset.Value);
             span.Locate(metadata.View, record.Topic, result.Partition);

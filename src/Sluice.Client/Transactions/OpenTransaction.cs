@@ -16,7 +16,7 @@ internal sealed class OpenTransaction(ProducerIdentity identity, bool isVersion2
 
     private static readonly object Commit = new();
 
-    private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Promise _idle = new();
     private object? _decision; // null, Commit, or the exception that is the reason for the abort
     private int _calls; // that are under way, with ClosedFlag
 
@@ -77,7 +77,7 @@ internal sealed class OpenTransaction(ProducerIdentity identity, bool isVersion2
     public bool Fail(Exception cause)
     {
         if (Interlocked.CompareExchange(ref _decision, cause, null) is { } earlier) return earlier != Commit;
-        Failing.CancelAsync().Ignore();
+        Failing.CancelWithoutPool();
         signal.Set();
         return true;
     }

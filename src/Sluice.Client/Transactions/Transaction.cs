@@ -18,8 +18,7 @@ internal sealed class Transaction<TKey, TValue>(
     {
         DeliveryResult result = default;
         await AddAsync(
-            record, async (one, failed) => result = await producer.ProduceAsync(one, failed).ConfigureAwait(false), cancellationToken)
-            .ConfigureAwait(false);
+            record, async (one, failed) => result = await producer.ProduceAsync(one, failed).Stay(), cancellationToken).Stay();
         return result;
     }
 
@@ -47,7 +46,7 @@ internal sealed class Transaction<TKey, TValue>(
     public async Task AbortAsync(CancellationToken cancellationToken = default)
     {
         ThrowIfLent();
-        if (!await session.TryAbortAsync(transaction, cancellationToken).ConfigureAwait(false))
+        if (!await session.TryAbortAsync(transaction, cancellationToken).Stay())
             throw new InvalidOperationException("The transaction can't be aborted, because its commit was requested.");
     }
 
@@ -75,7 +74,7 @@ internal sealed class Transaction<TKey, TValue>(
         {
             ValueTask adding = add(argument, transaction.Failed);
             CancellationToken waiting = adding.IsCompleted ? default : cancellationToken;
-            using (transaction.FailOn(waiting)) await adding.ConfigureAwait(false);
+            using (transaction.FailOn(waiting)) await adding.Stay();
             waiting.ThrowIfCancellationRequested(); // a record that is under way is delivered although the transaction has failed
         }
         catch (Exception failure) when (failure is KafkaException or OperationCanceledException)

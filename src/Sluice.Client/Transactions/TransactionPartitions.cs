@@ -36,7 +36,7 @@ internal sealed class TransactionPartitions(OpenTransaction transaction, Transac
         TakeResponse();
         if (_wanted.Count == 0) return;
         (_requested, _isAdding) = ([.. _wanted], true);
-        Adding = Task.Run(AddAsync);
+        Adding = requests.Thread.RunAsync(AddAsync);
     }
 
     private void TakeResponse()
@@ -51,7 +51,7 @@ internal sealed class TransactionPartitions(OpenTransaction transaction, Transac
     {
         try
         {
-            await requests.AddPartitionsAsync(transaction, _requested).ConfigureAwait(false);
+            await requests.AddPartitionsAsync(transaction, _requested).Stay();
             _isAdding = false;
             signal.Set();
         }

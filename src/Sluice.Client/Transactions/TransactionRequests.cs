@@ -28,6 +28,8 @@ internal sealed class TransactionRequests(
     private readonly GroupCoordinator _coordinator = new(runtime, metadata, shared, settings.TransactionalId!) { IsOfTransactions = true };
     private readonly Dictionary<string, GroupCoordinator> _groups = [];
 
+    public ClientThread Thread => runtime.Thread;
+
     /// <summary>True if the brokers can give a new epoch without fencing a successor of this producer (KIP-360).</summary>
     public bool CanRenew { get; private set; }
 
@@ -35,7 +37,7 @@ internal sealed class TransactionRequests(
     {
         var request = new GroupRequest<ApiVersionsResponse>(
             ApiKey.ApiVersions, static _ => ConnectionOpener.CreateVersionsRequest(), static one => (ErrorCode)one.ErrorCode);
-        ApiVersionsResponse response = await SendAsync(_coordinator, request, null, cancellationToken).ConfigureAwait(false);
+        ApiVersionsResponse response = await SendAsync(_coordinator, request, null, cancellationToken).Stay();
         return response.FinalizedFeatures.Exists(static one => one is { Name: "transaction.version", MaxVersionLevel: >= 2 });
     }
 
@@ -46,7 +48,7 @@ internal sealed class TransactionRequests(
         {
             HighestVersion = LastInitVersion,
         };
-        InitProducerIdResponse response = await SendAsync(_coordinator, request, null, cancellationToken).ConfigureAwait(false);
+        InitProducerIdResponse response = await SendAsync(_coordinator, request, null, cancellationToken).Stay();
         return new(response.ProducerId, response.ProducerEpoch, IsTransactional: true);
 
         InitProducerIdRequest Create(short version)
@@ -82,10 +84,10 @@ internal sealed class TransactionRequests(
     /// <summary>Adds offsets to a transaction. Only one call may be under way.</summary>
     public async Task SendOffsetsAsync(OpenTransaction transaction, TopicPartitionOffset[] offsets, ConsumerGroupMetadata member)
     {
-        if (!transaction.IsVersion2) await AddGroupAsync(transaction, member.GroupId).ConfigureAwait(false);
+        if (!transaction.IsVersion2) await AddGroupAsync(transaction, member.GroupId).Stay();
         if (!_groups.TryGetValue(member.GroupId, out GroupCoordinator? group))
         {
-            if (_groups.Count == MaxGroups) await ForgetGroupsAsync().ConfigureAwait(false);
+            if (_groups.Count == MaxGroups) await ForgetGroupsAsync().Stay();
             _groups[member.GroupId] = group = new GroupCoordinator(runtime, metadata, shared, member.GroupId);
         }
         var request = new GroupRequest<TxnOffsetCommitResponse>(
@@ -93,7 +95,7 @@ internal sealed class TransactionRequests(
             version => CreateOffsetCommit(transaction.Identity, offsets, member, version),
             static response => FindCause(from topic in response.Topics from one in topic.Partitions select one.ErrorCode))
         { HighestVersion = FindHighestVersion(transaction) };
-        await SendAsync(group, request, transaction, transaction.Failed).ConfigureAwait(false);
+        await SendAsync(group, request, transaction, transaction.Failed).Stay();
     }
 
     /// <summary>Commits or aborts, and returns the identity for the next transaction.</summary>
@@ -105,14 +107,14 @@ internal sealed class TransactionRequests(
             _ => new EndTxnRequest { TransactionalId = _id, ProducerId = used.Id, ProducerEpoch = used.Epoch, Committed = commits },
             static one => (ErrorCode)one.ErrorCode)
         { HighestVersion = FindHighestVersion(transaction) };
-        EndTxnResponse response = await SendAsync(_coordinator, request, transaction, cancellationToken).ConfigureAwait(false);
+        EndTxnResponse response = await SendAsync(_coordinator, request, transaction, cancellationToken).Stay();
         return response.ProducerId < 0 ? used : used with { Id = response.ProducerId, Epoch = response.ProducerEpoch };
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _coordinator.DisposeAsync().ConfigureAwait(false);
-        await ForgetGroupsAsync().ConfigureAwait(false);
+        await _coordinator.DisposeAsync().Stay();
+        await ForgetGroupsAsync().Stay();
     }
 
     /// <summary>It is the same for EndTxn and TxnOffsetCommit.</summary>
@@ -163,7 +165,7 @@ internal sealed class TransactionRequests(
 
     private async Task ForgetGroupsAsync()
     {
-        foreach (GroupCoordinator group in _groups.Values) await group.DisposeAsync().ConfigureAwait(false);
+        foreach (GroupCoordinator group in _groups.Values) await group.DisposeAsync().Stay();
         _groups.Clear();
     }
 
@@ -177,7 +179,7 @@ internal sealed class TransactionRequests(
             ErrorCode? code = null;
             try
             {
-                TResponse response = await to.SendAsync(request, cancellationToken).ConfigureAwait(false);
+                TResponse response = await to.SendAsync(request, cancellationToken).Stay();
                 code = request.FindError(response);
                 if (code == ErrorCode.None) return response;
                 if (code != ErrorCode.ConcurrentTransactions || runtime.Uptime >= deadline)
@@ -194,7 +196,7 @@ internal sealed class TransactionRequests(
                     transaction?.Doubts.TryAdd(request.Key, true);
             }
             Backoff backoff = code == ErrorCode.ConcurrentTransactions ? new(FirstPauseForMarkers, settings.Retry.Limit) : settings.Retry;
-            await Task.Delay(backoff.After(failures), runtime.Time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(backoff.After(failures), runtime.Time, cancellationToken).Stay();
         }
     }
 }

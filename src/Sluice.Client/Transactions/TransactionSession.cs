@@ -14,8 +14,8 @@ internal sealed class TransactionSession(
 {
     private readonly TransactionRequests _requests = new(settings, runtime, metadata, sender.Connections);
     private readonly CancellationTokenSource _disposal = new();
-    private readonly SemaphoreSlim _offsetsTurn = new(1, 1);
-    private readonly SemaphoreSlim _turn = new(1, 1); // for everything below
+    private readonly Turn _offsetsTurn = new();
+    private readonly Turn _turn = new(); // for everything below
     private volatile TransactionPartitions? _current;
     private ProducerIdentity _identity = ProducerIdentity.None;
     private KafkaException? _fatal;
@@ -33,11 +33,11 @@ internal sealed class TransactionSession(
         await RunInTurnAsync(
             async token =>
             {
-                await PrepareAsync(token).ConfigureAwait(false);
+                await PrepareAsync(token).Stay();
                 begun = new OpenTransaction(_identity, _isVersion2, signal);
                 sender.Begin(_current = new TransactionPartitions(begun, _requests, signal));
             },
-            cancellationToken).ConfigureAwait(false);
+            cancellationToken).Stay();
         return begun!;
     }
 
@@ -45,7 +45,7 @@ internal sealed class TransactionSession(
     public async Task SendOffsetsAsync(
         OpenTransaction transaction, TopicPartitionOffset[] offsets, Func<ConsumerGroupMetadata> findMember, Action? onCommitted)
     {
-        await _offsetsTurn.WaitAsync(transaction.Failed).ConfigureAwait(false);
+        await _offsetsTurn.WaitAsync(transaction.Failed).Stay();
         try
         {
             if (transaction.Doubts.ContainsKey(ApiKey.TxnOffsetCommit)) throw TransactionErrors.OffsetsInDoubt();
@@ -56,7 +56,7 @@ internal sealed class TransactionSession(
                 transaction.HasBegun = true;
                 try
                 {
-                    await _requests.SendOffsetsAsync(transaction, offsets, member).ConfigureAwait(false);
+                    await _requests.SendOffsetsAsync(transaction, offsets, member).Stay();
                     return;
                 }
                 catch (KafkaException refusal) when (TransactionErrors.ConcernsRebalance(refusal.Error.Code))
@@ -75,7 +75,7 @@ internal sealed class TransactionSession(
     {
         try
         {
-            await EndAsync(transaction, cancellationToken).ConfigureAwait(false);
+            await EndAsync(transaction, cancellationToken).Stay();
         }
         catch (Exception failure) when (failure is not TransactionOutcomeUnknownException)
         {
@@ -90,7 +90,7 @@ internal sealed class TransactionSession(
     public async Task<bool> TryAbortAsync(OpenTransaction transaction, CancellationToken cancellationToken)
     {
         if (!transaction.Fail(new OperationCanceledException("The application has not committed it."))) return false;
-        await EndAsync(transaction, cancellationToken).ConfigureAwait(false);
+        await EndAsync(transaction, cancellationToken).Stay();
         return true;
     }
 
@@ -100,7 +100,7 @@ internal sealed class TransactionSession(
         if (transaction.HasEnded) return;
         using var limit = new CancellationTokenSource(settings.RequestTimeout, runtime.Time);
         Task aborting = TryAbortAsync(transaction, limit.Token);
-        await aborting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await aborting.StayQuietly();
     }
 
     public ValueTask DisposeAsync() => new(CloseAsync(CancellationToken.None));
@@ -108,12 +108,12 @@ internal sealed class TransactionSession(
     public async Task CloseAsync(CancellationToken cancellationToken)
     {
         if (_current is { } current)
-            await AbandonAsync(current.Transaction).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _disposal.CancelAsync().ConfigureAwait(false);
-        await _turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+            await AbandonAsync(current.Transaction).WaitAsync(cancellationToken).StayQuietly();
+        _disposal.CancelWithoutPool();
+        await _turn.WaitAsync(CancellationToken.None).Stay();
         _current?.Transaction.Fail(new ObjectDisposedException(typeof(IProducer<,>).Name)); // it may have begun meanwhile
-        await _offsetsTurn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
-        await _requests.DisposeAsync().ConfigureAwait(false);
+        await _offsetsTurn.WaitAsync(CancellationToken.None).Stay();
+        await _requests.DisposeAsync().Stay();
     }
 
     private Task EndAsync(OpenTransaction transaction, CancellationToken cancellationToken)
@@ -128,10 +128,10 @@ internal sealed class TransactionSession(
         bool hasTurn = false;
         try
         {
-            await _turn.WaitAsync(either.Token).ConfigureAwait(false);
+            await _turn.WaitAsync(either.Token).Stay();
             hasTurn = true;
             if (_fatal is not null) throw _fatal;
-            await work(either.Token).ConfigureAwait(false);
+            await work(either.Token).Stay();
         }
         catch (KafkaException failure) when (_fatal is null && TransactionErrors.IsFencing(failure.Error.Code))
         {
@@ -155,15 +155,15 @@ internal sealed class TransactionSession(
         {
             if (!last.IsClosed)
                 throw new InvalidOperationException("A producer has one transaction at a time. Commit or dispose the last one first.");
-            await SettleAsync(last, cancellationToken).ConfigureAwait(false);
+            await SettleAsync(last, cancellationToken).Stay();
         }
         if (_versionCheckedAt is null || runtime.Uptime - _versionCheckedAt >= settings.MetadataMaxAge)
         {
-            bool isVersion2 = await _requests.HasVersion2Async(cancellationToken).ConfigureAwait(false);
+            bool isVersion2 = await _requests.HasVersion2Async(cancellationToken).Stay();
             _needsEpoch |= isVersion2 != _isVersion2;
             (_isVersion2, _versionCheckedAt) = (isVersion2, runtime.Uptime);
         }
-        if (_needsEpoch) _identity = await _requests.InitAsync(_identity, cancellationToken).ConfigureAwait(false);
+        if (_needsEpoch) _identity = await _requests.InitAsync(_identity, cancellationToken).Stay();
         _needsEpoch = false;
     }
 
@@ -171,14 +171,14 @@ internal sealed class TransactionSession(
     private async Task SettleAsync(OpenTransaction transaction, CancellationToken cancellationToken)
     {
         if (transaction.HasEnded) return;
-        await transaction.Close().WaitAsync(cancellationToken).ConfigureAwait(false);
-        await sender.FlushAsync(cancellationToken).ConfigureAwait(false);
-        await _current!.Adding.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await transaction.Close().WaitAsync(cancellationToken).Stay();
+        await sender.FlushAsync(cancellationToken).Stay();
+        await _current!.Adding.WaitAsync(cancellationToken).Stay();
         cancellationToken.ThrowIfCancellationRequested();
         if (transaction.TryDecideCommit() && transaction.HasBegun)
-            await RequestCommitAsync(transaction, cancellationToken).ConfigureAwait(false);
+            await RequestCommitAsync(transaction, cancellationToken).Stay();
         if (transaction.Failure is null) transaction.OnCommitted?.Invoke();
-        else if (transaction.HasBegun) await RequestAbortAsync(transaction, cancellationToken).ConfigureAwait(false);
+        else if (transaction.HasBegun) await RequestAbortAsync(transaction, cancellationToken).Stay();
         if (_identity == transaction.Identity) _needsEpoch |= transaction.HasGap || (!transaction.Doubts.IsEmpty && _requests.CanRenew);
         transaction.HasEnded = true;
     }
@@ -187,7 +187,7 @@ internal sealed class TransactionSession(
     {
         try
         {
-            _identity = await _requests.EndAsync(transaction, commits: true, cancellationToken).ConfigureAwait(false);
+            _identity = await _requests.EndAsync(transaction, commits: true, cancellationToken).Stay();
         }
         catch (KafkaException refusal) when (!refusal.IsRetriable)
         {
@@ -203,7 +203,7 @@ internal sealed class TransactionSession(
     {
         try
         {
-            _identity = await _requests.EndAsync(transaction, commits: false, cancellationToken).ConfigureAwait(false);
+            _identity = await _requests.EndAsync(transaction, commits: false, cancellationToken).Stay();
         }
         catch (KafkaException refusal) when (refusal.Error.Code is ErrorCode.InvalidTxnState or ErrorCode.InvalidProducerIdMapping)
         {

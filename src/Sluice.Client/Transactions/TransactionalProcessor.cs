@@ -34,16 +34,15 @@ internal sealed class TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
         {
             string[] names = [.. topics];
             consumer.Subscribe(names);
-            await SettleAsync(cancellationToken).ConfigureAwait(false);
+            await SettleAsync(cancellationToken).Stay();
 
             // This throws for a topic that doesn't appear. The group would wait for it forever.
-            await Task.WhenAll(names.Select(name => consumer.Metadata.CountPartitionsAsync(name, cancellationToken).AsTask()))
-                .ConfigureAwait(false);
+            await Task.WhenAll(names.Select(name => consumer.Metadata.CountPartitionsAsync(name, cancellationToken).AsTask())).Stay();
             while (true)
             {
                 try
                 {
-                    await ProcessAsync(process, batches, cancellationToken).ConfigureAwait(false);
+                    await ProcessAsync(process, batches, cancellationToken).Stay();
                 }
                 catch (KafkaException failure)
                     when (failure is { IsRetriable: true } or TransactionOutcomeUnknownException { IsFatal: false })
@@ -53,7 +52,7 @@ internal sealed class TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
                     if (_slowBatches >= MaxTimeouts)
                         throw TransactionErrors.BatchTooSlow(producer.TransactionTimeout, _slowBatches, failure);
                     if (int.IsPow2(++_failures)) _log.ProcessingAgain(_failures, failure.Message);
-                    await Task.Delay(runtime.Settings.Retry.After(_failures), runtime.Time, cancellationToken).ConfigureAwait(false);
+                    await Task.Delay(runtime.Settings.Retry.After(_failures), runtime.Time, cancellationToken).Stay();
                 }
             }
         }
@@ -66,7 +65,7 @@ internal sealed class TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
     public async ValueTask DisposeAsync()
     {
         await using var closing = consumer.ConfigureAwait(false);
-        await producer.DisposeAsync().ConfigureAwait(false); // first, because the next owners of the partitions wait for the abort
+        await producer.DisposeAsync().Stay(); // first, because the next owners of the partitions wait for the abort
     }
 
     /// <summary>
@@ -75,8 +74,8 @@ internal sealed class TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
     /// </summary>
     private async Task SettleAsync(CancellationToken cancellationToken)
     {
-        Transaction<TOutKey, TOutValue> empty = await producer.BeginAsync(cancellationToken).ConfigureAwait(false);
-        await empty.DisposeAsync().ConfigureAwait(false);
+        Transaction<TOutKey, TOutValue> empty = await producer.BeginAsync(cancellationToken).Stay();
+        await empty.DisposeAsync().Stay();
     }
 
     private async Task ProcessAsync(
@@ -84,16 +83,16 @@ internal sealed class TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
         BatchOptions? batches,
         CancellationToken cancellationToken)
     {
-        await SettleAsync(cancellationToken).ConfigureAwait(false);
+        await SettleAsync(cancellationToken).Stay();
         await foreach (ConsumeBatch<TKey, TValue> batch in consumer.ConsumeBatchesAsync(batches, cancellationToken).ConfigureAwait(false))
         {
             using var span = consumer.StartProcessing(batch);
-            Transaction<TOutKey, TOutValue> transaction = await producer.BeginAsync(cancellationToken).ConfigureAwait(false);
+            Transaction<TOutKey, TOutValue> transaction = await producer.BeginAsync(cancellationToken).Stay();
             await using var aborting = transaction.ConfigureAwait(false);
             TimeSpan deadline = runtime.Uptime + producer.TransactionTimeout;
             try
             {
-                await process(batch, transaction.Lend(), cancellationToken).ConfigureAwait(false);
+                await process(batch, transaction.Lend(), cancellationToken).Stay();
             }
             finally
             {
@@ -103,8 +102,8 @@ internal sealed class TransactionalProcessor<TKey, TValue, TOutKey, TOutValue>(
             // A stop leaves the commit the time of one request.
             using var limit = new CancellationTokenSource(Timeout.InfiniteTimeSpan, runtime.Time);
             using var stopping = cancellationToken.Register(() => limit.CancelAfter(runtime.Settings.RequestTimeout));
-            await transaction.SendOffsetsAsync(batch, limit.Token).ConfigureAwait(false);
-            await transaction.CommitAsync(limit.Token).ConfigureAwait(false);
+            await transaction.SendOffsetsAsync(batch, limit.Token).Stay();
+            await transaction.CommitAsync(limit.Token).Stay();
             (_failures, _slowBatches) = (0, 0);
         }
     }

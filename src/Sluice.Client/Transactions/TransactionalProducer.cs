@@ -13,10 +13,10 @@ internal sealed class TransactionalProducer<TKey, TValue>(Producer<TKey, TValue>
     public IReadOnlyDictionary<string, double> GetMetrics() => producer.GetMetrics();
 
     public async ValueTask<ITransaction<TKey, TValue>> BeginTransactionAsync(CancellationToken cancellationToken = default) =>
-        await BeginAsync(cancellationToken).ConfigureAwait(false);
+        await BeginAsync(cancellationToken).Stay();
 
     public async Task<Transaction<TKey, TValue>> BeginAsync(CancellationToken cancellationToken) =>
-        new(producer, session, await session.BeginAsync(cancellationToken).ConfigureAwait(false));
+        new(producer, session, await session.BeginAsync(cancellationToken).Stay());
 
     public ValueTask<DeliveryResult> ProduceAsync(in ProducerRecord<TKey, TValue> record, CancellationToken cancellationToken = default) =>
         throw NeedsTransaction();

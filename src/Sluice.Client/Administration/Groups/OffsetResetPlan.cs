@@ -38,8 +38,8 @@ public sealed class OffsetResetPlan
         IEnumerable<TopicPartitionOffset> offsets =
             Changes.Select(static one => new TopicPartitionOffset(one.Partition.Topic, one.Partition.Partition, one.To));
         IReadOnlyList<AdminResult<TopicPartition>> results = _isShareGroup
-            ? await _admin.AlterShareGroupOffsetsAsync(Group, offsets, cancellationToken).ConfigureAwait(false)
-            : await _admin.AlterGroupOffsetsAsync(Group, offsets, cancellationToken).ConfigureAwait(false);
+            ? await _admin.AlterShareGroupOffsetsAsync(Group, offsets, cancellationToken).Stay()
+            : await _admin.AlterGroupOffsetsAsync(Group, offsets, cancellationToken).Stay();
         foreach (AdminResult<TopicPartition> result in results) result.EnsureSuccess();
     }
 }

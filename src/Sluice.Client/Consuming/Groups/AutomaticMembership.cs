@@ -21,7 +21,7 @@ internal sealed class AutomaticMembership : IGroupMembership
     {
         _group = group;
         _subscription = subscription;
-        _choosing = Task.Run(ChooseAsync);
+        _choosing = group.Runtime.Thread.RunAsync(ChooseAsync);
     }
 
     public ConsumerGroupMetadata Member => Chosen?.Member ?? new ConsumerGroupMetadata(_group.GroupId);
@@ -45,20 +45,20 @@ internal sealed class AutomaticMembership : IGroupMembership
 
     public async Task LeaveAsync(TimeSpan limit)
     {
-        await StopChoosingAsync().ConfigureAwait(false);
-        if (Chosen is { } chosen) await chosen.LeaveAsync(limit).ConfigureAwait(false);
+        await StopChoosingAsync().Stay();
+        if (Chosen is { } chosen) await chosen.LeaveAsync(limit).Stay();
     }
 
     public async ValueTask DisposeAsync()
     {
-        await StopChoosingAsync().ConfigureAwait(false);
-        if (Chosen is { } chosen) await chosen.DisposeAsync().ConfigureAwait(false);
+        await StopChoosingAsync().Stay();
+        if (Chosen is { } chosen) await chosen.DisposeAsync().Stay();
     }
 
     private async Task StopChoosingAsync()
     {
-        await _end.CancelAsync().ConfigureAwait(false);
-        await _choosing.ConfigureAwait(false);
+        _end.CancelWithoutPool();
+        await _choosing.Stay();
     }
 
     private async Task ChooseAsync()
@@ -66,7 +66,7 @@ internal sealed class AutomaticMembership : IGroupMembership
         string reason;
         try
         {
-            reason = await FindReasonForClassicAsync(_end.Token).ConfigureAwait(false);
+            reason = await FindReasonForClassicAsync(_end.Token).Stay();
         }
         catch (OperationCanceledException)
         {
@@ -82,8 +82,8 @@ internal sealed class AutomaticMembership : IGroupMembership
         if (!_group.Settings.Assignors.SequenceEqual(DefaultAssignors)) return "partition.assignment.strategy is set";
         ConsumerMembership newer;
         lock (_lock) _chosen = newer = new ConsumerMembership(_group, _subscription, mayBeRefused: true);
-        string refusal = await newer.Refusal.WaitAsync(cancellationToken).ConfigureAwait(false);
-        await newer.DisposeAsync().ConfigureAwait(false);
+        string refusal = await newer.Refusal.WaitAsync(cancellationToken).Stay();
+        await newer.DisposeAsync().Stay();
         return refusal;
     }
 }

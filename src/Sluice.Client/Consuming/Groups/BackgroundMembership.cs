@@ -43,11 +43,11 @@ internal abstract class BackgroundMembership : IGroupMembership
 
     public async Task LeaveAsync(TimeSpan limit)
     {
-        await StopAsync().ConfigureAwait(false);
+        await StopAsync().Stay();
         using var deadline = new CancellationTokenSource(limit, Group.Runtime.Time);
         try
         {
-            await LeaveAsync(deadline.Token).ConfigureAwait(false);
+            await LeaveAsync(deadline.Token).Stay();
         }
         catch (OperationCanceledException late)
         {
@@ -55,10 +55,10 @@ internal abstract class BackgroundMembership : IGroupMembership
         }
     }
 
-    public virtual async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
+    public virtual async ValueTask DisposeAsync() => await StopAsync().Stay();
 
     /// <summary>Starts the loop. The constructor of the derived class calls it when all is ready.</summary>
-    protected void Start() => _loop = Task.Run(RunAsync);
+    protected void Start() => _loop = Group.Runtime.Thread.RunAsync(RunAsync);
 
     /// <summary>Keeps the member in the group until the token is canceled. It may start in any state, also after a failure.</summary>
     protected abstract Task StayAsync(CancellationToken cancellationToken);
@@ -79,8 +79,8 @@ internal abstract class BackgroundMembership : IGroupMembership
     /// <summary>Leaves the group until the application subscribes to something.</summary>
     protected async Task WaitForSubscriptionAsync(CancellationToken cancellationToken)
     {
-        await LeaveAsync(cancellationToken).ConfigureAwait(false);
-        await News.WaitAsync(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
+        await LeaveAsync(cancellationToken).Stay();
+        await News.WaitAsync(Timeout.InfiniteTimeSpan, cancellationToken).Stay();
     }
 
     /// <summary>Leaves the group because the application is busy for too long.</summary>
@@ -88,27 +88,27 @@ internal abstract class BackgroundMembership : IGroupMembership
     {
         Group.Log.StoppedAsking(Group.GroupId, Group.Settings.MaxPollInterval.TotalSeconds);
         // The application may ask while the coordinator doesn't respond, and must not get records of the old partitions then.
-        await Task.WhenAll(SendLeaveAsync(cancellationToken), LoseAllAsync(cancellationToken)).ConfigureAwait(false);
+        await Task.WhenAll(SendLeaveAsync(cancellationToken), LoseAllAsync(cancellationToken)).Stay();
     }
 
     /// <summary>Waits until the application asks for records, which it has not done for too long.</summary>
     protected async Task WaitForApplicationAsync(CancellationToken cancellationToken)
     {
         while (Group.HasExceededPollInterval)
-            await Task.Delay(PauseAfterFailure, Group.Runtime.Time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(PauseAfterFailure, Group.Runtime.Time, cancellationToken).Stay();
     }
 
     private async Task LeaveAsync(CancellationToken cancellationToken)
     {
-        await GiveUpAllAsync(cancellationToken).ConfigureAwait(false);
-        await SendLeaveAsync(cancellationToken).ConfigureAwait(false);
+        await GiveUpAllAsync(cancellationToken).Stay();
+        await SendLeaveAsync(cancellationToken).Stay();
         _place = new ConsumerGroupMetadata(Group.GroupId); // the consumer may go on with fixed partitions
     }
 
     private async Task StopAsync()
     {
-        await _end.CancelAsync().ConfigureAwait(false);
-        await _loop.ConfigureAwait(false);
+        _end.CancelWithoutPool();
+        await _loop.Stay();
     }
 
     private async Task RunAsync()
@@ -116,18 +116,18 @@ internal abstract class BackgroundMembership : IGroupMembership
         CancellationToken end = _end.Token;
         try
         {
-            while (await StayOrFailAsync(end).ConfigureAwait(false) is { } failure)
+            while (await StayOrFailAsync(end).Stay() is { } failure)
             {
                 Group.Log.Failed(Group.GroupId, failure.Message);
                 Group.Consumer.Fail(failure);
                 // Nobody keeps the member alive now, so that others get its partitions.
-                await GiveUpAllAsync(end).ConfigureAwait(false);
-                await SendLeaveAsync(end).ConfigureAwait(false);
-                await WaitForNextTryAsync(end).ConfigureAwait(false);
+                await GiveUpAllAsync(end).Stay();
+                await SendLeaveAsync(end).Stay();
+                await WaitForNextTryAsync(end).Stay();
                 while (failure.IsFatal)
                 {
                     Group.Consumer.Fail(failure);
-                    await WaitForNextTryAsync(end).ConfigureAwait(false);
+                    await WaitForNextTryAsync(end).Stay();
                 }
             }
         }
@@ -144,7 +144,7 @@ internal abstract class BackgroundMembership : IGroupMembership
         TimeSpan failedAt = Group.Runtime.Uptime;
         do
         {
-            await Task.Delay(PauseAfterFailure, Group.Runtime.Time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(PauseAfterFailure, Group.Runtime.Time, cancellationToken).Stay();
         }
         while (ReferenceEquals(refused, _subscription) && Group.Consumer.LastPoll <= failedAt);
     }
@@ -154,7 +154,7 @@ internal abstract class BackgroundMembership : IGroupMembership
     {
         try
         {
-            await StayAsync(cancellationToken).ConfigureAwait(false);
+            await StayAsync(cancellationToken).Stay();
             return null;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

@@ -15,7 +15,7 @@ internal sealed class ClassicHeartbeats : IAsyncDisposable
     private readonly CancellationTokenSource _end = new();
     private readonly CancellationTokenSource _removal = new();
     private readonly Task _loop;
-    private volatile bool _isRebalancing;
+    private volatile CancellationTokenSource _rebalance = new();
     private volatile ClassicMember _rest;
     private volatile KafkaException? _failure;
 
@@ -30,11 +30,14 @@ internal sealed class ClassicHeartbeats : IAsyncDisposable
         _member = member;
         _rest = member;
         _hasNews = hasNews;
-        _loop = Task.Run(RunAsync);
+        _loop = group.Runtime.Thread.RunAsync(RunAsync);
     }
 
     /// <summary>True if the member has to join again, to keep its place.</summary>
-    public bool IsRebalancing => _isRebalancing;
+    public bool IsRebalancing => _rebalance.IsCancellationRequested;
+
+    /// <summary>Is canceled when the member has to join again.</summary>
+    public CancellationToken Rebalancing => _rebalance.Token;
 
     /// <summary>Is canceled when the member has lost its place.</summary>
     public CancellationToken Removed => _removal.Token;
@@ -46,19 +49,19 @@ internal sealed class ClassicHeartbeats : IAsyncDisposable
     public KafkaException? Failure => _failure;
 
     /// <summary>The member has got its partitions. Until then, older brokers say that the group is still rebalancing.</summary>
-    public void OnSynced() => _isRebalancing = false;
+    public void OnSynced() => _rebalance = new CancellationTokenSource();
 
     public async ValueTask DisposeAsync()
     {
-        await _end.CancelAsync().ConfigureAwait(false);
-        await _loop.ConfigureAwait(false);
+        _end.CancelWithoutPool();
+        await _loop.Stay();
     }
 
     private async Task RunAsync()
     {
         try
         {
-            await BeatAsync(_end.Token).ConfigureAwait(false);
+            await BeatAsync(_end.Token).Stay();
         }
         catch (OperationCanceledException) when (_end.IsCancellationRequested)
         {
@@ -71,7 +74,7 @@ internal sealed class ClassicHeartbeats : IAsyncDisposable
             _failure = failure as KafkaException ?? GroupErrors.Unexpected(_group.GroupId, failure);
             _rest = _member with { Generation = -1 };
         }
-        await _removal.CancelAsync().ConfigureAwait(false);
+        _removal.CancelWithoutPool();
         _hasNews();
     }
 
@@ -84,7 +87,7 @@ internal sealed class ClassicHeartbeats : IAsyncDisposable
         while (true)
         {
             TimeSpan pause = failures == 0 ? _group.Settings.HeartbeatInterval : backoff.After(failures);
-            await Task.Delay(pause, _group.Runtime.Time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(pause, _group.Runtime.Time, cancellationToken).Stay();
             if (_group.HasExceededPollInterval)
             {
                 _rest = _member with { Generation = -1 };
@@ -93,7 +96,7 @@ internal sealed class ClassicHeartbeats : IAsyncDisposable
             ErrorCode error;
             try
             {
-                error = await _requests.BeatAsync(_member, cancellationToken).ConfigureAwait(false);
+                error = await _requests.BeatAsync(_member, cancellationToken).Stay();
                 if (error == ErrorCode.GroupAuthorizationFailed) throw _group.CreateError(error);
                 refusals.OnAccepted();
                 failures = 0;
@@ -107,7 +110,7 @@ internal sealed class ClassicHeartbeats : IAsyncDisposable
             if (error == ErrorCode.None) continue;
             if (error == ErrorCode.RebalanceInProgress)
             {
-                _isRebalancing = true;
+                _rebalance.CancelWithoutPool();
                 _hasNews();
                 continue;
             }

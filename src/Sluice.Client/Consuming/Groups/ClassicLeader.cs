@@ -33,7 +33,7 @@ internal sealed class ClassicLeader
             .First(one => Assignor.NameOf(one) == joined.ProtocolName);
         Subscriber[] members = [.. joined.Members.Select(member => ConsumerProtocol.ReadSubscriber(member, strategy))];
         Dictionary<string, int> counts = await topics.CountPartitionsAsync(members.SelectMany(static one => one.Topics), cancellationToken)
-            .ConfigureAwait(false);
+            .Stay();
         // The coordinator remembers the assignment when a static leader comes back, and only wants its topics to be watched.
         List<SyncGroupRequestAssignment> assignments = joined.SkipAssignment
             ? []
@@ -51,7 +51,7 @@ internal sealed class ClassicLeader
     /// <summary>Returns true if topics have appeared, gone, or got partitions since the assignment.</summary>
     public async Task<bool> IsOutdatedAsync(GroupTopics topics, CancellationToken cancellationToken)
     {
-        Dictionary<string, int> now = await topics.CountPartitionsAsync(_partitionCounts.Keys, cancellationToken).ConfigureAwait(false);
+        Dictionary<string, int> now = await topics.CountPartitionsAsync(_partitionCounts.Keys, cancellationToken).Stay();
         return now.Any(one => _partitionCounts[one.Key] != one.Value);
     }
 }

@@ -11,6 +11,7 @@ namespace Sluice.Consuming.Groups;
 internal sealed class ClassicMembership : BackgroundMembership
 {
     private const string HasOtherSubscription = "the subscription has changed";
+    private const string HasOtherMembers = "other members have joined or left";
 
     /// <summary>The least time between two looks at the topics. The settings for it can be 0.</summary>
     private static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(100);
@@ -30,8 +31,8 @@ internal sealed class ClassicMembership : BackgroundMembership
 
     public override async ValueTask DisposeAsync()
     {
-        await base.DisposeAsync().ConfigureAwait(false);
-        await StopHeartbeatsAsync().ConfigureAwait(false);
+        await base.DisposeAsync().Stay();
+        await StopHeartbeatsAsync().Stay();
     }
 
     protected override async Task StayAsync(CancellationToken cancellationToken)
@@ -45,27 +46,27 @@ internal sealed class ClassicMembership : BackgroundMembership
             if (_heartbeats?.Failure is { } failure) throw failure;
             // What others may already read can't wait for the brokers.
             if (!_member.IsInGroup || _heartbeats is { Removed.IsCancellationRequested: true })
-                await GiveUpAsync([], cancellationToken).ConfigureAwait(false);
+                await GiveUpAsync([], cancellationToken).Stay();
             GroupSubscription subscription = Subscription;
             if (!IsSubscribed)
             {
-                await WaitForSubscriptionAsync(cancellationToken).ConfigureAwait(false);
+                await WaitForSubscriptionAsync(cancellationToken).Stay();
                 continue;
             }
-            IReadOnlyList<string> topics = await Group.Topics.FindAsync(subscription, cancellationToken).ConfigureAwait(false);
-            await PrepareAsync(topics, cancellationToken).ConfigureAwait(false);
-            IReadOnlyList<TopicPartition>? assignment = await JoinAsync(topics, reason, cancellationToken).ConfigureAwait(false);
+            IReadOnlyList<string> topics = await Group.Topics.FindAsync(subscription, cancellationToken).Stay();
+            await PrepareAsync(topics, cancellationToken).Stay();
+            IReadOnlyList<TopicPartition>? assignment = await JoinAsync(topics, reason, cancellationToken).Stay();
             if (assignment is null)
             {
                 // The first repetition comes at once, because a new member always needs two attempts.
-                await Task.Delay(backoff.After(retreats++), Group.Runtime.Time, cancellationToken).ConfigureAwait(false);
+                await Task.Delay(backoff.After(retreats++), Group.Runtime.Time, cancellationToken).Stay();
                 continue;
             }
             retreats = 0;
             reason = !ReferenceEquals(subscription, Subscription)
                 ? HasOtherSubscription
-                : await TakeAsync(assignment, cancellationToken).ConfigureAwait(false)
-                    ?? await WaitForChangeAsync(subscription, topics, cancellationToken).ConfigureAwait(false);
+                : await TakeAsync(assignment, cancellationToken).Stay()
+                    ?? await WaitForChangeAsync(subscription, topics, cancellationToken).Stay();
             Group.Log.Rejoining(Group.GroupId, reason);
         }
     }
@@ -89,20 +90,20 @@ internal sealed class ClassicMembership : BackgroundMembership
     {
         IReadOnlyList<TopicPartition> owned = Partitions.Owned;
         if (_isCooperative) owned = [.. owned.Where(one => !topics.Contains(one.Topic))];
-        await GiveUpAsync(owned, cancellationToken).ConfigureAwait(false);
-        await WaitForApplicationAsync(cancellationToken).ConfigureAwait(false);
+        await GiveUpAsync(owned, cancellationToken).Stay();
+        await WaitForApplicationAsync(cancellationToken).Stay();
     }
 
     /// <summary>Revokes partitions and ends the heartbeats. If the member has no place any more, all partitions are lost instead.</summary>
     private async Task GiveUpAsync(IReadOnlyList<TopicPartition> partitions, CancellationToken cancellationToken)
     {
         if (_member.IsInGroup)
-            await Partitions.RevokeAsync(partitions, _heartbeats?.Removed ?? default, cancellationToken).ConfigureAwait(false);
-        await StopHeartbeatsAsync().ConfigureAwait(false);
+            await Partitions.RevokeAsync(partitions, _heartbeats?.Removed ?? default, cancellationToken).Stay();
+        await StopHeartbeatsAsync().Stay();
         if (_member.Id.Length > 0 && Group.HasExceededPollInterval)
-            await LeaveAfterPollTimeoutAsync(cancellationToken).ConfigureAwait(false);
+            await LeaveAfterPollTimeoutAsync(cancellationToken).Stay();
         else if (!_member.IsInGroup)
-            await LoseAllAsync(cancellationToken).ConfigureAwait(false);
+            await LoseAllAsync(cancellationToken).Stay();
     }
 
     /// <summary>Joins the group. Returns the partitions of the member, or null if it has to join again.</summary>
@@ -112,7 +113,7 @@ internal sealed class ClassicMembership : BackgroundMembership
         _leader = null;
         List<JoinGroupRequestProtocol> protocols =
             _member.WriteProtocols(Group.Settings.Assignors, topics, Partitions.Owned, Group.Settings.ClientRack);
-        JoinGroupResponse joined = await _requests.JoinAsync(_member.Id, protocols, reason, cancellationToken).ConfigureAwait(false);
+        JoinGroupResponse joined = await _requests.JoinAsync(_member.Id, protocols, reason, cancellationToken).Stay();
         if (joined.ErrorCode != 0)
         {
             Retreat((ErrorCode)joined.ErrorCode, joined.MemberId);
@@ -122,9 +123,9 @@ internal sealed class ClassicMembership : BackgroundMembership
         TakePlace(joined.MemberId, joined.GenerationId);
         _heartbeats = new ClassicHeartbeats(Group, _requests, _member, News.Set);
         if (joined.Leader == joined.MemberId)
-            _leader = await ClassicLeader.LeadAsync(joined, Group.Topics, cancellationToken).ConfigureAwait(false);
+            _leader = await ClassicLeader.LeadAsync(joined, Group.Topics, cancellationToken).Stay();
         SyncGroupResponse synced = await _requests.SyncAsync(_member, joined.ProtocolName, _leader?.Assignments ?? [], cancellationToken)
-            .ConfigureAwait(false);
+            .Stay();
         if (synced.ErrorCode != 0)
         {
             Retreat((ErrorCode)synced.ErrorCode);
@@ -150,11 +151,12 @@ internal sealed class ClassicMembership : BackgroundMembership
         IReadOnlyList<TopicPartition> owned = Partitions.Owned;
         CancellationToken removed = _heartbeats!.Removed;
         IReadOnlyList<TopicPartition> revoked = [.. owned.Except(assignment)];
-        bool isDone = await Partitions.RevokeAsync(revoked, removed, cancellationToken).ConfigureAwait(false)
-            && await Partitions.AssignAsync([.. assignment.Except(owned)], removed, cancellationToken).ConfigureAwait(false);
-        return !isDone ? "the member was removed"
-            : revoked.Count > 0 ? "the member has revoked partitions that others get now"
-            : null;
+        // The others must not wait until the application comes to take partitions that are outdated.
+        using var outdated = CancellationTokenSource.CreateLinkedTokenSource(removed, _heartbeats.Rebalancing);
+        bool isDone = await Partitions.RevokeAsync(revoked, removed, cancellationToken).Stay()
+            && await Partitions.AssignAsync([.. assignment.Except(owned)], outdated.Token, cancellationToken).Stay();
+        if (!isDone) return removed.IsCancellationRequested ? "the member was removed" : HasOtherMembers;
+        return revoked.Count > 0 ? "the member has revoked partitions that others get now" : null;
     }
 
     /// <summary>Waits until the member has to join again, and returns the reason.</summary>
@@ -166,19 +168,19 @@ internal sealed class ClassicMembership : BackgroundMembership
         {
             News.Clear();
             if (_heartbeats!.Removed.IsCancellationRequested) return "the member was removed";
-            if (_heartbeats.IsRebalancing) return "other members have joined or left";
+            if (_heartbeats.IsRebalancing) return HasOtherMembers;
             if (!ReferenceEquals(subscription, Subscription)) return HasOtherSubscription;
             TimeSpan interval = _leader is { LacksTopics: true } ? Group.Settings.RetryBackoffMax : Group.Settings.MetadataMaxAge;
             TimeSpan pause = Durations.Max(interval, ShortestInterval) - Group.Runtime.Time.GetElapsedTime(lastLook);
             if (pause > TimeSpan.Zero)
             {
-                await News.WaitAsync(pause, cancellationToken).ConfigureAwait(false);
+                await News.WaitAsync(pause, cancellationToken).Stay();
                 continue;
             }
-            if (_leader is not null && await _leader.IsOutdatedAsync(Group.Topics, cancellationToken).ConfigureAwait(false))
+            if (_leader is not null && await _leader.IsOutdatedAsync(Group.Topics, cancellationToken).Stay())
                 return "the partitions of the topics have changed";
             if (subscription.Pattern is not null
-                && !topics.SequenceEqual(await Group.Topics.FindAsync(subscription, cancellationToken).ConfigureAwait(false)))
+                && !topics.SequenceEqual(await Group.Topics.FindAsync(subscription, cancellationToken).Stay()))
                 return "other topics match the pattern";
             lastLook = Group.Runtime.Time.GetTimestamp();
         }
@@ -187,7 +189,7 @@ internal sealed class ClassicMembership : BackgroundMembership
     private async Task StopHeartbeatsAsync()
     {
         if (_heartbeats is not { } heartbeats) return;
-        await heartbeats.DisposeAsync().ConfigureAwait(false);
+        await heartbeats.DisposeAsync().Stay();
         if (heartbeats.Removed.IsCancellationRequested && _member.IsInGroup)
             _member = heartbeats.Rest with { Previous = _member.Previous };
         _heartbeats = null;

@@ -86,7 +86,7 @@ internal sealed class ClassicRequests(GroupContext group)
                 // When the coordinator has gone, the session must not end before another one gets the next heartbeat.
                 Timeout = Durations.Min(group.Settings.RequestTimeout, group.Settings.SessionTimeout / 3),
             },
-            cancellationToken).ConfigureAwait(false);
+            cancellationToken).Stay();
         return (ErrorCode)response.ErrorCode;
     }
 
@@ -109,7 +109,7 @@ internal sealed class ClassicRequests(GroupContext group)
             static response => (ErrorCode)response.ErrorCode);
         try
         {
-            await group.Coordinator.RequestAsync(request, group.Settings.RequestTimeout, cancellationToken).ConfigureAwait(false);
+            await group.Coordinator.RequestAsync(request, group.Settings.RequestTimeout, cancellationToken).Stay();
             group.Log.Left(group.GroupId);
         }
         catch (KafkaException failure)

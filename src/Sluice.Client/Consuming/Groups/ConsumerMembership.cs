@@ -14,7 +14,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
     /// <summary>After a crash, the coordinator keeps the place of a static member for its session timeout, by default 45 s.</summary>
     private static readonly TimeSpan MaxWaitForInstanceId = TimeSpan.FromMinutes(1);
 
-    private readonly TaskCompletionSource<string> _refusal = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Promise<string> _refusal = new();
     private readonly bool _mayBeRefused;
     private readonly ConsumerGroupMember _member;
     private readonly Reconciliation _reconciliation;
@@ -46,41 +46,41 @@ internal sealed class ConsumerMembership : BackgroundMembership
 
     public override async ValueTask DisposeAsync()
     {
-        await base.DisposeAsync().ConfigureAwait(false);
-        await _reconciliation.DisposeAsync().ConfigureAwait(false);
+        await base.DisposeAsync().Stay();
+        await _reconciliation.DisposeAsync().Stay();
     }
 
     protected override async Task StayAsync(CancellationToken cancellationToken)
     {
-        BrokerVersions versions = await Group.Coordinator.FindVersionsAsync(cancellationToken).ConfigureAwait(false);
+        BrokerVersions versions = await Group.Coordinator.FindVersionsAsync(cancellationToken).Stay();
         if (_mayBeRefused && !versions.Has(ApiKey.ConsumerGroupHeartbeat))
-            await GiveWayAsync("the brokers don't have the newer one", cancellationToken).ConfigureAwait(false);
+            await GiveWayAsync("the brokers don't have the newer one", cancellationToken).Stay();
         _resolvesPatterns = !versions.Has(ApiKey.ConsumerGroupHeartbeat, PatternVersion);
         while (true)
         {
             News.Clear();
             if (!IsSubscribed)
             {
-                await WaitForSubscriptionAsync(cancellationToken).ConfigureAwait(false);
+                await WaitForSubscriptionAsync(cancellationToken).Stay();
                 continue;
             }
             if (Group.HasExceededPollInterval)
             {
-                if (_member.IsInGroup) await LeaveAfterPollTimeoutAsync(cancellationToken).ConfigureAwait(false);
-                await WaitForApplicationAsync(cancellationToken).ConfigureAwait(false);
+                if (_member.IsInGroup) await LeaveAfterPollTimeoutAsync(cancellationToken).Stay();
+                await WaitForApplicationAsync(cancellationToken).Stay();
             }
-            MemberFacts facts = await GatherFactsAsync(Subscription, cancellationToken).ConfigureAwait(false);
+            MemberFacts facts = await GatherFactsAsync(Subscription, cancellationToken).Stay();
             TimeSpan pause = _heartbeatInterval;
             try
             {
-                pause = await BeatAsync(facts, cancellationToken).ConfigureAwait(false);
+                pause = await BeatAsync(facts, cancellationToken).Stay();
                 _refusals.OnAccepted();
             }
             catch (KafkaException failure) when (_member.IsInGroup)
             {
                 if (!_refusals.TryEndure(failure)) throw;
             }
-            await News.WaitAsync(pause, cancellationToken).ConfigureAwait(false);
+            await News.WaitAsync(pause, cancellationToken).Stay();
         }
     }
 
@@ -89,25 +89,24 @@ internal sealed class ConsumerMembership : BackgroundMembership
     {
         if (!_member.IsInGroup)
         {
-            await LoseAllAsync(cancellationToken).ConfigureAwait(false);
+            await LoseAllAsync(cancellationToken).Stay();
             return;
         }
         Task revoking = _reconciliation.RevokeAllAsync(cancellationToken);
         while (!revoking.IsCompleted && !cancellationToken.IsCancellationRequested)
         {
-            await revoking.WaitAsync(_heartbeatInterval, Group.Runtime.Time, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await revoking.WaitAsync(_heartbeatInterval, Group.Runtime.Time, cancellationToken).StayQuietly();
             if (revoking.IsCompleted || Group.HasExceededPollInterval) break;
             try
             {
-                await TellAsync(_facts, cancellationToken).ConfigureAwait(false);
+                await TellAsync(_facts, cancellationToken).Stay();
             }
             catch (Exception failure) when (failure is KafkaException or OperationCanceledException)
             {
                 // The next one may succeed, or there is no time for it.
             }
         }
-        await revoking.ConfigureAwait(false);
+        await revoking.Stay();
     }
 
     protected override Task LoseAllAsync(CancellationToken cancellationToken) => _reconciliation.LoseAllAsync(cancellationToken);
@@ -119,8 +118,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
         Forget();
         try
         {
-            await Group.Coordinator.RequestAsync(CreateRequest(request), Group.Settings.RequestTimeout, cancellationToken)
-                .ConfigureAwait(false);
+            await Group.Coordinator.RequestAsync(CreateRequest(request), Group.Settings.RequestTimeout, cancellationToken).Stay();
             Group.Log.Left(Group.GroupId);
         }
         catch (KafkaException failure)
@@ -138,7 +136,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
         {
             _topics = isPattern && !_resolvesPatterns
                 ? []
-                : await Group.Topics.FindAsync(subscription, cancellationToken).ConfigureAwait(false);
+                : await Group.Topics.FindAsync(subscription, cancellationToken).Stay();
             _known = subscription;
             _lastLook = Group.Runtime.Uptime;
         }
@@ -154,12 +152,12 @@ internal sealed class ConsumerMembership : BackgroundMembership
     private async Task<TimeSpan> BeatAsync(MemberFacts facts, CancellationToken cancellationToken)
     {
         ConsumerGroupHeartbeatResponse response = await Group.Coordinator.Retries.RunAsync(
-            token => TellAsync(facts, token), Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
+            token => TellAsync(facts, token), Timeout.InfiniteTimeSpan, cancellationToken).Stay();
         var error = (ErrorCode)response.ErrorCode;
-        if (error != ErrorCode.None) return await RecoverAsync(error, response.ErrorMessage, cancellationToken).ConfigureAwait(false);
+        if (error != ErrorCode.None) return await RecoverAsync(error, response.ErrorMessage, cancellationToken).Stay();
         (_waitsForInstanceIdSince, _removals) = (null, 0);
         if (response.Assignment is not null) _assignment = response.Assignment.TopicPartitions;
-        await FollowAssignmentAsync(response.Assignment is not null, cancellationToken).ConfigureAwait(false);
+        await FollowAssignmentAsync(response.Assignment is not null, cancellationToken).Stay();
         return _heartbeatInterval;
     }
 
@@ -169,8 +167,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
         _facts = facts with { Owned = _reconciliation.Owned };
         ConsumerGroupHeartbeatRequest request = _member.CreateHeartbeat(_facts);
         _member.OnSending();
-        ConsumerGroupHeartbeatResponse response = await Group.Coordinator.SendAsync(CreateRequest(request), cancellationToken)
-            .ConfigureAwait(false);
+        ConsumerGroupHeartbeatResponse response = await Group.Coordinator.SendAsync(CreateRequest(request), cancellationToken).Stay();
         if (response.ErrorCode != 0) return response;
         if (!_member.IsInGroup) Group.Log.Joined(Group.GroupId, _member.Id, response.MemberEpoch);
         _member.OnAccepted(_facts, response.MemberEpoch);
@@ -190,15 +187,14 @@ internal sealed class ConsumerMembership : BackgroundMembership
     {
         Uuid[] topics = [.. _assignment.Select(static one => one.TopicId)];
         bool wantsInternal = _known?.Pattern is null || !Group.Settings.ExcludesInternalTopics;
-        IReadOnlyDictionary<Uuid, string> names = await Group.Topics.FindNamesAsync(topics, wantsInternal, cancellationToken)
-            .ConfigureAwait(false);
+        IReadOnlyDictionary<Uuid, string> names = await Group.Topics.FindNamesAsync(topics, wantsInternal, cancellationToken).Stay();
         var target = new Dictionary<TopicPartition, Uuid>();
         foreach (ConsumerGroupHeartbeatResponseTopicPartitions topic in _assignment)
         {
             if (!names.TryGetValue(topic.TopicId, out string? name)) continue;
             foreach (int partition in topic.Partitions) target[new TopicPartition(name, partition)] = topic.TopicId;
         }
-        await _reconciliation.StartAsync(target, isNew, cancellationToken).ConfigureAwait(false);
+        await _reconciliation.StartAsync(target, isNew, cancellationToken).Stay();
     }
 
     /// <summary>Returns when to try again after an error.</summary>
@@ -210,7 +206,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
             case ErrorCode.GroupIdNotFound when _member.IsInGroup:
                 Group.Log.Removed(Group.GroupId, _member.Id, error.KafkaName());
                 Forget();
-                await LoseAllAsync(cancellationToken).ConfigureAwait(false);
+                await LoseAllAsync(cancellationToken).Stay();
                 return Group.Settings.Retry.After(_removals++); // the first time at once
             case ErrorCode.UnreleasedInstanceId:
                 _waitsForInstanceIdSince ??= Group.Runtime.Uptime;
@@ -225,7 +221,7 @@ internal sealed class ConsumerMembership : BackgroundMembership
                 Forget();
                 throw Group.CreateError(error);
             case ErrorCode.UnsupportedVersion or ErrorCode.InconsistentGroupProtocol or ErrorCode.GroupIdNotFound when _mayBeRefused:
-                await GiveWayAsync($"the coordinator refused the newer one ({error.KafkaName()})", cancellationToken).ConfigureAwait(false);
+                await GiveWayAsync($"the coordinator refused the newer one ({error.KafkaName()})", cancellationToken).Stay();
                 return TimeSpan.Zero;
             default:
                 throw Group.CreateError(error, message);
@@ -236,9 +232,9 @@ internal sealed class ConsumerMembership : BackgroundMembership
     private async Task GiveWayAsync(string reason, CancellationToken cancellationToken)
     {
         Forget();
-        await LoseAllAsync(cancellationToken).ConfigureAwait(false);
+        await LoseAllAsync(cancellationToken).Stay();
         _refusal.TrySetResult(reason);
-        await Task.Delay(Timeout.InfiniteTimeSpan, Group.Runtime.Time, cancellationToken).ConfigureAwait(false);
+        await Task.Delay(Timeout.InfiniteTimeSpan, Group.Runtime.Time, cancellationToken).Stay();
     }
 
     private void Forget()

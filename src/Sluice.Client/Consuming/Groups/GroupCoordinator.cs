@@ -30,7 +30,7 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
     /// Held by the commit that is under way. So a commit that has to be repeated never overwrites a later one, and who gets it knows that
     /// all earlier commits have ended.
     /// </summary>
-    public SemaphoreSlim CommitTurn { get; } = new(1, 1);
+    public Turn CommitTurn { get; } = new();
 
     /// <summary>Sends a request, and repeats it while there is no coordinator, or while it can't be reached.</summary>
     /// <param name="request">The request. It must do no harm to send it twice.</param>
@@ -47,11 +47,11 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
         where TResponse : Protocol.Wire.IMessage, new()
     {
         BrokerConnections connections = request.Key is ApiKey.JoinGroup or ApiKey.SyncGroup ? _rebalanceConnections : _connections;
-        Located located = _located ?? await FindAsync(cancellationToken).ConfigureAwait(false);
+        Located located = _located ?? await FindAsync(cancellationToken).Stay();
         TResponse response;
         try
         {
-            BrokerConnection connection = await connections.GetAsync(located.Address, cancellationToken).ConfigureAwait(false);
+            BrokerConnection connection = await connections.GetAsync(located.Address, cancellationToken).Stay();
             short version = connection.Versions.Choose(request.Key, request.HighestVersion, located.Address);
             response = await connection.RequestAsync<TResponse>(
                 request.Key,
@@ -59,7 +59,7 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
                 runtime.Settings.ClientId,
                 request.Timeout ?? runtime.Settings.RequestTimeout,
                 cancellationToken,
-                version).ConfigureAwait(false);
+                version).Stay();
         }
         catch (KafkaException failure) when (failure.IsRetriable)
         {
@@ -77,10 +77,10 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
     public Task<BrokerVersions> FindVersionsAsync(CancellationToken cancellationToken) => Retries.RunAsync(
         async token =>
         {
-            Located located = _located ?? await FindAsync(token).ConfigureAwait(false);
+            Located located = _located ?? await FindAsync(token).Stay();
             try
             {
-                return (await _connections.GetAsync(located.Address, token).ConfigureAwait(false)).Versions;
+                return (await _connections.GetAsync(located.Address, token).Stay()).Versions;
             }
             catch (KafkaException)
             {
@@ -93,14 +93,14 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
 
     public async ValueTask DisposeAsync()
     {
-        await _connections.DisposeAsync().ConfigureAwait(false);
-        await _rebalanceConnections.DisposeAsync().ConfigureAwait(false);
+        await _connections.DisposeAsync().Stay();
+        await _rebalanceConnections.DisposeAsync().Stay();
     }
 
     private void Forget(Located located) => Interlocked.CompareExchange(ref _located, null, located);
 
     private async Task<Located> FindAsync(CancellationToken cancellationToken) =>
-        _located = await new AnyBroker(runtime, shared).RequestAsync(metadata.View, AskAsync, cancellationToken).ConfigureAwait(false);
+        _located = await new AnyBroker(runtime, shared).RequestAsync(metadata.View, AskAsync, cancellationToken).Stay();
 
     private async Task<Located> AskAsync(BrokerConnection connection, CancellationToken cancellationToken)
     {
@@ -109,8 +109,7 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
         if (version >= BatchVersion) request.CoordinatorKeys = [groupId];
         else request.Key = groupId;
         FindCoordinatorResponse response = await connection.RequestAsync<FindCoordinatorResponse>(
-            ApiKey.FindCoordinator, request, runtime.Settings.ClientId, runtime.Settings.RequestTimeout, cancellationToken, version)
-            .ConfigureAwait(false);
+            ApiKey.FindCoordinator, request, runtime.Settings.ClientId, runtime.Settings.RequestTimeout, cancellationToken, version).Stay();
         FindCoordinatorResponseCoordinator? found = response.Coordinators.FirstOrDefault();
         var error = (ErrorCode)(found?.ErrorCode ?? response.ErrorCode);
         if (error != ErrorCode.None && IsOfTransactions) throw TransactionErrors.Refused(groupId, ApiKey.FindCoordinator, error);

@@ -55,7 +55,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         _coordinator = new GroupCoordinator(runtime, metadata, shared, settings.GroupId!);
         _offsets = new GroupOffsets(_coordinator, settings) { FindTopicId = _assignment.FindTopicId };
         _join = subscription => GroupMemberships.Create(settings, runtime, metadata, shared, _coordinator, this, subscription);
-        _committing = settings.CommitsAutomatically ? CommitAgainAndAgainAsync() : Task.CompletedTask;
+        using (runtime.Thread.Adopt()) _committing = settings.CommitsAutomatically ? CommitAgainAndAgainAsync() : Task.CompletedTask;
     }
 
     public ConsumerGroupMetadata Member => _membership?.Member ?? new ConsumerGroupMetadata(_settings.GroupId!);
@@ -98,7 +98,8 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         lock (_lock)
         {
             _subscription = null; // a loop that begins at this moment must not join
-            return _membership is { } membership ? _leaving ??= Task.Run(() => EndAsync(membership)) : Task.CompletedTask;
+            if (_membership is not { } membership) return Task.CompletedTask;
+            return _leaving ??= _runtime.Thread.RunAsync(() => EndAsync(membership));
         }
     }
 
@@ -111,8 +112,8 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     {
         try
         {
-            await _lastInBackground.WaitAsync(cancellationToken).ConfigureAwait(false); // its partitions may be assigned again
-            return await _offsets.FetchAsync(partitions, cancellationToken).ConfigureAwait(false);
+            await _lastInBackground.WaitAsync(cancellationToken).Stay(); // its partitions may be assigned again
+            return await _offsets.FetchAsync(partitions, cancellationToken).Stay();
         }
         catch (OperationCanceledException end) when (!cancellationToken.IsCancellationRequested)
         {
@@ -144,6 +145,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         var topicIds = processed.ToDictionary(static one => one.TopicPartition, one => _assignment.FindTopicId(one.TopicPartition));
         var offsets = new GroupOffsets(_coordinator, _settings) { FindTopicId = id => topicIds[id] };
         ConsumerGroupMetadata member = Member;
+        using ContextScope onThread = _runtime.Thread.Adopt();
         _lastInBackground = CommitAutomaticallyAsync(
             token => offsets.CommitAsync(() => member, () => processed, static _ => { }, token), CancellationToken.None);
     }
@@ -172,10 +174,10 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _disposal.CancelAsync().ConfigureAwait(false);
-        await _committing.ConfigureAwait(false);
-        await DisposeMembershipAsync().ConfigureAwait(false);
-        await _coordinator.DisposeAsync().ConfigureAwait(false);
+        _disposal.CancelWithoutPool();
+        await _committing.Stay();
+        await DisposeMembershipAsync().Stay();
+        await _coordinator.DisposeAsync().Stay();
         _disposal.Dispose();
     }
 
@@ -193,11 +195,11 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     {
         try
         {
-            await membership.LeaveAsync(_settings.RequestTimeout).ConfigureAwait(false);
+            await membership.LeaveAsync(_settings.RequestTimeout).Stay();
         }
         finally
         {
-            await DisposeMembershipAsync().ConfigureAwait(false);
+            await DisposeMembershipAsync().Stay();
         }
     }
 
@@ -221,7 +223,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         try
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _disposal.Token);
-            await commit(either.Token).ConfigureAwait(false);
+            await commit(either.Token).Stay();
         }
         catch (Exception failure) when (failure is KafkaException or ObjectDisposedException)
         {
@@ -240,7 +242,10 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         try
         {
             TimeSpan start = _runtime.Uptime;
-            await _offsets.CommitAsync(() => Member, () => OnCommitting(find()), OnCommitted, cancellationToken).ConfigureAwait(false);
+            Task commit;
+            using (_runtime.Thread.Adopt()) // the membership waits for the end of commits
+                commit = _offsets.CommitAsync(() => Member, () => OnCommitting(find()), OnCommitted, cancellationToken);
+            await commit.Stay();
 
             void OnCommitted(IReadOnlyCollection<TopicPartitionOffset> committed)
             {
@@ -265,7 +270,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     {
         try
         {
-            if (partitions.Count > 0) await _callbacks.OnAssigned(partitions, cancellationToken).ConfigureAwait(false);
+            if (partitions.Count > 0) await _callbacks.OnAssigned(partitions, cancellationToken).Stay();
         }
         catch
         {
@@ -280,8 +285,8 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
     private async ValueTask CommitAndTellAsync(IReadOnlyList<TopicPartition> partitions, CancellationToken cancellationToken)
     {
         // A loop that is canceled now must not keep others from going on where this consumer has stopped.
-        await CommitProcessedAsync(CancellationToken.None).ConfigureAwait(false);
-        await _callbacks.OnRevoked(partitions, cancellationToken).ConfigureAwait(false);
+        await CommitProcessedAsync(CancellationToken.None).Stay();
+        await _callbacks.OnRevoked(partitions, cancellationToken).Stay();
     }
 
     /// <summary>Removes partitions, whatever the callback does: others will read them.</summary>
@@ -293,7 +298,7 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         _assignment.Metrics?.OnRebalancing();
         try
         {
-            if (partitions.Count > 0) await callback(partitions, cancellationToken).ConfigureAwait(false);
+            if (partitions.Count > 0) await callback(partitions, cancellationToken).Stay();
         }
         finally
         {
@@ -307,8 +312,8 @@ internal sealed class GroupLink : IGroupedConsumer, IAsyncDisposable
         using var timer = new PeriodicTimer(Durations.Max(_settings.AutoCommitInterval, TimeSpan.FromMilliseconds(1)), _runtime.Time);
         try
         {
-            while (await timer.WaitForNextTickAsync(_disposal.Token).ConfigureAwait(false))
-                await CommitProcessedAsync(_disposal.Token).ConfigureAwait(false);
+            while (await timer.WaitForNextTickAsync(_disposal.Token).Stay())
+                await CommitProcessedAsync(_disposal.Token).Stay();
         }
         catch (OperationCanceledException)
         {

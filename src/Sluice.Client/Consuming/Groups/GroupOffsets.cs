@@ -32,13 +32,13 @@ internal sealed class GroupOffsets(GroupCoordinator coordinator, ConsumerSetting
         Action<IReadOnlyCollection<TopicPartitionOffset>> onCommitted,
         CancellationToken cancellationToken)
     {
-        await coordinator.CommitTurn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await coordinator.CommitTurn.WaitAsync(cancellationToken).Stay();
         try
         {
             IReadOnlyCollection<TopicPartitionOffset> offsets = findOffsets();
             if (offsets.Count == 0) return;
             ConsumerGroupMetadata member = findMember();
-            while (await CommitAsync(member, offsets, cancellationToken).ConfigureAwait(false) is { } refusal)
+            while (await CommitAsync(member, offsets, cancellationToken).Stay() is { } refusal)
             {
                 ConsumerGroupMetadata now = findMember();
                 bool isOutdated = refusal.Error.Code is ErrorCode.StaleMemberEpoch or ErrorCode.IllegalGeneration
@@ -72,7 +72,7 @@ internal sealed class GroupOffsets(GroupCoordinator coordinator, ConsumerSetting
         return coordinator.Retries.RunAsync<IReadOnlyDictionary<TopicPartition, TopicPartitionOffset>>(
             async token =>
             {
-                OffsetFetchResponse response = await coordinator.SendAsync(request, token).ConfigureAwait(false);
+                OffsetFetchResponse response = await coordinator.SendAsync(request, token).Stay();
                 return OffsetFetches.Read(response, (code, partition) => GroupErrors.FetchRefused(coordinator.GroupId, code, partition))
                     .OrderBy(static one => one.TopicPartition).ToDictionary(static one => one.TopicPartition);
             },
@@ -91,8 +91,7 @@ internal sealed class GroupOffsets(GroupCoordinator coordinator, ConsumerSetting
         {
             HighestVersion = topics.Any(static topic => topic.Key.Id.IsZero) ? LastVersionWithNames : LastCommitVersion,
         };
-        OffsetCommitResponse response = await coordinator.RequestAsync(request, settings.ApiTimeout, cancellationToken)
-            .ConfigureAwait(false);
+        OffsetCommitResponse response = await coordinator.RequestAsync(request, settings.ApiTimeout, cancellationToken).Stay();
         var refused = new Dictionary<TopicPartition, ErrorCode>();
         foreach (OffsetCommitResponseTopic topic in response.Topics)
         {

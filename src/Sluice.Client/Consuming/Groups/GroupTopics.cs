@@ -26,7 +26,7 @@ internal sealed class GroupTopics(
             token => metadata.RequestAsync(
                 subscription.Pattern is null ? subscription.Topics : null, subscription.Pattern is null && settings.CreatesTopics, token),
             Timeout.InfiniteTimeSpan,
-            cancellationToken).ConfigureAwait(false);
+            cancellationToken).Stay();
         if (subscription.Pattern is not null) return FindMatches(subscription.Pattern, response.Topics, settings.ExcludesInternalTopics);
         foreach (MetadataResponseTopic topic in response.Topics)
         {
@@ -46,8 +46,7 @@ internal sealed class GroupTopics(
         Dictionary<string, int> counts = topics.Distinct().ToDictionary(static name => name, static _ => 0);
         if (counts.Count == 0) return counts;
         MetadataResponse response = await retries.RunAsync(
-            token => metadata.RequestAsync(counts.Keys, createsTopics: false, token), Timeout.InfiniteTimeSpan, cancellationToken)
-            .ConfigureAwait(false);
+            token => metadata.RequestAsync(counts.Keys, createsTopics: false, token), Timeout.InfiniteTimeSpan, cancellationToken).Stay();
         foreach (MetadataResponseTopic topic in response.Topics)
         {
             if (topic.Name is not null && counts.ContainsKey(topic.Name)) counts[topic.Name] = topic.Partitions.Count;
@@ -79,7 +78,7 @@ internal sealed class GroupTopics(
                         : throw ClientErrors.UnsupportedApi(connection.Address, ApiKey.Metadata),
                     token),
                 Timeout.InfiniteTimeSpan,
-                cancellationToken).ConfigureAwait(false);
+                cancellationToken).Stay();
             foreach (MetadataResponseTopic topic in response.Topics)
             {
                 if (topic.Name is { Length: > 0 }) _byId[topic.TopicId] = topic;

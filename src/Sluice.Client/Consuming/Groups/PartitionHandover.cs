@@ -18,8 +18,8 @@ internal sealed class PartitionHandover(IGroupedConsumer consumer, GroupCoordina
     public async Task<bool> RevokeAsync(
         IReadOnlyList<TopicPartition> partitions, CancellationToken removed, CancellationToken cancellationToken)
     {
-        if (!await ChangeAsync(consumer.RevokeAsync, partitions, removed, cancellationToken).ConfigureAwait(false)) return false;
-        await ForgetAsync(partitions, cancellationToken).ConfigureAwait(false);
+        if (!await ChangeAsync(consumer.RevokeAsync, partitions, removed, cancellationToken).Stay()) return false;
+        await ForgetAsync(partitions, cancellationToken).Stay();
         return true;
     }
 
@@ -27,7 +27,7 @@ internal sealed class PartitionHandover(IGroupedConsumer consumer, GroupCoordina
     public async Task<bool> AssignAsync(
         IReadOnlyList<TopicPartition> partitions, CancellationToken removed, CancellationToken cancellationToken)
     {
-        if (!await ChangeAsync(consumer.AssignAsync, partitions, removed, cancellationToken).ConfigureAwait(false)) return false;
+        if (!await ChangeAsync(consumer.AssignAsync, partitions, removed, cancellationToken).Stay()) return false;
         _owned = [.. _owned.Concat(partitions).Order()];
         consumer.OnRebalanced();
         return true;
@@ -37,8 +37,8 @@ internal sealed class PartitionHandover(IGroupedConsumer consumer, GroupCoordina
     public async Task LoseAllAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<TopicPartition> owned = _owned;
-        if (owned.Count > 0) await consumer.LoseAsync(owned, cancellationToken).ConfigureAwait(false);
-        await ForgetAsync(owned, cancellationToken).ConfigureAwait(false);
+        if (owned.Count > 0) await consumer.LoseAsync(owned, cancellationToken).Stay();
+        await ForgetAsync(owned, cancellationToken).Stay();
     }
 
     private static async Task<bool> ChangeAsync(
@@ -52,7 +52,7 @@ internal sealed class PartitionHandover(IGroupedConsumer consumer, GroupCoordina
         using var either = CancellationTokenSource.CreateLinkedTokenSource(removed, cancellationToken);
         try
         {
-            await change(partitions, either.Token).ConfigureAwait(false);
+            await change(partitions, either.Token).Stay();
             return true;
         }
         catch (OperationCanceledException) when (removed.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
@@ -66,7 +66,7 @@ internal sealed class PartitionHandover(IGroupedConsumer consumer, GroupCoordina
     {
         if (partitions.Count == 0) return;
         _owned = [.. _owned.Except(partitions)];
-        await coordinator.CommitTurn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await coordinator.CommitTurn.WaitAsync(cancellationToken).Stay();
         coordinator.CommitTurn.Release();
     }
 }

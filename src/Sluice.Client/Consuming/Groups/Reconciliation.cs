@@ -9,6 +9,7 @@ internal sealed class Reconciliation(PartitionHandover partitions, Action hasCha
     private CancellationTokenSource _removal = new();
     private Task _running = Task.CompletedTask;
     private volatile IReadOnlyDictionary<TopicPartition, Uuid> _owned = MemberFacts.NoPartitions;
+    private (List<TopicPartition> Partitions, CancellationTokenSource Withdrawal)? _adding; // in the change that is running
     private bool _isOwed; // the coordinator waits for an acknowledgement of its last target
 
     /// <summary>The partitions that the consumer has or is about to take, each with the id of its topic.</summary>
@@ -23,10 +24,15 @@ internal sealed class Reconciliation(PartitionHandover partitions, Action hasCha
     public async Task StartAsync(IReadOnlyDictionary<TopicPartition, Uuid> target, bool isNew, CancellationToken cancellationToken)
     {
         _isOwed |= isNew;
-        if (!_running.IsCompleted) return;
+        if (!_running.IsCompleted)
+        {
+            // Another member must not wait until the application comes to take a partition that is meant for that member by now.
+            if (_adding is { } adding && !adding.Partitions.TrueForAll(target.ContainsKey)) adding.Withdrawal.CancelWithoutPool();
+            return;
+        }
         Task last = _running;
         _running = Task.CompletedTask;
-        await last.ConfigureAwait(false); // failures of callbacks don't arrive here, but end the application's loop
+        await last.Stay(); // failures of callbacks don't arrive here, but end the application's loop
         // A topic that was deleted and created again has the same name and another id.
         List<TopicPartition> revoked = [.. _owned.Except(target).Select(static one => one.Key).Order()];
         List<TopicPartition> added = [.. target.Except(_owned).Select(static one => one.Key).Order()];
@@ -39,29 +45,29 @@ internal sealed class Reconciliation(PartitionHandover partitions, Action hasCha
     /// <summary>Takes all partitions away, because the member isn't in the group any more.</summary>
     public async Task LoseAllAsync(CancellationToken cancellationToken)
     {
-        await StopAsync().ConfigureAwait(false);
-        await partitions.LoseAllAsync(cancellationToken).ConfigureAwait(false);
+        await StopAsync().Stay();
+        await partitions.LoseAllAsync(cancellationToken).Stay();
         _owned = MemberFacts.NoPartitions;
     }
 
     /// <summary>Revokes all partitions, before the member leaves the group.</summary>
     public async Task RevokeAllAsync(CancellationToken cancellationToken)
     {
-        await StopAsync().ConfigureAwait(false);
-        await partitions.RevokeAsync(partitions.Owned, CancellationToken.None, cancellationToken).ConfigureAwait(false);
+        await StopAsync().Stay();
+        await partitions.RevokeAsync(partitions.Owned, CancellationToken.None, cancellationToken).Stay();
         _owned = MemberFacts.NoPartitions;
     }
 
     public async ValueTask DisposeAsync()
     {
-        await StopAsync().ConfigureAwait(false);
+        await StopAsync().Stay();
         _removal.Dispose();
     }
 
     private async Task StopAsync()
     {
-        await _removal.CancelAsync().ConfigureAwait(false);
-        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _removal.CancelWithoutPool();
+        await _running.StayQuietly();
         _running = Task.CompletedTask;
         _removal.Dispose();
         _removal = new CancellationTokenSource();
@@ -74,16 +80,20 @@ internal sealed class Reconciliation(PartitionHandover partitions, Action hasCha
         CancellationToken removed,
         CancellationToken cancellationToken)
     {
+        using var withdrawal = CancellationTokenSource.CreateLinkedTokenSource(removed);
+        _adding = (added, withdrawal);
         try
         {
-            if (!await partitions.RevokeAsync(revoked, removed, cancellationToken).ConfigureAwait(false)) return;
+            if (!await partitions.RevokeAsync(revoked, removed, cancellationToken).Stay()) return;
             // This comes before the consumer takes the new ones: the coordinator gives away what the member says it doesn't have.
             _owned = target;
             if (revoked.Count > 0) hasChanged(); // others wait for them
-            await partitions.AssignAsync(added, removed, cancellationToken).ConfigureAwait(false);
+            if (!await partitions.AssignAsync(added, withdrawal.Token, cancellationToken).Stay())
+                _owned = target.ExceptBy(added, static one => one.Key).ToDictionary();
         }
         finally
         {
+            _adding = null;
             hasChanged();
         }
     }

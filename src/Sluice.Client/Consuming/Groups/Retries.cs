@@ -27,7 +27,7 @@ internal sealed class Retries(ClientRuntime runtime, ILogger log)
         {
             try
             {
-                T result = await attempt(cancellationToken).ConfigureAwait(false);
+                T result = await attempt(cancellationToken).Stay();
                 _hasSucceeded = true;
                 return result;
             }
@@ -38,7 +38,7 @@ internal sealed class Retries(ClientRuntime runtime, ILogger log)
                 if (findsNobody && !_hasSucceeded && limit == Timeout.InfiniteTimeSpan) limit = runtime.Settings.ApiTimeout;
                 if (limit != Timeout.InfiniteTimeSpan && runtime.Time.GetElapsedTime(start) + pause > limit) throw;
                 if (failures > UnremarkableFailures && BitOperations.IsPow2(failures)) log.StillTrying(failures, failure.Message);
-                await Task.Delay(pause, runtime.Time, cancellationToken).ConfigureAwait(false);
+                await Task.Delay(pause, runtime.Time, cancellationToken).Stay();
             }
         }
     }

@@ -6,7 +6,7 @@ namespace Sluice.Consuming.Groups;
 /// </summary>
 internal sealed class WakeUp(TimeProvider time)
 {
-    private volatile TaskCompletionSource _news = Create();
+    private volatile Promise _news = Create();
 
     /// <summary>Wakes the loop. Any thread may call it.</summary>
     public void Set() => _news.TrySetResult();
@@ -19,9 +19,9 @@ internal sealed class WakeUp(TimeProvider time)
     /// <exception cref="OperationCanceledException">The token was canceled.</exception>
     public async Task WaitAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
-        await _news.Task.WaitAsync(limit, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _news.Task.WaitAsync(limit, time, cancellationToken).StayQuietly();
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    private static TaskCompletionSource Create() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static Promise Create() => new();
 }

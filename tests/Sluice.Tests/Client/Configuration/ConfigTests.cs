@@ -75,7 +75,7 @@ public sealed class ConfigTests
     [InlineData("interceptor.classes=com.example.Audit", ConfigSeverity.Error)]
     [InlineData("security.protocol=sasl_ssl\nsasl.login.class=com.example.Login", ConfigSeverity.Error)]
     [InlineData("security.protocol=sasl_ssl\nsasl.password=x", ConfigSeverity.Error)]
-    [InlineData("security.protocol=ssl\nenable.ssl.certificate.verification=false", ConfigSeverity.Error)]
+    [InlineData("security.protocol=ssl\nenable.ssl.certificate.verification=false", ConfigSeverity.Warning)]
     [InlineData("security.protocol=ssl\nsasl.mechanism=PLAIN", ConfigSeverity.Warning)]
     [InlineData("security.protocol=sasl_plaintext\nssl.ca.location=ca.pem", ConfigSeverity.Warning)]
     [InlineData("sasl.mechanism=PLAIN", ConfigSeverity.Warning)]

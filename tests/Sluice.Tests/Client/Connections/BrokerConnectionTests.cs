@@ -111,8 +111,10 @@ public class BrokerConnectionTests
     [Fact]
     public async Task A_broker_that_never_reads_a_request_without_a_response_ends_the_connection()
     {
-        await using BrokerConnection connection = Connect(new ServerEnd { IsFull = true });
+        var server = new ServerEnd { IsFull = true };
+        await using BrokerConnection connection = Connect(server);
         Task sending = connection.SendWithoutResponseAsync(Request(), CancellationToken.None).AsTask();
+        await server.Writing.Task;
         _clock.Advance(RequestTimeout + TimeSpan.FromSeconds(1));
         await Assert.ThrowsAsync<KafkaException>(() => sending.WaitAsync(Patience));
         Assert.False(connection.IsOpen);
@@ -124,6 +126,7 @@ public class BrokerConnectionTests
         var server = new ServerEnd { IsFull = true };
         await using BrokerConnection connection = Connect(server);
         Task sending = SendAsync(connection);
+        await server.Writing.Task;
         server.Respond(0);
         await UntilAsync(() => server.ReadCount == 2); // so that it has handled the response
         _clock.Advance(RequestTimeout + TimeSpan.FromSeconds(1));
@@ -157,6 +160,7 @@ public class BrokerConnectionTests
         using var canceled = new CancellationTokenSource();
         Task request = connection.RequestAsync<ApiVersionsResponse>(
             ApiKey.ApiVersions, new ApiVersionsRequest(), "test", RequestTimeout, canceled.Token);
+        await server.Writing.Task;
         await canceled.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => request);
         Task<ResponseFrame> next = await SendAsync(connection);
@@ -176,5 +180,5 @@ public class BrokerConnectionTests
         while (!condition()) await Task.Delay(1, limit.Token);
     }
 
-    private BrokerConnection Connect(ServerEnd server) => new(server, new BrokerAddress("test", 1), _clock);
+    private BrokerConnection Connect(ServerEnd server) => new(server, new BrokerAddress("test", 1), _clock, new ClientThread());
 }

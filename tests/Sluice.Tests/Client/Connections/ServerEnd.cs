@@ -17,6 +17,9 @@ internal sealed class ServerEnd : ConnectionStream
     /// <summary>The server reads nothing, and there is no room for more.</summary>
     public bool IsFull { get; init; }
 
+    /// <summary>Ends when the client has begun to write.</summary>
+    public TaskCompletionSource Writing { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     /// <summary>What writing throws, or null.</summary>
     public Exception? WriteFailure { get; init; }
 
@@ -46,6 +49,7 @@ internal sealed class ServerEnd : ConnectionStream
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
+        Writing.TrySetResult();
         if (WriteFailure is not null) throw WriteFailure;
         if (IsFull) await Task.Delay(Timeout.InfiniteTimeSpan, _closed.Token);
     }

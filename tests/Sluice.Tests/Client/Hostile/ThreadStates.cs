@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using Microsoft.Win32.SafeHandles;
 
 namespace Sluice.Tests.Client.Hostile;
@@ -18,40 +19,50 @@ internal static class ThreadStates
     {
         if (ThreadPool.PendingWorkItemCount > 0) return false;
         if (!OperatingSystem.IsLinux()) return true;
-        int busy = 0;
-        foreach (string thread in Directory.EnumerateDirectories(Tasks))
-        {
-            if (IsBusy(thread) && ++busy > 1) return false;
-        }
-        return ThreadPool.PendingWorkItemCount == 0;
+        // During one look, a thread can wake another that was already seen, and then sleep. So nobody may have run between two looks.
+        return CountSleeps() is { } sleeps && CountSleeps() == sleeps && ThreadPool.PendingWorkItemCount == 0;
     }
 
-    private static bool IsBusy(string thread)
+    /// <summary>Returns how often the other threads have begun to wait, or null if one of them is busy.</summary>
+    private static long? CountSleeps()
     {
-        _states ??= [];
-        if (!_states.TryGetValue(thread, out SafeFileHandle? file))
+        int busy = 0;
+        long sleeps = 0;
+        Span<byte> buffer = stackalloc byte[8192];
+        foreach (string thread in Directory.EnumerateDirectories(Tasks))
         {
-            if (_states.Count > 200) Forget();
-            try
+            ReadOnlySpan<byte> status = buffer[..Read(thread, buffer)];
+            if (Find(status, "\nState:\t"u8) is [(byte)'R' or (byte)'D', ..])
             {
-                _states[thread] = file = File.OpenHandle($"{thread}/stat");
+                if (++busy > 1) return null;
             }
-            catch (IOException)
+            else if (Utf8Parser.TryParse(Find(status, "\nvoluntary_ctxt_switches:\t"u8), out long own, out _))
             {
-                return false; // it has just ended
+                sleeps += own;
             }
         }
-        Span<byte> text = stackalloc byte[64];
+        return sleeps;
+    }
+
+    private static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> status, ReadOnlySpan<byte> name) =>
+        status.IndexOf(name) is >= 0 and int at ? status[(at + name.Length)..] : [];
+
+    private static int Read(string thread, Span<byte> buffer)
+    {
+        _states ??= [];
         try
         {
-            text = text[..RandomAccess.Read(file, text, 0)];
+            if (!_states.TryGetValue(thread, out SafeFileHandle? file))
+            {
+                if (_states.Count > 200) Forget();
+                _states[thread] = file = File.OpenHandle($"{thread}/status");
+            }
+            return RandomAccess.Read(file, buffer, 0);
         }
         catch (IOException)
         {
-            return false;
+            return 0; // it has just ended
         }
-        int name = text.LastIndexOf((byte)')'); // then come a space and the state
-        return name >= 0 && name + 2 < text.Length && text[name + 2] is (byte)'R' or (byte)'D';
     }
 
     private static void Forget()
