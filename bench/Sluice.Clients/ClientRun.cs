@@ -10,6 +10,9 @@ namespace ClientBenchmarks;
 /// <param name="IsCompressed">Whether the producer uses lz4.</param>
 internal sealed record ClientRun(string Bootstrap, string Topic, byte[][] Values, int Count, bool IsCompressed)
 {
+    /// <summary>True if librdkafka keeps its default settings, instead of getting those of Sluice's client.</summary>
+    public bool HasDefaults { get; init; }
+
     /// <summary>More than a batch holds. Otherwise, a codec would find whole values again.</summary>
     private const int DistinctBytes = 1 << 20;
 

@@ -6,7 +6,7 @@ internal sealed class ConfluentClient : IBenchmarkedClient
 {
     public Task ProduceAsync(ClientRun run)
     {
-        var config = new ProducerConfig
+        ProducerConfig config = run.HasDefaults ? new() { BootstrapServers = run.Bootstrap } : new()
         {
             BootstrapServers = run.Bootstrap,
             EnableIdempotence = true,
@@ -41,7 +41,7 @@ internal sealed class ConfluentClient : IBenchmarkedClient
 
     public Task ConsumeAsync(ClientRun run)
     {
-        var config = new ConsumerConfig
+        ConsumerConfig config = run.HasDefaults ? new() { BootstrapServers = run.Bootstrap, GroupId = "benchmark" } : new()
         {
             BootstrapServers = run.Bootstrap,
             GroupId = "benchmark",

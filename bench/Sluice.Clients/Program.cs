@@ -18,24 +18,25 @@ if (args is [_, _, string what] && what.Split(':', 2) is ["listener", .. var row
 IBenchmarkedClient[] clients = [new SluiceClient(), new ConfluentClient()];
 Console.WriteLine("| Records | Work | CPU-s per million, Sluice | librdkafka | Thousands per second, Sluice | librdkafka |");
 Console.WriteLine("|---|---|---|---|---|---|");
-foreach ((string name, int size, int count) in new[] { ("100 B", 100, 2_000_000), ("1 KiB", 1024, 500_000), ("10 KiB", 10240, 50_000) })
+foreach ((string name, int size, int count) in new[] { ("100 B", 100, 1_000_000), ("1 KiB", 1024, 500_000), ("10 KiB", 10240, 50_000) })
 {
     await CompareAsync(name, size, count, isCompressed: false);
     await CompareAsync($"{name}, lz4", size, count, isCompressed: true);
+    await CompareAsync($"{name}, defaults", size, count / 2, isCompressed: false, hasDefaults: true); // librdkafka's consumer pauses often
 }
 return 0;
 
-async Task CompareAsync(string name, int size, int count, bool isCompressed)
+async Task CompareAsync(string name, int size, int count, bool isCompressed, bool hasDefaults = false)
 {
-    if (args.Length > 2 && args[2] != name) return;
+    if (args.Length > 2 && !name.StartsWith(args[2], StringComparison.Ordinal)) return;
     Measurements[] produced = [new(), new()];
     Measurements[] consumed = [new(), new()];
-    byte[][] values = ClientRun.CreateValues(size);
+    var common = new ClientRun(args[0], "", ClientRun.CreateValues(size), count, isCompressed) { HasDefaults = hasDefaults };
     for (int round = 0; round <= runs; round++)
     {
         // Each client is first in turn. Both read what the first one has written.
         int[] order = round % 2 == 0 ? [0, 1] : [1, 0];
-        ClientRun[] work = [.. clients.Select(_ => new ClientRun(args[0], $"clients-{Guid.NewGuid():N}", values, count, isCompressed))];
+        ClientRun[] work = [.. clients.Select(_ => common with { Topic = $"clients-{Guid.NewGuid():N}" })];
         foreach (ClientRun run in work) await kafka.Admin.CreateTopicAsync(run.Topic, partitions: 1);
         foreach (int client in order) await produced[client].AddAsync(clients[client].ProduceAsync, work[client]);
         foreach (int client in order) await consumed[client].AddAsync(clients[client].ConsumeAsync, work[order[0]]);
