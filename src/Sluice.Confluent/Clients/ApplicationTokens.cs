@@ -7,7 +7,8 @@ namespace Sluice.Confluent;
 internal sealed class ApplicationTokens(Action? refresh)
 {
     private readonly Channel<(OAuthToken? Token, string? Problem)> _news =
-        Channel.CreateBounded<(OAuthToken?, string?)>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
+        Channel.CreateBounded<(OAuthToken?, string?)>(
+            new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest, AllowSynchronousContinuations = true });
 
     private readonly Lock _asking = new(); // the application is asked by one thread at a time
     private volatile OAuthToken? _last;
@@ -40,7 +41,9 @@ internal sealed class ApplicationTokens(Action? refresh)
             if ((isNew || refresh is null) && _last is { } last && IsValid(last)) return last;
             Ask();
         }
-        (OAuthToken? token, string? problem) = await _news.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
+        // With a token of its own, the channel would wake its reader through the pool.
+        using CancellationTokenRegistration atEnd = cancellationToken.Register(() => Fail("The application has not set a token."));
+        (OAuthToken? token, string? problem) = await _news.Reader.ReadAsync(CancellationToken.None).ConfigureAwait(false);
         return token ?? throw Errors.Create(ErrorCode.Local_Authentication, problem ?? "");
     }
 

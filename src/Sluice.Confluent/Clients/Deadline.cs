@@ -16,12 +16,12 @@ internal readonly struct Deadline(TimeSpan limit)
 
     /// <summary>Blocks until a call of Sluice's client has ended, and cancels it when the time is over.</summary>
     /// <exception cref="KafkaException">The call has failed.</exception>
-    public T Run<T>(Func<CancellationToken, Task<T>> call)
+    public T Run<T>(ClientThread thread, Func<CancellationToken, Task<T>> call)
     {
-        using var end = new CancellationTokenSource(LeftMs);
+        using var end = new CancellationTokenSource(TimeSpan.FromMilliseconds(LeftMs), thread.Time);
         try
         {
-            return call(end.Token).GetAwaiter().GetResult();
+            return thread.Start(end.Token, call).GetAwaiter().GetResult();
         }
         catch (Exception failure) when (failure is Sluice.KafkaException or OperationCanceledException)
         {

@@ -12,9 +12,11 @@ internal sealed record Handlers(
         Action<TNews>? BindOne<TNews>(Action<T, TNews>? handler) => handler is null ? null : news => handler(client, news);
     }
 
-    /// <summary>Calls a handler whose failure nobody could be told.</summary>
+    /// <summary>Calls a handler whose failure nobody could be told. What it awaits doesn't come back to the client's thread.</summary>
     public static void CallQuietly<T>(Action<T> handler, T news)
     {
+        SynchronizationContext? context = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
         try
         {
             handler(news);
@@ -23,5 +25,6 @@ internal sealed record Handlers(
         {
             // Confluent.Kafka ignores it too.
         }
+        SynchronizationContext.SetSynchronizationContext(context);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class Session : IDisposable
     private readonly IReadOnlyList<ConfigProblem> _warnings;
     private readonly string _type;
     private readonly int _statisticsMs;
-    private Timer? _statistics;
+    private ITimer? _statistics;
     private bool _isProbing;
     private volatile bool _isClosed;
 
@@ -58,6 +58,17 @@ internal sealed class Session : IDisposable
 
     public EventQueue Events { get; } = new();
 
+    public CallOrder AdminOrder { get; } = new();
+
+    /// <summary>Every call that may wait begins with its <c>Start</c>, so that it needs no thread of the pool.</summary>
+    public ClientThread Thread => _kafka.Thread;
+
+    /// <summary>Its timers need no thread of the pool.</summary>
+    public TimeProvider Time => Thread.Time;
+
+    /// <summary>True if the last attempt has reached no broker.</summary>
+    public bool IsCutOff => _kafka.Status is { OpenConnections: 0, LastError: not null };
+
     public bool CreatesTopics { get; }
 
     public bool IsClosed => _isClosed;
@@ -71,6 +82,15 @@ internal sealed class Session : IDisposable
     /// <exception cref="ObjectDisposedException">The client was disposed.</exception>
     public T IfOpen<T>(T part) => _isClosed ? throw new ObjectDisposedException(Name) : part;
 
+    /// <summary>Begins a call whose task the application gets. What the application does next never runs on the client's thread.</summary>
+    public Task<T> StartForApplication<T>(Func<Task<T>> call)
+    {
+        var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _ = Thread.Start(call).ContinueWith(
+            result.SetFromTask, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        return result.Task;
+    }
+
     /// <summary>Begins to call handlers, which may use the client from now on.</summary>
     /// <param name="describe">Returns the statistics of the producer or consumer.</param>
     public void Start(Func<JsonObject> describe)
@@ -78,11 +98,11 @@ internal sealed class Session : IDisposable
         foreach (ConfigProblem warning in _warnings) Log.Write(SyslogLevel.Warning, "CONFWARN", warning.ToString());
         Log.Write(SyslogLevel.Debug, "INIT", $"{Name} uses {_settings.Values["bootstrap.servers"]}.");
         if (_tokens is not null) Events.Add(_tokens.AskForFirst);
-        if (_handlers.OnError is not null) _ = ProbeAsync(); // health checks wait for errors without sending anything
+        if (_handlers.OnError is not null) _ = Thread.Start(ProbeAsync); // health checks wait for errors without sending anything
         if (_statisticsMs == 0 || _handlers.OnStatistics is not { } handler) return;
         long start = TimeProvider.System.GetTimestamp();
         bool isQueued = false;
-        _statistics = new Timer(Queue, null, _statisticsMs, _statisticsMs);
+        _statistics = Time.CreateTimer(Queue, null, TimeSpan.FromMilliseconds(_statisticsMs), TimeSpan.FromMilliseconds(_statisticsMs));
 
         void Queue(object? state)
         {
@@ -131,7 +151,7 @@ internal sealed class Session : IDisposable
         _tokens?.Close();
         Events.Wake();
         Library.CountHandles(-1);
-        _kafka.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        Thread.Start(() => _kafka.CloseAsync()).GetAwaiter().GetResult();
         _aws?.Dispose();
     }
 
@@ -150,14 +170,14 @@ internal sealed class Session : IDisposable
     {
         if (_handlers.OnError is null) return; // it is in the log
         Report(Errors.From(error));
-        _ = ProbeAsync();
+        _ = Thread.Start(ProbeAsync);
     }
 
     private async Task ProbeAsync()
     {
         if (Interlocked.Exchange(ref _isProbing, true)) return;
         Task ping = _kafka.PingAsync().AsTask();
-        await ping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         if (ping.Exception?.InnerException is Sluice.KafkaException failure)
             Report(new Error(ErrorCode.Local_AllBrokersDown, failure.Error.Reason));
         Volatile.Write(ref _isProbing, false);

@@ -27,6 +27,9 @@ internal static class Translation
         ("queuing.strategy", "fifo"), ("ssl.ca.certificate.stores", "Root"), ("ssl.engine.id", "dynamic"),
     ];
 
+    /// <summary>Sluice's client has these too, but knows fewer ways to write true and false.</summary>
+    private static readonly string[] Flags = ["check.crcs", "enable.ssl.certificate.verification"];
+
     /// <summary>Translates what all clients have.</summary>
     public static void Apply(Settings settings)
     {
@@ -38,7 +41,7 @@ internal static class Translation
         settings.Values.TryAdd("client.id", "rdkafka"); // quotas may depend on it
         settings.Values.TryAdd("socket.connection.setup.timeout.ms", "30000");
         settings.Values.TryAdd("request.timeout.ms", settings.Take("socket.timeout.ms") ?? "60000");
-        if (settings.Values.ContainsKey("check.crcs")) settings.Set("check.crcs", settings.TakeFlag("check.crcs", true));
+        foreach (string name in Flags.Where(settings.Values.ContainsKey)) settings.Set(name, settings.TakeFlag(name, true));
         // librdkafka takes the same levels for all codecs.
         if (settings.TakeNumber("compression.level", -1, least: -1) is >= 0 and int level)
             settings.Set("compression.level", Math.Clamp(level, 1, settings.Has("compression.type", "gzip") ? 9 : 12));
@@ -70,9 +73,16 @@ internal static class Translation
     public static Exception ToConfluent(this ConfigException wrong)
     {
         ConfigProblem[] errors = [.. wrong.Problems.Where(static one => one.Severity == ConfigSeverity.Error)];
-        return Array.Find(errors, static one => one.Id == "SLU6001") is { } unknown
-            ? new InvalidOperationException($"Sluice doesn't know or support the setting {unknown.Key}. {unknown.Suggestion}".TrimEnd())
-            : new ArgumentException(string.Join<ConfigProblem>('\n', errors));
+        if (Array.Find(errors, static one => one.Id == "SLU6001") is { } unknown)
+        {
+            string advice = $"Sluice doesn't know or support the setting {unknown.Key}. {unknown.Suggestion}";
+            return new InvalidOperationException(advice.TrimEnd());
+        }
+        // librdkafka checks single values when they are set. It looks at the rest, and at the mechanism, when it creates the client.
+        string text = string.Join<ConfigProblem>('\n', errors);
+        return Array.Exists(errors, static one => one is { Id: "SLU6002" or "SLU6003", Key: not "sasl.mechanism" })
+            ? new ArgumentException(text)
+            : new InvalidOperationException(text);
     }
 
     private static string Escape(string text) => string.Concat(text.Select(static letter => $"\\u{(int)letter:x4}"));

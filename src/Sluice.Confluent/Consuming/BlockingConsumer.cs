@@ -6,6 +6,8 @@ namespace Sluice.Confluent;
 /// </summary>
 internal sealed class BlockingConsumer : IDisposable
 {
+    private const int UsualSessionMs = 45_000;
+
     /// <summary>A call that waits looks this often for ends of partitions and for news for handlers. Records wake it at once.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
 
@@ -14,6 +16,7 @@ internal sealed class BlockingConsumer : IDisposable
     private readonly CallerThread _caller = new();
     private volatile string[] _topics = [];
     private Deadline _nextLook;
+    private Departure? _departure; // during Close
 
     public BlockingConsumer(Settings settings, Handlers common, GroupHandlers handlers)
     {
@@ -30,14 +33,17 @@ internal sealed class BlockingConsumer : IDisposable
         Session = new Session(settings, common, isConsumer: true);
         _inner = Session.Kafka.CreateConsumer(null, new ConsumerOptions<byte[], byte[]>
         {
+            JoinsOnSubscribe = true,
             OnAssigned = (_, ids, _) => _caller.RunAsync(() => OnAssigned(ids)),
             OnRevoked = (_, ids, _) => _caller.RunAsync(() => OnRemoved(ids, areLost: false)),
             OnLost = (_, ids, _) => _caller.RunAsync(() => OnRemoved(ids, areLost: true)),
         });
         Partitions = new ConsumedPartitions(_inner, stores, reportsEnds);
-        Queries = new OffsetQueries(Session.Kafka.Admin, _inner, settings.ToSluice<Sluice.ConsumerConfig>().IsolationLevel!.Value);
-        Commits = new Commits(_inner, Partitions, commits, OnCommitted);
-        _ = Commits.RepeatAsync(commitMs);
+        var config = settings.ToSluice<Sluice.ConsumerConfig>();
+        Queries = new OffsetQueries(Session, _inner, config.IsolationLevel!.Value);
+        TimeSpan commitLimit = TimeSpan.FromMilliseconds(config.SessionTimeoutMs ?? UsualSessionMs);
+        Commits = new Commits(_inner, Session.Thread, commitLimit, Partitions, commits, OnCommitted);
+        _ = Session.Thread.Start(commitMs, Commits.RepeatAsync);
         Session.Log.OnPollOverdue = reason => Session.Events.AddNotice(() =>
         {
             if (IsMember) throw ConsumeException.WithoutRecord(new Error(ErrorCode.Local_MaxPollExceeded, reason));
@@ -94,7 +100,8 @@ internal sealed class BlockingConsumer : IDisposable
             Subscriptions.Apply(_inner, topics);
             _topics = topics;
         }
-        if (!Session.CreatesTopics) _ = Subscriptions.ReportMissingAsync(Session, topics, () => _topics == topics);
+        if (!Session.CreatesTopics)
+            _ = Session.Thread.Start(() => Subscriptions.ReportMissingAsync(Session, topics, () => _topics == topics));
     }
 
     public void Unsubscribe() => Unsubscribe(_topics);
@@ -116,7 +123,7 @@ internal sealed class BlockingConsumer : IDisposable
             try
             {
                 if (!IsMember) Commits.CommitIfAutomatic();
-                _caller.Wait(_inner.CloseAsync());
+                Leave();
                 _topics = [];
                 Session.Events.RunAll();
             }
@@ -130,7 +137,7 @@ internal sealed class BlockingConsumer : IDisposable
     public void Dispose()
     {
         Commits.Dispose();
-        _inner.CloseAsync(new CancellationToken(canceled: true))
+        Session.Thread.Start(new CancellationToken(canceled: true), _inner.CloseAsync)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
         Session.Dispose();
     }
@@ -148,6 +155,24 @@ internal sealed class BlockingConsumer : IDisposable
     private static Sluice.TopicPartitionOffset[] ToStarts(IEnumerable<TopicPartitionOffset> positions) => [.. positions.Select(
         static one => new TopicPartitionOffset(one.TopicPartition, one.Offset == Offset.Stored ? Offset.Unset : one.Offset).ToSluice())];
 
+    private void Leave()
+    {
+        using Departure departure = _departure = new Departure(Session);
+        departure.OnPartitions(IsMember ? _inner.Assignment.Count : 0);
+        try
+        {
+            _caller.Wait(Session.Thread.Start(departure.Late, _inner.CloseAsync));
+        }
+        catch (OperationCanceledException) when (departure.Late.IsCancellationRequested)
+        {
+            // The coordinator notices at the end of the session that the member is gone.
+        }
+        finally
+        {
+            _departure = null;
+        }
+    }
+
     private void Unsubscribe(string[] topics)
     {
         if (_caller.IsInCallback)
@@ -160,7 +185,7 @@ internal sealed class BlockingConsumer : IDisposable
             if (!IsMember || _topics != topics) return;
             try
             {
-                _caller.Wait(_inner.UnsubscribeAsync());
+                _caller.Wait(Session.Thread.Start(_inner.UnsubscribeAsync));
             }
             finally
             {
@@ -174,7 +199,11 @@ internal sealed class BlockingConsumer : IDisposable
     {
         try
         {
-            if (IsMember || !Partitions.IsEmpty) return _caller.Wait(_inner.ConsumeOneAsync(wait, cancellationToken));
+            if (IsMember || !Partitions.IsEmpty)
+            {
+                return _caller.Wait(Session.Thread.Start(
+                    (_inner, wait, cancellationToken), static call => call._inner.ConsumeOneAsync(call.wait, call.cancellationToken)));
+            }
         }
         catch (InvalidOperationException failure) when (!IsMember && failure is not ObjectDisposedException)
         {
@@ -201,6 +230,7 @@ internal sealed class BlockingConsumer : IDisposable
 
     private void OnAssigned(IReadOnlyList<Sluice.TopicPartition> ids)
     {
+        _departure?.OnPartitions(ids.Count);
         IEnumerable<TopicPartitionOffset> starts = _handlers.OnAssigned([.. ids.Select(static id => id.ToConfluent())])
             ?? ids.Select(static id => new TopicPartitionOffset(id.ToConfluent(), Offset.Unset));
         Partitions.Change([], ToStarts(starts), isMember: true);
@@ -216,6 +246,7 @@ internal sealed class BlockingConsumer : IDisposable
         {
             if (!areLost) Commits.CommitIfAutomatic(); // after the handler, which may store offsets
             Partitions.Change(ids, [], isMember: true);
+            _departure?.OnPartitions(_inner.Assignment.Except(ids).Count());
         }
     }
 

@@ -41,7 +41,12 @@ internal sealed class CallerThread
 
     public void Wait(Task call)
     {
-        call.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(_callbacks.Wake);
+        _ = call.ContinueWith(
+            static (_, callbacks) => ((EventQueue)callbacks!).Wake(),
+            _callbacks,
+            CancellationToken.None,
+            TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default);
         while (!call.IsCompleted)
         {
             _callbacks.WaitUntil(() => call.IsCompleted || !_callbacks.IsEmpty, Deadline.Never);

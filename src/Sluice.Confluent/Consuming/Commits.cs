@@ -1,9 +1,14 @@
 namespace Sluice.Confluent;
 
 /// <summary>Commits offsets, one commit at a time, so that an automatic one never takes back a later one.</summary>
+/// <param name="limit">How long a commit waits for the coordinator. In librdkafka, that is the session timeout.</param>
 internal sealed class Commits(
-    Sluice.IConsumer<byte[], byte[]> inner, ConsumedPartitions partitions, bool areAutomatic, Action<CommittedOffsets> onAutomatic)
-    : IDisposable
+    Sluice.IConsumer<byte[], byte[]> inner,
+    ClientThread thread,
+    TimeSpan limit,
+    ConsumedPartitions partitions,
+    bool areAutomatic,
+    Action<CommittedOffsets> onAutomatic) : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
     private PeriodicTimer? _timer;
@@ -11,18 +16,20 @@ internal sealed class Commits(
     public async Task RepeatAsync(int intervalMs)
     {
         if (!areAutomatic || intervalMs == 0) return;
-        _timer = new PeriodicTimer(TimeSpan.FromMilliseconds(intervalMs));
-        while (await _timer.WaitForNextTickAsync().ConfigureAwait(false)) await CommitIfAutomaticAsync().ConfigureAwait(false);
+        _timer = new PeriodicTimer(TimeSpan.FromMilliseconds(intervalMs), thread.Time);
+        while (await _timer.WaitForNextTickAsync()) await CommitIfAutomaticAsync();
     }
 
-    public void CommitIfAutomatic() => CommitIfAutomaticAsync().GetAwaiter().GetResult();
+    public void CommitIfAutomatic() => thread.Start(CommitIfAutomaticAsync).GetAwaiter().GetResult();
 
     /// <summary>Commits these offsets, or the stored ones.</summary>
     public List<TopicPartitionOffset> Commit(Sluice.TopicPartitionOffset[]? offsets)
     {
-        CommittedOffsets outcome = CommitAsync(offsets).GetAwaiter().GetResult();
+        CommittedOffsets outcome = thread.Start(offsets, CommitAsync).GetAwaiter().GetResult();
+        if (offsets is null && outcome.Error.Code == ErrorCode.UnknownMemberId)
+            throw Errors.Create(ErrorCode.Local_AssignmentLost, outcome.Error.Reason);
         return outcome.Error.IsError
-            ? throw new KafkaException(outcome.Error)
+            ? throw new KafkaException(outcome.Error.AsNotFatal())
             : [.. outcome.Offsets.Select(static one => one.TopicPartitionOffset)];
     }
 
@@ -30,22 +37,27 @@ internal sealed class Commits(
 
     private async Task CommitIfAutomaticAsync()
     {
-        if (areAutomatic && await CommitAsync(null).ConfigureAwait(false) is { Offsets.Count: > 0 } outcome) onAutomatic(outcome);
+        if (areAutomatic && await CommitAsync(null) is { Offsets.Count: > 0 } outcome) onAutomatic(outcome);
     }
 
     private async Task<CommittedOffsets> CommitAsync(Sluice.TopicPartitionOffset[]? offsets)
     {
-        await _turn.WaitAsync().ConfigureAwait(false);
+        using var end = new CancellationTokenSource(limit, thread.Time);
+        await _turn.WaitAsync(CancellationToken.None); // those before it end earlier, and with a token, it would need the pool
         offsets ??= partitions.FindUncommitted();
         try
         {
             if (offsets.Length == 0) return new CommittedOffsets([], ErrorCode.Local_NoOffset);
-            await inner.CommitAsync(offsets).ConfigureAwait(false);
+            await inner.CommitAsync(offsets, end.Token);
             return Settle(offsets, Errors.None, null);
         }
         catch (CommitFailedException some) when (some.Partitions.Count > 0 && some.Partitions.Count < offsets.Length)
         {
             return Settle(offsets, Errors.From(some), some);
+        }
+        catch (OperationCanceledException)
+        {
+            return Settle(offsets, new Error(ErrorCode.Local_WaitCoord, $"The coordinator has not responded within {limit}."), null);
         }
         catch (Exception failure) when (failure is Sluice.KafkaException or ObjectDisposedException)
         {

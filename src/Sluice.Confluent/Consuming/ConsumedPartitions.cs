@@ -14,6 +14,7 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
     private readonly Lock _lock = new(); // for everything below
     private readonly Dictionary<Sluice.TopicPartition, ConsumedPartition> _all = [];
     private readonly HashSet<Sluice.TopicPartition> _paused = []; // in librdkafka, a pause outlasts rebalances
+    private readonly HashSet<string> _knownTopics = []; // those that were ever assigned
 
     /// <summary>It may be outdated at once, so it needs no lock.</summary>
     public bool IsEmpty => _all.Count == 0;
@@ -30,6 +31,8 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
     public void Change(IEnumerable<Sluice.TopicPartition> removed, Sluice.TopicPartitionOffset[] added, bool isMember)
     {
         Array.ForEach(added, ThrowIfTail);
+        if (added.DistinctBy(static one => one.TopicPartition).Count() < added.Length)
+            throw Errors.Create(ErrorCode.Local_InvalidArg, "A partition is named twice.");
         lock (_lock)
         {
             HashSet<Sluice.TopicPartition> kept = [.. _all.Keys.Except(removed)];
@@ -39,6 +42,7 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
             else inner.Assign([.. kept.Select(static id => Combine(id, (Offset.Stored, -1))), .. added]);
             foreach (Sluice.TopicPartition id in _all.Keys.Except(kept).ToArray()) _all.Remove(id);
             foreach (Sluice.TopicPartitionOffset start in added) _all[start.TopicPartition] = new ConsumedPartition();
+            _knownTopics.UnionWith(added.Select(static one => one.Topic));
             inner.Pause([.. inner.Assignment.Where(id => !wanted.Contains(id) || _paused.Contains(id))]);
             inner.Resume([.. wanted.Except(_paused)]);
         }
@@ -169,6 +173,7 @@ internal sealed class ConsumedPartitions(Sluice.IConsumer<byte[], byte[]> inner,
         foreach (Sluice.TopicPartitionOffset start in starts) inner.Seek(start);
     }
 
-    private ConsumedPartition Find(Sluice.TopicPartition id) =>
-        _all.GetValueOrDefault(id) ?? throw Errors.Create(ErrorCode.Local_State, $"{id} is not assigned to this consumer now.");
+    private ConsumedPartition Find(Sluice.TopicPartition id) => _all.GetValueOrDefault(id) ?? throw Errors.Create(
+        _knownTopics.Contains(id.Topic) ? ErrorCode.Local_State : ErrorCode.Local_UnknownPartition,
+        $"{id} is not assigned to this consumer now.");
 }

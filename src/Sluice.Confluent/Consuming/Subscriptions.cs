@@ -9,9 +9,8 @@ internal static class Subscriptions
     {
         try
         {
-            // librdkafka's expressions need not match up to the end of a name.
             if (!Array.Exists(topics, IsPattern)) inner.Subscribe(topics);
-            else inner.SubscribePattern(string.Join('|', topics.Select(static one => IsPattern(one) ? $".*({one}).*" : Regex.Escape(one))));
+            else inner.SubscribePattern(string.Join('|', topics.Select(ToPattern)));
         }
         catch (ArgumentException wrong)
         {
@@ -23,7 +22,7 @@ internal static class Subscriptions
     public static async Task ReportMissingAsync(Session session, string[] topics, Func<bool> isCurrent)
     {
         var lookup = session.Kafka.Admin.DescribeTopicsAsync(topics.Where(static one => !IsPattern(one)));
-        await ((Task)lookup).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)lookup).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         if (!lookup.IsCompletedSuccessfully) return; // the error handler hears why
         foreach (var topic in lookup.Result.Where(static one => one.Error?.Code == Sluice.ErrorCode.UnknownTopicOrPartition))
         {
@@ -34,6 +33,9 @@ internal static class Subscriptions
             });
         }
     }
+
+    /// <summary>librdkafka's expressions need not match up to the end of a name.</summary>
+    private static string ToPattern(string topic) => IsPattern(topic) ? $".*({PosixClasses.Replace(topic)}).*" : Regex.Escape(topic);
 
     private static bool IsPattern(string topic) => topic is ['^', ..];
 }

@@ -19,6 +19,8 @@ internal static class Errors
 
     public static Error From(Sluice.Error? error) => error is null ? None : new(FindCode(error), error.Reason, error.IsFatal);
 
+    public static Error AsNotFatal(this Error error) => error.IsFatal ? new Error(error.Code, error.Reason) : error;
+
     public static KafkaException Create(ErrorCode code, string reason) => new(new Error(code, reason));
 
     private static ErrorCode FindCode(Sluice.Error error) => error.Id switch

@@ -10,7 +10,7 @@ internal sealed class Backlog(KafkaClient kafka, ProducerLimits limits)
     /// <summary>Gives a record to Sluice's producer, now or later. What this throws is not reported.</summary>
     public void Send(Delivery delivery)
     {
-        Task? attempt = Has(delivery.Record.Topic) ? null : delivery.EnqueueAsync();
+        Task? attempt = Has(delivery.Record.Topic) ? null : kafka.Thread.Start(delivery, static one => one.EnqueueAsync());
         if (attempt is { IsCompleted: true } && !MayPass(attempt.Exception?.InnerException))
         {
             attempt.GetAwaiter().GetResult();
@@ -33,7 +33,7 @@ internal sealed class Backlog(KafkaClient kafka, ProducerLimits limits)
     {
         lock (_lock)
         {
-            if (_topics.TryAdd(topic, [])) _ = Task.Run(() => DrainAsync(topic));
+            if (_topics.TryAdd(topic, [])) _ = kafka.Thread.Start(topic, DrainAsync);
             _topics[topic].Enqueue(record);
             _topicCount = _topics.Count;
         }
@@ -53,13 +53,14 @@ internal sealed class Backlog(KafkaClient kafka, ProducerLimits limits)
 
     private async Task DrainAsync(string topic)
     {
+        await Task.Yield(); // the caller holds the lock
         while (Take(topic) is { Count: > 0 } records)
         {
             Error? ofTopic = null;
             foreach (Waiting record in records)
             {
                 if (ofTopic is not null && record.Attempt is null) record.Delivery.Fail(ofTopic);
-                else ofTopic = await SendAsync(record).ConfigureAwait(false);
+                else ofTopic = await SendAsync(record);
             }
         }
     }
@@ -73,7 +74,7 @@ internal sealed class Backlog(KafkaClient kafka, ProducerLimits limits)
         {
             try
             {
-                await (attempt ?? delivery.EnqueueAsync()).ConfigureAwait(false);
+                await (attempt ?? delivery.EnqueueAsync());
                 return null;
             }
             catch (Exception failure)

@@ -17,10 +17,11 @@ internal class Delivery(SharedProducer producer, ProducerRecord<byte[], byte[]> 
     protected Error Error { get; private set; } = Errors.None;
 
     /// <summary>Gives the record to Sluice's producer. Unless the task fails, the report follows.</summary>
+    /// <remarks>It must begin within <see cref="ClientThread.Start{TResult}"/>.</remarks>
     public async Task EnqueueAsync()
     {
-        if (Transaction is null) await producer.Inner.EnqueueAsync(Record, OnReport, this).ConfigureAwait(false);
-        else await Transaction.EnqueueAsync(Record, OnReport, this).ConfigureAwait(false);
+        if (Transaction is null) await producer.Inner.EnqueueAsync(Record, OnReport, this);
+        else await Transaction.EnqueueAsync(Record, OnReport, this);
     }
 
     /// <summary>Prepares for waiting: the application may use its arrays again, and the time is that of its call.</summary>

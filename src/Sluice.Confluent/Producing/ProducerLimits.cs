@@ -20,7 +20,7 @@ internal sealed class ProducerLimits
         DeliveryTime = TimeSpan.FromMilliseconds(deliveryMs);
         settings.Values.TryAdd("linger.ms", $"{Math.Min(5, deliveryMs - 1)}");
         _ = double.TryParse(settings.Values["linger.ms"], CultureInfo.InvariantCulture, out double lingerMs); // the client checks it
-        if (lingerMs >= deliveryMs) throw new ArgumentException("message.timeout.ms must be more than linger.ms.");
+        if (lingerMs >= deliveryMs) throw new InvalidOperationException("message.timeout.ms must be more than linger.ms.");
 
         settings.Set("transaction.timeout.ms", transactionMs);
         settings.Set("delivery.timeout.ms", deliveryMs);

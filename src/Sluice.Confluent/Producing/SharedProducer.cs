@@ -70,7 +70,7 @@ internal sealed class SharedProducer : IDisposable
     {
         if (HasReports) Events.Add(report);
         else report(); // nobody has to poll
-        if (Session.IsClosed) Serve(Deadline.Never);
+        if (Session.IsClosed) Handlers.CallQuietly(static self => self.Serve(Deadline.Never), this);
     }
 
     public void FreeRoom(long bytes)
@@ -98,7 +98,7 @@ internal sealed class SharedProducer : IDisposable
         do
         {
             // Records from the backlog come later, and must not linger either.
-            if (hurrying.IsCompleted) hurrying = Inner.FlushAsync(end.Token);
+            if (hurrying.IsCompleted) hurrying = Session.Thread.Start(end.Token, Inner.FlushAsync);
             var slice = new Deadline(TimeSpan.FromMilliseconds(Math.Min(FlushIntervalMs, deadline.LeftMs)));
             Events.WaitUntil(() => _unreported == 0 || (serves && !Events.IsEmpty), slice);
             if (serves) Serve(deadline);
@@ -112,10 +112,10 @@ internal sealed class SharedProducer : IDisposable
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isDisposed, true)) return;
-        using var limit = new CancellationTokenSource(LastChance);
+        using var limit = new CancellationTokenSource(LastChance, Session.Time);
         if (Flush(new Deadline(LastChance)) is > 0 and int left)
             Session.Log.Write(SyslogLevel.Warning, "TERMINATE", $"The producer gives up {left} records. Call Flush before Dispose.");
-        Inner.CloseAsync(limit.Token).GetAwaiter().GetResult();
+        Session.Thread.Start(limit.Token, Inner.CloseAsync).GetAwaiter().GetResult();
         Session.Dispose();
         Serve(Deadline.Never);
     }
@@ -130,7 +130,8 @@ internal sealed class SharedProducer : IDisposable
         }
         catch (Exception failure)
         {
-            return failure is TransactionAbortedException ? new Error(ErrorCode.Local_State, failure.Message) : Errors.From(failure);
+            if (failure is TransactionAbortedException) return new Error(ErrorCode.Local_State, failure.Message);
+            return Errors.From(failure).AsNotFatal(); // librdkafka tells that only in the calls for transactions
         }
     }
 

@@ -12,8 +12,11 @@ internal sealed class Transactions(SharedProducer producer, bool areConfigured)
     private Task? _abort;
     private volatile State _state;
     private volatile Error? _fatal;
+    private volatile Error? _reasonForAbort;
 
     private enum State { New, Ready, Open, Ending }
+
+    private ClientThread Thread => producer.Session.Thread;
 
     /// <exception cref="KafkaException">No transaction takes records now.</exception>
     public ITransaction<byte[], byte[]> GetOpen()
@@ -29,21 +32,22 @@ internal sealed class Transactions(SharedProducer producer, bool areConfigured)
         _state = State.Ready;
     });
 
-    public void Begin() => Step(State.Ready, State.Ready, () =>
+    public void Begin() => Step(State.Ready, _reasonForAbort is null ? State.Ready : _state, () =>
     {
+        if (_reasonForAbort is { } reason) throw new KafkaException(reason);
         Prepare(Deadline.Never);
         (_current, _beginning, _commit, _abort) = (_beginning!.Result, null, null, null);
         _state = State.Open;
     });
 
     public void SendOffsets(Sluice.TopicPartitionOffset[] offsets, ConsumerGroupMetadata group, Deadline deadline) =>
-        Step(State.Open, State.Open, () => Wait(_current!.SendOffsetsAsync(offsets, group), deadline));
+        Step(State.Open, State.Open, () => Wait(Thread.Start(() => _current!.SendOffsetsAsync(offsets, group)), deadline));
 
     public void Commit(Deadline deadline) => Step(State.Open, State.Ending, () =>
     {
         _state = State.Ending;
         Flush(deadline);
-        if (_commit is null or { IsFaulted: true }) _commit = _current!.CommitAsync();
+        if (_commit is null or { IsFaulted: true }) _commit = Thread.Start(() => _current!.CommitAsync());
         Wait(_commit, deadline);
         _state = State.Ready;
     });
@@ -51,10 +55,10 @@ internal sealed class Transactions(SharedProducer producer, bool areConfigured)
     public void Abort(Deadline deadline) => Step(State.Open, State.Ending, () =>
     {
         _state = State.Ending;
-        if (_abort is null or { IsFaulted: true }) _abort = _current!.AbortAsync();
+        if (_abort is null or { IsFaulted: true }) _abort = Thread.Start(() => _current!.AbortAsync());
         Wait(_abort, deadline);
         Flush(deadline);
-        _state = State.Ready;
+        (_state, _reasonForAbort) = (State.Ready, null);
     });
 
     private static void Wait(Task work, Deadline deadline)
@@ -70,7 +74,7 @@ internal sealed class Transactions(SharedProducer producer, bool areConfigured)
 
     private void Prepare(Deadline deadline)
     {
-        if (_beginning is null or { IsFaulted: true }) _beginning = producer.Inner.BeginTransactionAsync().AsTask();
+        if (_beginning is null or { IsFaulted: true }) _beginning = Thread.Start(() => producer.Inner.BeginTransactionAsync().AsTask());
         Wait(_beginning, deadline);
     }
 
@@ -108,7 +112,7 @@ internal sealed class Transactions(SharedProducer producer, bool areConfigured)
     private KafkaException Classify(Exception failure, Error error)
     {
         if (failure is not Sluice.KafkaException known) return new KafkaException(error, failure);
-        if (known is TransactionAbortedException) return new KafkaTxnRequiresAbortException(error);
+        if (known is TransactionAbortedException) return new KafkaTxnRequiresAbortException(_reasonForAbort = error);
         if (known is { IsFatal: false } and ({ IsRetriable: true } or TransactionOutcomeUnknownException))
             return new KafkaRetriableException(error);
         producer.Session.Report(_fatal = new Error(error.Code, error.Reason, isFatal: true));

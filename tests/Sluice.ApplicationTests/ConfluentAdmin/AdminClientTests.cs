@@ -38,6 +38,24 @@ public sealed class AdminClientTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Calls_that_are_not_awaited_take_effect_in_their_order()
+    {
+        List<string> names = ["next"];
+        Task[] changes =
+        [
+            _admin.CreateTopicsAsync([new() { Name = "next" }]),
+            _admin.DeleteTopicsAsync(names),
+            _admin.CreateTopicsAsync([new() { Name = "next" }]),
+            _admin.CreatePartitionsAsync([new() { Topic = "next", IncreaseTo = 3 }]),
+        ];
+        Task<DescribeTopicsResult> description = _admin.DescribeTopicsAsync(TopicCollection.OfTopicNames(names));
+        names.Clear();
+
+        await Task.WhenAll(changes);
+        Assert.Equal(3, (await description).TopicDescriptions.Single().Partitions.Count);
+    }
+
+    [Fact]
     public async Task A_call_ends_with_its_timeout()
     {
         await _cluster.Brokers[0].KillAsync();

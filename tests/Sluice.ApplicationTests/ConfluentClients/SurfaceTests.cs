@@ -29,6 +29,18 @@ public sealed class SurfaceTests
     }
 
     [Theory]
+    [InlineData(typeof(ProducerConfig))]
+    [InlineData(typeof(ConsumerConfig))]
+    public void Each_setting_has_documentation(Type config)
+    {
+        string documentation = File.ReadAllText(Path.ChangeExtension(config.Assembly.Location, "xml"));
+
+        Assert.All(
+            config.GetProperties(),
+            one => Assert.Contains($"\"P:{one.DeclaringType}.{one.Name}\"", documentation, StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(typeof(ProducerConfig), typeof(Real.ProducerConfig))]
     [InlineData(typeof(ConsumerConfig), typeof(Real.ConsumerConfig))]
     public void Each_property_writes_the_setting_that_Confluent_writes(Type ours, Type theirs)

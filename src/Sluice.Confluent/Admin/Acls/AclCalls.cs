@@ -7,10 +7,10 @@ internal static class AclCalls
     {
         List<Acl> acls = [.. bindings.Select(static one => Write(one.Pattern, one.Entry))];
         if (acls.Count == 0) throw new ArgumentException("Pass at least one ACL.", nameof(bindings));
-        return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+        return handle.ChangeAsync(options.RequestTimeout, async (admin, token) =>
         {
             // Reports are told apart only by their position, and Sluice's client returns one result for items that are equal.
-            var results = (await admin.CreateAclsAsync(acls, token).ConfigureAwait(false)).ToDictionary(static one => one.Item);
+            var results = (await admin.CreateAclsAsync(acls, token)).ToDictionary(static one => one.Item);
             List<CreateAclReport> reports = acls.ConvertAll(acl => new CreateAclReport { Error = results[acl].GetError() });
             return reports.Exists(static one => one.Error.IsError) ? throw new CreateAclsException(reports) : reports;
         });
@@ -23,10 +23,10 @@ internal static class AclCalls
         return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
         {
             var call = admin.ListAclsAsync(wanted, token);
-            Error error = await call.GetErrorAsync().ConfigureAwait(false);
+            Error error = await call.GetErrorAsync();
             return error.IsError
                 ? throw new DescribeAclsException(new() { AclBindings = [], Error = error })
-                : new DescribeAclsResult { AclBindings = [.. (await call.ConfigureAwait(false)).Select(Read)] };
+                : new DescribeAclsResult { AclBindings = [.. (await call).Select(Read)] };
         });
     }
 
@@ -34,9 +34,9 @@ internal static class AclCalls
     {
         List<AclFilter> wanted = [.. filters.Select(static one => Write(one.PatternFilter, one.EntryFilter))];
         if (wanted.Count == 0) throw new ArgumentException("Pass at least one filter.", nameof(filters));
-        return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+        return handle.ChangeAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var results = (await admin.DeleteAclsAsync(wanted, token).ConfigureAwait(false)).ToDictionary(static one => one.Item);
+            var results = (await admin.DeleteAclsAsync(wanted, token)).ToDictionary(static one => one.Item);
             List<DeleteAclsReport> reports = wanted.ConvertAll(filter =>
                 new DeleteAclsReport { AclBindings = [.. results[filter].Value?.Select(Read) ?? []], Error = results[filter].GetError() });
             return reports.Exists(static one => one.Error.IsError)

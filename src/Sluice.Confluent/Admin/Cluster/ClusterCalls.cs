@@ -10,14 +10,14 @@ internal static class ClusterCalls
     public static Task<DescribeClusterResult> DescribeAsync(Handle handle, DescribeClusterOptions options) =>
         handle.CallAsync(options.RequestTimeout, async (admin, token) =>
         {
-            ClusterDescription cluster = await admin.DescribeClusterAsync(token).ConfigureAwait(false);
+            ClusterDescription cluster = await admin.DescribeClusterAsync(token);
             return new DescribeClusterResult
             {
                 ClusterId = cluster.Id,
                 Controller = cluster.ControllerId is { } id ? cluster.GetNode(id) : null,
                 Nodes = [.. from one in cluster.Brokers where !one.IsFenced select cluster.GetNode(one.Id)],
                 AuthorizedOperations = options.IncludeAuthorizedOperations
-                    ? AdminCalls.Read(await admin.ListAuthorizedClusterOperationsAsync(token).ConfigureAwait(false), areWanted: true)
+                    ? AdminCalls.Read(await admin.ListAuthorizedClusterOperationsAsync(token), areWanted: true)
                     : null,
             };
         });
@@ -37,11 +37,11 @@ internal static class ClusterCalls
     private static Metadata Find(Handle handle, string? topic, TimeSpan timeout) => handle.CallAsync(timeout, async (admin, token) =>
     {
         IEnumerable<TopicMetadata> topics = topic is null
-            ? from one in await admin.DescribeAllTopicsAsync(token).ConfigureAwait(false)
+            ? from one in await admin.DescribeAllTopicsAsync(token)
               select new TopicMetadata(one.Name, [.. one.Partitions.Select(Read)], Errors.None)
-            : from one in await admin.DescribeTopicsAsync([topic], token).ConfigureAwait(false)
+            : from one in await admin.DescribeTopicsAsync([topic], token)
               select new TopicMetadata(topic, [.. one.Value?.Partitions.Select(Read) ?? []], one.GetError());
-        ClusterDescription cluster = await admin.DescribeClusterAsync(token).ConfigureAwait(false);
+        ClusterDescription cluster = await admin.DescribeClusterAsync(token);
         List<BrokerMetadata> brokers =
             [.. from one in cluster.Brokers where !one.IsFenced select new BrokerMetadata(one.Id, one.Host, one.Port)];
         // Sluice's client doesn't tell which broker has responded.

@@ -9,7 +9,7 @@ internal static class ConfigCalls
         ConfigTarget[] targets = [.. resources.Select(Write)];
         return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var results = await admin.DescribeConfigsAsync(targets, token).ConfigureAwait(false);
+            var results = await admin.DescribeConfigsAsync(targets, token);
             var reports = results.Select(static one => new DescribeConfigsReport
             {
                 ConfigResource = Read(one.Item),
@@ -26,12 +26,12 @@ internal static class ConfigCalls
     public static Task AlterConfigsAsync(Handle handle, Dictionary<ConfigResource, List<ConfigEntry>> configs, AlterConfigsOptions options)
     {
         var changes = Write(configs, static entry => entry.Value is null ? AlterConfigOpType.Delete : AlterConfigOpType.Set);
-        return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+        return handle.ChangeAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var present = await admin.DescribeConfigsAsync(changes.Keys, token).ConfigureAwait(false);
+            var present = await admin.DescribeConfigsAsync(changes.Keys, token);
             var complete = present.Where(static one => one.IsSuccess)
                 .ToDictionary(static one => one.Item, one => ResetOthers(one.Item, one.Value!, changes[one.Item]));
-            var results = (await admin.AlterConfigsAsync(complete, options.ValidateOnly, token).ConfigureAwait(false))
+            var results = (await admin.AlterConfigsAsync(complete, options.ValidateOnly, token))
                 .ToDictionary(static one => one.Item);
             var reports = present.Select(one => new AlterConfigsReport
             {
@@ -45,9 +45,9 @@ internal static class ConfigCalls
         Handle handle, Dictionary<ConfigResource, List<ConfigEntry>> configs, IncrementalAlterConfigsOptions options)
     {
         var changes = Write(configs, static entry => entry.IncrementalOperation);
-        return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+        return handle.ChangeAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var results = await admin.AlterConfigsAsync(changes, options.ValidateOnly, token).ConfigureAwait(false);
+            var results = await admin.AlterConfigsAsync(changes, options.ValidateOnly, token);
             var reports = results.Select(static one =>
                 new IncrementalAlterConfigsReport { ConfigResource = Read(one.Item), Error = one.GetError() }).ToList();
             return reports.Exists(static one => one.Error.IsError)

@@ -7,10 +7,10 @@ internal static class GroupCalls
         handle.CallAsync(timeout, async (admin, token) =>
         {
             IEnumerable<string> ids = only is null
-                ? (await admin.ListGroupsAsync(token).ConfigureAwait(false)).Select(static one => one.Id)
+                ? (await admin.ListGroupsAsync(token)).Select(static one => one.Id)
                 : [only];
-            var results = await admin.DescribeGroupsAsync(ids, token).ConfigureAwait(false);
-            ClusterDescription cluster = await admin.DescribeClusterAsync(token).ConfigureAwait(false);
+            var results = await admin.DescribeGroupsAsync(ids, token);
+            ClusterDescription cluster = await admin.DescribeClusterAsync(token);
             return results.Where(static one => !IsUnknown(one)).Select(one => ReadInfo(GetGroup(one), one.GetError(), cluster)).ToList();
         }).GetAwaiter().GetResult();
 
@@ -18,10 +18,10 @@ internal static class GroupCalls
         handle.CallAsync(options.RequestTimeout, async (admin, token) =>
         {
             var call = admin.ListGroupsAsync(token);
-            Error error = await call.GetErrorAsync().ConfigureAwait(false);
+            Error error = await call.GetErrorAsync();
             if (error.IsError) throw new ListConsumerGroupsException(new() { Valid = [], Errors = [error] });
             IEnumerable<ConsumerGroupListing> groups =
-                from one in await call.ConfigureAwait(false)
+                from one in await call
                 where one.ProtocolType is "" or "consumer"
                 where Matches(options.MatchStates, Read(one.State)) && Matches(options.MatchTypes, Read(one.Kind))
                 select new ConsumerGroupListing
@@ -38,8 +38,8 @@ internal static class GroupCalls
         if (ids.Length == 0) throw new ArgumentException("Name at least one group.", nameof(groups));
         return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var results = await admin.DescribeGroupsAsync(ids, token).ConfigureAwait(false);
-            ClusterDescription cluster = await admin.DescribeClusterAsync(token).ConfigureAwait(false);
+            var results = await admin.DescribeGroupsAsync(ids, token);
+            ClusterDescription cluster = await admin.DescribeClusterAsync(token);
             List<ConsumerGroupDescription> found = [.. results.Select(one => Read(one, cluster, options.IncludeAuthorizedOperations))];
             return found.Exists(static one => one.Error.IsError)
                 ? throw new DescribeConsumerGroupsException(new() { ConsumerGroupDescriptions = found })
@@ -47,14 +47,17 @@ internal static class GroupCalls
         });
     }
 
-    public static Task DeleteAsync(Handle handle, IList<string> groups, DeleteGroupsOptions options) =>
-        handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+    public static Task DeleteAsync(Handle handle, IList<string> groups, DeleteGroupsOptions options)
+    {
+        string[] ids = [.. groups];
+        return handle.ChangeAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var results = await admin.DeleteGroupsAsync(groups, token).ConfigureAwait(false);
+            var results = await admin.DeleteGroupsAsync(ids, token);
             List<DeleteGroupReport> reports =
                 [.. results.Select(one => new DeleteGroupReport { Group = one.Item, Error = one.GetError() })];
             return reports.Exists(static one => one.Error.IsError) ? throw new DeleteGroupsException(reports) : reports;
         });
+    }
 
     private static bool Matches<T>(IEnumerable<T>? filter, T value) => filter?.DefaultIfEmpty(value).Contains(value) ?? true;
 

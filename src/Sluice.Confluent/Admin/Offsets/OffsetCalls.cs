@@ -14,9 +14,9 @@ internal static class OffsetCalls
             var call = options.RequireStableOffsets
                 ? admin.ListStableGroupOffsetsAsync(group, asked, token)
                 : admin.ListGroupOffsetsAsync(group, asked, token);
-            Error error = await call.GetErrorAsync().ConfigureAwait(false);
+            Error error = await call.GetErrorAsync();
             if (error.IsError) throw new ListConsumerGroupOffsetsException([new() { Group = group, Partitions = [], Error = error }]);
-            var found = (await call.ConfigureAwait(false)).ToDictionary(static one => one.TopicPartition);
+            var found = (await call).ToDictionary(static one => one.TopicPartition);
             List<TopicPartitionOffsetError> partitions = (asked ?? [.. found.Keys]).ConvertAll(one => found.TryGetValue(one, out var offset)
                 ? Read(offset, error)
                 : new TopicPartitionOffsetError(one.Topic, one.Partition, Offset.Unset, error));
@@ -30,9 +30,9 @@ internal static class OffsetCalls
         ConsumerGroupTopicPartitionOffsets only = GetOnly(groups);
         string group = AdminCalls.Require(only.Group, "group");
         List<Sluice.TopicPartitionOffset> offsets = only.TopicPartitionOffsets.ConvertAll(Write);
-        return handle.CallAsync<List<AlterConsumerGroupOffsetsResult>>(options.RequestTimeout, async (admin, token) =>
+        return handle.ChangeAsync<List<AlterConsumerGroupOffsetsResult>>(options.RequestTimeout, async (admin, token) =>
         {
-            var results = await admin.AlterGroupOffsetsAsync(group, offsets, token).ConfigureAwait(false);
+            var results = await admin.AlterGroupOffsetsAsync(group, offsets, token);
             List<TopicPartitionOffsetError> reports = [.. offsets.Zip(results, static (offset, one) => Read(offset, one.GetError()))];
             if (reports.Exists(static one => one.Error.IsError))
                 throw new AlterConsumerGroupOffsetsException([new() { Group = group, Partitions = reports, Error = Errors.None }]);
@@ -45,9 +45,9 @@ internal static class OffsetCalls
     {
         AdminCalls.Require(group, "group");
         Sluice.TopicPartition[] asked = [.. partitions.Select(AdminCalls.Write)];
-        return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+        return handle.ChangeAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var results = await admin.DeleteGroupOffsetsAsync(group, asked, token).ConfigureAwait(false);
+            var results = await admin.DeleteGroupOffsetsAsync(group, asked, token);
             var reports = results.Select(static one =>
                 new TopicPartitionOffsetError(one.Item.Topic, one.Item.Partition, Offset.Unset, one.GetError())).ToList();
             return reports.Exists(static one => one.Error.IsError)

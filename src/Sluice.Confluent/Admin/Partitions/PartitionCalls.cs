@@ -5,16 +5,16 @@ internal static class PartitionCalls
 {
     public static Task CreatePartitionsAsync(Handle handle, IEnumerable<PartitionsSpecification> topics, CreatePartitionsOptions options)
     {
-        PartitionsSpecification[] wanted = [.. topics];
-        foreach (PartitionsSpecification one in wanted) AdminCalls.Require(one.Topic, "topic");
-        return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+        var wanted = topics.Select(static one => (Topic: AdminCalls.Require(one.Topic, "topic"), one.IncreaseTo, one.ReplicaAssignments))
+            .ToList();
+        return handle.ChangeAsync(options.RequestTimeout, async (admin, token) =>
         {
             CreatePartitionsReport[] reports = await Task.WhenAll(wanted.Select(async one => new CreatePartitionsReport
             {
                 Topic = one.Topic,
                 Error = await admin.CreatePartitionsAsync(one.Topic, one.IncreaseTo, one.ReplicaAssignments, options.ValidateOnly, token)
-                    .GetErrorAsync().ConfigureAwait(false),
-            })).ConfigureAwait(false);
+                    .GetErrorAsync(),
+            }));
             return reports.Any(static one => one.Error.IsError) ? throw new CreatePartitionsException([.. reports]) : reports;
         });
     }
@@ -23,9 +23,9 @@ internal static class PartitionCalls
         Handle handle, IEnumerable<TopicPartitionOffset> before, DeleteRecordsOptions options)
     {
         Sluice.TopicPartitionOffset[] offsets = [.. before.Select(OffsetCalls.Write)];
-        return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+        return handle.ChangeAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var results = await admin.DeleteRecordsAsync(offsets, token).ConfigureAwait(false);
+            var results = await admin.DeleteRecordsAsync(offsets, token);
             var reports = results.Select(static one => new DeleteRecordsReport
             {
                 Topic = one.Item.Topic, Partition = one.Item.Partition, Offset = Read(one.Value), Error = one.GetError(),
@@ -48,7 +48,7 @@ internal static class PartitionCalls
             Dictionary<(Sluice.OffsetSpec, Sluice.TopicPartition), ListOffsetsResultInfo> found = [];
             foreach (var partitions in asked.GroupBy(static one => one.Position, static one => one.Partition))
             {
-                foreach (var one in await admin.ListOffsetsAsync(partitions, partitions.Key, level, token).ConfigureAwait(false))
+                foreach (var one in await admin.ListOffsetsAsync(partitions, partitions.Key, level, token))
                     found[(partitions.Key, one.Item)] = Read(one);
             }
             List<ListOffsetsResultInfo> offsets = asked.ConvertAll(one => found[one]);
@@ -59,17 +59,19 @@ internal static class PartitionCalls
     }
 
     public static Task<ElectLeadersResult> ElectLeadersAsync(
-        Handle handle, ElectionType type, IEnumerable<TopicPartition>? partitions, ElectLeadersOptions options) =>
-        handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+        Handle handle, ElectionType type, IEnumerable<TopicPartition>? partitions, ElectLeadersOptions options)
+    {
+        Sluice.TopicPartition[]? asked = partitions?.Select(AdminCalls.Write).ToArray();
+        return handle.ChangeAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var results = await admin.ElectLeadersAsync(partitions?.Select(AdminCalls.Write), (Sluice.ElectionType)type, token)
-                .ConfigureAwait(false);
+            var results = await admin.ElectLeadersAsync(asked, (Sluice.ElectionType)type, token);
             var reports =
                 results.Select(static one => new TopicPartitionError(one.Item.Topic, one.Item.Partition, one.GetError())).ToList();
             return reports.Exists(static one => one.Error.IsError)
                 ? throw new ElectLeadersException(new() { TopicPartitions = reports })
                 : new ElectLeadersResult { TopicPartitions = reports };
         });
+    }
 
     private static ListOffsetsResultInfo Read(AdminResult<Sluice.TopicPartition, PartitionOffset> result) => new()
     {

@@ -5,12 +5,15 @@ internal static class TopicCalls
 {
     public static Task CreateAsync(Handle handle, IEnumerable<TopicSpecification> topics, CreateTopicsOptions options)
     {
-        NewTopic[] wanted = [.. topics.Select(Write)];
-        return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+        ILookup<string, NewTopic> wanted = topics.Select(Write).ToLookup(static one => one.Name);
+        return handle.ChangeAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var results = await admin.CreateTopicsAsync(wanted, options.ValidateOnly, token).ConfigureAwait(false);
+            NewTopic[] single = [.. from same in wanted where same.Count() == 1 select same.First()];
+            var errors = (await admin.CreateTopicsAsync(single, options.ValidateOnly, token))
+                .ToDictionary(static one => one.Item, static one => one.GetError());
+            var twice = new Error(ErrorCode.InvalidRequest, "The call names the topic twice.");
             List<CreateTopicReport> reports =
-                [.. results.Select(one => new CreateTopicReport { Topic = one.Item, Error = one.GetError() })];
+                [.. wanted.Select(same => new CreateTopicReport { Topic = same.Key, Error = errors.GetValueOrDefault(same.Key, twice) })];
             return reports.Exists(static one => one.Error.IsError) ? throw new CreateTopicsException(reports) : reports;
         });
     }
@@ -18,20 +21,22 @@ internal static class TopicCalls
     public static Task DeleteAsync(Handle handle, IEnumerable<string> topics, DeleteTopicsOptions options)
     {
         string[] names = [.. topics.Select(static name => AdminCalls.Require(name, "topic"))];
-        return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+        return handle.ChangeAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var results = await admin.DeleteTopicsAsync(names, token).ConfigureAwait(false);
+            var results = await admin.DeleteTopicsAsync(names, token);
             List<DeleteTopicReport> reports =
                 [.. results.Select(one => new DeleteTopicReport { Topic = one.Item, Error = one.GetError() })];
             return reports.Exists(static one => one.Error.IsError) ? throw new DeleteTopicsException(reports) : reports;
         });
     }
 
-    public static Task<DescribeTopicsResult> DescribeAsync(Handle handle, TopicCollection topics, DescribeTopicsOptions options) =>
-        handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+    public static Task<DescribeTopicsResult> DescribeAsync(Handle handle, TopicCollection topics, DescribeTopicsOptions options)
+    {
+        string[] names = [.. topics.Topics];
+        return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var results = await admin.DescribeTopicsAsync(topics.Topics, token).ConfigureAwait(false);
-            ClusterDescription cluster = await admin.DescribeClusterAsync(token).ConfigureAwait(false);
+            var results = await admin.DescribeTopicsAsync(names, token);
+            ClusterDescription cluster = await admin.DescribeClusterAsync(token);
             var found = results.Select(one => new TopicDescription
             {
                 Name = one.Item,
@@ -45,6 +50,7 @@ internal static class TopicCalls
                 ? throw new DescribeTopicsException(new() { TopicDescriptions = found })
                 : new DescribeTopicsResult { TopicDescriptions = found };
         });
+    }
 
     private static TopicPartitionInfo Read(PartitionDescription partition, ClusterDescription cluster) => new()
     {
@@ -56,7 +62,7 @@ internal static class TopicCalls
 
     private static NewTopic Write(TopicSpecification topic)
     {
-        var created = new NewTopic(AdminCalls.Require(topic.Name, "topic")) { Configs = topic.Configs };
+        var created = new NewTopic(AdminCalls.Require(topic.Name, "topic")) { Configs = topic.Configs?.ToDictionary() };
         if (topic.ReplicasAssignments is not { } replicas)
             return created with { Partitions = topic.NumPartitions, ReplicationFactor = topic.ReplicationFactor };
         IEnumerable<int> partitions = Enumerable.Range(0, replicas.Count);

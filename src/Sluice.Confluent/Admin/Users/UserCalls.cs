@@ -12,7 +12,7 @@ internal static class UserCalls
         List<string> names = [.. users.Select(static name => AdminCalls.Require(name, "user"))];
         return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
         {
-            var stored = (await admin.ListScramCredentialsAsync(names is [var only] ? only : null, token).ConfigureAwait(false))
+            var stored = (await admin.ListScramCredentialsAsync(names is [var only] ? only : null, token))
                 .ToLookup(static one => one.User, Read);
             if (names.Count == 0) names.AddRange(stored.Select(static one => one.Key));
             List<UserScramCredentialsDescription> found = names.ConvertAll(name => new UserScramCredentialsDescription
@@ -33,11 +33,11 @@ internal static class UserCalls
         UserScramCredentialAlteration[] changes = [.. alterations];
         if (!changes.All(static one => one is UserScramCredentialDeletion or UserScramCredentialUpsertion))
             throw new ArgumentException("Pass only deletions and upsertions.", nameof(alterations));
-        return handle.CallAsync(options.RequestTimeout, async (admin, token) =>
+        return handle.ChangeAsync(options.RequestTimeout, async (admin, token) =>
         {
             List<AlterUserScramCredentialsReport> reports = [];
             foreach (UserScramCredentialAlteration one in changes)
-                reports.Add(new() { User = one.User, Error = await ApplyAsync(admin, one, token).ConfigureAwait(false) });
+                reports.Add(new() { User = one.User, Error = await ApplyAsync(admin, one, token) });
             return reports.Exists(static one => one.Error.IsError) ? throw new AlterUserScramCredentialsException(reports) : reports;
         });
     }
