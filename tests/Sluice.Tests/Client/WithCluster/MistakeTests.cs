@@ -57,8 +57,15 @@ public sealed class MistakeTests : ClusterTest
     }
 
     [Fact]
-    public Task A_tuple_is_not_written_as_empty_JSON() =>
-        Assert.ThrowsAsync<InvalidOperationException>(() => Kafka.ProduceAsync(Topic, ("a", 1), Token).AsTask());
+    public async Task A_tuple_is_not_written_as_empty_JSON()
+    {
+        await Kafka.ProduceAsync(Topic, ("a", 1), Token);
+
+        IConsumer<string, string> consumer = Kafka.CreateConsumer<string, string>(
+            new ConsumerConfig { GroupId = "g", AutoOffsetReset = AutoOffsetReset.Earliest });
+        consumer.Subscribe(Topic);
+        Assert.Equal("""{"item1":"a","item2":1}""", (await ReadOneAsync(consumer)).Value);
+    }
 
     [Fact]
     public async Task The_refusal_of_a_record_says_what_is_wrong_with_it()
