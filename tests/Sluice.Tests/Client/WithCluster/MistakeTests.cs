@@ -64,7 +64,7 @@ public sealed class MistakeTests : ClusterTest
         IConsumer<string, string> consumer = Kafka.CreateConsumer<string, string>(
             new ConsumerConfig { GroupId = "g", AutoOffsetReset = AutoOffsetReset.Earliest });
         consumer.Subscribe(Topic);
-        Assert.Equal("""{"item1":"a","item2":1}""", (await ReadOneAsync(consumer)).Value);
+        Assert.Equal("""{"item1":"a","item2":1}""", await ReadOneAsync(consumer));
     }
 
     [Fact]
