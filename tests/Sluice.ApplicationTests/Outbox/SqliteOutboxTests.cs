@@ -78,7 +78,17 @@ public sealed class SqliteOutboxTests : OutboxTests, IDisposable
         await Task.Run(() => host.StopAsync(time.Token)).WaitAsync(Shop.Patience / 2);
     }
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose()
+    {
+        try
+        {
+            _folder.Delete(recursive: true);
+        }
+        catch (IOException) when (OperatingSystem.IsWindows())
+        {
+            // A relay that has missed the time for its stop still has the file open.
+        }
+    }
 
     private protected override Task<Shop> OpenAsync() => Shop.OpenAsync(UseFile);
 

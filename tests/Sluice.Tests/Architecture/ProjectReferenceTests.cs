@@ -22,7 +22,7 @@ public sealed class ProjectReferenceTests
         IEnumerable<string> missing = Repository.Files
             .Where(f => f.EndsWith(".csproj", StringComparison.Ordinal)
                 && (f.StartsWith("src/", StringComparison.Ordinal) || f.StartsWith("tests/", StringComparison.Ordinal)))
-            .Where(f => f != "tests/AspireHost/AspireHost.csproj") // Only a campaign builds it.
+            .Where(f => f is not ("tests/AspireHost/AspireHost.csproj" or "tests/OtherSystems/Runtimes.csproj")) // Only campaigns use them.
             .Where(f => !solution.Contains($"\"{f}\"", StringComparison.Ordinal));
         Tidy.NoneOf("projects missing from Sluice.slnx", missing);
     }
