@@ -1,11 +1,12 @@
 using System.Buffers.Text;
 using Microsoft.Win32.SafeHandles;
+using Xunit;
 
 namespace Sluice.Tests.Client.Hostile;
 
 /// <summary>
 /// Tells whether this process has work under way. A thread that the system has interrupted still has some, and on a busy machine it may
-/// stay interrupted for a long time. Only Linux tells the states of threads; elsewhere, everybody seems to wait.
+/// stay interrupted for a long time. Only Linux tells the states of threads; elsewhere, the test is skipped.
 /// </summary>
 internal static class ThreadStates
 {
@@ -17,8 +18,8 @@ internal static class ThreadStates
     /// <summary>Returns true if no work is queued, and if no thread but this one runs or could run.</summary>
     public static bool OthersWait()
     {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux tells whether the other threads wait, so that the clock may advance.");
         if (ThreadPool.PendingWorkItemCount > 0) return false;
-        if (!OperatingSystem.IsLinux()) return true;
         // During one look, a thread can wake another that was already seen, and then sleep. So nobody may have run between two looks.
         return CountSleeps() is { } sleeps && CountSleeps() == sleeps && ThreadPool.PendingWorkItemCount == 0;
     }
