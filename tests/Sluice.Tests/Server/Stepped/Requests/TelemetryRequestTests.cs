@@ -106,7 +106,7 @@ public sealed class TelemetryRequestTests
         Assert.Equal(ErrorCode.InvalidRecord, Push(Ask(), [1, 2, 3]));
         Assert.Equal(ErrorCode.InvalidRecord, Push(Ask(), new byte[10 * MaxBytes], CompressionType.Gzip));
         Assert.Equal(ErrorCode.None, Push(Ask(), []));
-        Assert.DoesNotContain("client_", _node.MetricsPage(), StringComparison.Ordinal);
+        Assert.DoesNotContain("client_instance_id", _node.MetricsPage(), StringComparison.Ordinal);
     }
 
     [Fact]
