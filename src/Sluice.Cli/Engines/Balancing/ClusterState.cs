@@ -25,6 +25,16 @@ internal sealed record ClusterState(PlannedBroker[] Brokers, PlannedPartition[] 
         return new ClusterState(brokers, [.. partitions], underWay);
     }
 
+    /// <summary>Returns the moves that empty the leaving brokers and balance the others.</summary>
+    public ReplicaMove[] Plan() => BalancePlanner.Plan(Brokers, Partitions);
+
+    /// <summary>Returns only the moves that empty the leaving brokers, whether they run or not.</summary>
+    public ReplicaMove[] PlanRemoval()
+    {
+        int[] leaving = [.. Brokers.Where(static broker => broker.Role == PlannedBrokerRole.Leaving).Select(static broker => broker.Id)];
+        return [.. Plan().Where(move => move.From.Replicas.Intersect(leaving).Any())];
+    }
+
     private static PlannedBroker[] AssignRoles(IReadOnlyList<BrokerDescription> registered, int[] leaving, IEnumerable<int[]> replicas)
     {
         List<PlannedBroker> brokers = [.. registered.Select(broker => new PlannedBroker(
