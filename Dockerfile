@@ -29,8 +29,9 @@ COPY --from=build /out/sluice /opt/kafka/bin/sluice
 COPY LICENSE /opt/kafka/
 COPY deploy/image/ /etc/kafka/docker/
 RUN bash /etc/kafka/docker/lay-out.sh
+ENV KAFKA_HOME=/opt/kafka
 ENV PATH=/opt/kafka/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 USER 1000:1000
 VOLUME ["/var/lib/kafka/data"]
 EXPOSE 9092
-CMD ["/etc/kafka/docker/run"]
+CMD ["/opt/kafka/start"]

@@ -3,7 +3,8 @@
 set -e
 trap 'exit 143' TERM # The first process of a container gets only the signals that it handles.
 trap 'exit 130' INT
-while [[ $1 == [A-Z]*=* ]]; do export "${1?}"; shift; done
+. /etc/confluent/docker/bash-config
+while [[ ${1-} == [A-Z]*=* ]]; do export "${1?}"; shift; done
 /etc/confluent/docker/configure
 /etc/confluent/docker/ensure
 exec /etc/confluent/docker/launch "$@"

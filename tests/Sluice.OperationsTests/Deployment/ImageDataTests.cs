@@ -17,6 +17,7 @@ public sealed class ImageDataTests
     [InlineData("/bitnami/kafka/data", "/bitnami/kafka")]
     [InlineData("/var/lib/kafka/data", "/bitnami/kafka/config")]
     [InlineData("/kafka/kafka-logs", "/kafka")]
+    [InlineData("/kafka/kafka-logs-kafka", "/kafka/kafka-logs-kafka")]
     [InlineData("/tmp/kafka-logs", "/tmp/kafka-logs")]
     [InlineData("/tmp/kraft-combined-logs", "/tmp")]
     public void A_new_cluster_goes_to_the_volume(string folder, params string[] volumes) =>
@@ -34,6 +35,24 @@ public sealed class ImageDataTests
         Assert.Equal(folder, plan.Settings.ToDictionary()["log.dirs"]);
         Assert.Equal(["--cluster-id=old"], plan.FormatFlags);
     }
+
+    [Fact]
+    public void The_volume_of_wurstmeister_still_counts_when_ZooKeeper_is_removed()
+    {
+        Assert.Equal("/kafka/kafka-logs", new FakeContainer("KAFKA_BROKER_ID=5").WithVolumes("/kafka").Setting("log.dirs"));
+        Assert.Equal("/var/lib/kafka/data", new FakeContainer(KRaft).WithVolumes("/kafka").Setting("log.dirs"));
+    }
+
+    [Fact]
+    public void A_broker_that_already_is_a_cluster_is_not_taken_for_one_of_several()
+    {
+        var container = new FakeContainer(ZooKeeper, "KAFKA_DEFAULT_REPLICATION_FACTOR=3");
+        Assert.Equal(["--cluster-id=old"], container.WithCluster("/var/lib/kafka/data", node: 1).Translate().FormatFlags);
+    }
+
+    [Fact]
+    public void A_tmp_in_memory_keeps_no_data() => Assert.Equal([new("/tmp", false), new("/bitnami")],
+        Volume.ParseAll("6 1 0:3 / /tmp rw - tmpfs tmpfs rw\n7 1 0:4 / /bitnami rw - tmpfs tmpfs rw"));
 
     [Fact]
     public void Of_two_clusters_the_user_must_choose()
@@ -88,6 +107,8 @@ public sealed class ImageDataTests
     [InlineData("KAFKA_DATA_DIRS")]
     [InlineData("KAFKA_LOG_DIRECTORY")]
     [InlineData("KAFKA_CFG_LOGDIRS")]
+    [InlineData("KAFKA_LGO_DIRS")]
+    [InlineData("KAFKA_DATA_LOG_DIR")]
     [InlineData("KAFKA_METADATA_LOG_DIRS")]
     public void An_unknown_variable_for_the_place_is_refused_unless_the_data_are_there(string variable)
     {

@@ -82,6 +82,29 @@ public sealed class ImageSecurityTests
     }
 
     [Fact]
+    public void The_tools_of_Bitnami_get_the_stores_of_a_listener_with_TLS()
+    {
+        IReadOnlyDictionary<string, string> client = new FakeContainer(Tls)
+            .WithFile($"{Certs}/kafka.keystore.jks").WithFile($"{Certs}/kafka.truststore.jks").Translate().ClientSettings;
+        Assert.Equal(("SSL", $"{Certs}/kafka.truststore.jks"), (client["security.protocol"], client["ssl.truststore.location"]));
+    }
+
+    [Fact]
+    public void An_unknown_variable_may_repeat_what_a_listener_already_demands()
+    {
+        string[] variables = [.. Tls, "KAFKA_SSL_KEYSTORE_LOCATION=/a.jks", "KAFKA_CLIENT_CLIENT_AUTH=required"];
+        Assert.StartsWith("KAFKA_CLIENT_CLIENT_AUTH is about", new FakeContainer(variables).Refusal(), StringComparison.Ordinal);
+        Assert.Equal("required", new FakeContainer([.. variables, "KAFKA_SSL_CLIENT_AUTH=required"]).Setting("ssl.client.auth"));
+    }
+
+    [Fact]
+    public void Settings_in_a_place_that_is_not_read_are_refused()
+    {
+        Assert.Contains(ImageFiles.Template, new FakeContainer().WithFile(ImageFiles.Template).Refusal(), StringComparison.Ordinal);
+        Assert.Contains("place of the settings", new FakeContainer("KAFKA_MOUNTED_CONF_DIR=/own").Refusal(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_PEM_key_of_Bitnami_has_a_file_of_its_own()
     {
         var container = new FakeContainer([.. Tls, "KAFKA_TLS_TYPE=pem"]);
@@ -135,6 +158,7 @@ public sealed class ImageSecurityTests
     [InlineData("KAFKA_LISTENER_NAME_CLEINT_SSL_CLIENT_AUTH=required", "Did you mean ssl.client.auth?")]
     [InlineData("KAFKA_TLS_OUTSIDE_CLIENT_AUTH=required", "remove it")]
     [InlineData("KAFKA_SECURITY_PROTOCOL=SASL_SSL", "remove it")]
+    [InlineData("KAFKA_LISTENER=SASL_PLAINTEXT://:9092", "Did you mean listeners?")]
     [InlineData("KAFKA_ENABLE_SASL=true", "remove it")]
     [InlineData("KAFKA_ADMIN_PASSWORD=tulip", "remove it")]
     [InlineData("KAFKA_ENABLE_ACLS=yes", "remove it")]
@@ -153,6 +177,7 @@ public sealed class ImageSecurityTests
     [InlineData("KAFKA_JMX_OPTS=-Dcom.sun.management.jmxremote.ssl=false", "KAFKA_JMX_PASSWORD=tulip")]
     [InlineData("KAFKA_SECURITY_PROTOCOL=PLAINTEXT", "KAFKA_ENABLE_SASL=false", "KAFKA_ALLOW_PLAINTEXT_LISTENER=yes")]
     [InlineData("KAFKA_ZOOKEEPER_SET_ACL=true", "KAFKA_CONFLUENT_METRICS_REPORTER_SASL_MECHANISM=PLAIN", "KAFKA_SOMETHING=1")]
+    [InlineData("KAFKA_MOUNTED_CONF_DIR=/bitnami/kafka/config/", "KAFKA_LOG_FILE=/var/log/kafka.log")]
     [InlineData("KAFKA_SECURITY_PROTOCOL_MAP=A:PLAINTEXT", "KAFKA_CONFIG_PROVIDERS_ENV_CLASS=a.B")]
     public void Harmless_variables_stop_nothing(params string[] variables) =>
         Assert.Equal("7", new FakeContainer([.. KRaft, .. variables]).Setting("node.id"));

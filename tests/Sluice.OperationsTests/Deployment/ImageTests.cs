@@ -94,6 +94,20 @@ public sealed class ImageTests
         Assert.Contains("(data: /bitnami/kafka/data)", await engine.StopAsync("kafka-server-stop.sh"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task What_scripts_export_counts_and_a_setup_script_creates_its_topic_without_ZooKeeper()
+    {
+        ComposeService node = ComposeService.Read(Examples, "own-scripts")[0];
+        using var engine = new ContainerEngine(node);
+        await engine.StartAsync();
+        ProgramResult setup = engine.Execute(node, "bash", "-ec", """
+            cub kafka-ready -b localhost:9092 1 600
+            kafka-topics --zookeeper zookeeper:2181 --create --topic orders
+            """);
+        Assert.True(setup.ExitCode == 0, setup.Error);
+        Assert.Matches(@"broker 5 ready.*\(data: /data\)", await engine.StopAsync());
+    }
+
     [Fact(Explicit = true)]
     public async Task The_volume_of_a_course_has_the_records_and_can_be_restored()
     {

@@ -57,10 +57,47 @@ public sealed class ImageVariablesTests
 
     [Theory]
     [InlineData("KAFKA_BROKER_ID=2")]
+    [InlineData("KAFKA_ADVERTISED_HOST_NAME=kafka2")]
+    [InlineData("KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://broker-3:9092")]
     [InlineData("KAFKA_CFG_BROKER_ID=1002")]
     [InlineData("KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=3")]
     public void One_of_several_brokers_on_ZooKeeper_is_refused(string variable) => Assert.StartsWith(
         $"{variable} looks like one of several", new FakeContainer(ZooKeeper, variable).Refusal(), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(ZooKeeper, "KAFKA_BROKER_ID=999")]
+    [InlineData(ZooKeeper, "KAFKA_BROKER_ID=-1")]
+    [InlineData("KAFKA_ZOOKEEPER_CONNECT=zookeeper2:2181", "KAFKA_ADVERTISED_HOST_NAME=kafka2")]
+    public void The_only_broker_on_its_ZooKeeper_starts(params string[] variables) =>
+        Assert.Equal("broker,controller", new FakeContainer(variables).Setting("process.roles"));
+
+    [Fact]
+    public void The_protocol_names_of_wurstmeister_become_listeners()
+    {
+        var container = new FakeContainer(ZooKeeper, "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=IN:PLAINTEXT,OUT:SSL", "KAFKA_PROTOCOL_NAME=IN",
+            "KAFKA_ADVERTISED_PROTOCOL_NAME=OUT", "KAFKA_ADVERTISED_HOST_NAME=a", "KAFKA_ADVERTISED_PORT=9094");
+        Assert.Equal("OUT://a:9094,IN://:9092", container.Setting("advertised.listeners"));
+        Assert.Equal("IN", container.Setting("inter.broker.listener.name"));
+    }
+
+    [Fact]
+    public void A_line_of_the_sample_counts_only_if_a_script_has_changed_or_added_it()
+    {
+        string sample = $"# sluice image:{File.ReadAllText(Repository.PathOf("deploy/image/sample.properties"))}";
+        static FakeContainer With(string text) => new FakeContainer(KRaft).WithFile("/opt/kafka/config/kraft/server.properties", text);
+        Assert.Empty(ImageFiles.Read(With(sample)).Added);
+        Assert.Equal("/data", With(sample.Replace("/tmp/kraft-combined-logs", "/data", StringComparison.Ordinal)).Setting("log.dirs"));
+        Assert.Equal("node.id", Assert.Single(ImageFiles.Read(With($"{sample}node.id=1\n")).Added).Name);
+        Assert.Null(With("broker.rack=mounted").Setting("broker.rack"));
+    }
+
+    [Fact]
+    public void The_map_of_a_controller_needs_only_its_own_listener()
+    {
+        var container = new FakeContainer([.. KRaft, "KAFKA_PROCESS_ROLES=controller", "KAFKA_LISTENERS=CONTROLLER://:9093",
+            "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:PLAINTEXT"]);
+        Assert.Equal("CONTROLLER://:9093", container.Setting("listeners"));
+    }
 
     [Fact]
     public void A_command_that_fails_is_refused() => Assert.Contains(

@@ -220,3 +220,15 @@ other-images:
       KAFKA_CLIENT_USERS: admin
       KAFKA_CLIENT_PASSWORDS: secret
       KAFKA_CREATE_TOPICS: orders:3:1
+
+own-scripts:
+  kafka:
+    ports: ["127.0.0.1:9092:9092"]
+    command:
+      - bash
+      - -ec
+      - |
+        echo export KAFKA_LOG_DIRS=/data >>/etc/confluent/docker/bash-config
+        echo export KAFKA_NODE_ID=5 >>/etc/kafka/docker/configure
+        dub template /etc/confluent/docker/kafka.properties.template /etc/kafka/kafka.properties
+        exec /opt/kafka/start

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
+using Sluice.Cli.Hosting.Images;
 using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Server.Settings;
@@ -25,6 +26,7 @@ internal static class ImageChecks
         {
             ["kafka-ready", string count, string seconds] => await WaitForBrokersAsync(flags, (int)Parse(count), seconds),
             ["zk-ready", _, _] => null, // Nothing needs ZooKeeper any more.
+            ["template", ImageFiles.Template, string target] when ImageFiles.IsMarked(target) => null, // It stands for the result.
             ["wait", string host, string port, string seconds] =>
                 await WaitAsync(seconds, stop => ConnectAsync(host, (int)Parse(port), stop)),
             ["http-ready", string url, string seconds] => await WaitAsync(seconds, stop => GetAsync(url, stop)),
@@ -82,6 +84,7 @@ internal static class ImageChecks
         return await WaitAsync(seconds, async stop =>
         {
             int count = (await client.Admin.DescribeClusterAsync(stop)).Brokers.Count;
+            if (servers is not null && flags.Keys.SequenceEqual("b")) ZooKeeperStandIn.Remember(servers);
             return count >= wanted ? null : $"The cluster has {count} of {wanted} brokers.";
         });
     }

@@ -18,22 +18,47 @@ internal static partial class ZooKeeperStandIn
     /// <summary>Has flags for <c>kafka-storage format</c>, one in a line, until the node starts.</summary>
     private const string UsersFile = "/opt/kafka/config/.first-users";
 
+    /// <summary>Has the address at which <c>cub kafka-ready</c> has reached the cluster without a login.</summary>
+    private const string BrokerFile = "/etc/confluent/docker/.broker";
+
     private static readonly string[] Variables = ["KAFKA_ZOOKEEPER_CONNECT", "KAFKA_CFG_ZOOKEEPER_CONNECT"];
 
-    /// <summary>True for <c>kafka-topics</c> and <c>kafka-configs</c> with <c>--zookeeper</c> in the container of such a node.</summary>
+    private static bool IsInImage => File.Exists("/opt/kafka/start");
+
+    /// <summary>True for <c>kafka-topics</c> and <c>kafka-configs</c> with <c>--zookeeper</c> in a container that knows a broker.</summary>
     public static bool Handles(string[] args) =>
         args is ["kafka-topics" or "kafka-topics.sh" or "kafka-configs" or "kafka-configs.sh", ..] && Array.Exists(args, IsFlag)
-        && File.Exists(ImageFiles.Main) && Array.Exists(Variables, static name => Environment.GetEnvironmentVariable(name) is not null);
+        && IsInImage && (File.Exists(BrokerFile)
+            || Array.Exists(Variables, static name => Environment.GetEnvironmentVariable(name) is not (null or "ignored")));
+
+    /// <summary>A container that only creates topics first waits for a broker, and from then on names only ZooKeeper.</summary>
+    public static void Remember(string servers)
+    {
+        try
+        {
+            if (IsInImage && !File.Exists(BrokerFile)) File.WriteAllText(BrokerFile, servers);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A health check must also succeed in a read-only container.
+        }
+    }
 
     /// <summary>Runs the tool against the node. Users that are added before its start become the first of the cluster.</summary>
     public static int RunTool(string[] args, Terminal terminal)
     {
         int at = Array.FindIndex(args, IsFlag);
         string[] rest = [.. args[1..at], .. args.Skip(args[at] == Flag ? at + 2 : at + 1)];
+        if (File.Exists(BrokerFile)) return Ask(File.ReadAllText(BrokerFile));
         ImagePlan plan = ImageTranslation.Translate(new LocalContainer(), []);
         bool isNew = plan.Settings.TryGet("log.dirs", out string? folders) && !File.Exists($"{folders.Split(',')[0]}/meta.properties");
         if (isNew && FindUsers(rest) is [_, ..] users && !OperatingSystem.IsWindows())
         {
+            if (!BrokerSettings.Read(plan.Settings, "localhost").Listeners.Listeners.Any(static one => one.Protocol.UsesSasl()))
+            {
+                return terminal.Fail("The user would be lost: there is no ZooKeeper, and this container has no broker with SASL. "
+                    + "Use --bootstrap-server, or give the broker SLUICE_FORMAT_FLAGS with --add-scram.");
+            }
             const UnixFileMode own = UnixFileMode.UserRead | UnixFileMode.UserWrite;
             var options = new FileStreamOptions { Mode = FileMode.Append, Access = FileAccess.Write, UnixCreateMode = own };
             using var file = new StreamWriter(UsersFile, options);
@@ -41,8 +66,10 @@ internal static partial class ZooKeeperStandIn
             return ExitCode.Ok;
         }
         return FindBroker(plan) is { } broker
-            ? KafkaTools.Run(args[0], ["--bootstrap-server", broker, .. rest], terminal)
+            ? Ask(broker)
             : terminal.Fail($"{Flag} needs a PLAINTEXT listener in this image. Use --bootstrap-server and --command-config.");
+
+        int Ask(string servers) => KafkaTools.Run(args[0], ["--bootstrap-server", servers, .. rest], terminal);
     }
 
     /// <summary>Returns the flags for the users that <see cref="RunTool"/> has noted.</summary>

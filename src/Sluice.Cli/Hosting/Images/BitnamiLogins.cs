@@ -28,8 +28,15 @@ internal sealed class BitnamiLogins(ImageDraft draft)
     public IEnumerable<string> FormatFlags =>
         _scram.Select(static one => $"--add-scram={one.Key.Mechanism}=[name={one.Key.User},password=\"{one.Value}\"]");
 
-    /// <summary>The settings with which the first user logs in, or none.</summary>
-    public Dictionary<string, string> Client { get; } = [];
+    /// <summary>The settings with which the first user logs in at a listener, or none.</summary>
+    public Dictionary<string, string> DescribeClient(string listener)
+    {
+        if (_clients.Count == 0) return [];
+        string mechanism = draft.Variable("KAFKA_CLIENT_SASL_MECHANISM") ?? MechanismsOf(listener).FirstOrDefault("PLAIN");
+        (string user, string password) = _clients.First();
+        string entry = JaasEntry.Format(IsScram(mechanism) ? ScramModule : PlainModule, ("username", user), ("password", password));
+        return new() { ["sasl.mechanism"] = mechanism, [JaasEntry.Setting] = entry };
+    }
 
     public void Apply()
     {
@@ -56,7 +63,6 @@ internal sealed class BitnamiLogins(ImageDraft draft)
             foreach (string name in MechanismsOf(listener)) AddEntry(listener, name, _clients, name == ofNodes ? ofBroker : null);
         }
         foreach (string listener in controllers.Where(name => ProtocolOf(draft, name).UsesSasl())) AddController(listener);
-        DescribeClient(ofClients);
     }
 
     private static bool IsScram(string mechanism) => mechanism.StartsWith("SCRAM-", StringComparison.Ordinal);
@@ -147,17 +153,5 @@ internal sealed class BitnamiLogins(ImageDraft draft)
         string? entry =
             JaasFile.FindEntry(path, _ => content, java, mechanism, $"{listener.ToLowerInvariant()}.KafkaServer", "KafkaServer");
         return entry is null ? [] : new(JaasEntry.Parse(entry).Options);
-    }
-
-    private void DescribeClient(string[] listeners)
-    {
-        if (listeners.Length == 0 || _clients.Count == 0) return;
-        string listener = Array.Find(listeners, name => name == (draft.Variable("KAFKA_CLIENT_LISTENER_NAME") ?? "CLIENT")) ?? listeners[0];
-        string mechanism = draft.Variable("KAFKA_CLIENT_SASL_MECHANISM") ?? MechanismsOf(listener).FirstOrDefault("PLAIN");
-        (string user, string password) = _clients.First();
-        Client["security.protocol"] = FindProtocolName(draft, listener);
-        Client["sasl.mechanism"] = mechanism;
-        Client[JaasEntry.Setting] =
-            JaasEntry.Format(IsScram(mechanism) ? ScramModule : PlainModule, ("username", user), ("password", password));
     }
 }

@@ -14,7 +14,14 @@ internal sealed class DataPlace(ImageDraft draft)
     private static readonly string OfWurstmeister = ImageConventions.Wurstmeister.DataFolders[0];
 
     /// <summary>The first that lies on a volume gets a new cluster.</summary>
-    private readonly List<string> _places = [.. ImageConventions.All.SelectMany(static image => image.DataFolders)];
+    private readonly List<string> _places =
+    [
+        .. ImageConventions.All.SelectMany(static image => image.DataFolders)
+            .Union(draft.Container.Volumes.Select(static volume => volume.Path).Where(IsOfWurstmeister)),
+    ];
+
+    /// <summary>True if <see cref="Apply"/> has found the node's own data.</summary>
+    public bool HasCluster { get; private set; }
 
     /// <summary>Returns the id of the cluster: that of the node's folders, or else <paramref name="wantedId"/>.</summary>
     public string Apply(string wantedId)
@@ -24,7 +31,8 @@ internal sealed class DataPlace(ImageDraft draft)
         bool isChosen = Choose();
         string[] own = [.. draft.List(Dirs).Concat(draft.List("metadata.log.dir")).Select(Normalize).Distinct()];
         List<StoredCluster> stored = FindIn(own);
-        StoredCluster? obstacle = stored.Count > 0
+        HasCluster = stored.Count > 0;
+        StoredCluster? obstacle = HasCluster
             ? stored.Find(static one => one.IsOfZooKeeper)
             : Search().Find(one => isChosen || !IsOfOtherNode(one, wantedId));
         if (obstacle is not null) draft.Refuse(Describe(obstacle));
@@ -77,9 +85,13 @@ internal sealed class DataPlace(ImageDraft draft)
 
     private static bool IsOfWurstmeister(string folder) => folder.StartsWith(OfWurstmeister, StringComparison.Ordinal);
 
-    /// <summary>People also mount /tmp and /kafka for scripts and certificates.</summary>
-    private bool IsOnOwnVolume(string place) => VolumeOf(place) is { Path: not "/tmp" } && (place != OfWurstmeister
-        || draft.Container.Variables.ContainsKey("KAFKA_ZOOKEEPER_CONNECT"));
+    /// <summary>People also mount /tmp and /kafka for scripts and certificates. Files for wurstmeister's image name no roles.</summary>
+    private bool IsOnOwnVolume(string place) => VolumeOf(place)?.Path switch
+    {
+        null or "/tmp" => false,
+        "/kafka" => draft.OriginOf("process.roles") == ImageDraft.Own || draft.Variable("KAFKA_ZOOKEEPER_CONNECT") is not null,
+        _ => true,
+    };
 
     private Volume? VolumeOf(string folder)
     {

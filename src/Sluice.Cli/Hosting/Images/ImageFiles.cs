@@ -1,10 +1,11 @@
+using System.Text;
 using Sluice.Server.Settings;
 
 namespace Sluice.Cli.Hosting.Images;
 
 /// <summary>
 /// The image's files of settings. The other images write the translated variables there, and scripts pass those files to Kafka's tools.
-/// Here they only have a mark, and whoever loads a marked file gets the translation. So no password of a node is written down.
+/// Here they only have a mark, and whoever loads a marked file gets the translation.
 /// </summary>
 internal static class ImageFiles
 {
@@ -13,9 +14,26 @@ internal static class ImageFiles
     /// <summary>Bitnami's image doesn't apply the variables to this file.</summary>
     public const string OfBitnami = "/bitnami/kafka/config/server.properties";
 
+    /// <summary>Confluent's image makes its settings from this file. This image has none.</summary>
+    public const string Template = "/etc/confluent/docker/kafka.properties.template";
+
+    /// <summary>Scripts pass these to the tools. No image reads them by itself, so a file that is mounted there doesn't count.</summary>
+    private static readonly string[] Samples =
+        ["/opt/kafka/config/kraft/server.properties", "/etc/kafka/server.properties", "/etc/kafka/kraft/server.properties"];
+
+    /// <summary>The lines of <c>deploy/image/sample.properties</c>. Without them, sed would find nothing to change, and succeed.</summary>
+    private static readonly string[] SampleLines =
+    [
+        "node.id=1", "controller.quorum.voters=1@localhost:9093", "listeners=PLAINTEXT://:9092,CONTROLLER://:9093",
+        "advertised.listeners=PLAINTEXT://localhost:9092", "log.dirs=/tmp/kraft-combined-logs",
+    ];
+
     private static ReadOnlySpan<byte> Mark => "# sluice image:"u8;
 
-    private static IEnumerable<string> Paths => ImageConventions.All.SelectMany(static image => image.SettingsFiles);
+    private static IEnumerable<string> Paths => ImageConventions.All.SelectMany(static image => image.SettingsFiles).Concat(Samples);
+
+    /// <summary>True for a file of settings that the translation reads, and for its folder.</summary>
+    public static bool IsRead(string path) => Paths.Except(Samples).Any(file => file == path || file == $"{path}/server.properties");
 
     /// <summary>True for a file that stands for the settings of the container.</summary>
     public static bool IsMarked(string path) =>
@@ -28,10 +46,18 @@ internal static class ImageFiles
         foreach (string path in Paths)
         {
             if (container.ReadFile(path) is not { } content) continue;
-            IReadOnlyCollection<RawSetting> settings = ServerProperties.FromFile(content, path).All;
-            if (content.StartsWith(Mark)) found.Added.AddRange(settings);
-            else if (found.Path is null && settings.Count > 0) (found.Path, found.Mounted) = (path, [.. settings]);
+            if (content.StartsWith(Mark)) found.Added.AddRange(ServerProperties.FromFile(HideSampleLines(content), path).All);
+            else if (found.Path is null && IsRead(path) && ServerProperties.FromFile(content, path).All is { Count: > 0 } settings)
+                (found.Path, found.Mounted) = (path, [.. settings]);
         }
         return found;
+    }
+
+    /// <summary>The same line counts if a script has added it, behind the end of the sample.</summary>
+    private static byte[] HideSampleLines(byte[] content)
+    {
+        string[] lines = Encoding.Latin1.GetString(content).Split('\n');
+        int end = Array.IndexOf(lines, "# End of the sample.");
+        return Encoding.Latin1.GetBytes(string.Join('\n', lines.Select((line, at) => at < end && SampleLines.Contains(line) ? "" : line)));
     }
 }

@@ -20,14 +20,18 @@ internal static class ImageTranslation
         var draft = new ImageDraft(container);
         ImageVariables.Apply(draft, flags);
         Dictionary<string, string> controllerLogin = [];
-        if (SingleNode.IsMeant(draft)) controllerLogin = SingleNode.Apply(draft);
+        bool isSingle = SingleNode.IsMeant(draft);
+        string? objection = isSingle ? SeveralBrokers.FindObjection(draft) : null;
+        if (isSingle) controllerLogin = SingleNode.Apply(draft);
         else CompleteQuorumNode(draft);
         MendPrefixes(draft);
         ImageStores.Apply(draft);
         var logins = new BitnamiLogins(draft);
         logins.Apply();
         string? wantedId = draft.Variable("CLUSTER_ID") ?? draft.Variable("KAFKA_CLUSTER_ID") ?? draft.Take("cluster.id");
-        string clusterId = new DataPlace(draft).Apply(wantedId ?? UsualClusterId);
+        var place = new DataPlace(draft);
+        string clusterId = place.Apply(wantedId ?? UsualClusterId);
+        if (objection is not null && !place.HasCluster) draft.Refuse(objection);
         UnknownSettings.Check(draft);
         if (draft.Problems.Count > 0) throw new SettingsException(draft.Problems);
 
@@ -40,7 +44,7 @@ internal static class ImageTranslation
                 : [$"--cluster-id={clusterId}", .. logins.FormatFlags, .. FindQuorumFlags(draft)],
             Topics = FirstTopic.Read(draft),
             ControllerLogin = controllerLogin,
-            ClientSettings = logins.Client,
+            ClientSettings = BitnamiClient.Describe(draft, logins),
             Warnings = draft.Warnings,
         };
     }
@@ -56,6 +60,12 @@ internal static class ImageTranslation
             draft.UseSingleReplicas();
         }
         Complete(draft);
+
+        // A controller has no listener for brokers, so its map needn't have the default one.
+        string name = InterBrokerName(draft);
+        if (draft.List("process.roles") is ["controller"] && draft[InterBroker] is null && draft[Map] is { } map
+            && !draft.List(Map).Any(entry => entry.StartsWith($"{name}:", StringComparison.OrdinalIgnoreCase)))
+            draft.Set(Map, $"{name}:{name},{map}");
     }
 
     private static string[] FindQuorumFlags(ImageDraft draft)

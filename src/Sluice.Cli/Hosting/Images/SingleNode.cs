@@ -10,12 +10,9 @@ namespace Sluice.Cli.Hosting.Images;
 /// <summary>Adds a controller to settings that describe only a broker, such as those from the time of ZooKeeper.</summary>
 internal static class SingleNode
 {
-    private const string ZooKeeper = "zookeeper.connect";
+    private const string ZooKeeper = SeveralBrokers.ZooKeeper;
     private const string Authorizer = "authorizer.class.name";
     private const string Voters = "controller.quorum.voters";
-
-    /// <summary>The ids with which people begin to count. Any other suggests that there are more brokers.</summary>
-    private static readonly string[] FirstIds = ["0", "1", "100", "101", "1000", "1001"];
 
     private static readonly string[] OldAuthorizers =
         ["kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer"];
@@ -52,27 +49,29 @@ internal static class SingleNode
 
     private static void ReplaceZooKeeper(ImageDraft draft)
     {
-        string? sign = FirstIds.Contains(draft["node.id"]) ? null : "node.id";
-        sign ??= Array.Find(["offsets.topic.replication.factor", "default.replication.factor"], name => draft[name] is not (null or "1"));
         string origin = draft.OriginOf(ZooKeeper);
-        if (sign is not null)
-        {
-            draft.Refuse($"{draft.OriginOf(sign)}={draft[sign]} looks like one of several brokers that meet in ZooKeeper, which "
-                + "Kafka 4 and Sluice don't use. For a cluster, set KAFKA_PROCESS_ROLES and KAFKA_CONTROLLER_QUORUM_VOTERS as in Sluice's "
-                + $"deploy/compose/cluster.yml. For a single broker, remove {origin}.");
-        }
         draft.Warnings.Add($"{origin} is ignored. This node keeps its metadata itself (KRaft), and is a cluster of its own.");
         foreach (string name in draft.Settings.Keys.Where(static name => name.StartsWith("zookeeper.", StringComparison.Ordinal)).ToArray())
             draft.Take(name);
     }
 
-    /// <summary>These four came before <c>listeners</c> and <c>advertised.listeners</c>, which win over them.</summary>
+    /// <summary>These came before <c>listeners</c> and <c>advertised.listeners</c>, which win over them.</summary>
     private static void ReplaceHostAndPort(ImageDraft draft)
     {
         (string? host, string? port) = (draft.Take("host.name"), draft.Take("port"));
         string origin = draft.OriginOf("advertised.host.name");
         (string? toldHost, string? toldPort) = (draft.Take("advertised.host.name"), draft.Take("advertised.port"));
+        (string? inner, string? outer) = (draft.Take("protocol.name"), draft.Take("advertised.protocol.name"));
         if (draft[Advertised] is not null) return;
+        if (draft[Opened] is null && (inner ?? outer) is { } name)
+        {
+            // Older versions of wurstmeister's image name a listener for brokers and one for clients.
+            string ofBrokers = name == (outer ??= name) ? "" : $",{name}://{host}:{port ?? "9092"}";
+            toldHost ??= draft.Variable("HOSTNAME_VALUE");
+            draft.Set(Advertised, $"{outer}://{toldHost}:{toldPort ?? port ?? "9092"}{ofBrokers}", origin);
+            if (draft["security.inter.broker.protocol"] is null) draft.SetDefault(InterBroker, name);
+            return;
+        }
         if (draft[Opened] is null)
         {
             toldHost ??= draft.Variable("HOSTNAME_VALUE");

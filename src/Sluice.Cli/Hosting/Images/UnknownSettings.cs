@@ -35,6 +35,8 @@ internal static partial class UnknownSettings
             string cure = meant is null ? "Correct or remove it." : $"Did you mean {meant}? If not, remove it.";
             draft.Refuse($"{setting.Origin} is about {risk}, but Sluice doesn't understand it, and so doesn't start. {cure}");
         }
+        if (draft.Container.ReadFile(ImageFiles.Template) is not null)
+            draft.Refuse($"Sluice can't fill in {ImageFiles.Template}. Remove it, and give its settings as KAFKA_… variables.");
         if (draft.Variable("ALLOW_PLAINTEXT_LISTENER") is { } allows && !ImageDraft.IsYes(allows) && draft.IsForBitnami
             && protocols.Count > 0 && protocols.TrueForAll(static one => one == ListenerProtocol.Plaintext))
             draft.Refuse("ALLOW_PLAINTEXT_LISTENER forbids PLAINTEXT, but all listeners have it. Set it to yes, or use SSL or SASL.");
@@ -49,13 +51,15 @@ internal static partial class UnknownSettings
             return name.EndsWith("client.auth", StringComparison.Ordinal) && !AsksForNothing(name, setting.Value) ? "security" : null;
         if (IsKnown(name) || OfOthers.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name))) return null;
         if (setting.Origin.StartsWith('/') && SecretText.IsStray(setting.Name, setting.Value)) return null;
-        if (Place().IsMatch(name))
+        if (name is "mounted.conf.dir" or "conf.file")
+            return ImageFiles.IsRead(setting.Value.TrimEnd('/')) ? null : "the place of the settings";
+        if (Place().IsMatch(name) || (FindMeant(name) is { } meant && Place().IsMatch(meant)))
         {
             string folder = setting.Value.Trim().TrimEnd('/');
             bool isElsewhere = folder.StartsWith('/') && !draft.List("log.dirs").Any(one => Volume.IsWithin(one, folder));
             return isElsewhere ? "the place of the data" : null;
         }
-        if (AsksForNothing(name, setting.Value)) return null;
+        if (AsksForNothing(name, setting.Value) || IsInForce(draft, setting)) return null;
         bool isMissedPassword = draft.HasPublishedPassword && name.Contains("passw", StringComparison.Ordinal) && !Tls().IsMatch(name);
         return isMissedPassword || CouldLeaveOpen(name, setting.Value, protocols) ? "security" : null;
     }
@@ -69,10 +73,17 @@ internal static partial class UnknownSettings
         bool namesProtocols = wantsLogin || wantsTls || value.Contains("PLAINTEXT", StringComparison.OrdinalIgnoreCase);
         if (name.Contains("protocol", StringComparison.Ordinal) && namesProtocols)
             return (wantsLogin && !hasLogin) || (wantsTls && !hasTls);
+        if (name.Contains("listen", StringComparison.Ordinal) && ((wantsLogin && !hasLogin) || (wantsTls && !hasTls))) return true;
         if (FindMeant(name) is { } meant && (Access().IsMatch(meant) || Login().IsMatch(meant) || Tls().IsMatch(meant))) return true;
         if (Access().IsMatch(name)) return true;
         return Tls().IsMatch(name) ? !hasTls : Login().IsMatch(name) && !hasLogin;
     }
+
+    /// <summary>People repeat <c>ssl.X</c> with the name of a listener in place of "ssl", which asks for nothing more.</summary>
+    private static bool IsInForce(ImageDraft draft, RawSetting setting) =>
+        setting.Name.Split('.', 2) is [not "ssl" and string listener, string rest]
+        && ImageListeners.ProtocolOf(draft, listener.ToUpperInvariant()).UsesTls()
+        && setting.Value.Trim() == (draft[$"{ListenerPrefix.Of(listener)}ssl.{rest}"] ?? draft[$"ssl.{rest}"]);
 
     private static bool AsksForNothing(string name, string value) => value.Trim().Length == 0
         || (name.Contains("allow", StringComparison.Ordinal) || name.Contains("disable", StringComparison.Ordinal)
@@ -88,7 +99,7 @@ internal static partial class UnknownSettings
     private static string? FindMeant(string name) =>
         NearestName.Find(name, SettingCatalog.Instance.All(SettingScope.Broker).Select(static one => one.Name).Concat(OfAuthorizer));
 
-    [GeneratedRegex(@"^((kraft|meta\.?data|kafka|cfg)\.)?(logs?|data|storage|volume)\.?(d[a-z]{1,3}|director(y|ies)|paths?|folders?)$")]
+    [GeneratedRegex(@"^((kraft|(meta\.?)?data|kafka|cfg)\.)?(logs?|data|storage|volume)\.?(d[a-z]{1,3}|director(y|ies)|paths?|folders?)$")]
     private static partial Regex Place();
 
     [GeneratedRegex(@"\b(acls?|authori[sz][a-z]*|super\.?users?|principal|security|secure|anonymous|crl|client\.?auth[a-z]*|mtls)\b")]

@@ -4,7 +4,7 @@ namespace Sluice.Cli.Hosting.Images;
 
 /// <summary>Something that is mounted in the container.</summary>
 /// <param name="Path">Where it is mounted.</param>
-/// <param name="KeepsData">False if it is read-only, or made by the engine for the Dockerfile's VOLUME.</param>
+/// <param name="KeepsData">False if it is read-only, a /tmp in memory, or made by the engine for the Dockerfile's VOLUME.</param>
 internal sealed partial record Volume(string Path, bool KeepsData = true)
 {
     private static readonly string[] OfSystem = ["/proc", "/sys", "/dev"];
@@ -16,7 +16,8 @@ internal sealed partial record Volume(string Path, bool KeepsData = true)
            let fields = line.Split(' ')
            where fields.Length > 5 && fields[4] != "/" && !OfSystem.Any(system => IsWithin(fields[4], system))
            let isWritable = !fields[5].Split(',').Contains("ro")
-           select new Volume(fields[4].Replace(@"\040", " ", StringComparison.Ordinal), isWritable && !Anonymous().IsMatch(fields[3])),
+           let isScratch = Anonymous().IsMatch(fields[3]) || (fields[4] == "/tmp" && fields.Contains("tmpfs"))
+           select new Volume(fields[4].Replace(@"\040", " ", StringComparison.Ordinal), isWritable && !isScratch),
     ];
 
     public static bool IsWithin(string path, string folder) => path == folder || path.StartsWith($"{folder}/", StringComparison.Ordinal);
