@@ -77,6 +77,7 @@ internal static class BrokerRegistrations
         List<MetadataRecord> records = [];
         LeaderAndIsrChanges.AddBrokerLeft(view, brokerId, uncleanly: false, records);
         records.Add(MetadataRecord.V0(new UnregisterBrokerRecord { BrokerId = brokerId, BrokerEpoch = broker.Epoch }));
+        CordonChanges.AddLift(view, brokerId, records);
         return new(records, new UnregisterBrokerResponse(), IsAtomic: false);
     }
 

@@ -54,7 +54,7 @@ internal static class ConfigRecords
         }
     }
 
-    private static MetadataRecord Change(ConfigResource resource, string name, string? value) => MetadataRecord.V0(new ConfigRecord
+    public static MetadataRecord Change(ConfigResource resource, string name, string? value) => MetadataRecord.V0(new ConfigRecord
     {
         ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Name = name, Value = value,
     });

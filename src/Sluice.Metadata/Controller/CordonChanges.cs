@@ -1,5 +1,7 @@
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Features;
+using Sluice.Metadata.Images;
+using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
 
 namespace Sluice.Metadata.Controller;
@@ -18,6 +20,13 @@ internal static class CordonChanges
             ? new(ErrorCode.InvalidConfig, $"When updating {Name} via controllers, the new value must be a subset of the current "
                 + "configuration value. To cordon a directory, send the request to its broker.")
             : ApiError.None;
+
+    /// <summary>Nobody can change the settings of an unregistered broker, and the next one with its id must get replicas.</summary>
+    public static void AddLift(ControllerView view, int brokerId, List<MetadataRecord> records)
+    {
+        ConfigResource broker = ConfigResource.Broker(brokerId);
+        if (view.Image.Configs.Value(broker, Name) is not null) records.Add(ConfigRecords.Change(broker, Name, null));
+    }
 
     /// <summary>Refuses every change before the metadata can hold cordons, except the removal of a value that is there.</summary>
     public static ApiError CheckVersion(

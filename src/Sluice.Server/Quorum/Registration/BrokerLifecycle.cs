@@ -48,6 +48,7 @@ internal sealed class BrokerLifecycle
     private long _lastEpoch = -1; // of the last registration, also if it has ended since
     private List<Uuid> _sentCordoned = [];
     private bool _isReplaced;
+    private bool _isRemoved;
     private bool _isRequestPending;
     private bool _areLogsOpen;
     private bool _isFenced = true;
@@ -178,7 +179,7 @@ internal sealed class BrokerLifecycle
         if (_isRequestPending) return;
         _sentCordoned = FindCordoned();
         MetadataImage image = _metadata.Image;
-        if (image.Features.MetadataVersion < 0 || IsReplaced(image) || IsReasonUnknown(image))
+        if (image.Features.MetadataVersion < 0 || IsReplaced(image) || IsReasonUnknown(image) || IsRemoved(image))
         {
             SendLater(lane);
             return;
@@ -201,6 +202,19 @@ internal sealed class BrokerLifecycle
         (BrokerEpoch, _refusal) = (-1, ErrorCode.DuplicateBrokerRegistration);
         _log.BrokerReplaced(_settings.NodeId);
         return true;
+    }
+
+    /// <summary>
+    /// True if the broker was unregistered, and the cluster can do without it. One that still has replicas, or is the only broker, was
+    /// probably unregistered by mistake.
+    /// </summary>
+    private bool IsRemoved(MetadataImage image)
+    {
+        bool wasRemoved = _isRemoved;
+        _isRemoved = BrokerEpoch < 0 && _lastEpoch >= 0 && image.Cluster.Broker(_settings.NodeId) is null
+            && image.Cluster.Brokers.Count > 0 && image.Topics.CountReplicas(_settings.NodeId) == 0;
+        if (_isRemoved && !wasRemoved) _log.BrokerRemoved(_settings.NodeId);
+        return _isRemoved;
     }
 
     /// <summary>True if the registration has ended, and the image does not show yet whether it was removed or replaced.</summary>
@@ -307,7 +321,7 @@ internal sealed class BrokerLifecycle
 
         /// <summary>
         /// STALE_BROKER_EPOCH means that the broker was unregistered or that another process has taken its id. The broker registers again,
-        /// unless it was replaced.
+        /// unless it was replaced or removed.
         /// </summary>
         public override void OnResponse(BrokerHeartbeatResponse response, Lane lane)
         {

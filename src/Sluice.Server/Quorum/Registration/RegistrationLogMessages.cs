@@ -15,4 +15,7 @@ internal static partial class RegistrationLogMessages
     [LoggerMessage(47, LogLevel.Error, "Another process has registered as broker {NodeId}, so this one serves no partitions any more. "
         + "Stop it. Start it again only if the other one is gone for good.")]
     public static partial void BrokerReplaced(this ILogger log, int nodeId);
+
+    [LoggerMessage(9640, LogLevel.Warning, "Broker {NodeId} was removed from the cluster. Stop it. Another start would add it again.")]
+    public static partial void BrokerRemoved(this ILogger log, int nodeId);
 }
