@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Server.Settings;
 using Sluice.Storage.Logs;
@@ -11,6 +12,7 @@ namespace Sluice.Cli.Hosting;
 internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output output)
 {
     private readonly long _started = Stopwatch.GetTimestamp();
+    private QuorumEntry? _quorumEntry;
 
     /// <summary>Lines to print below the first one.</summary>
     public IReadOnlyList<string> Hints { get; init; } = [];
@@ -40,9 +42,19 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
 
     /// <summary>Loads the settings of a file and runs the node until it has stopped.</summary>
     /// <returns>The exit code of the process.</returns>
-    public int Run(string file, IEnumerable<string> overrides)
+    public int Run(string file, IEnumerable<string> overrides, FirstStart start = FirstStart.Refuse)
     {
         BrokerSettings settings = SettingsLoader.LoadFile(file, overrides, output);
+        if (NodeFolder.Around(file) is { } folder)
+        {
+            FolderStorage.Prepare(folder, settings, start);
+            if (settings.IsController) _quorumEntry = new QuorumEntry(settings);
+        }
+        else if (start != FirstStart.Refuse)
+        {
+            throw CommandFailedException.Usage(
+                $"{file} is not from 'sluice cluster init' or 'add'. Leave out the flag, and format with 'sluice kafka-storage format'.");
+        }
         try
         {
             return Run(settings);
@@ -62,6 +74,7 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
         string data = string.Join(", ", settings.Disk.AllDirs);
         string role = isBroker ? "broker" : "controller";
         lines.Print($"✔ {role} {broker.NodeId} ready in {seconds} s          {where}   (data: {data}{DataRemark})");
+        if (_quorumEntry is { } entry) _ = Task.Run(() => entry.JoinAsync(lines));
         if (Prepare is null) PrintHints();
         else _ = Task.Run(() => Prepare(broker, lines)).ContinueWith(_ => PrintHints(), TaskScheduler.Default);
 

@@ -1,4 +1,5 @@
 using System.Collections;
+using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Hosting.Images;
 using Sluice.Security;
 using Sluice.Server.Settings;
@@ -120,6 +121,7 @@ internal static class SettingsLoader
     {
         if (path.Length == 0) throw CommandFailedException.Usage("The name of the configuration file is empty.");
         var properties = ServerProperties.FromFile(InputFile.ReadAllBytes(path), path);
+        NodeFolder.Around(path)?.Anchor(properties);
         if (properties.All.Count == 0 || properties.HasKnownSetting) return properties;
         throw new CommandFailedException($"{path} has none of Kafka's settings. Is it the right file?");
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
+using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Inspection;
@@ -10,9 +11,6 @@ namespace Sluice.Cli.Commands.Clusters;
 /// <summary><c>sluice cluster health</c>.</summary>
 internal sealed class ClusterHealth : FriendlyCommand
 {
-    /// <summary>A broker that has just died is not fenced yet, and people look most at such times.</summary>
-    private static readonly TimeSpan BrokerPatience = TimeSpan.FromSeconds(3);
-
     private readonly Option<bool> _watch = new("--watch", "-w")
     {
         Description = "Looks again every second, until Ctrl-C. A pipe gets a line of JSON for each change.",
@@ -48,7 +46,7 @@ internal sealed class ClusterHealth : FriendlyCommand
         if (timeout is not null && !run.Get(_untilHealthy)) throw CommandFailedException.Usage("--timeout needs --exit-when-healthy.");
         if (run.Get(_watch) || run.Get(_untilHealthy)) return await WatchAsync(run, timeout);
         await using KafkaClient client = await run.ConnectAsync();
-        HealthReport report = await CheckAsync(client.Admin, run.Warn, CancellationToken.None);
+        HealthReport report = await CheckAsync(client.Admin, CancellationToken.None);
         run.Print(ToTable(report));
         return report.IsHealthy ? ExitCode.Ok : ExitCode.Failed;
     }
@@ -65,7 +63,7 @@ internal sealed class ClusterHealth : FriendlyCommand
             ("problems", problems));
     }
 
-    private static async Task<HealthReport> CheckAsync(IAdminClient admin, Action<string>? warn, CancellationToken stop)
+    private static async Task<HealthReport> CheckAsync(IAdminClient admin, CancellationToken stop)
     {
         MetadataQuorum? quorum = null;
         try
@@ -78,10 +76,14 @@ internal sealed class ClusterHealth : FriendlyCommand
         }
         ClusterDescription cluster = await admin.DescribeClusterAsync(stop);
         TimeSpan patience = quorum is null ? TimeSpan.Zero : OptionalReads.Limit;
-        IEnumerable<int> running = from broker in cluster.Brokers where !broker.IsFenced select broker.Id;
-        StorageHealth storage = await StorageHealth.ReadAsync(admin, running, BrokerPatience, stop);
-        foreach (int broker in storage.Unread) warn?.Invoke($"Broker {broker} has not responded, so the state of its disks is unknown.");
-        return HealthReport.Judge(cluster, await PartitionHealth.ReadAsync(admin, patience, stop), quorum, storage);
+        StorageHealth storage = await RollCall.AskBrokersAsync(admin, cluster, stop);
+        var report = HealthReport.Judge(cluster, await PartitionHealth.ReadAsync(admin, patience, stop), quorum, storage);
+        if (storage.Unread.Count == 0) return report;
+        string silent = Sentences.List([.. storage.Unread.Select(static id => $"node {id}")]);
+        return report with
+        {
+            Problems = [("broker-silent", $"Brokers that don't respond, or are still registering: {silent}."), .. report.Problems],
+        };
     }
 
     /// <summary>Each check has a client of its own, because the cluster may have gone or come since the last one.</summary>
@@ -90,7 +92,7 @@ internal sealed class ClusterHealth : FriendlyCommand
         try
         {
             await using KafkaClient client = await cluster.ConnectAsync<ClientConfig>(Output.Nowhere, stop);
-            return await CheckAsync(client.Admin, warn: null, stop);
+            return await CheckAsync(client.Admin, stop);
         }
         catch (Exception e) when (Failures.Explain(e) is { Code: ExitCode.Unreachable } failure)
         {

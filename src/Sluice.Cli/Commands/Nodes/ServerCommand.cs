@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Hosting;
 using Sluice.Cli.Support.Terminals;
 
@@ -15,24 +16,43 @@ internal static class ServerCommand
 
     public static Command Create(Output output)
     {
-        var file = new Argument<string>("FILE") { Description = "Kafka's server.properties." };
+        var file = new Argument<string>("FILE") { Description = "Kafka's server.properties, or the folder that has it." };
         var overrides = new Option<string[]>("--override")
         {
             HelpName = "NAME=VALUE", Description = "A setting that wins over KAFKA_… variables and the file. May be repeated.",
+        };
+        var founds = new Option<bool>("--new-cluster")
+        {
+            Description = "For a folder from 'sluice cluster init': formats the node as one of a cluster that has never run.",
+        };
+        var joins = new Option<bool>("--join")
+        {
+            Description = "For a folder from 'sluice cluster add' or 'init': formats a new node or a new disk of a running cluster.",
         };
         Option<string?> logLevel = LogLevelOption.Create();
         var command = new DocumentedCommand(
             Name, "Starts a node with a server.properties. Its directories must be formatted (kafka-storage format).")
         {
             Arguments = { file },
-            Options = { overrides, logLevel },
+            Options = { overrides, founds, joins, logLevel },
             Examples =
             [
                 new("Start a node", "sluice server server.properties"),
                 new("Start it with another setting", "sluice server server.properties --override num.partitions=6"),
+                new("Start a node from 'cluster init' for the first time", "sluice server node-1 --new-cluster"),
             ],
         };
-        command.SetAction(parsed => Run(parsed.GetValue(file)!, parsed.GetValue(overrides) ?? [], parsed.GetValue(logLevel), output));
+        command.SetAction(parsed =>
+        {
+            FirstStart start = (parsed.GetValue(founds), parsed.GetValue(joins)) switch
+            {
+                (true, true) => throw CommandFailedException.Usage("Use either --new-cluster or --join."),
+                (true, _) => FirstStart.NewCluster,
+                (_, true) => FirstStart.Join,
+                _ => FirstStart.Refuse,
+            };
+            return Run(parsed.GetValue(file)!, parsed.GetValue(overrides) ?? [], parsed.GetValue(logLevel), output, start);
+        });
         return command;
     }
 
@@ -42,7 +62,7 @@ internal static class ServerCommand
 
     /// <summary>Runs the node until it has stopped.</summary>
     /// <returns>The exit code of the process.</returns>
-    public static int Run(string file, string[] overrides, string? logLevel, Output output)
+    public static int Run(string file, string[] overrides, string? logLevel, Output output, FirstStart start = FirstStart.Refuse)
     {
         StartProfile.Begin();
         StopSignals signals = StopSignals.Listen();
@@ -52,6 +72,7 @@ internal static class ServerCommand
             // The container image sets this to the words of Kafka's log for which other programs wait.
             Hints = Environment.GetEnvironmentVariable("SLUICE_READY_TEXT") is { } text ? [text] : [],
         };
-        return run.Run(file, overrides);
+        string inFolder = Path.Combine(file, NodeFolder.SettingsName);
+        return run.Run(file.Length > 0 && File.Exists(inFolder) ? inFolder : file, overrides, start);
     }
 }

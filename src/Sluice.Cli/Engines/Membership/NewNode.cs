@@ -1,0 +1,73 @@
+namespace Sluice.Cli.Engines.Membership;
+
+/// <summary>A broker that gets a folder from <c>cluster init</c> or <c>cluster add</c>.</summary>
+internal sealed record NewNode(int Id, NodePlace Place, bool IsController)
+{
+    /// <summary>The subject of every node's certificate, so that a new node needs no change of the others.</summary>
+    public const string Subject = "CN=sluice-node";
+
+    public const string Administrator = "admin";
+
+    /// <summary>Five survive the loss of two. More would only slow down the quorum.</summary>
+    private const int MaxControllers = 5;
+
+    /// <summary>Gives the places their ids and roles.</summary>
+    /// <param name="places">Where the new nodes run.</param>
+    /// <param name="lastId">The highest id that was ever used. Ids are not used again, because a removed node may still run.</param>
+    /// <param name="controllers">How many controllers the cluster has.</param>
+    public static NewNode[] Plan(IEnumerable<NodePlace> places, int lastId, int controllers) =>
+        [.. places.Select((place, index) => new NewNode(lastId + 1 + index, place, controllers + index < MaxControllers))];
+
+    /// <summary>Returns the settings that all nodes of a new cluster share, and so do those that are added later.</summary>
+    public static Dictionary<string, string> ChooseSharedSettings(int nodes)
+    {
+        string replicas = $"{Math.Min(3, nodes)}", inSync = nodes < 3 ? "1" : "2";
+        return new()
+        {
+            ["log.dirs"] = "data",
+            ["default.replication.factor"] = replicas,
+            ["min.insync.replicas"] = inSync,
+            ["offsets.topic.replication.factor"] = replicas,
+            ["transaction.state.log.replication.factor"] = replicas,
+            ["transaction.state.log.min.isr"] = inSync,
+            ["share.coordinator.state.topic.replication.factor"] = replicas,
+            ["share.coordinator.state.topic.min.isr"] = inSync,
+            ["sluice.balance.enable"] = "true",
+
+            // A person may need more than Kafka's minute to get to the next machine.
+            ["initial.broker.registration.timeout.ms"] = "3600000",
+        };
+    }
+
+    /// <summary>Returns its <c>server.properties</c>, without the shared settings.</summary>
+    /// <param name="controllers">The addresses of all controllers.</param>
+    public string FormatSettings(IEnumerable<string> controllers) => $"""
+        # Relative paths of log directories and certificates begin in this folder.
+        node.id={Id}
+        process.roles={(IsController ? "broker,controller" : "broker")}{(Place.Rack is null ? "" : $"\nbroker.rack={Place.Rack}")}
+        controller.quorum.bootstrap.servers={string.Join(',', controllers)}
+
+        listeners={FormatListeners(Place.IsLoopback ? Place : Place with { Host = "" })}
+        advertised.listeners={FormatListeners(Place)}
+        inter.broker.listener.name=BROKERS
+        controller.listener.names=CONTROLLER
+        sluice.http.listeners=http://localhost:{Place.HttpPort}
+
+        # Clients log in with passwords, and nodes with their certificates.
+        listener.security.protocol.map=CLIENTS:SASL_SSL,BROKERS:SSL,CONTROLLER:SSL
+        sasl.enabled.mechanisms=SCRAM-SHA-512,SCRAM-SHA-256
+        listener.name.clients.scram-sha-512.sasl.jaas.config={ClusterFolder.LoginModule} required;
+        listener.name.clients.scram-sha-256.sasl.jaas.config={ClusterFolder.LoginModule} required;
+        ssl.client.auth=required
+        ssl.keystore.type=PEM
+        ssl.keystore.location={NodeFolder.KeyStoreName}
+        ssl.truststore.type=PEM
+        ssl.truststore.location={NodeFolder.TrustStoreName}
+        authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+        super.users=User:{Administrator};User:{Subject}
+
+        """;
+
+    private string FormatListeners(NodePlace at) =>
+        $"CLIENTS://{at.ClientAddress},BROKERS://{at.BrokerAddress}{(IsController ? $",CONTROLLER://{at.ControllerAddress}" : "")}";
+}

@@ -1,0 +1,107 @@
+using Sluice.Cli.Engines.Balancing;
+using Sluice.Cli.Support.Terminals;
+
+namespace Sluice.Cli.Engines.Membership;
+
+/// <summary>
+/// Takes a node out of its cluster: cordon, moves, quorum, registration. It keeps no notes. Each step follows from what the cluster says,
+/// so another run goes on where this one was interrupted.
+/// </summary>
+internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId, ProgressBar progress, IReporter reporter)
+{
+    /// <summary>Topics that are created meanwhile need another round, because a broker that is down can't be cordoned.</summary>
+    private const int MaxRounds = 5;
+
+    /// <summary>Brokers hear of a change a moment after the controller has made it.</summary>
+    private const int SpreadMs = 1000;
+
+    /// <summary>With the default timeouts, a node that returns by itself does so within four seconds.</summary>
+    private const int ReturnMs = 6000;
+
+    /// <summary>Looks at the cluster, and throws if the node can't leave it.</summary>
+    public async Task<NodeFacts> CheckAsync(CancellationToken stop)
+    {
+        NodeFacts node = await RollCall.ReadAsync(admin, nodeId, stop);
+
+        // A broker that has just died is fenced soon.
+        for (int look = 0; look < 2 && node.SilentBrokers.Count > 0; look++) node = await RollCall.ReadAsync(admin, nodeId, stop);
+        return RemovalRules.FindObstacle(node) is { } obstacle
+            ? throw new CommandFailedException($"Node {nodeId} can't be removed.\n{obstacle}")
+            : node;
+    }
+
+    /// <summary>Writes what would move, and throws if the other brokers can't take it.</summary>
+    public async Task WritePlanAsync(NodeFacts node, TextWriter to, bool isDetailed)
+    {
+        if (node.Partitions.Count == 0) return;
+        ClusterState state = await ClusterState.ReadAsync(ToBalanced(node), [nodeId]);
+        BalanceReport.Write(to, state, state.PlanRemoval(), isDetailed);
+    }
+
+    public async Task RunAsync(NodeFacts node, long bytesPerSecond, CancellationToken stop)
+    {
+        if (node.IsBroker) node = await EmptyAsync(node, bytesPerSecond, stop);
+        else node = await CheckAsync(stop); // the user may have taken long to agree
+        if (node.Voter is { } voter)
+        {
+            await admin.RemoveVoterAsync(nodeId, voter.DirectoryId, stop);
+            reporter.Say($"Took node {nodeId} out of the quorum.");
+        }
+        if (node.IsRegistered)
+        {
+            await admin.UnregisterBrokerAsync(nodeId, stop);
+            reporter.Say($"Unregistered broker {nodeId}.");
+        }
+        using IDisposable waiting = reporter.WaitFor($"the cluster to confirm that node {nodeId} is gone");
+        await Task.Delay(node.IsRunning ? ReturnMs : SpreadMs, stop);
+        if (!(await RollCall.ReadAsync(admin, nodeId, stop)).IsMember) return;
+        throw new CommandFailedException($"Node {nodeId} was emptied, but has joined again.\nStop it, and run the same command again.")
+        {
+            Code = ExitCode.PartlyDone,
+        };
+    }
+
+    private async Task<NodeFacts> EmptyAsync(NodeFacts node, long bytesPerSecond, CancellationToken stop)
+    {
+        // The first round also runs for an empty broker, and removes the throttle that a killed run has left.
+        for (int round = 0; round < MaxRounds; round++)
+        {
+            if (node.IsServing(nodeId)) await CordonAsync(stop);
+            await MoveAsync(ToBalanced(node), bytesPerSecond, stop);
+            await Task.Delay(SpreadMs, stop);
+            node = await CheckAsync(stop);
+            if (node.Partitions.Count > 0) continue;
+            reporter.Say($"Broker {nodeId} has no replicas.");
+            return node;
+        }
+        throw new CommandFailedException($"Broker {nodeId} still has replicas, such as {node.Partitions[0].Name}.\n"
+            + "Stop what creates or moves partitions there, and run the same command again.");
+    }
+
+    private async Task CordonAsync(CancellationToken stop)
+    {
+        try
+        {
+            await BrokerCordon.SetAsync(admin, nodeId, stop);
+            reporter.Say($"Cordoned broker {nodeId}, so that it gets no new replicas.");
+        }
+        catch (KafkaException e) when (e.Error.Code == ErrorCode.InvalidConfig)
+        {
+            reporter.Warn($"Broker {nodeId} can't be cordoned, so new topics may still get replicas there. {e.Error.Reason}");
+        }
+    }
+
+    private async Task MoveAsync(BalancedCluster cluster, long bytesPerSecond, CancellationToken stop)
+    {
+        ClusterState state = await ClusterState.ReadAsync(cluster, [nodeId]);
+        using IDisposable waiting = reporter.WaitFor("the replicas to be copied");
+        await new ClusterBalancer(cluster, progress, reporter, stop).RunAsync(state.UnderWay, state.PlanRemoval(), bytesPerSecond);
+        progress.Clear();
+    }
+
+    private BalancedCluster ToBalanced(NodeFacts node) => new(admin, address, node.Cluster, warning =>
+    {
+        progress.Clear();
+        reporter.Warn(warning);
+    });
+}

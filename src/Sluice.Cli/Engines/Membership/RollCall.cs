@@ -1,0 +1,75 @@
+using System.Globalization;
+using Sluice.Inspection;
+
+namespace Sluice.Cli.Engines.Membership;
+
+/// <summary>
+/// Finds out which nodes are there right now. The metadata alone doesn't tell: for some seconds, a node that has died, or has been started
+/// again and waits to register, still counts as in sync.
+/// </summary>
+internal static class RollCall
+{
+    private const int QuorumPolls = 15;
+    private const int PollMs = 200;
+
+    private static readonly TimeSpan BrokerPatience = TimeSpan.FromSeconds(3);
+
+    public static async Task<NodeFacts> ReadAsync(IAdminClient admin, int nodeId, CancellationToken stop)
+    {
+        (MetadataQuorum quorum, int[] silentVoters) = await AskVotersAsync(admin, stop);
+        ClusterDescription cluster = await admin.DescribeClusterAsync(stop);
+        StorageHealth answers = await AskBrokersAsync(admin, cluster, stop);
+        return new NodeFacts(nodeId, cluster, quorum, await ReadPartitionsAsync(admin, nodeId, stop))
+        {
+            SilentBrokers = answers.Unread, SilentVoters = silentVoters,
+        };
+    }
+
+    /// <summary>Asks each broker that is not fenced. It asks twice, so that a pause of this process isn't blamed on them.</summary>
+    public static async Task<StorageHealth> AskBrokersAsync(IAdminClient admin, ClusterDescription cluster, CancellationToken stop)
+    {
+        int[] unfenced = [.. from broker in cluster.Brokers where !broker.IsFenced select broker.Id];
+        StorageHealth first = await StorageHealth.ReadAsync(admin, unfenced, BrokerPatience, stop);
+        return first.Unread.Count == 0 ? first : await StorageHealth.ReadAsync(admin, unfenced, BrokerPatience, stop);
+    }
+
+    /// <summary>Returns the voters that have not fetched between two looks at the quorum, or lack what was committed before.</summary>
+    public static int[] FindSilentVoters(MetadataQuorum before, MetadataQuorum after) =>
+    [
+        .. from voter in after.Voters
+           let follows = voter.LastFetch > QuorumHealth.ReadLeaderClock(before) && voter.LogEndOffset >= before.HighWatermark
+           where voter.Id != after.LeaderId && !follows
+           select voter.Id,
+    ];
+
+    private static async Task<(MetadataQuorum Quorum, int[] Silent)> AskVotersAsync(IAdminClient admin, CancellationToken stop)
+    {
+        MetadataQuorum before = await admin.DescribeMetadataQuorumAsync(stop), after = before;
+        for (int poll = 0; poll < QuorumPolls && FindSilentVoters(before, after).Length > 0; poll++)
+        {
+            await Task.Delay(PollMs, stop);
+            after = await admin.DescribeMetadataQuorumAsync(stop);
+        }
+        return (after, FindSilentVoters(before, after));
+    }
+
+    private static async Task<HeldPartition[]> ReadPartitionsAsync(IAdminClient admin, int nodeId, CancellationToken stop)
+    {
+        var topics = await admin.DescribeTopicsAsync(await admin.ListTopicsAsync(includeInternal: true, stop), stop);
+        ILookup<string, PartitionDescription> held = (
+            from topic in topics
+            where topic.Error?.Code != ErrorCode.UnknownTopicOrPartition
+            from partition in topic.EnsureSuccess().Partitions
+            where partition.Replicas.Contains(nodeId)
+            select (Topic: topic.Item, Partition: partition)).ToLookup(static pair => pair.Topic, static pair => pair.Partition);
+        var settings = await admin.DescribeConfigsAsync(held.Select(static topic => ConfigTarget.Topic(topic.Key)), stop);
+        return
+        [
+            .. from topic in settings
+               where topic.Error?.Code != ErrorCode.UnknownTopicOrPartition
+               let least = topic.EnsureSuccess().GetValueOrDefault("min.insync.replicas")?.Value ?? "1"
+               from partition in held[topic.Item.Name]
+               select new HeldPartition(new(topic.Item.Name, partition.Id), partition, int.Parse(least, CultureInfo.InvariantCulture)),
+        ];
+    }
+}

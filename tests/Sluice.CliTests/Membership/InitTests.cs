@@ -1,0 +1,109 @@
+using System.Security.Cryptography.X509Certificates;
+using Sluice.Cli.Engines.Membership;
+using Sluice.Cli.Hosting;
+using Sluice.Cli.Support;
+using Sluice.CliTests.Replay;
+using Sluice.Server.Settings;
+using Xunit;
+
+namespace Sluice.CliTests.Membership;
+
+public sealed class InitTests : IDisposable
+{
+    private readonly TemporaryDirectory _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void The_folder_of_a_node_works_wherever_it_is_moved()
+    {
+        Run("init a.test/east [fd00::1]:19092/west c.test/north");
+        Directory.Move(_folder["c/node-2"], _folder["grün 2"]);
+
+        BrokerSettings settings = Load("grün 2");
+
+        Assert.Empty(settings.Warnings);
+        Assert.Empty(SecurityRehearsal.FindMissingLogins(settings));
+        Assert.Equal(Path.GetFullPath(_folder["grün 2/data"]), Path.GetFullPath(settings.Disk.MetadataLogDir));
+        Dictionary<string, string> values = settings.Properties.ToDictionary();
+        Assert.Equal(("true", "west"), (values["sluice.balance.enable"], values["broker.rack"]));
+    }
+
+    [Fact]
+    public void A_node_that_has_lost_its_disk_can_join_but_never_founds_again()
+    {
+        Run("init a.test");
+        Assert.Throws<CommandFailedException>(() => Start(FirstStart.Refuse));
+        Assert.True(Start(FirstStart.NewCluster));
+        Assert.True(Start(FirstStart.NewCluster));
+
+        Directory.Delete(_folder["c/node-1/data"], recursive: true);
+
+        Assert.Throws<CommandFailedException>(() => Start(FirstStart.Refuse));
+        Assert.Throws<CommandFailedException>(() => Start(FirstStart.NewCluster));
+        Assert.False(Start(FirstStart.Join));
+    }
+
+    [Fact]
+    public void Secrets_are_neither_printed_nor_given_to_nodes_nor_readable_by_others()
+    {
+        ProgramResult result = Run("init a.test b.test c.test");
+
+        string password = new ClusterFolder(_folder["c"]).ReadLogin()["sasl.jaas.config"].Split('"')[3];
+        string shown = result + string.Concat(Directory.GetFiles(_folder["c/node-1"]).Select(File.ReadAllText));
+        Assert.DoesNotContain(password, shown, StringComparison.Ordinal);
+        Assert.DoesNotContain(File.ReadAllText(_folder["c/ca-key.pem"]), shown, StringComparison.Ordinal);
+        if (OperatingSystem.IsWindows()) return;
+        foreach (string file in Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories))
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
+    }
+
+    [Fact]
+    public void A_second_init_is_refused_and_a_renewed_certificate_keeps_its_names_and_authority()
+    {
+        Run("init a.test");
+        using var old = X509Certificate2.CreateFromPemFile(_folder["c/node-1/node.pem"]);
+
+        Assert.Equal(ExitCode.Failed, Run("init a.test --name other").ExitCode);
+        Run("renew");
+
+        using var renewed = X509Certificate2.CreateFromPemFile(_folder["c/node-1/node.pem"]);
+        Assert.NotEqual(old.GetPublicKeyString(), renewed.GetPublicKeyString());
+        Assert.Equal((old.Subject, old.Issuer, true), (renewed.Subject, renewed.Issuer, renewed.MatchesHostname("a.test")));
+    }
+
+    [Theory]
+    [InlineData("init a.test --dry-run", ExitCode.Ok)]
+    [InlineData("init a.test A.test:9094", ExitCode.Usage)]
+    [InlineData("init a.test,b.test", ExitCode.Usage)]
+    [InlineData("init a.test:65534", ExitCode.Usage)]
+    [InlineData("init a.test localhost", ExitCode.Usage)]
+    [InlineData("init a.test/east b.test", ExitCode.Usage)]
+    [InlineData("init a.test --name ../x", ExitCode.Usage)]
+    [InlineData("init a.test --override node.id=7", ExitCode.Usage)]
+    [InlineData("init a.test --override num.partitions=many", ExitCode.Failed)]
+    [InlineData("add a.test", ExitCode.NotFound)]
+    public void A_dry_run_or_a_mistake_writes_nothing(string line, int exitCode)
+    {
+        Assert.Equal(exitCode, Run(line).ExitCode);
+        Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
+    }
+
+    [Fact]
+    public void New_nodes_get_new_ids_and_are_controllers_until_there_are_five() => Assert.Equal(
+        [(8, true), (9, false)],
+        NewNode.Plan(NodePlace.ParseAll(["a", "b"], []), lastId: 7, controllers: 4).Select(static node => (node.Id, node.IsController)));
+
+    /// <returns>True if the node knows voters, with which it could found a cluster.</returns>
+    private bool Start(FirstStart start)
+    {
+        FolderStorage.Prepare(new NodeFolder(_folder["c/node-1"]), Load("c/node-1"), start);
+        return Directory.Exists(_folder["c/node-1/data/__cluster_metadata-0"]);
+    }
+
+    private BrokerSettings Load(string node) => SettingsLoader.LoadFile(_folder[$"{node}/server.properties"], [], Output.Nowhere);
+
+    private ProgramResult Run(string line) => new RunningCommand(
+        ["cluster", .. Escapes.Split(line), "--dir", _folder["c"]],
+        variables: new Dictionary<string, string> { ["XDG_CONFIG_HOME"] = _folder.Path }).Wait();
+}
