@@ -41,6 +41,9 @@ public sealed class ClusterBalanceTests : IDisposable
         ProgramResult described = ApacheKafka.Run("kafka-topics", "--bootstrap-server", first.Bootstrap, "--describe");
         Assert.Equal(4, described.Out.Split("Replicas: 1\t").Length - 1);
         Assert.DoesNotContain("throttled", described.Out, StringComparison.Ordinal);
+
+        Assert.Matches("Broker 2 is cordoned", Balance(first, "--dry-run").Out);
+        Assert.Contains("sluice config unset --broker 2 cordoned.log.dirs", removed.Out, StringComparison.Ordinal);
     }
 
     [Fact]

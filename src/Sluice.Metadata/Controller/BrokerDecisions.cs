@@ -36,6 +36,7 @@ public sealed class BrokerDecisions
         bool isNews = view.Image.Cluster.Broker(request.BrokerId)?.Epoch == request.BrokerEpoch
             && view.Reports.OnHeartbeat(request, view.Image.Topics, now);
         ControllerResult<BrokerHeartbeatResponse> result = BrokerHeartbeats.Decide(view, _controller.Sessions, request, nextOffset, now);
+        result.Response.WantsLoad = result.Response.ErrorCode == 0 && _controller.Balance.OnHeartbeat(request, now);
         if (!isNews) return result;
 
         // In the same decision, so that a broker that is unfenced finds its partitions with leaders.

@@ -26,6 +26,7 @@ public sealed class Controller
         Topics = new TopicDecisions(this);
         Configs = new ConfigDecisions(this);
         Tokens = new DelegationTokenDecisions(this);
+        Balance = new BalanceDecisions(this);
     }
 
     /// <summary>The state after all records that were appended, whether they are committed or not.</summary>
@@ -35,6 +36,7 @@ public sealed class Controller
     public TopicDecisions Topics { get; }
     public ConfigDecisions Configs { get; }
     public DelegationTokenDecisions Tokens { get; }
+    public BalanceDecisions Balance { get; }
 
     /// <summary>The state and the settings that decisions look at.</summary>
     public ControllerView View { get; private set; }
@@ -76,6 +78,7 @@ public sealed class Controller
             if (!broker.Fenced) _sessions.Reset(broker.Id, now);
         }
         View.Reports.OnActivated(Image.Cluster, now);
+        Balance.OnActivated(now);
         List<MetadataRecord> records = [];
         if (openTransaction) records.Add(MetadataRecord.V0(new AbortTransactionRecord { Reason = "Controller failover" }));
         if (Image.Features.MetadataVersion < 0) records.AddRange(BootstrapMetadata.ForEmptyLog(View, bootstrap));

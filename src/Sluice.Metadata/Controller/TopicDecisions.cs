@@ -40,8 +40,12 @@ public sealed class TopicDecisions
     public ControllerResult<AssignReplicasToDirsResponse> AssignDirectories(AssignReplicasToDirsRequest request) =>
         DirectoryAssignments.Decide(_controller.View, request);
 
-    public ControllerResult<AlterPartitionReassignmentsResponse> AlterReassignments(AlterPartitionReassignmentsRequest request) =>
-        Reassignments.Alter(_controller.View, request);
+    public ControllerResult<AlterPartitionReassignmentsResponse> AlterReassignments(AlterPartitionReassignmentsRequest request)
+    {
+        ControllerResult<AlterPartitionReassignmentsResponse> result = Reassignments.Alter(_controller.View, request);
+        _controller.Balance.OnReassigned(result.Response);
+        return result;
+    }
 
     public ListPartitionReassignmentsResponse ListReassignments(ListPartitionReassignmentsRequest request) =>
         Reassignments.List(_controller.View, request);

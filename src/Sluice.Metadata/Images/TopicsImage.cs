@@ -26,6 +26,8 @@ public sealed record TopicsImage
 
     private ImmutableSortedDictionary<int, int> ReplicasByBroker { get; init; } = ImmutableSortedDictionary<int, int>.Empty;
 
+    internal IEnumerable<int> BrokersWithReplicas => from broker in ReplicasByBroker where broker.Value > 0 select broker.Key;
+
     /// <summary>Returns how many replicas a broker has.</summary>
     public int CountReplicas(int brokerId) => ReplicasByBroker.GetValueOrDefault(brokerId);
 

@@ -1,4 +1,4 @@
-# 63-BrokerHeartbeat.msg — keeps a broker alive and fences it. Only Sluice knows LogEnds; Kafka skips its tag.  KIP-631, KIP-858, KIP-1066
+# 63-BrokerHeartbeat.msg — keeps a broker alive and fences it. Kafka skips Sluice's tags, from 10000 on.  KIP-631, KIP-858, KIP-1066
 request BrokerHeartbeat key 63 v0-2 flexible v0+
   BrokerId               int32
   BrokerEpoch            int64         =-1
@@ -16,6 +16,12 @@ request BrokerHeartbeat key 63 v0-2 flexible v0+
     ExpectedEnd     int64
     IsNew           bool
     IsDamaged       bool  tag0
+  ReplicaSizes           []ReplicaSize?  v0+ tag10001 =null
+    TopicId         uuid
+    PartitionIndex  int32
+    Bytes           int64
+  TotalBytes             int64         v0+ tag10002
+  UsableBytes            int64         v0+ tag10003
 
 response BrokerHeartbeat key 63 v0-2 flexible v0+
   ThrottleTimeMs  int32
@@ -23,3 +29,4 @@ response BrokerHeartbeat key 63 v0-2 flexible v0+
   IsCaughtUp      bool
   IsFenced        bool          =true
   ShouldShutDown  bool
+  WantsLoad       bool          v0+ tag10000

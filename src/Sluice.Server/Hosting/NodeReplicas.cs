@@ -61,6 +61,7 @@ internal static class NodeReplicas
             seams.Log)
         {
             LogEnds = parts.Replicas.Leaderless,
+            AddLoad = heartbeat => ReplicaSizes.AddTo(heartbeat, parts.View.Current.Topics.Topics, parts.Housekeeping.Spaces.Values),
         };
 
     /// <summary>Creates the part that makes the replicas follow the metadata.</summary>

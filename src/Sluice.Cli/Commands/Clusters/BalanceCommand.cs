@@ -1,18 +1,20 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Engines.Balancing;
+using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Metadata.Balancing;
 
 namespace Sluice.Cli.Commands.Clusters;
 
 /// <summary><c>sluice cluster balance</c>: spreads the replicas of a running cluster evenly over its brokers.</summary>
 internal sealed class BalanceCommand : FriendlyCommand
 {
-    private const string Summary = "Moves replicas so that all brokers have equally many, or none if they are to be removed.";
+    private const string Summary = "Moves replicas so that each broker has its share of the load, or none if it is to be removed.";
 
     private readonly Option<string[]> _remove = new("--remove")
     {
-        HelpName = "ID", Description = "A broker that is to lose all its replicas. May be repeated, or have several ids with commas.",
+        HelpName = "ID", Description = "A broker to cordon and empty. May be repeated, or have several ids with commas.",
     };
 
     private readonly Option<string?> _throttle = new("--throttle")
@@ -55,18 +57,41 @@ internal sealed class BalanceCommand : FriendlyCommand
         });
         ClusterState state = await ClusterState.ReadAsync(cluster, leaving);
         if (run.Get(_cancel)) return await CancelAsync(cluster, state.UnderWay, run);
-        ReplicaMove[] moves = BalancePlanner.Plan(state.Brokers, state.Partitions);
+        ReplicaMove[] moves = state.Plan();
         BalanceReport.Write(run.Terminal.Out, state, moves, isDetailed: run.IsDryRun);
         if (run.IsDryRun) return ExitCode.Ok;
         if (moves.Length > 0) run.Confirm($"This changes the replicas of {HumanText.FormatCount(moves.Length, "partition")}.");
 
         // Until here, Ctrl-C simply ends the process.
         CancellationToken stop = run.Terminal.ListenForStop();
+        foreach (int id in leaving) await CordonAsync(cluster, id, run, stop);
         using IDisposable waiting = run.Terminal.Waits.For("the replicas to be copied");
         await new ClusterBalancer(cluster, progress, run, stop).RunAsync(state.UnderWay, moves, rate);
+        if (leaving.Length > 0)
+        {
+            // Topics may have been created between the plan and the cordon.
+            ReplicaMove[] late = (await ClusterState.ReadAsync(cluster, leaving)).PlanRemovalSince(state);
+            if (late.Length > 0) await new ClusterBalancer(cluster, progress, run, stop).RunAsync([], late, rate);
+        }
         progress.Clear();
         if (moves.Length + state.UnderWay.Length > 0) run.Terminal.Out.WriteLine("Done.");
         return ExitCode.Ok;
+    }
+
+    /// <summary>A broker that is down or too old can't be cordoned, but can still be emptied.</summary>
+    private static async Task CordonAsync(BalancedCluster cluster, int id, CommandRun run, CancellationToken stop)
+    {
+        if (!cluster.LiveBrokers.Contains(id)) return;
+        try
+        {
+            await BrokerCordon.SetAsync(cluster.Admin, id, stop);
+            run.Terminal.Out.WriteLine(
+                $"Broker {id} is cordoned, so it gets no new replicas. To undo: sluice config unset --broker {id} {BrokerCordon.Setting}");
+        }
+        catch (KafkaException e)
+        {
+            cluster.Warn($"Broker {id} was not cordoned, so new topics can get replicas there until it stops. {e.Error.Reason}");
+        }
     }
 
     /// <summary>Cancels all moves that are under way. Their partitions keep the replicas that they had.</summary>

@@ -1,5 +1,7 @@
 using System.Globalization;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection;
+using Sluice.Metadata.Balancing;
 
 namespace Sluice.Cli.Engines.Balancing;
 
@@ -21,6 +23,8 @@ internal static class BalanceReport
                 : state.Brokers.Any(static broker => broker.Role == PlannedBrokerRole.Leaving)
                     ? "The brokers that are to be removed have no replicas, so they can be stopped."
                 : "The cluster is balanced: nothing needs to move.");
+            foreach (PlannedBroker broker in state.Brokers.Where(static broker => broker.Role == PlannedBrokerRole.Cordoned))
+                to.WriteLine($"Broker {broker.Id} is cordoned (cordoned.log.dirs), so it gets nothing.");
             return;
         }
         foreach (string line in FormatBrokers(state, moves)) to.WriteLine(line);
@@ -31,26 +35,19 @@ internal static class BalanceReport
 
     private static IEnumerable<string> FormatBrokers(ClusterState state, ReplicaMove[] moves)
     {
-        Dictionary<PlannedPartition, int[]> changed = moves.ToDictionary(static move => move.From, static move => move.To);
-        int[][] before = [.. state.Partitions.Select(static partition => partition.Replicas)];
-        int[][] after = [.. state.Partitions.Select(partition => changed.GetValueOrDefault(partition, partition.Replicas))];
-        yield return "broker      replicas          preferred leader of";
-        foreach (PlannedBroker broker in state.Brokers.OrderBy(static broker => broker.Id))
+        yield return FormatRow("broker", "replicas", "preferred leader of", "size", "disk in use", "");
+        foreach (BrokerChange change in state.Compare(moves))
         {
-            string replicas = Change(ids => ids.Contains(broker.Id));
-            string leaders = Change(ids => ids.Length > 0 && ids[0] == broker.Id);
-            string role = broker.Role switch
-            {
-                PlannedBrokerRole.Fenced => "fenced",
-                PlannedBrokerRole.Leaving => "to be removed",
-                _ => "",
-            };
-            yield return string.Create(CultureInfo.InvariantCulture, $"{broker.Id,-11} {replicas,-17} {leaders,-19} {role}").TrimEnd();
+            (BrokerLoad before, BrokerLoad after) = (change.Before, change.After);
+            yield return FormatRow(
+                $"{change.Broker.Id}", $"{before.Replicas} -> {after.Replicas}", $"{before.Leaders} -> {after.Leaders}",
+                $"{HumanText.FormatSize(before.Bytes)} -> {HumanText.FormatSize(after.Bytes)}",
+                change.DiskPercentWith(before) is { } percent ? $"{percent}% -> {change.DiskPercentWith(after)}%" : "", change.Remark);
         }
-
-        string Change(Func<int[], bool> counts) =>
-            string.Create(CultureInfo.InvariantCulture, $"{before.Count(counts)} -> {after.Count(counts)}");
     }
+
+    private static string FormatRow(string broker, string replicas, string leaders, string size, string disk, string? remark) =>
+        $"{broker,-11} {replicas,-17} {leaders,-21} {size,-24} {disk,-13} {remark}".TrimEnd();
 
     public static string FormatLine(ReplicaMove move) => string.Create(
         CultureInfo.InvariantCulture,

@@ -1,3 +1,6 @@
+using Sluice.Inspection;
+using Sluice.Metadata.Balancing;
+
 namespace Sluice.Cli.Engines.Balancing;
 
 /// <summary>The cluster that is being balanced. What fails only for one broker or partition is a warning, and the rest goes on.</summary>
@@ -7,12 +10,9 @@ namespace Sluice.Cli.Engines.Balancing;
 /// <param name="warn">Shows a warning.</param>
 internal sealed class BalancedCluster(IAdminClient admin, string address, ClusterDescription description, Action<string> warn)
 {
-    private static readonly TimeSpan SizeLimit = TimeSpan.FromSeconds(10);
+    public LogDirectoryReader Directories { get; } = new(admin, warn);
 
-    /// <summary>The moves to such a broker go on when it is back. Until then, the others must not wait for it again and again.</summary>
-    private readonly HashSet<int> _silentBrokers = [];
-
-    public IAdminClient Admin => admin;
+    public IAdminClient Admin { get; } = admin;
 
     public string Address => address;
 
@@ -21,47 +21,18 @@ internal sealed class BalancedCluster(IAdminClient admin, string address, Cluste
 
     public IEnumerable<int> LiveBrokers => Brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.Id);
 
-    public void Warn(string text) => warn(text);
-
-    /// <summary>Returns the brokers of each partition's replicas.</summary>
-    public async Task<Dictionary<TopicPartition, int[]>> ReadReplicasAsync()
-    {
-        var topics = await admin.DescribeTopicsAsync(await admin.ListTopicsAsync(includeInternal: true));
-        return (
-            from topic in topics
-            where topic.Error?.Code != ErrorCode.UnknownTopicOrPartition
-            from partition in topic.EnsureSuccess().Partitions
-            select (new TopicPartition(topic.Item, partition.Id), partition.Replicas.ToArray())).ToDictionary();
-    }
+    public Action<string> Warn { get; } = warn;
 
     /// <summary>Returns the sizes of the replicas that some partitions have on those of the brokers that respond.</summary>
     public async Task<List<(int Broker, ReplicaDescription Replica)>> ReadSizesAsync(
-        IEnumerable<int> brokers, IReadOnlyCollection<TopicPartition> partitions, CancellationToken stop = default)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(SizeLimit);
-        var calls = brokers.Intersect(LiveBrokers).Except(_silentBrokers)
-            .ToDictionary(static id => id, id => admin.DescribeReplicaLogDirectoriesAsync([id], partitions, limit.Token));
-        List<(int, ReplicaDescription)> replicas = [];
-        foreach (var (broker, call) in calls)
-        {
-            try
-            {
-                replicas.AddRange(
-                    from directory in (await call)[0].EnsureSuccess()
-                    from replica in directory.Replicas
-                    where !replica.IsFuture
-                    select (broker, replica));
-            }
-            catch (Exception e) when (e is KafkaException or OperationCanceledException && !stop.IsCancellationRequested)
-            {
-                string reason = (e as KafkaException)?.Error.Reason ?? "It has not responded.";
-                warn($"The sizes of the replicas on broker {broker} are unknown. {reason}");
-                _silentBrokers.Add(broker);
-            }
-        }
-        return replicas;
-    }
+        IEnumerable<int> brokers, IReadOnlyCollection<TopicPartition> partitions, CancellationToken stop) =>
+    [
+        .. from broker in await Directories.ReadAsync(brokers.Intersect(LiveBrokers), partitions, stop)
+           from directory in broker
+           from replica in directory.Replicas
+           where !replica.IsFuture
+           select (broker.Key, replica),
+    ];
 
     /// <summary>Begins or cancels moves.</summary>
     /// <param name="moves">The moves.</param>
@@ -71,9 +42,9 @@ internal sealed class BalancedCluster(IAdminClient admin, string address, Cluste
     public async Task<TopicPartition[]> ReassignAsync(
         IEnumerable<ReplicaMove> moves, Func<ReplicaMove, IReadOnlyList<int>?> brokersOf, string ifRefused)
     {
-        var results = await admin.AlterPartitionReassignmentsAsync(moves.ToDictionary(static move => move.Partition, brokersOf));
+        var results = await Admin.AlterPartitionReassignmentsAsync(moves.ToDictionary(static move => move.Partition, brokersOf));
         AdminResult<TopicPartition>[] refused = [.. results.Where(static one => one.Error is not null)];
-        foreach ((TopicPartition partition, Error? error) in refused) warn($"{partition} {ifRefused}. {error!.Reason}");
+        foreach ((TopicPartition partition, Error? error) in refused) Warn($"{partition} {ifRefused}. {error!.Reason}");
         return [.. refused.Select(static one => one.Item)];
     }
 }

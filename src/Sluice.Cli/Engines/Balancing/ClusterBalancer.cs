@@ -1,4 +1,5 @@
 using Sluice.Cli.Support.Terminals;
+using Sluice.Metadata.Balancing;
 
 namespace Sluice.Cli.Engines.Balancing;
 

@@ -1,3 +1,5 @@
+using Sluice.Metadata.Balancing;
+
 namespace Sluice.Cli.Engines.Balancing;
 
 /// <summary>Limits how fast the moving replicas of a cluster are copied. All brokers get the same rates.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Sluice.Metadata.Balancing;
 using Changes = System.Collections.Generic.Dictionary<Sluice.ConfigTarget, System.Collections.Generic.IReadOnlyList<Sluice.ConfigChange>>;
 
 namespace Sluice.Cli.Engines.Balancing;

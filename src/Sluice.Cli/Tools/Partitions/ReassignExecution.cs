@@ -1,5 +1,7 @@
 using Sluice.Cli.Engines.Balancing;
 using Sluice.Cli.Support.Java;
+using Sluice.Inspection;
+using Sluice.Metadata.Balancing;
 
 namespace Sluice.Cli.Tools.Partitions;
 
@@ -45,7 +47,7 @@ internal sealed class ReassignExecution(ReassignCalls cluster, TextWriter output
     /// </summary>
     public static ReplicaMove[] ListMoves(ReassignmentFile plan, ReassignmentFile current, PartitionReassignment[] underWay)
     {
-        var moves = underWay.ToDictionary(static one => one.Partition, static one => ReplicaMove.Of(one));
+        var moves = underWay.ToDictionary(static one => one.Partition, static one => ClusterLoad.ToMove(one));
         Dictionary<TopicPartition, int[]> replicas = current.Partitions.ToDictionary();
         foreach ((TopicPartition partition, int[] brokers) in plan.Partitions)
         {

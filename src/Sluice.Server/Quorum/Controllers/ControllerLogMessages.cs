@@ -3,7 +3,7 @@ using Sluice.Server.Network.Authorization;
 
 namespace Sluice.Server.Quorum.Controllers;
 
-/// <summary>What is logged about the controller: events 40 to 44, 49 and 174.</summary>
+/// <summary>What is logged about the controller: events 40 to 44, 49 and 174 to 176.</summary>
 internal static partial class ControllerLogMessages
 {
     [LoggerMessage(40, LogLevel.Warning, "A request to the controller failed. Nothing was changed.")]
@@ -30,4 +30,10 @@ internal static partial class ControllerLogMessages
     [LoggerMessage(174, LogLevel.Warning,
         "Controller {Leader} does not allow this node to forward the requests of clients: " + NodeAuthorizer.Remedy + ".")]
     public static partial void NotAllowedToForward(this ILogger log, int leader);
+
+    [LoggerMessage(175, LogLevel.Information, "Balancing: {Status}")]
+    public static partial void Balancing(this ILogger log, string status);
+
+    [LoggerMessage(176, LogLevel.Warning, "The controller could not plan which replicas to move. It tries again later.")]
+    public static partial void NoBalancePlan(this ILogger log, Exception failure);
 }

@@ -10,7 +10,7 @@ namespace Sluice.Server.Quorum.Controllers;
 
 /// <summary>
 /// What the active controller does without a request: it fences brokers that have ended or send no heartbeats, elects leaders,
-/// and removes expired delegation tokens.
+/// moves replicas, and removes expired delegation tokens.
 /// </summary>
 internal sealed class ControllerTasks
 {
@@ -34,11 +34,16 @@ internal sealed class ControllerTasks
         _probes = new BrokerProbes(services, driver.Lane, FenceEnded);
         _idleMs = settings.Quorum.MaxIdleIntervalMs;
         long tokenCheckMs = settings.Long("delegation.token.expiry.check.interval.ms");
+        var balancer = new AutoBalancer(driver, services);
         _timers =
         [
             new ActionTimer(WriteNoOpWhenIdle, _idleMs),
             new ActionTimer(FenceSilentBrokers, SessionCheckMs),
-            new ActionTimer(ElectBestLogs, SessionCheckMs),
+            new ActionTimer(lane =>
+            {
+                ElectBestLogs(lane);
+                balancer.Turn(lane);
+            }, SessionCheckMs),
             new ActionTimer(ElectPreferredLeaders, settings.Long("leader.imbalance.check.interval.seconds") * 1000),
             new ActionTimer(ElectUncleanLeaders, settings.Long("unclean.leader.election.interval.ms")),
             new ActionTimer(RemoveExpiredTokens, settings.TokenKey is null ? 0 : tokenCheckMs),

@@ -53,6 +53,7 @@ internal sealed class BrokerLifecycle
     private bool _areLogsOpen;
     private bool _isFenced = true;
     private bool _wantsShutdown;
+    private bool _isLoadWanted;
 
     public BrokerLifecycle(
         MetadataDriver metadata, BrokerSettings settings, string clusterId, IReadOnlyList<LogDirectory> directories, IRandomSource random,
@@ -90,6 +91,9 @@ internal sealed class BrokerLifecycle
 
     /// <summary>What heartbeats say about the logs of partitions without a leader.</summary>
     public required ILogEnds LogEnds { get; init; }
+
+    /// <summary>Adds the sizes of disks and replicas to a heartbeat. Only a controller that balances the cluster asks for them.</summary>
+    public required Action<BrokerHeartbeatRequest> AddLoad { get; init; }
 
     private bool IsStopping => _onResponseWhileStopping is not null;
 
@@ -302,7 +306,15 @@ internal sealed class BrokerLifecycle
     {
         private bool _hasAskedToStop;
 
-        protected override BrokerHeartbeatRequest Create() => new()
+        protected override BrokerHeartbeatRequest Create()
+        {
+            BrokerHeartbeatRequest request = DescribeState();
+            if (owner._isLoadWanted) owner.AddLoad(request);
+            owner._isLoadWanted = false;
+            return request;
+        }
+
+        private BrokerHeartbeatRequest DescribeState() => new()
         {
             BrokerId = owner._settings.NodeId,
             BrokerEpoch = owner.BrokerEpoch,
@@ -326,6 +338,7 @@ internal sealed class BrokerLifecycle
         public override void OnResponse(BrokerHeartbeatResponse response, Lane lane)
         {
             owner.HeardAt = lane.Now;
+            owner._isLoadWanted = response.WantsLoad;
             if (response.ErrorCode == (short)ErrorCode.StaleBrokerEpoch) owner.BrokerEpoch = -1;
             owner._isFenced = response.ErrorCode != 0 || response.IsFenced;
             if (response.ShouldShutDown && owner.IsStopping) owner.EndHeartbeats(lane);

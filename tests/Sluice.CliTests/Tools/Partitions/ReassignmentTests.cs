@@ -2,6 +2,7 @@ using Sluice.Base;
 using Sluice.Cli.Engines.Balancing;
 using Sluice.Cli.Support.Java;
 using Sluice.Cli.Tools.Partitions;
+using Sluice.Metadata.Balancing;
 using Xunit;
 
 namespace Sluice.CliTests.Tools.Partitions;

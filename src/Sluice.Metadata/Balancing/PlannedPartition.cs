@@ -1,7 +1,8 @@
-namespace Sluice.Cli.Engines.Balancing;
+namespace Sluice.Metadata.Balancing;
 
 /// <summary>A partition and the brokers of its replicas. The first of them is the preferred leader.</summary>
 /// <param name="Partition">Its topic and number.</param>
 /// <param name="Replicas">The ids of the brokers.</param>
 /// <param name="Bytes">The size of one replica.</param>
-internal sealed record PlannedPartition(TopicPartition Partition, int[] Replicas, long Bytes);
+/// <param name="IsPinned">True if it counts as load, but must stay as it is.</param>
+public sealed record PlannedPartition(TopicPartition Partition, int[] Replicas, long Bytes, bool IsPinned = false);

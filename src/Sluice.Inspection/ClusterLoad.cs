@@ -1,0 +1,71 @@
+using Sluice.Metadata.Balancing;
+
+namespace Sluice.Inspection;
+
+/// <summary>What a plan is made for: the brokers, the partitions as they will be, and the moves that are already under way.</summary>
+public record ClusterLoad(PlannedBroker[] Brokers, PlannedPartition[] Partitions, ReplicaMove[] UnderWay)
+{
+    /// <summary>Asks the cluster.</summary>
+    /// <param name="admin">Its client.</param>
+    /// <param name="brokers">All brokers, also those that are fenced.</param>
+    /// <param name="sizes">Asks them for their log directories.</param>
+    /// <param name="stop">Ends the wait.</param>
+    public static async Task<ClusterLoad> ReadAsync(
+        IAdminClient admin, IReadOnlyList<BrokerDescription> brokers, LogDirectoryReader sizes, CancellationToken stop)
+    {
+        // A move that ends between the two requests must still count as under way. Otherwise its partition would seem to have the old
+        // and the new replicas for good, and a plan could keep all of them.
+        IReadOnlyList<PartitionReassignment> before = await admin.ListPartitionReassignmentsAsync(null, stop);
+        Dictionary<TopicPartition, int[]> replicas =
+            await ReadReplicasAsync(admin, await admin.ListTopicsAsync(includeInternal: true, stop), stop);
+        var moving = (await admin.ListPartitionReassignmentsAsync(null, stop)).UnionBy(before, static move => move.Partition);
+        var directories = await sizes.ReadAsync(from broker in brokers where !broker.IsFenced select broker.Id, replicas.Keys, stop);
+
+        // The largest replica counts, because the others may still grow to its size.
+        Dictionary<TopicPartition, long> bytes = directories.SelectMany(static all => all).SelectMany(static one => one.Replicas)
+            .AggregateBy(static replica => replica.Partition, 0L, static (most, replica) => Math.Max(most, replica.SizeBytes))
+            .ToDictionary();
+        ReplicaMove[] underWay = [.. moving.Select(move => ToMove(move, bytes.GetValueOrDefault(move.Partition)))];
+        foreach (ReplicaMove move in underWay) replicas[move.Partition] = move.To;
+        return new ClusterLoad(
+            [.. brokers.Select(broker => ToPlanned(broker, directories[broker.Id]))],
+            [.. replicas.Select(one => new PlannedPartition(one.Key, one.Value, bytes.GetValueOrDefault(one.Key)))], underWay);
+    }
+
+    /// <summary>Returns the brokers of each partition's replicas. Topics that don't exist are left out.</summary>
+    public static async Task<Dictionary<TopicPartition, int[]>> ReadReplicasAsync(
+        IAdminClient admin, IEnumerable<string> topics, CancellationToken stop) => (
+        from topic in await admin.DescribeTopicsAsync(topics, cancellationToken: stop)
+        where topic.Error?.Code != ErrorCode.UnknownTopicOrPartition
+        from partition in topic.EnsureSuccess().Partitions
+        select (new TopicPartition(topic.Item, partition.Id), partition.Replicas.ToArray())).ToDictionary();
+
+    /// <summary>Describes a move that is under way.</summary>
+    /// <param name="underWay">What the cluster says about it.</param>
+    /// <param name="bytes">The size of one replica.</param>
+    public static ReplicaMove ToMove(PartitionReassignment underWay, long bytes = 0) => new(
+        new PlannedPartition(underWay.Partition, [.. underWay.Replicas.Except(underWay.Adding)], bytes),
+        [.. underWay.Replicas.Except(underWay.Removing)]);
+
+    /// <summary>Returns what each broker has before and after some moves, in the order of the ids.</summary>
+    public BrokerChange[] Compare(ReplicaMove[] moves)
+    {
+        Dictionary<int, BrokerLoad> before = BrokerLoad.After(Partitions, []);
+        Dictionary<int, BrokerLoad> after = BrokerLoad.After(Partitions, moves);
+        return
+        [
+            .. from broker in Brokers
+               orderby broker.Id
+               select new BrokerChange(broker, before.GetValueOrDefault(broker.Id), after.GetValueOrDefault(broker.Id)),
+        ];
+    }
+
+    private static PlannedBroker ToPlanned(BrokerDescription broker, IEnumerable<LogDirectoryDescription> directories)
+    {
+        LogDirectoryDescription[] online = [.. directories.Where(static directory => directory.Error is null)];
+        var disk = online.Aggregate(default(PlannedDisk), static (sum, one) => sum.Plus(one.TotalBytes ?? 0, one.UsableBytes ?? -1));
+        PlannedBrokerRole role = broker.IsFenced ? PlannedBrokerRole.Fenced : PlannedBrokerRole.Active;
+        if (online.Length > 0 && online.All(static directory => directory.IsCordoned)) role = PlannedBrokerRole.Cordoned;
+        return new PlannedBroker(broker.Id, broker.Rack, role, disk);
+    }
+}

@@ -1,0 +1,45 @@
+namespace Sluice.Metadata.Balancing;
+
+/// <summary>
+/// Plans which replicas move, for the command line, the console and the controller. The rules, most important first:
+/// <list type="number">
+/// <item>Brokers that leave lose everything. Only active ones get something.</item>
+/// <item>The replicas of a partition are on as many racks as possible, and no disk is full (<see cref="UrgentMoves"/>).</item>
+/// <item>Each broker has its share of each topic, by the size of its disk (<see cref="TopicLevelling"/>).</item>
+/// <item>It has its share of the bytes (<see cref="ByteLevelling"/>), and then of all replicas (<see cref="CountLevelling"/>).</item>
+/// <item>All lead equally many partitions, of each topic and in all (<see cref="LeaderLevelling"/>).</item>
+/// </list>
+/// A step serves one rule and harms none above it. Whether there is a step depends only on where the replicas are, and a plan ends when
+/// there is none. So a plan for the result of a plan is empty. The same input gives the same plan, in whatever order it comes.
+/// </summary>
+public static class BalancePlanner
+{
+    /// <summary>Plans need a few rounds. The limit is for sizes so absurd that rounding lets steps undo each other.</summary>
+    private const int MaxRounds = 100;
+
+    /// <summary>Makes a plan.</summary>
+    /// <param name="brokers">All brokers. Replicas on others count as fenced.</param>
+    /// <param name="partitions">All partitions.</param>
+    /// <param name="goal">How much the plan does.</param>
+    public static BalancePlan Plan(
+        IEnumerable<PlannedBroker> brokers, IEnumerable<PlannedPartition> partitions, BalanceGoal goal = BalanceGoal.EvenLoad)
+    {
+        var layout = new Layout(brokers, partitions);
+        var urgent = new UrgentMoves(layout);
+        string? obstacle = null;
+        long steps = -1;
+        for (int round = 0; round < MaxRounds && steps != layout.Steps; round++)
+        {
+            steps = layout.Steps;
+            obstacle = urgent.EmptyLeavingBrokers();
+            if (goal >= BalanceGoal.RelieveFullDisks) urgent.RelieveFullDisks();
+            if (goal < BalanceGoal.EvenLoad) continue;
+            urgent.SpreadOverRacks();
+            new TopicLevelling(layout).Run();
+            new ByteLevelling(layout).Run();
+            new CountLevelling(layout).Run();
+        }
+        if (goal == BalanceGoal.EvenLoad) new LeaderLevelling(layout).Run();
+        return new BalancePlan(layout.ToMoves(), obstacle);
+    }
+}

@@ -1,0 +1,50 @@
+namespace Sluice.Metadata.Balancing;
+
+/// <summary>A broker while a plan is made.</summary>
+internal sealed class LayoutBroker(PlannedBroker planned, int index, int rack)
+{
+    /// <summary>Disks that differ by less are equally full, as those of brokers that share one.</summary>
+    private const double SameShare = 0.01;
+
+    public PlannedBroker Planned => planned;
+
+    /// <summary>Its place in <see cref="Layout.Brokers"/>.</summary>
+    public int Index => index;
+
+    /// <summary>The number of its rack. Brokers without one share a number.</summary>
+    public int Rack => rack;
+
+    public bool IsActive { get; } = planned.Role == PlannedBrokerRole.Active;
+
+    public bool IsLeaving { get; } = planned.Role == PlannedBrokerRole.Leaving;
+
+    /// <summary>The size of its disk, as a share of the largest one.</summary>
+    public double Weight { get; set; } = 1;
+
+    /// <summary>Its replicas, in no order.</summary>
+    public List<int> Replicas { get; } = [];
+
+    /// <summary>The sum of <see cref="Layout.LoadOf"/> for its replicas.</summary>
+    public long Bytes { get; set; }
+
+    /// <summary>How many more bytes its disk has than before the plan.</summary>
+    public long GainedBytes { get; set; }
+
+    public double Load => Bytes / Weight;
+
+    public double DiskShareWith(long bytes) => planned.Disk.ShareWith(GainedBytes + bytes);
+
+    public bool StaysRoomyWith(long bytes) => DiskShareWith(bytes) <= PlannedDisk.RoomyShare;
+
+    /// <summary>True if its disk has room for bytes from another broker, or at least is no fuller than that one afterwards.</summary>
+    public bool HasRoomFor(long bytes, LayoutBroker from) =>
+        StaysRoomyWith(bytes) || DiskShareWith(bytes) <= from.DiskShareWith(-bytes) + SameShare;
+
+    /// <summary>Orders by bytes, then by replicas. No two brokers are equal.</summary>
+    public int CompareLoad(LayoutBroker other)
+    {
+        int order = Load.CompareTo(other.Load);
+        if (order == 0) order = Replicas.Count.CompareTo(other.Replicas.Count);
+        return order == 0 ? index.CompareTo(other.Index) : order;
+    }
+}

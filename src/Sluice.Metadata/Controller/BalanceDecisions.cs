@@ -1,0 +1,192 @@
+using System.Globalization;
+using Sluice.Base;
+using Sluice.Metadata.Balancing;
+using Sluice.Metadata.Images;
+using Sluice.Metadata.Records;
+using Sluice.Protocol.Messages;
+
+namespace Sluice.Metadata.Controller;
+
+/// <summary>
+/// When the controller moves replicas by itself. It acts on three events only: a dead broker, a full disk, and other brokers than those
+/// that it last balanced. It notes those in the metadata, so that the next controller finishes what is half done, and nothing moves again
+/// just because sizes have changed. Only the lane that owns the <see cref="Controller"/> may call it.
+/// </summary>
+public sealed class BalanceDecisions
+{
+    internal const string DeadSetting = "sluice.balance.dead.broker.ms";
+    private const string MembersSetting = "sluice.balance.brokers";
+
+    private readonly Controller _controller;
+    private readonly MoveQueue _moves = new();
+    private readonly Dictionary<int, LoadReport> _loads = [];
+    private BrokerPresence _presence = new();
+    private BalanceSurvey? _survey; // the one whose verdict is awaited
+    private BalanceGoal? _goal; // of the plan that is being carried out
+    private string? _members; // for which that plan was made
+    private Instant _surveyAt;
+    private Instant _movedAt;
+    private Instant _operatorUntil;
+    private bool _hasOperatorActed;
+
+    internal BalanceDecisions(Controller controller) => _controller = controller;
+
+    /// <summary>What the controller does or waits for, and why. Null if there is nothing to say.</summary>
+    public string? Status { get; private set; }
+
+    public bool IsEnabled => _controller.View.Layers.Boolean("sluice.balance.enable");
+
+    private MetadataImage Image => _controller.Image;
+
+    private long DeadMs => _controller.View.Layers.Long(DeadSetting);
+
+    /// <summary>Longer than the pause between two nodes of a rolling restart: five minutes by default.</summary>
+    private long CalmMs => DeadMs / 3;
+
+    /// <summary>The time between two reports of a broker, and between two surveys.</summary>
+    private long PeriodMs => Math.Min(DeadMs / 15, 60_000);
+
+    private string? BalancedMembers => Image.Configs.Value(ConfigResource.ClusterDefault, MembersSetting);
+
+    /// <summary>Returns the records that carry the plan on. Called every second.</summary>
+    public IReadOnlyList<MetadataRecord> Advance(Instant now)
+    {
+        if (_hasOperatorActed) (_hasOperatorActed, _movedAt, _operatorUntil) = (false, now, now.PlusMs(CalmMs));
+        if (!IsEnabled)
+        {
+            DropPlan("sluice.balance.enable is false");
+            _presence = new BrokerPresence();
+            _loads.Clear();
+            return [];
+        }
+        bool hasChanged = _presence.Look(Image, _controller.Sessions, DeadMs, now);
+        if (hasChanged || _presence.Away.Length > _presence.Dead.Length) DropPlan("a node has come or gone");
+        foreach (int id in _loads.Keys)
+            if (!Image.Cluster.IsActive(id)) _loads.Remove(id);
+        if (_moves.Advance(_controller.View) is not { } records) return _goal is null ? [] : EndPlan(now);
+        _movedAt = now;
+
+        // If the broker returns when only some of its replicas are replaced, it must be filled again.
+        return _goal == BalanceGoal.EmptyLeavingBrokers && BalancedMembers is not null ? [NoteMembers(null), .. records] : records;
+    }
+
+    /// <summary>Returns a survey if replicas may have to move now. Call it right after <see cref="Advance"/>.</summary>
+    /// <param name="silentVoters">The voters that are away.</param>
+    /// <param name="now">The time.</param>
+    public BalanceSurvey? BeginSurvey(IEnumerable<int> silentVoters, Instant now)
+    {
+        if (!IsEnabled || _goal is not null || now < _surveyAt) return null;
+        string members = ListMembers();
+        bool isUneven = members != (BalancedMembers ?? "") && now >= _operatorUntil;
+        int[] full = ListFull(now);
+        bool isDue = isUneven || full.Length > 0 || _presence.Away.Any(id => Image.Topics.CountReplicas(id) > 0);
+        if (!isDue) Status = null;
+        if (!isDue || MustWait(now)) return null;
+        _surveyAt = now.PlusMs(PeriodMs);
+        return _survey = new BalanceSurvey(Image, new(_loads), _presence.Dead, [.. _moves.Running])
+        {
+            SilentControllers = [.. silentVoters.Where(id => Image.Cluster.Broker(id) is null)],
+            Full = full,
+            Members = isUneven ? members : null,
+            WaitsForFollowers = now.MsSince(_presence.ChangedAt) < DeadMs,
+        };
+    }
+
+    /// <summary>Takes the result of a survey, unless nodes or operators have done something since it began.</summary>
+    public void OnVerdict(BalanceSurvey survey, BalanceVerdict verdict)
+    {
+        if (survey != _survey) return;
+        (_survey, _goal, _members) = (null, verdict.Goal, survey.Members);
+        _moves.Reset(verdict.Moves);
+        double mebibytes = verdict.Moves.Sum(static move => (double)move.Bytes) / (1 << 20);
+        Status = verdict.Moves.Length == 0 ? verdict.Reason : string.Create(
+            CultureInfo.InvariantCulture,
+            $"{verdict.Reason} Partitions to change: {verdict.Moves.Length}, with {mebibytes:F0} MiB to copy.");
+    }
+
+    internal void OnActivated(Instant now)
+    {
+        _movedAt = now;
+        if (IsEnabled) _moves.Inherit(Image.Topics);
+    }
+
+    /// <summary>Notes the load in a heartbeat of a registered broker. Returns true if the next one should have it.</summary>
+    internal bool OnHeartbeat(BrokerHeartbeatRequest request, Instant now)
+    {
+        if (!IsEnabled || !Image.Cluster.IsActive(request.BrokerId)) return false;
+        if (request.ReplicaSizes is { } sizes)
+        {
+            // No more than the metadata has, so that a peer can't fill the memory.
+            PlannedDisk disk = default(PlannedDisk).Plus(request.TotalBytes, request.UsableBytes);
+            _loads[request.BrokerId] = new LoadReport(now, disk, [.. sizes.Take(Image.Topics.PartitionCount)]);
+        }
+        return !_loads.TryGetValue(request.BrokerId, out LoadReport? last) || now.MsSince(last.At) >= PeriodMs;
+    }
+
+    /// <summary>An operator has begun or cancelled reassignments, and may be about to send more.</summary>
+    internal void OnReassigned(AlterPartitionReassignmentsResponse response)
+    {
+        foreach (AlterPartitionReassignmentsResponseTopic topic in response.Responses)
+        {
+            foreach (var partition in topic.Partitions.Where(static partition => partition.ErrorCode == 0))
+            {
+                _moves.Disown(new TopicPartition(topic.Name, partition.PartitionIndex));
+                _hasOperatorActed = true;
+            }
+        }
+        if (_hasOperatorActed) DropPlan("an operator reassigns partitions");
+    }
+
+    private static MetadataRecord NoteMembers(string? members) => MetadataRecord.V0(
+        new ConfigRecord { ResourceType = (sbyte)ConfigResourceType.Broker, ResourceName = "", Name = MembersSetting, Value = members });
+
+    /// <summary>A cordon changes nothing until the broker is empty, because whoever has set it is probably emptying the broker.</summary>
+    private string ListMembers()
+    {
+        string[] before = BalancedMembers?.Split(',') ?? [];
+        return BalanceSurvey.Join(
+            from broker in Image.Cluster.Brokers.Values
+            where !_presence.Dead.Contains(broker.Id)
+            where !broker.AllDirectoriesCordoned
+                || (Image.Topics.CountReplicas(broker.Id) > 0 && before.Contains(broker.Id.ToString(CultureInfo.InvariantCulture)))
+            select broker.Id);
+    }
+
+    /// <summary>The files of a replica that has moved are deleted later. Until then its disk seems as full as before.</summary>
+    private int[] ListFull(Instant now)
+    {
+        Instant deletedAt = _movedAt.PlusMs(CalmMs).PlusMs(_controller.View.Layers.Long("log.segment.delete.delay.ms"));
+        return now < deletedAt ? [] : [.. _loads.Where(static load => load.Value.Disk.IsFull).Select(static load => load.Key).Order()];
+    }
+
+    private bool MustWait(Instant now)
+    {
+        string away = BalanceSurvey.Join(_presence.Away.Except(_presence.Dead));
+        string mute = BalanceSurvey.Join(Image.Cluster.Brokers.Keys.Except(_presence.Away).Except(_loads.Keys));
+        if (away.Length > 0)
+            Status = $"No move begins, because broker {away} is away, and may return within {DeadSetting}.";
+        else if (now.MsSince(_presence.ChangedAt) < CalmMs)
+            Status = string.Create(CultureInfo.InvariantCulture, $"No move begins until no node has come or gone for {CalmMs / 1000} s.");
+        else if (mute.Length > 0)
+            Status = $"No move begins, because broker {mute} has not told its load. Apache Kafka and earlier releases never do.";
+        else return false;
+        return true;
+    }
+
+    private void DropPlan(string reason)
+    {
+        if (_goal is not null) Status = $"No more moves of the plan begin, because {reason}.";
+        (_survey, _goal) = (null, null);
+        _moves.Reset([]);
+    }
+
+    private List<MetadataRecord> EndPlan(Instant now)
+    {
+        List<MetadataRecord> records = [.. _controller.Topics.ElectPreferredLeaders()];
+        if (_goal == BalanceGoal.EvenLoad && !_moves.HasSkipped) records.Add(NoteMembers(_members));
+        Status = Status is null ? "The load is even." : "The moves have ended.";
+        _goal = null;
+        _surveyAt = now.PlusMs(2 * PeriodMs); // until then, reports may be from before the last move
+        return records;
+    }
+}

@@ -1,0 +1,92 @@
+using Sluice.Metadata.Balancing;
+using Sluice.Metadata.Images;
+
+namespace Sluice.Metadata.Controller;
+
+/// <summary>
+/// Decides whether the controller moves replicas now, and which. It looks at every partition, so it is immutable and can run on any lane.
+/// </summary>
+public sealed class BalanceSurvey
+{
+    private const long MaxReplicaBytes = 1L << 46;
+
+    private readonly MetadataImage _image;
+    private readonly Dictionary<int, LoadReport> _loads;
+    private readonly int[] _dead;
+    private readonly HashSet<TopicPartition> _ownMoves;
+
+    internal BalanceSurvey(MetadataImage image, Dictionary<int, LoadReport> loads, int[] dead, HashSet<TopicPartition> ownMoves) =>
+        (_image, _loads, _dead, _ownMoves) = (image, loads, dead, ownMoves);
+
+    /// <summary>The voters that are no brokers, and are away.</summary>
+    internal int[] SilentControllers { get; init; } = [];
+
+    /// <summary>The brokers whose disks are to be relieved.</summary>
+    internal int[] Full { get; init; } = [];
+
+    /// <summary>The brokers among which the load is to be evened out, or null if that is not due.</summary>
+    internal string? Members { get; init; }
+
+    /// <summary>True if a node has come so recently that replicas out of sync are a sign of a rolling restart.</summary>
+    internal bool WaitsForFollowers { get; init; }
+
+    private IEnumerable<PartitionImage> Led =>
+        _image.Topics.ByName.Values.SelectMany(static topic => topic.Partitions).Where(static partition => partition.HasLeader);
+
+    public BalanceVerdict Decide()
+    {
+        // Nothing more can be done about a dead broker whose remaining partitions have no leader, so it holds nothing up.
+        int[] missed = [.. Led.SelectMany(static partition => partition.Replicas).Intersect(_dead).Order()];
+        int[] away = [.. missed.Where(_image.Cluster.Brokers.ContainsKey).Union(SilentControllers).Order()];
+        if (away.Length > 1)
+            return Wait($"several nodes are away: {Join(away)}. Start them, or remove those that are gone with sluice cluster remove");
+        if (WaitsForFollowers && Led.Any(IsCatchingUp)) return Wait("replicas are still catching up");
+
+        PlannedPartition[] partitions = ListPartitions();
+        BalancePlan plan = BalancePlanner.Plan(ListBrokers(PlannedBrokerRole.Leaving), partitions, BalanceGoal.EmptyLeavingBrokers);
+        if (plan.Moves.Length > 0)
+        {
+            string reason = $"Broker {Join(missed)} has been away for longer than {BalanceDecisions.DeadSetting}, so others replace it.";
+            return new(reason, BalanceGoal.EmptyLeavingBrokers, plan.Moves);
+        }
+        return Members is null && Full.Length == 0 ? new(plan.Obstacle, null, []) : DecideOnLoad(partitions);
+    }
+
+    internal static string Join(IEnumerable<int> ids) => string.Join(',', ids);
+
+    private static BalanceVerdict Wait(string reason) => new($"No move begins, because {reason}.", null, []);
+
+    private BalanceVerdict DecideOnLoad(PlannedPartition[] partitions)
+    {
+        if (Led.Any(partition => MoveQueue.IsCopying(partition, _image.Cluster))) return Wait("reassignments are under way");
+        BalanceGoal goal = Members is null ? BalanceGoal.RelieveFullDisks : BalanceGoal.EvenLoad;
+        ReplicaMove[] moves = BalancePlanner.Plan(ListBrokers(PlannedBrokerRole.Fenced), partitions, goal).Moves;
+        if (Members is not null) return new(moves.Length > 0 ? $"The load is spread over the brokers {Members}." : null, goal, moves);
+        string full = $"The disk of broker {Join(Full)} is more than 80 % full";
+        return moves.Length > 0 ? new($"{full}.", goal, moves) : new($"{full}, but no other broker can take its replicas.", null, []);
+    }
+
+    private bool IsCatchingUp(PartitionImage partition) => partition.Isr.Length < partition.Replicas.Length
+        && partition.Replicas.Except(partition.Isr).Except(partition.AddingReplicas).Any(_image.Cluster.IsActive);
+
+    private IEnumerable<PlannedBroker> ListBrokers(PlannedBrokerRole ofDead) =>
+        (from broker in _image.Cluster.Brokers.Values
+         where broker.IsActive
+         let role = broker.AllDirectoriesCordoned ? PlannedBrokerRole.Cordoned : PlannedBrokerRole.Active
+         select new PlannedBroker(broker.Id, broker.Rack, role, _loads[broker.Id].Disk))
+        .Concat(_dead.Select(id => new PlannedBroker(id, _image.Cluster.Broker(id)?.Rack, ofDead)));
+
+    private PlannedPartition[] ListPartitions()
+    {
+        // The largest replica counts, because the others may still grow to its size.
+        Dictionary<(Uuid, int), long> sizes = _loads.Values.SelectMany(static load => load.Sizes).AggregateBy(
+            static size => (size.TopicId, size.PartitionIndex), 0L, static (most, size) => Math.Clamp(size.Bytes, most, MaxReplicaBytes))
+            .ToDictionary();
+        return [.. _image.Topics.ByName.Values.SelectMany(topic => topic.Partitions.Select((partition, index) =>
+        {
+            var name = new TopicPartition(topic.Name, index);
+            bool isPinned = !partition.HasLeader || (partition.IsReassigning && !_ownMoves.Contains(name));
+            return new PlannedPartition(name, MoveQueue.TargetOf(partition), sizes.GetValueOrDefault((topic.Id, index)), isPinned);
+        }))];
+    }
+}
