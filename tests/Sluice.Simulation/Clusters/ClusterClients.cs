@@ -60,8 +60,8 @@ internal sealed class ClusterClients
         if (plan.ChangesRules) _admins.Add(new RuleAdmin(world, "rule-admin", plan.HasRetention));
 
         // A move could leave the damaged replica as the only one with all records.
-        if (plan.Losses != LossRule.AnythingOnOne) _admins.Add(new ReassignmentAdmin(world, "admin", partitions));
-        if (plan.IsDynamic && world.Random.NextInt(3) == 0)
+        if (plan.Losses != LossRule.AnythingOnOne && !plan.IsBalanced) _admins.Add(new ReassignmentAdmin(world, "admin", partitions));
+        if (plan.IsDynamic && !plan.IsBalanced && world.Random.NextInt(3) == 0)
             _voterChanger = new VoterChanger(world, world.Random.Stream("voters"), turns: 100);
     }
 

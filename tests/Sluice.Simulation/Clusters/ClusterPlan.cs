@@ -15,7 +15,7 @@ internal sealed class ClusterPlan
     public const string Topic = "t";
 
     private readonly int _controllers; // 0: all nodes are brokers and controllers
-    private readonly int _brokers;
+    private int _brokers;
 
     public ClusterPlan(
         Prng random, bool hasAcls, bool hasTransactions, bool hasShares, bool isOneNode = false, bool isTiered = false,
@@ -63,7 +63,7 @@ internal sealed class ClusterPlan
 
     public SharePlan? Shares { get; }
 
-    public LossRule Losses { get; }
+    public LossRule Losses { get; private set; }
 
     /// <summary>True if <c>min.insync.replicas</c> and features change. Then no other replica need have what a broker loses.</summary>
     public bool ChangesRules { get; }
@@ -81,7 +81,7 @@ internal sealed class ClusterPlan
     public int BytesPerSecond { get; }
 
     /// <summary>Settings of all nodes.</summary>
-    public IReadOnlyList<(string Name, string Value)> Settings { get; }
+    public IReadOnlyList<(string Name, string Value)> Settings { get; private set; }
 
     /// <summary>The partitions of the topic.</summary>
     public int Partitions { get; }
@@ -96,6 +96,17 @@ internal sealed class ClusterPlan
 
     /// <summary>How the members of groups behave.</summary>
     public MemberPlan Members { get; }
+
+    /// <summary>True if the controller moves replicas by itself.</summary>
+    public bool IsBalanced { get; private set; }
+
+    /// <summary>Moves need a broker to spare, and could leave a damaged replica as the only one with all records.</summary>
+    public void AddBalancing(Prng random)
+    {
+        (IsBalanced, _brokers) = (true, Math.Max(4, _brokers));
+        if (Losses == LossRule.AnythingOnOne) Losses = LossRule.UnflushedOnOne;
+        Settings = [.. Settings, .. ClusterBalancing.DrawSettings(random)];
+    }
 
     public ProcessRoles RolesOf(int id) => _controllers == 0 ? ProcessRoles.Broker | ProcessRoles.Controller
         : id <= _brokers ? ProcessRoles.Broker : ProcessRoles.Controller;

@@ -20,6 +20,7 @@ internal sealed class ClusterSimulation : IDisposable
     private const int LongestStepMs = 40;
     private const int TransactionStepMs = 6; // a transaction needs many requests, so its producer has more turns
     private const int FewestOperations = 500;
+    private const int TurnsPerMove = 50;
 
     private readonly ClusterPlan _plan;
     private readonly ClusterWorld _world;
@@ -29,14 +30,16 @@ internal sealed class ClusterSimulation : IDisposable
     private readonly MetadataChecker _metadata;
     private readonly ClusterHistory _history;
     private readonly ClusterTiering? _tiering;
+    private readonly ClusterBalancing? _balancing;
     private ClusterClients? _clients; // once the topic exists
 
-    private ClusterSimulation(ulong seed, bool isTraced, bool isWindows, bool isTiered)
+    private ClusterSimulation(ulong seed, bool isTraced, bool isWindows, bool isTiered, bool isBalanced)
     {
         var random = new Prng(seed, "turns");
         bool hasTransactions = new Prng(seed, "transactions").NextInt(3) > 0;
         bool hasShares = !hasTransactions && new Prng(seed, "shares").NextInt(2) == 0;
         _plan = new ClusterPlan(random, hasAcls: new Prng(seed, "acls").NextInt(6) == 0, hasTransactions, hasShares, isTiered: isTiered);
+        if (isBalanced) _plan.AddBalancing(random);
         var cluster = new SteppedCluster(
             _plan.Nodes, seed, _plan.IsDynamic, _plan.Settings, _plan.Options with { HasWindowsRules = isWindows }, _plan.RolesOf);
         _world = new ClusterWorld(cluster, random, new Trace(isTraced), new Tally { Phase = LifePhase.Running }) { IsTiered = isTiered };
@@ -50,12 +53,13 @@ internal sealed class ClusterSimulation : IDisposable
         _metadata = new MetadataChecker(_world);
         _history = new ClusterHistory(_world);
         _faults = new ClusterFaults(_world, new Prng(seed, "faults"), _plan.Losses, _plan.HasWildClocks);
+        if (isBalanced) _balancing = new ClusterBalancing(_world, _faults, StepUntilCaughtUp);
     }
 
     /// <summary>Runs a seed. Never throws: whatever goes wrong is part of the result.</summary>
-    public static SimulationResult Run(ulong seed, bool isTraced, bool isWindows, bool isTiered = false)
+    public static SimulationResult Run(ulong seed, bool isTraced, bool isWindows, bool isTiered = false, bool isBalanced = false)
     {
-        using var simulation = new ClusterSimulation(seed, isTraced, isWindows, isTiered);
+        using var simulation = new ClusterSimulation(seed, isTraced, isWindows, isTiered, isBalanced);
         ClusterWorld world = simulation._world;
         Exception? failure = null;
         try
@@ -80,21 +84,15 @@ internal sealed class ClusterSimulation : IDisposable
     {
         _clients = Start();
         _tiering?.Begin(_world.Brokers[0].Connect());
-        int turns = 50 + _world.Random.NextInt(150);
-        long lastFaultMs = _world.Cluster.NowMs + ClusterGroups.LongestFaultsMs;
-        for (int turn = 0; (turn < turns || IsShort) && _world.Cluster.NowMs < lastFaultMs; turn++)
-        {
-            for (int step = 0; step < StepsPerTurn; step++) Step();
-            _faults.Turn();
-            _tiering?.Turn();
-        }
+        PlayFaults();
         _clients.EndAdministration();
         _tiering?.Heal();
         _faults.Heal(StepUntil);
-        StepUntilRepaired();
+        StepUntilCaughtUp(_faults.TryEndDamage);
         long settledMs = _world.Cluster.NowMs + LateChangesMs;
         StepUntil(() => !IsShort); // clients can do little while the cluster has no leader
-        if (_world.Random.NextInt(3) == 0) WorkWithoutOneNode();
+        if (_balancing is not null) StepUntilCaughtUp(() => _world.Cluster.NowMs >= settledMs && _balancing.IsDone);
+        else if (_world.Random.NextInt(3) == 0) WorkWithoutOneNode();
         _clients.BeginLast();
         StepUntil(() => _world.Cluster.NowMs >= settledMs);
         StepUntil(() => _world.AreServing && _clients.AreDone && _checker.AreInSync() && _world.AreAllInSync && _metadata.AreEqual());
@@ -111,6 +109,29 @@ internal sealed class ClusterSimulation : IDisposable
         if (_plan.IsCompact) _clients.CheckNewest();
     }
 
+    private void PlayFaults()
+    {
+        int turns = 50 + _world.Random.NextInt(150);
+        long lastFaultMs = _world.Cluster.NowMs + ClusterGroups.LongestFaultsMs;
+        for (int turn = 0; (turn < turns || IsShort) && _world.Cluster.NowMs < lastFaultMs; turn++)
+        {
+            for (int step = 0; step < StepsPerTurn; step++) Step();
+            if (_balancing is not null && turn % TurnsPerMove == 0) InterruptMoves(_balancing);
+            _faults.Turn();
+            _tiering?.Turn();
+        }
+    }
+
+    private void InterruptMoves(ClusterBalancing balancing)
+    {
+        _faults.Heal(StepUntil);
+        StepUntilCaughtUp(() => _world.AreServing && balancing.IsDone && _metadata.AreEqual());
+        balancing.Provoke();
+        SteppedMember any = _world.Cluster.Members[_world.Random.NextInt(_world.Cluster.Size)];
+        SteppedMember one = _world.Random.NextInt(2) == 0 ? any : _world.Cluster.Leader ?? any;
+        if (one.Process is not null) _faults.TryDepose(one);
+    }
+
     private ClusterClients Start()
     {
         _faults.StartAll();
@@ -125,13 +146,13 @@ internal sealed class ClusterSimulation : IDisposable
     }
 
     /// <summary>Some plans let followers fetch less than producers write. Such a follower catches up only while producers rest.</summary>
-    private void StepUntilRepaired()
+    private void StepUntilCaughtUp(Func<bool> isDone)
     {
         long restMs = _world.Cluster.NowMs + HealingLimitMs / 2;
         StepUntil(() =>
         {
             _clients!.AreProducersPaused = _world.Cluster.NowMs >= restMs;
-            return _faults.TryEndDamage();
+            return isDone();
         });
         _clients!.AreProducersPaused = false;
     }
@@ -188,6 +209,7 @@ internal sealed class ClusterSimulation : IDisposable
         _history.Update();
         _checker.Check();
         _metadata.Check();
+        _balancing?.Check();
         _clients!.Turn();
     }
 

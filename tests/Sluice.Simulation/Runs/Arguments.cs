@@ -25,6 +25,7 @@ internal sealed record Arguments
         --transactions    simulate only transactions, on one node or on several
         --shares          simulate only share groups, on one node or on several
         --tiering         simulate a cluster whose topics use tiered storage
+        --balancing       simulate a cluster whose controller moves replicas by itself
         """;
 
     public ulong? Seed { get; init; }
@@ -60,6 +61,7 @@ internal sealed record Arguments
         "--damage" => DamageSimulation.Run(seed, isTraced, isWindows),
         "--transactions" => TransactionSimulation.Run(seed, isTraced, isWindows),
         "--tiering" => ClusterSimulation.Run(seed, isTraced, isWindows, isTiered: true),
+        "--balancing" => ClusterSimulation.Run(seed, isTraced, isWindows, isBalanced: true),
         "--shares" => ShareSimulation.Run(seed, isTraced, isWindows),
         _ => Simulation.Run(seed, HardFaults, isTraced, isWindows),
     };
@@ -119,7 +121,8 @@ internal sealed record Arguments
     {
         "--quiet" => this with { IsQuiet = true },
         "--windows" => this with { ForcesWindows = true },
-        "--quorum" or "--cluster" or "--damage" or "--transactions" or "--shares" or "--tiering" => this with { Kind = word },
+        "--quorum" or "--cluster" or "--damage" or "--transactions" or "--shares" or "--tiering" or "--balancing" =>
+            this with { Kind = word },
         _ => null,
     };
 }

@@ -59,6 +59,7 @@ internal enum Counter
     MovedReplicas,
     Reassignments,
     CancelledReassignments,
+    AutomaticMoves,
     MovedPartitions,
     RequestedElections,
     Elections,
