@@ -20,6 +20,7 @@ internal static class Areas
         MessagesApi.Map(routes);
         GroupsApi.Map(routes);
         BrokersApi.Map(routes);
+        BalanceApi.Map(routes);
         QuorumApi.Map(routes);
         TransactionsApi.Map(routes);
         SettingsApi.Map(routes);

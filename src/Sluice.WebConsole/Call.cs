@@ -64,11 +64,13 @@ internal sealed class Call(ConsoleUser user, Func<string, string?> query, Consol
         using var bytes = new MemoryStream();
         await Body.CopyToAsync(bytes, cancellation);
         bytes.Position = 0;
-        using IDisposable reserved = options.Memory.TryReserve(bytes.Length * Expansion)
-            ?? throw new ProblemException(503, ConsoleMemory.Advice);
+        using IDisposable reserved = Reserve(bytes.Length * Expansion);
         return await JsonSerializer.DeserializeAsync(bytes, type, cancellation)
             ?? throw new ProblemException(400, "The request has no content.");
     }
+
+    /// <summary>Takes memory from the console's share, or refuses the call.</summary>
+    public IDisposable Reserve(long bytes) => options.Memory.TryReserve(bytes) ?? throw new ProblemException(503, ConsoleMemory.Advice);
 
     /// <summary>Adds to a change's line in the log, which has the path and the query but not the body. Never pass a secret.</summary>
     public void Audit(string remark) => Remark = remark;

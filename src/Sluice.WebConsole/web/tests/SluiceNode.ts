@@ -1,5 +1,7 @@
 import { execFile, spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 
@@ -57,6 +59,30 @@ export class SluiceNode {
     const text = await response.text();
     if (!response.ok) throw new Error(`${method} ${path} failed: ${text}`);
     return JSON.parse(text || "null");
+  }
+
+  /** Starts another broker of this node's cluster, and returns what stops it. */
+  async addBroker(id: number) {
+    const { clusterId } = await this.api<{ clusterId: string }>("GET", "overview");
+    const { voters } = await this.api<{ voters: { addresses: string[] }[] }>("GET", "quorum");
+    const folder = await mkdtemp(resolve(tmpdir(), "sluice-broker-"));
+    const file = resolve(folder, "server.properties");
+    const settings = [
+      "process.roles=broker",
+      `node.id=${id}`,
+      "listeners=PLAINTEXT://127.0.0.1:0",
+      "controller.listener.names=CONTROLLER",
+      `controller.quorum.bootstrap.servers=${voters[0].addresses[0]}`,
+      `log.dirs=${folder.replaceAll("\\", "/")}/data`,
+    ];
+    await writeFile(file, settings.join("\n"));
+    await this.run("kafka-storage", "format", `--cluster-id=${clusterId}`, "-c", file);
+    const child = spawn(program, ["server", file], { stdio: "ignore" });
+    process.on("exit", () => child.kill());
+    return async () => {
+      if (child.kill()) await once(child, "exit");
+      await rm(folder, { recursive: true });
+    };
   }
 
   async stop() {

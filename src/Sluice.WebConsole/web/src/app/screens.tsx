@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import { AccessPage } from "../access/AccessPage";
+import { BalancePage } from "../brokers/BalancePage";
 import { BrokerPage } from "../brokers/BrokerPage";
 import { BrokersPage } from "../brokers/BrokersPage";
 import { GroupPage } from "../groups/GroupPage";
@@ -39,7 +40,11 @@ export const areas: Area[] = [
     label: "Brokers",
     icon: "brokers",
     letter: "b",
-    screens: { "/brokers": () => <BrokersPage />, "/brokers/:id": ({ id }) => <BrokerPage key={id} id={id} /> },
+    screens: {
+      "/brokers": () => <BrokersPage />,
+      "/brokers/balance": () => <BalancePage />,
+      "/brokers/:id": ({ id }) => <BrokerPage key={id} id={id} />,
+    },
   },
   { label: "Quorum", icon: "quorum", letter: "q", screens: { "/quorum": () => <QuorumPage /> } },
   { label: "Settings", icon: "settings", letter: "s", screens: { "/settings": () => <SettingsPage /> } },

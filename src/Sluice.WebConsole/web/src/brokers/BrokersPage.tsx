@@ -17,7 +17,16 @@ const columns = (freshness: Freshness): Column<Broker>[] => [
 export function BrokersPage() {
   const brokers = useApi<BrokerList>("brokers");
   return (
-    <Page title="Brokers" cli={cli("cluster", "brokers")} code="await kafka.Admin.DescribeClusterAsync();">
+    <Page
+      title="Brokers"
+      cli={cli("cluster", "brokers")}
+      code="await kafka.Admin.DescribeClusterAsync();"
+      actions={
+        <Link className="button" to="/brokers/balance">
+          Balance
+        </Link>
+      }
+    >
       {brokers.data && <Freshness of={brokers.data.freshness} />}
       <Loaded from={brokers}>
         {({ items, freshness }) => (

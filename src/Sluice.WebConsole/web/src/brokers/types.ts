@@ -34,3 +34,33 @@ export interface Replica {
   replicas: number[];
   isInSync: boolean;
 }
+
+export interface Load {
+  replicas: number;
+  leaders: number;
+  bytes: number;
+}
+
+export interface LoadChange {
+  id: number;
+  remark: string | null;
+  before: Load;
+  after: Load;
+  diskPercentBefore: number | null;
+  diskPercentAfter: number | null;
+}
+
+export interface Move {
+  topic: string;
+  partition: number;
+  from: number[];
+  to: number[];
+  bytes: number;
+}
+
+export interface Plan {
+  brokers: LoadChange[];
+  moves: Move[];
+  underWay: number;
+  warnings: string[];
+}
