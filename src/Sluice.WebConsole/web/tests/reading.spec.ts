@@ -70,7 +70,11 @@ test("messages are read forwards, found by letters and fields, edited, deleted a
   await expect(field("Value")).toHaveValue(/커피/);
   await field("Key").fill("water");
   await expect(field("Partition")).toHaveValue("");
+  await page.getByLabel("Tombstone").check();
+  await expect(page.getByRole("link", { name: "Find the key" })).toHaveAttribute("href", /messages\?key=water$/);
   await field("Key").fill("milk");
+  await expect(page.getByRole("link", { name: "Find the key" })).toBeHidden();
+  await page.getByLabel("Tombstone").uncheck();
   await button(page, "Send").click();
   await page.getByRole("link", { name: "offset 122 of partition 1" }).click();
   await field("Values as").selectOption("Text");

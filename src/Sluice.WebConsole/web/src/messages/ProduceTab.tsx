@@ -1,5 +1,5 @@
 import { useRef, useState, type KeyboardEvent } from "react";
-import { change, format, passedState, useSession } from "../lib";
+import { change, format, href, passedState, topicPath, useSession } from "../lib";
 import { Button, Checkbox, Form, Link, Notice, Select, TextArea, TextField } from "../ui";
 import { formats } from "./decode";
 import { messagePath, topicApi } from "./message";
@@ -82,6 +82,13 @@ export function ProduceTab({ topic }: { topic: string }) {
             checked={tombstone}
             onChange={setTombstone}
           />
+          {tombstone && partition === "" && (
+            <Notice>
+              A tombstone removes its key only from its own partition, and other producers may have chosen another one.{" "}
+              <Link to={href(topicPath(topic, "messages"), { key: key.format === "hex" ? "" : key.text })}>Find the key</Link>, and use
+              “Edit and send” there.
+            </Notice>
+          )}
           <HeaderFields headers={headers} onChange={setHeaders} />
           <div className="field-row">
             <TextField
