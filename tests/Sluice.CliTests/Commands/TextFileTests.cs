@@ -42,6 +42,33 @@ public sealed class TextFileTests(TerminalTests.OneNode node) : IClassFixture<Te
         Assert.Contains($"{json}:2: the JSON has ended", deletion.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    public void No_key_begins_with_the_mark_of_a_joined_file(string encoding)
+    {
+        string topic = CreateTopic();
+
+        Run($"produce {topic} -K : --file {Save(encoding, "ann:1\r\n\uFEFFben:2\r\n")}");
+
+        Assert.Equal("ann\nben\n", Run($"consume {topic} -f %k").Out);
+    }
+
+    [Theory]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    public void Lines_that_were_appended_as_UTF16_are_not_garbled_in_silence(string encoding)
+    {
+        string topic = CreateTopic();
+        string input = "tea\r\n" + Encoding.ASCII.GetString(Encode(encoding, "milk\r\n"));
+
+        Assert.Contains("Line 2 was not sent", Run($"produce {topic}", input).Error, StringComparison.Ordinal);
+        Assert.Equal("tea\n", Run($"consume {topic}").Out);
+        Assert.Equal(ExitCode.Ok, Run($"produce {topic} --raw", input).ExitCode);
+        ProgramResult tool = RunningCommand.Run($"kafka-console-producer {Server} --topic {topic} --sync", input);
+        Assert.Contains("Line 2 is sent as it is", tool.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Raw_lines_keep_every_byte()
     {
@@ -76,6 +103,14 @@ public sealed class TextFileTests(TerminalTests.OneNode node) : IClassFixture<Te
     [InlineData("kafka-console-consumer --whitelist a.*", "--include")]
     public void A_flag_that_Kafka_has_removed_names_its_successor(string line, string successor) =>
         Assert.Contains($"Use {successor}", RunningCommand.Run(line).Error, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("kafka-consumer-perf-test --threads 2", true)]
+    [InlineData("kafka-streams-application-reset --execute", true)]
+    [InlineData("kafka-topics --force", true)]
+    [InlineData("kafka-topics --execute", false)]
+    public void Only_the_tool_that_had_a_flag_calls_it_removed(string line, bool hadIt) =>
+        Assert.Equal(hadIt, RunningCommand.Run(line).Error.Contains("Leave it out", StringComparison.Ordinal));
 
     [Theory]
     [InlineData(true, "\\x1B[2J\\x9B\t커피\n")]

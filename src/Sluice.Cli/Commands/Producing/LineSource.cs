@@ -47,7 +47,12 @@ internal sealed record LineSource(IAsyncEnumerable<ReadOnlyMemory<byte>> Lines)
     {
         while (await lines.FillAsync(stop))
         {
-            while (lines.TryRead(out ReadOnlyMemory<byte> line)) yield return line;
+            while (lines.TryRead(out ReadOnlyMemory<byte> line))
+            {
+                if (!lines.IsRaw && Utf8Input.LooksWide(line.Span))
+                    throw new FormatException($"{Utf8Input.WideAdvice} --raw sends the bytes as they are.");
+                yield return line;
+            }
         }
         if (lines is { BreaksAtReturn: true, LineNumber: > 1 }) say("Each carriage return has ended a line. With --raw, none does.");
         if (lines.HadBlankEnd) say("The blank lines at the end are no records. --raw would send them.");

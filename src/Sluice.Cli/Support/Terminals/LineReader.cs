@@ -62,6 +62,7 @@ internal sealed class LineReader(Stream input)
 
         int length = found < 0 ? rest.Length : _searched + found;
         line = _buffer.AsMemory(_start, found >= 0 && !IsRaw && rest[..length] is [.., (byte)'\r'] ? length - 1 : length);
+        if (!IsRaw && line.Span.StartsWith("\uFEFF"u8)) line = line[3..]; // Each of several joined files has its mark.
         _followsReturn = found >= 0 && rest[length] == '\r';
         _start += found < 0 ? length : length + 1;
         _searched = 0;

@@ -9,6 +9,9 @@ namespace Sluice.Cli.Support.Terminals;
 /// </summary>
 internal sealed class Utf8Input(Stream input)
 {
+    /// <summary>What to say of a line that <see cref="LooksWide"/>.</summary>
+    public const string WideAdvice = "It seems to be UTF-16, but the input doesn't begin with the mark of that. Save all of it as UTF-8.";
+
     private const int PieceBytes = 64 * 1024;
 
     private readonly byte[] _piece = new byte[PieceBytes];
@@ -16,6 +19,17 @@ internal sealed class Utf8Input(Stream input)
     private Decoder? _decoder;
     private bool _hasBegun;
     private bool _hasEnded;
+
+    /// <summary>
+    /// True for a line that begins and ends like UTF-16, which Windows PowerShell's <c>&gt;&gt;</c> appends to any file. It could be
+    /// binary too, so it is not converted.
+    /// </summary>
+    public static bool LooksWide(ReadOnlySpan<byte> line)
+    {
+        if (line is [0, ..]) line = line[1..]; // big-endian, or the rest of the last line's end
+        else if (line is [0xFF, 0xFE, ..]) line = line[2..];
+        return line is [>= 0x20 and < 0x7F, 0, >= 0x20, 0, >= 0x0D, 0, ..] && line.Length % 2 == 0 && line[^2..] is [>= 0x0D, 0];
+    }
 
     /// <summary>Waits for input, but for no more than a line. Returns 0 at its end.</summary>
     public int Read(Span<byte> into)

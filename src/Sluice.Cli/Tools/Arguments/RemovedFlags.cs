@@ -8,7 +8,7 @@ internal static class RemovedFlags
     /// <param name="flags">Those that it has.</param>
     public static string Explain(string name, ToolFlag[] flags)
     {
-        if (FindSuccessors(name) is not { } successors) return "";
+        if ((FindSuccessors(name) ?? (WasDropped(name, flags) ? [] : null)) is not { } successors) return "";
         if (successors is []) return $"\nKafka has removed --{name}. Leave it out.";
         return flags.FirstOrDefault(flag => successors.Contains(flag.Name)) is { } successor
             ? $"\nKafka has removed --{name}. Use --{successor.Name}{Hint(name)}."
@@ -24,6 +24,10 @@ internal static class RemovedFlags
         "new-consumer" or "new-producer" or "old-producer" or "num-fetch-threads" => [],
         _ => null,
     };
+
+    /// <summary>Other tools still have these flags or never had them, so a flag of its own tells which tool this is.</summary>
+    private static bool WasDropped(string name, ToolFlag[] flags) => Array.Exists(flags, flag => (name, flag.Name)
+        is ("threads", "fetch-size") or ("execute", "application-id") or ("force", "replica-assignment" or "add-config"));
 
     private static string Hint(string name) =>
         name is "zookeeper" or "authorizer-properties" or "authorizer" ? " with the address of a broker, such as localhost:9092" : "";

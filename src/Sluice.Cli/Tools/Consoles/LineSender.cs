@@ -7,6 +7,7 @@ namespace Sluice.Cli.Tools.Consoles;
 internal sealed class LineSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?> producer, LineParser parser, Terminal terminal)
 {
     private volatile bool _hasFailed;
+    private bool _hasWarned;
 
     /// <summary>True if a line is sent only when the one before it has arrived.</summary>
     public required bool WaitsForEach { get; init; }
@@ -40,6 +41,7 @@ internal sealed class LineSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory
         {
             while (lines.TryRead(out ReadOnlyMemory<byte> line))
             {
+                WarnIfWide(line.Span, lines.LineNumber);
                 try
                 {
                     await producer.EnqueueAsync(parser.Parse(line, lines.LineNumber), onDelivery, null, CancellationToken.None);
@@ -57,6 +59,13 @@ internal sealed class LineSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory
             }
         }
         return ExitCode.Ok;
+    }
+
+    private void WarnIfWide(ReadOnlySpan<byte> line, long number)
+    {
+        if (_hasWarned || !Utf8Input.LooksWide(line)) return;
+        _hasWarned = true;
+        terminal.Warn($"Line {number} is sent as it is. {Utf8Input.WideAdvice}");
     }
 
     private void Prompt()
