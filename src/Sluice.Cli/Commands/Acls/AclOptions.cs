@@ -68,7 +68,11 @@ internal sealed class AclOptions
     }
 
     /// <summary>Returns an ACL that allows for each combination of a resource and an operation.</summary>
-    public Acl[] ReadAcls(CommandRun run) => [.. ReadFilters(run, AclPatternType.Literal).Select(ToAcl).Distinct()];
+    public Acl[] ReadAcls(CommandRun run)
+    {
+        AclSlips.Refuse(run.Get(_user)!, run.Get(_host));
+        return [.. ReadFilters(run, AclPatternType.Literal).Select(ToAcl).Distinct()];
+    }
 
     private static Acl ToAcl(AclFilter filter)
     {
@@ -76,6 +80,7 @@ internal sealed class AclOptions
             throw CommandFailedException.Usage("Name a resource, for example with --topic, --group or --cluster.");
         if (name.EndsWith('*') && (name.Length > 1 || filter.PatternType == AclPatternType.Prefixed))
             throw CommandFailedException.Usage($"\"{name}\" is not a pattern.\nUse '*' alone, or the beginning of names with --prefix.");
+        if (filter.ResourceType == AclResourceType.Topic) AclSlips.RefuseTopic(name);
         AclOperation[] supported = AclOperations.Of(filter.ResourceType);
         return supported.Contains(filter.Operation)
             ? new(filter.Principal!, filter.Operation, filter.ResourceType, name)

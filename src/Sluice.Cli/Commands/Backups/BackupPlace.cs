@@ -34,6 +34,8 @@ internal sealed partial class BackupPlace
     {
         string place = run.Get(_folder);
         if (place.Length == 0) throw CommandFailedException.Usage("The name of the folder is empty.");
+        if (place is ['~', '/' or '\\', ..] && !Directory.Exists(place))
+            throw CommandFailedException.Usage($"No shell has replaced the ~ in {place}. Write the whole path.");
         StoreAddress? address = Scheme().Match(place) is { Success: true } scheme ? Parse(place, scheme.Value) : null;
         if (address is null or { Kind: StoreKind.Folder })
         {
@@ -64,7 +66,7 @@ internal sealed partial class BackupPlace
         RawSetting Trim(string name, string value) => new(name, value.TrimEnd(), file);
     }
 
-    /// <summary>A single letter is a drive of Windows. The notation of scp, <c>user@host:/path</c>, is no folder either.</summary>
-    [GeneratedRegex(@"^[A-Za-z][\w+.@-]+:/")]
+    /// <summary>A single letter is a drive of Windows. <c>me@host:path</c> and <c>s3:bucket</c> are no folders either.</summary>
+    [GeneratedRegex(@"^(?:[A-Za-z][\w+.@-]+:/|[\w.-]+@[\w.-]+:|(?i:s3|azure|arn):)")]
     private static partial Regex Scheme();
 }

@@ -1,8 +1,9 @@
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 
 namespace Sluice.Cli.Commands.Configs;
 
-/// <summary>Warns of settings of a topic that its other settings keep from working. They are stored, and count once those change.</summary>
+/// <summary>Warns of settings that other settings keep from working. They are stored, and count once those change.</summary>
 internal static class IdleSettings
 {
     /// <param name="run">Gets the warnings.</param>
@@ -21,13 +22,49 @@ internal static class IdleSettings
             changes.Where(one => one.Name == name).Select(static one => one.Value).DefaultIfEmpty(findPresent(name)).First();
     }
 
+    /// <summary>Does the same for a topic that is being created, which has the defaults of the brokers.</summary>
+    public static async Task WarnOfNewTopicAsync(CommandRun run, IAdminClient admin, ConfigChange[] changes, int replicas)
+    {
+        Dictionary<string, string?> defaults = new() { ["remote.storage.enable"] = "false" };
+        if (Array.Exists(changes, static change => IsOfCompaction(change.Name)))
+        {
+            var brokers = await ReadBrokersAsync(run, admin, count: 1);
+            if (brokers is [{ Value: { } settings }]) defaults["cleanup.policy"] = settings.GetValueOrDefault("log.cleanup.policy")?.Value;
+        }
+        Warn(run, changes, name => defaults.GetValueOrDefault(name), replicas);
+    }
+
+    /// <summary>Names the brokers that a change for all brokers doesn't reach.</summary>
+    public static async Task WarnOfOwnValuesAsync(CommandRun run, IAdminClient admin, ConfigChange[] changes)
+    {
+        foreach (var broker in await ReadBrokersAsync(run, admin, count: int.MaxValue) ?? [])
+        {
+            string id = broker.Item.Name;
+            foreach (string name in changes.Select(static change => change.Name))
+            {
+                if (broker.Value?.GetValueOrDefault(name)?.Origin == ConfigOrigin.Broker)
+                    run.Warn($"Broker {id} keeps its own {name}. 'sluice config unset --broker {id} {name}' removes that.");
+            }
+        }
+    }
+
+    private static Task<IReadOnlyList<AdminResult<ConfigTarget, IReadOnlyDictionary<string, ConfigValue>>>?> ReadBrokersAsync(
+        CommandRun run, IAdminClient admin, int count) => run.TryReadAsync("checks against the brokers' settings", async limit =>
+    {
+        var brokers = (await admin.DescribeClusterAsync(cancellationToken: limit)).Brokers.Where(static broker => !broker.IsFenced);
+        var targets = brokers.Take(count).Select(static broker => ConfigTarget.Broker(broker.Id));
+        return await admin.DescribeConfigsAsync(targets, cancellationToken: limit);
+    });
+
+    private static bool IsOfCompaction(string name) =>
+        name is "min.compaction.lag.ms" or "max.compaction.lag.ms" or "delete.retention.ms" or "min.cleanable.dirty.ratio";
+
     private static string? FindDoubt(string name, long number, Func<string, string?> find, int replicas) => name switch
     {
         "retention.ms" or "retention.bytes" when number >= 0 && Lacks(find, "delete") =>
             "deletes nothing while cleanup.policy lacks delete. Set cleanup.policy=compact,delete to have both.",
-        "retention.ms" when number is > 0 and < 1000 => $"counts milliseconds. For days, write {number}d.",
-        "min.compaction.lag.ms" or "max.compaction.lag.ms" or "delete.retention.ms" or "min.cleanable.dirty.ratio"
-            when Lacks(find, "compact") => "has no effect while cleanup.policy lacks compact.",
+        "retention.ms" or "log.retention.ms" when number is > 0 and < 1000 => $"counts milliseconds. For days, write {number}d.",
+        _ when IsOfCompaction(name) && Lacks(find, "compact") => "has no effect while cleanup.policy lacks compact.",
         "local.retention.ms" or "local.retention.bytes" when find("remote.storage.enable") == "false" =>
             "has no effect without remote.storage.enable=true.",
         "min.insync.replicas" when number > replicas => $"asks for more replicas than the {replicas} that the topic has.",

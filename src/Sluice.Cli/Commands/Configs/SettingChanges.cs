@@ -34,6 +34,7 @@ internal static class SettingChanges
             int replicas = (await admin.FindTopicAsync(target.Name)).Partitions.Min(static one => (int?)one.Replicas.Count) ?? int.MaxValue;
             IdleSettings.Warn(run, changes, name => settings.GetValueOrDefault(name)?.Value, replicas);
         }
+        else IdleSettings.Warn(run, changes, static _ => null, replicas: int.MaxValue);
         if (Array.Find(changes, IsRisky) is { } risky && !run.IsConfirmed && await MayHaveRecordsAsync(run, admin, target))
         {
             string risk = $"With this change of {risky.Name}, records of {Describe(target)} may be deleted sooner.";
@@ -42,6 +43,7 @@ internal static class SettingChanges
         }
         if (!run.IsDryRun) await admin.AlterConfigAsync(target, changes);
         foreach (ConfigChange change in changes) run.Say(Describe(target, change, settings.GetValueOrDefault(change.Name), run.IsDryRun));
+        if (target == ConfigTarget.AllBrokers) await IdleSettings.WarnOfOwnValuesAsync(run, admin, changes);
 
         bool IsRisky(ConfigChange change) => RetentionRisk.MayDeleteRecords(target, change, settings.GetValueOrDefault(change.Name));
     }

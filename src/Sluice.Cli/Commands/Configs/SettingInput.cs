@@ -11,6 +11,10 @@ internal static class SettingInput
     /// <summary>Parses the texts SETTING=VALUE and the names of the settings to unset.</summary>
     public static ConfigChange[] ParseChanges(CommandRun run, ConfigTarget target, string[]? pairs, string[]? unset)
     {
+        // With cleanup.policy=compact and cleanup.policy=delete, both are meant, and the last alone would count.
+        var counts = (pairs ?? []).Distinct().CountBy(static pair => pair.Split('=')[0]);
+        if (counts.FirstOrDefault(static name => name.Value > 1).Key is { } twice)
+            run.Warn($"{twice} is given more than once, and only its last value counts. A list is written with commas.");
         ConfigChange[] changes =
         [
             .. InputText.ParsePairs("The setting", pairs).Select(static one => ConfigChange.Set(one.Key, RemoveUnit(one.Key, one.Value))),

@@ -34,7 +34,11 @@ internal static class UnknownSettings
     {
         if (FindElsewhere(name) is not null) return true;
         int[] brokers = [.. from broker in (await admin.DescribeClusterAsync()).Brokers where !broker.IsFenced select broker.Id];
-        if (brokers is [] || name.StartsWith("sluice.", StringComparison.Ordinal)) return false;
+        if (brokers is []) return false;
+
+        // Brokers don't list Sluice's own settings, and one of another version may have more.
+        if (name.StartsWith("sluice.", StringComparison.Ordinal))
+            return (await admin.DescribeStorageAsync(brokers)).All(static result => result.Value?.BrokerVersion == Versions.Sluice);
 
         // A newer or older broker lists the settings that it knows. Those that it only stores look like secrets.
         if ((await admin.DescribeConfigAsync(ConfigTarget.Broker(brokers[0]))).GetValueOrDefault(name) is { IsSecret: false }) return false;

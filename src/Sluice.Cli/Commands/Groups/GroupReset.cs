@@ -93,8 +93,8 @@ internal sealed class GroupReset : FriendlyCommand
         IReadOnlyList<FoundPosition> found = await to.FindAsync(admin, [.. topics.SelectMany(topic => topic.SelectPartitions(numbers))]);
         if (to.ExplainOvershoot(found, DateTimeOffset.UtcNow) is { } doubt)
         {
-            // Such a number is milliseconds since 1970. Its author wants to read records again, and would skip them all.
-            if (to is Position.AtOffset { Offset: > 1_200_000_000_000 and < 4_000_000_000_000 })
+            // Whoever writes a time wants to read records again, and would skip them all.
+            if (to is Position.AtOffset { LooksLikeTime: true })
                 throw CommandFailedException.Usage($"Nothing was changed.\n{doubt} --to end skips all records.");
             run.Warn(doubt);
         }

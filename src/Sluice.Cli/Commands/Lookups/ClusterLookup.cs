@@ -32,6 +32,10 @@ internal static class ClusterLookup
         throw CommandFailedException.NotFound($"There is no group \"{name}\".{hint}\n'sluice group list' shows the groups.");
     }
 
+    /// <summary>Returns the <c>cleanup.policy</c> of a topic, or null if the user may not read it.</summary>
+    public static async Task<string?> FindCleanupPolicyAsync(this IAdminClient admin, string topic) =>
+        (await admin.DescribeConfigsAsync([ConfigTarget.Topic(topic)]))[0].Value?.GetValueOrDefault("cleanup.policy")?.Value;
+
     /// <summary>Returns a question that begins with a space, or nothing if no group has a similar name.</summary>
     public static async Task<string> SuggestGroupAsync(this IAdminClient admin, string name)
     {

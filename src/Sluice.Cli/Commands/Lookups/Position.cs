@@ -78,7 +78,16 @@ internal abstract record Position
 
     public sealed record BeforeEnd(long Count) : Position;
 
-    public sealed record AtOffset(long Offset) : Position;
+    public sealed record AtOffset(long Offset) : Position
+    {
+        /// <summary>True for a date such as 20260131, and for a time of these decades in seconds or their fractions since 1970.</summary>
+        public bool LooksLikeTime => Offset
+            is (> 2010_00_00 and < 2100_00_00)
+            or (> 1_200_000_000 and < int.MaxValue)
+            or (> 1_200_000_000_000 and < 4_000_000_000_000)
+            or (> 1_200_000_000_000_000 and < 4_000_000_000_000_000)
+            or (> 1_200_000_000_000_000_000 and < 4_000_000_000_000_000_000);
+    }
 
     public sealed record AtTime(DateTimeOffset Time) : Position;
 }

@@ -23,8 +23,7 @@ internal sealed class KeySearch(KafkaClient client, TopicDescription topic, Comm
     /// <param name="isPlaced">True if the user has chosen a partition or a partitioner.</param>
     public async Task<(string Key, int? Partition)[]?> PlanAsync(string[] keys, bool isPlaced)
     {
-        var settings = (await client.Admin.DescribeConfigsAsync([ConfigTarget.Topic(topic.Name)]))[0].Value;
-        if (settings?.GetValueOrDefault("cleanup.policy")?.Value?.Contains("compact", StringComparison.Ordinal) == false)
+        if ((await client.Admin.FindCleanupPolicyAsync(topic.Name))?.Contains("compact", StringComparison.Ordinal) == false)
             run.Warn($"The topic \"{topic.Name}\" is not compacted, so a tombstone removes none of its records.");
         if (isPlaced || topic.Partitions.Count == 1) return null;
         if ((keys is [] ? null : await TryFindAsync(keys)) is not { } found)

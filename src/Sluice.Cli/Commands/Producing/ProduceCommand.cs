@@ -95,10 +95,11 @@ internal sealed class ProduceCommand : FriendlyCommand
         TopicDescription topic = await client.Admin.FindTopicAsync(maker.Topic);
         topic.SelectPartitions(maker.Partition is { } partition ? [partition] : [], run.Warn);
         if (maker.IsTombstone) source = await AimAsync(run, client, topic, maker, cluster.Properties.Values) ?? source;
+        ExpiryWatch? expiry = maker.IsJson ? await ExpiryWatch.CreateAsync(run, client.Admin, topic.Name) : null;
         string endKey = OperatingSystem.IsWindows() ? "Ctrl-Z" : "Ctrl-D";
         if (source.IsTyped) run.Say($"Type {DescribeLine(run)} and press Enter to send it. End with {endKey}.");
         var producer = client.CreateProducer<ReadOnlyMemory<byte>?, ReadOnlyMemory<byte>?>();
-        return await new RecordSender(producer, maker, run) { RecordsPerSecond = rate }.SendAsync(source);
+        return await new RecordSender(producer, maker, run) { RecordsPerSecond = rate, Expiry = expiry }.SendAsync(source);
     }
 
     /// <summary>.NET has replaced the bytes of arguments that are not UTF-8, so the record would have other bytes.</summary>

@@ -27,6 +27,8 @@ internal sealed class RecordSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemo
     /// <summary>The rate for the <see cref="Pacer"/>.</summary>
     public required double RecordsPerSecond { get; init; }
 
+    public ExpiryWatch? Expiry { get; init; }
+
     /// <returns>The exit code.</returns>
     public async Task<int> SendAsync(LineSource source)
     {
@@ -69,6 +71,7 @@ internal sealed class RecordSender(IProducer<ReadOnlyMemory<byte>?, ReadOnlyMemo
             stop.ThrowIfCancellationRequested();
             if (maker.Make(line) is { } record)
             {
+                Expiry?.Check(record.Timestamp, _lines + 1);
                 _begun++;
                 await producer.EnqueueAsync(record, onDelivery, end, stop);
                 _accepted++;

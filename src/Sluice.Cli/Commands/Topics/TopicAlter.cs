@@ -54,11 +54,18 @@ internal sealed class TopicAlter : FriendlyCommand
             throw new CommandFailedException($"{has}, and none can be removed.\nCreate a topic with fewer, and copy the records into it.");
 
         // The partitions are checked first, so that the settings don't change if they are refused.
-        if (after > before) await client.Admin.CreatePartitionsAsync(topic.Name, after, validateOnly: true);
+        if (after > before) await CheckGrowthAsync(run, client.Admin, topic, after);
         if (changes.Length > 0) await SettingChanges.ApplyAsync(run, client.Admin, target, changes);
         if (after > before && !run.IsDryRun) await client.Admin.CreatePartitionsAsync(topic.Name, after);
         if (after > before) run.Say($"The topic \"{topic.Name}\" {(run.IsDryRun ? "would have" : "now has")} {after} partitions.");
         else if (run.Get(_partitions) is not null) run.Say($"{has} already.");
         return ExitCode.Ok;
+    }
+
+    private static async Task CheckGrowthAsync(CommandRun run, IAdminClient admin, TopicDescription topic, int partitions)
+    {
+        await admin.CreatePartitionsAsync(topic.Name, partitions, validateOnly: true);
+        if ((await admin.FindCleanupPolicyAsync(topic.Name))?.Contains("compact", StringComparison.Ordinal) == true)
+            run.Warn("Most keys move to another partition. Compaction never replaces their values in the old one.");
     }
 }

@@ -59,8 +59,8 @@ internal sealed class TopicCreate : FriendlyCommand
         var results = await client.Admin.CreateTopicsAsync(topics, validateOnly: run.IsDryRun);
         var existing = results.Where(one => run.Get(_ifNotExists) && one.Error?.Code == ErrorCode.TopicAlreadyExists).ToList();
         foreach (var topic in existing) await ExplainExistingAsync(run, client.Admin, topic.Item, settings);
-        if (results.FirstOrDefault(static one => one.IsSuccess)?.Value is { } created)
-            IdleSettings.Warn(run, changes, static _ => null, created.ReplicationFactor > 0 ? created.ReplicationFactor : int.MaxValue);
+        if (results.FirstOrDefault(static one => one.IsSuccess)?.Value is { ReplicationFactor: var copies })
+            await IdleSettings.WarnOfNewTopicAsync(run, client.Admin, changes, copies > 0 ? copies : int.MaxValue);
         foreach (CreatedTopic topic in results.Select(static one => one.Value).OfType<CreatedTopic>())
         {
             string partitions = HumanText.FormatCount(topic.Partitions, "partition");

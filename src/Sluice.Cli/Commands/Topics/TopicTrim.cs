@@ -48,7 +48,8 @@ internal sealed class TopicTrim : FriendlyCommand
             throw new CommandFailedException($"Nothing was deleted, because offset {at.Offset} is beyond the end of each partition.\n"
                 + "A time begins with @, and --before end deletes all records.");
         }
-        if (before.ExplainOvershoot(plan, DateTimeOffset.UtcNow) is { } doubt) run.Warn(doubt);
+        if (before.ExplainOvershoot(plan, DateTimeOffset.UtcNow) is { } doubt)
+            throw CommandFailedException.Usage($"Nothing was deleted.\n{doubt}\n--before end deletes all records.");
         var table = new Table("partition", "start", "newStart", "deletes", "keeps");
         foreach (FoundPosition one in plan)
             table.Add(one.Partition.Partition, one.Start, one.Offset, Cell.Count(one.Offset - one.Start), Cell.Count(one.End - one.Offset));
@@ -56,6 +57,8 @@ internal sealed class TopicTrim : FriendlyCommand
 
         var cuts = plan.Where(static one => one.Offset > one.Start).ToDictionary(static one => one.Partition);
         if (cuts.Count == 0) return run.Finish("There are no records before this position, so nothing was deleted.");
+        if (!topic.IsInternal && await client.Admin.FindCleanupPolicyAsync(topic.Name) == "compact")
+            throw new CommandFailedException("A topic that is only compacted can't be trimmed.\nAdd delete to its cleanup.policy first.");
         if (run.IsDryRun) return run.Finish($"Would delete {Describe(cuts.Keys)}.");
         run.Confirm($"This deletes {Describe(cuts.Keys)}. It cannot be undone.", topic.Name);
 

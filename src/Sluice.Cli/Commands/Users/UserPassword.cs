@@ -42,6 +42,8 @@ internal sealed class UserPassword : FriendlyCommand
     protected override async Task<int> RunAsync(CommandRun run)
     {
         string user = run.Get(_user);
+        if (_isNew && user.StartsWith("User:", StringComparison.Ordinal))
+            throw CommandFailedException.Usage("Leave out \"User:\". It belongs to the principal in ACLs, and not to the name of a login.");
         int? iterations = run.Get(_iterations);
         if (iterations is < ScramCredential.MinIterations or > ScramCredential.MaxIterations)
             throw CommandFailedException.Usage($"--iterations takes {ScramCredential.MinIterations} to {ScramCredential.MaxIterations}.");
