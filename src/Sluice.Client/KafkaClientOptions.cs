@@ -6,7 +6,7 @@ namespace Sluice;
 /// <summary>The parts of a client that are code and not settings.</summary>
 public sealed class KafkaClientOptions
 {
-    /// <summary>The client's own thread logs too, so the loggers must not wait for the client.</summary>
+    /// <summary>Gets the client's log. If a logger blocks, the client goes on after two seconds, and its lines come later.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
 
     /// <summary>All timers of the client use it, so that tests can move the time.</summary>

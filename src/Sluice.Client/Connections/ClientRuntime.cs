@@ -54,8 +54,8 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
         foreach (BrokerAddress address in source.BootstrapServers) _addedServers[address] = true;
     }
 
-    /// <summary>Creates a logger that never throws.</summary>
-    public ILogger CreateLogger(string category) => new SafeLogger(Loggers.CreateLogger(category));
+    /// <summary>Creates a logger that never throws, and never stops the client's thread.</summary>
+    public ILogger CreateLogger(string category) => Thread.Logs.Wrap(new SafeLogger(Loggers.CreateLogger(category)));
 
     /// <summary>Reads the settings of a client, and loads the certificates and credentials that they name.</summary>
     public static ClientRuntime Create(ClientConfig config, KafkaClientOptions options)

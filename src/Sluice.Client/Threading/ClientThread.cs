@@ -6,9 +6,7 @@ namespace Sluice;
 /// </summary>
 public sealed class ClientThread
 {
-    internal ClientThread()
-    {
-    }
+    internal ClientThread() => Logs = new LogRelay(Loop, Spares);
 
     /// <summary>The system's clock, with timers that run on this thread. Their callbacks must neither block nor throw.</summary>
     public TimeProvider Time => Loop.Timers;
@@ -17,6 +15,8 @@ public sealed class ClientThread
 
     /// <summary>They do what may block, or take long.</summary>
     internal SpareThreads Spares { get; } = SpareThreads.Shared;
+
+    internal LogRelay Logs { get; }
 
     /// <summary>
     /// Calls a function at once. Whenever it or a call of the client in it has to wait, it goes on on this thread instead of the pool,

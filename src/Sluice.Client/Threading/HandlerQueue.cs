@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 
-namespace Sluice.Producing;
+namespace Sluice.Threading;
 
 /// <summary>
-/// Calls the application's delivery handlers, one at a time and in the order of the outcomes. They run on a spare thread that holds
+/// Calls the application's delivery handlers or loggers, one at a time and in their order. They run on a spare thread that holds
 /// no lock, because a handler can block.
 /// </summary>
 internal sealed class HandlerQueue(SpareThreads spares)
