@@ -13,7 +13,8 @@ namespace Sluice.Serialization;
 /// </summary>
 internal sealed class JsonContracts
 {
-    private readonly ConcurrentDictionary<(Type Declared, Type Actual), Subtype> _subtypes = new();
+    private readonly ConcurrentDictionary<(Type Declared, Type Actual), JsonSubtype> _subtypes = new();
+    private readonly ConcurrentDictionary<(Type Declared, Type Actual), string?> _cutProperties = new();
 
     /// <param name="given">The application's options, which are read-only.</param>
     /// <param name="withFields">Whether public fields count as properties.</param>
@@ -68,24 +69,42 @@ internal sealed class JsonContracts
     /// <summary>Writes all the data of a value whose type is derived from the declared one.</summary>
     public void WriteSubtype(Utf8JsonWriter writer, object value, Type declared)
     {
-        Subtype subtype = FindSubtype(declared, value.GetType());
-        if (subtype.OfInterface.Length == 0)
+        JsonSubtype subtype = FindSubtype(declared, value.GetType());
+        if (subtype.OnlyDeclared.Length == 0)
         {
             JsonSerializer.Serialize(writer, value, subtype.Contract);
             return;
         }
         RuntimeHelpers.EnsureSufficientExecutionStack(); // the depth of the writer doesn't grow here if objects contain each other
         JsonObject merged = JsonSerializer.SerializeToNode(value, subtype.Contract)!.AsObject();
-        foreach (JsonPropertyInfo property in subtype.OfInterface)
-        {
-            if (property.Get is null) merged.Remove(property.Name);
-            else merged[property.Name] = JsonSerializer.SerializeToNode(property.Get(value), Whole.GetTypeInfo(property.PropertyType));
-        }
+        foreach (JsonPropertyInfo property in subtype.OnlyDeclared)
+            merged[property.Name] = JsonSerializer.SerializeToNode(property.Get!(value), Whole.GetTypeInfo(property.PropertyType));
         merged.WriteTo(writer);
     }
 
-    private static bool Writes(JsonTypeInfo contract, string name) =>
-        contract.Properties.Any(property => property.Get is not null && property.Name == name);
+    /// <exception cref="InvalidOperationException">The type can't be a key or value in JSON.</exception>
+    public void ThrowIfUnfit(Type type)
+    {
+        if (UnfitTypes.FindMistake(type) is { } mistake) throw UnfitTypes.Refuse(type, mistake);
+        ThrowIfForeign(type);
+    }
+
+    private void ThrowIfForeign(Type type)
+    {
+        if (UnfitTypes.FindForeign(type) is { } problem && Peek(type)?.Kind != JsonTypeInfoKind.None)
+            throw UnfitTypes.Refuse(type, problem);
+    }
+
+    /// <summary>Callbacks and locks in public fields are no data, and System.Text.Json would fail with them.</summary>
+    private void RemoveMachinery(JsonTypeInfo contract)
+    {
+        for (int i = contract.Properties.Count - 1; i >= 0; i--)
+        {
+            JsonPropertyInfo member = contract.Properties[i];
+            bool isMachinery = member.PropertyType.IsAssignableTo(typeof(Delegate)) || member.PropertyType.Namespace == "System.Threading";
+            if (isMachinery && Peek(contract.Type)!.Properties.All(wanted => wanted.Name != member.Name)) contract.Properties.RemoveAt(i);
+        }
+    }
 
     private bool HasNoFields(JsonTypeInfo contract) => contract.Properties.Count == Peek(contract.Type)?.Properties.Count;
 
@@ -93,6 +112,7 @@ internal sealed class JsonContracts
     {
         Type type = contract.Type;
         if (Nullable.GetUnderlyingType(type) is not null) return; // the contract of the underlying type has the guard
+        RemoveMachinery(contract);
         if (UnfitTypes.FindLoss(contract) is { } problem)
         {
             contract.OnSerializing = _ => throw UnfitTypes.Refuse(type, problem);
@@ -108,35 +128,29 @@ internal sealed class JsonContracts
 
     private void ThrowIfLarger(Type declared, Type actual)
     {
-        if (FindSubtype(declared, actual).Added is not { } added) return;
+        if (_cutProperties.GetOrAdd((declared, actual), static (types, self) => self.FindCut(types), this) is not { } cut) return;
+        string otherWay = Given.ReferenceHandler is null ? "make it abstract" : "declare the member as object";
         throw new InvalidOperationException(
-            $"SLU2041 The value contains a {actual} that is declared as {declared}, so its JSON would lack \"{added}\". Mark "
-            + $"{declared.Name} with [JsonDerivedType(typeof({actual.Name}), \"{actual.Name}\")], or make it abstract.");
+            $"SLU2041 The value contains a {actual} that is declared as {declared}, so its JSON would lack \"{cut}\". Mark "
+            + $"{declared.Name} with [JsonDerivedType(typeof({actual.Name}), \"{actual.Name}\")], or {otherWay}.");
     }
 
-    private Subtype FindSubtype(Type declared, Type actual) =>
+    /// <summary>Returns the name of a property that is lost if a value is written as its declared type, or null.</summary>
+    private string? FindCut((Type Declared, Type Actual) types) =>
+        UnfitTypes.AddsNoState(types.Actual, types.Declared) ? null : FindSubtype(types.Declared, types.Actual).Added;
+
+    private JsonSubtype FindSubtype(Type declared, Type actual) =>
         _subtypes.GetOrAdd((declared, actual), static (types, self) => self.Compare(types.Declared, types.Actual), this);
 
-    private Subtype Compare(Type declared, Type actual)
+    private JsonSubtype Compare(Type declared, Type actual)
     {
         // What a proxy adds, such as one of Entity Framework, is no data.
         while (actual.Assembly.IsDynamic && actual.BaseType is { IsAbstract: false } real && declared.IsAssignableFrom(real)) actual = real;
-        if (UnfitTypes.FindForeign(actual) is { } problem && Peek(actual)?.Kind != JsonTypeInfoKind.None)
-            throw UnfitTypes.Refuse(actual, problem);
-        JsonTypeInfo contract = Whole.TryGetTypeInfo(actual, out JsonTypeInfo? found) ? found : throw Unknown(actual);
-        JsonTypeInfo known = declared.IsAbstract ? Peek(declared)! : Whole.GetTypeInfo(declared);
-        return new Subtype(
-            contract,
-            contract.Properties.FirstOrDefault(property => property.Get is not null && !Writes(known, property.Name))?.Name,
-            declared.IsInterface && contract.Kind == JsonTypeInfoKind.Object
-                ? [.. known.Properties.Where(property => (property.Get is null) == Writes(contract, property.Name))]
-                : []);
+        ThrowIfForeign(actual);
+        return new JsonSubtype(
+            declared.IsAbstract ? Peek(declared)! : Whole.GetTypeInfo(declared),
+            Whole.TypeInfoResolver!.GetTypeInfo(actual, Whole) ?? throw Unknown(actual));
     }
-
-    /// <param name="Contract">How the actual type is written.</param>
-    /// <param name="Added">The name of a property that the declared type lacks, or null.</param>
-    /// <param name="OfInterface">The properties that only the interface has, or that only the interface ignores.</param>
-    private sealed record Subtype(JsonTypeInfo Contract, string? Added, JsonPropertyInfo[] OfInterface);
 
     private sealed class AbstractTypes(JsonContracts contracts) : JsonConverterFactory
     {

@@ -45,7 +45,11 @@ internal sealed class JsonSerde<T> : ISerde<T>
             : type;
         if (_declared == typeof(object) || contracts?.IsOpen(_declared) == true) _subtypes = contracts;
         _findOwnSerde = actual =>
-            findSerde?.Invoke(actual) ?? (UnfitTypes.FindMistake(actual) is { } mistake ? throw UnfitTypes.Refuse(actual, mistake) : null);
+        {
+            SerdeEntry? own = findSerde?.Invoke(actual);
+            if (own is null) contracts?.ThrowIfUnfit(actual);
+            return own;
+        };
     }
 
     public void Serialize(T data, IBufferWriter<byte> writer, SerializationContext context)

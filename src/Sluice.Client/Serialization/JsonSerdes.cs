@@ -70,9 +70,7 @@ internal sealed class JsonSerdes
 
     private static JsonSerde<T> Create<T>(JsonContracts contracts, Func<Type, SerdeEntry?>? findSerde, bool mayIndent)
     {
-        if (UnfitTypes.FindMistake(typeof(T)) is { } mistake) throw UnfitTypes.Refuse(typeof(T), mistake);
-        if (UnfitTypes.FindForeign(typeof(T)) is { } problem && contracts.Peek(typeof(T))?.Kind != JsonTypeInfoKind.None)
-            throw UnfitTypes.Refuse(typeof(T), problem);
+        contracts.ThrowIfUnfit(typeof(T));
         JsonTypeInfo? type;
         try
         {

@@ -12,7 +12,7 @@ namespace Sluice;
 /// are written as Kafka's own serializers do it. So are the nullable types, such as int?.</item>
 /// <item><see cref="Null"/> is for what is always null, <see cref="Ignore"/> for what a consumer doesn't need.</item>
 /// <item>Other types are written as JSON, with the web defaults of System.Text.Json, and with their public fields.</item>
-/// <item>A value that is passed as an interface, a base class or object is written as what it is.</item>
+/// <item>A value that is passed as an interface, a base class or object is written as what it is; a text or number as JSON.</item>
 /// <item>What would lose its data in JSON, such as a stream, a task or a message of Protobuf, is refused.</item>
 /// </list>
 /// </summary>
@@ -30,7 +30,7 @@ public sealed class SerdeRegistry
     private volatile bool _isReadOnly;
 
     /// <summary>Creates a registry with the built-in serdes, which writes other types as JSON.</summary>
-    public SerdeRegistry() => _find = _serdes.GetValueOrDefault;
+    public SerdeRegistry() => _find = FindForActualType;
 
     /// <summary>The registry of clients that don't have their own. It can't be changed.</summary>
     public static SerdeRegistry Default { get; } = new() { _isReadOnly = true };
@@ -105,6 +105,10 @@ public sealed class SerdeRegistry
         return _json is not null ? _json.Get<T>(_find) : throw new InvalidOperationException(
             $"There is no serde for {typeof(T)}, and JSON is turned off. Add an ISerde<{typeof(T).Name}> with SerdeRegistry.Add.");
     }
+
+    /// <summary>Texts and numbers that are passed as object stay JSON, because a reader of object could not tell them apart.</summary>
+    private SerdeEntry? FindForActualType(Type type) =>
+        type.IsPrimitive || type == typeof(string) || type == typeof(Guid) ? null : _serdes.GetValueOrDefault(type);
 
     private void ThrowIfReadOnly()
     {

@@ -58,7 +58,8 @@ internal static class UnfitTypes
     {
         Type type = contract.Type;
         if (contract.Kind == JsonTypeInfoKind.None) return null;
-        if (FindForeign(type) is { } problem) return problem;
+        if (!IsFitAsProperty(type) && FindForeign(type) is { } problem) return problem;
+        if (contract.Kind == JsonTypeInfoKind.Enumerable && IsGrouping(contract.ElementType!)) return FindForeign(contract.ElementType!);
         if (contract.Kind != JsonTypeInfoKind.Object)
         {
             return Array.Find(type.GetProperties(Public), IsBesideItems) is { } beside
@@ -77,6 +78,17 @@ internal static class UnfitTypes
     public static bool HasState(Type? type) => type is not null
         && (Array.Exists(type.GetFields(Public | BindingFlags.NonPublic), static field => !field.FieldType.IsSubclassOf(typeof(Delegate)))
             || HasState(type.BaseType));
+
+    /// <summary>True if a subclass only computes what it adds. A program that is compiled ahead of time may not see all fields.</summary>
+    public static bool AddsNoState(Type? derived, Type ancestor) => derived == ancestor
+        || (RuntimeFeature.IsDynamicCodeSupported && derived?.GetFields(Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly) is []
+            && AddsNoState(derived.BaseType, ancestor));
+
+    /// <summary>Protobuf's times are two plain numbers. A group stands beside its key, as in <c>new { g.Key, Items = g }</c>.</summary>
+    private static bool IsFitAsProperty(Type type) =>
+        IsGrouping(type) || type is { Namespace: "Google.Protobuf.WellKnownTypes", Name: "Timestamp" or "Duration" };
+
+    private static bool IsGrouping(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IGrouping<,>);
 
     private static bool IsLeftOut(FieldInfo field, JsonTypeInfo contract) => !field.IsDefined(typeof(JsonIgnoreAttribute))
         && !field.IsDefined(typeof(JsonIncludeAttribute))

@@ -67,6 +67,36 @@ public sealed partial class ValueKindsTests
     public void What_an_interface_adds_or_hides_still_counts() =>
         Assert.Equal("""{"id":1,"kind":"Named"}""", Write<INamed>(new Named(1)));
 
+    [Theory]
+    [MemberData(nameof(WithAndWithoutContext))]
+    public void The_attributes_of_the_declared_type_count_for_overrides(bool withContext) =>
+        Assert.Equal("""{"day":"Monday","id":"1"}""", Write<Login>(new WebLogin(), Create(withContext)));
+
+    [Theory]
+    [InlineData("abc", "\"abc\"")]
+    [InlineData(42, "42")]
+    [InlineData(true, "true")]
+    public void A_text_or_number_that_is_passed_as_object_can_be_read_as_object(object value, string json)
+    {
+        ISerde<object> serde = SerdeRegistry.Default.Get<object>();
+        Assert.Equal(json, Assert.IsType<JsonElement>(serde.Deserialize(serde.Serialize(value))).GetRawText());
+    }
+
+    [Fact]
+    public void What_loses_nothing_is_not_refused()
+    {
+        IEnumerable<IGrouping<int, int>> groups = Enumerable.Range(1, 1).GroupBy(number => -number);
+        Assert.Equal("""[{"key":-1,"items":[1]}]""", Write(groups.Select(group => new { group.Key, Items = group })));
+        AssertRefusedAlsoAsObject("Dictionary", groups);
+        Assert.Equal("""{"took":{"seconds":1,"nanos":0}}""", Write(new { Took = new Duration { Seconds = 1 } }));
+        Assert.Equal("""[{"name":"Tom"}]""", Write<Animal[]>([new Cat("Tom")]));
+        Assert.Equal("""{"id":1}""", Write(new Watched(1) { OnChange = () => { } }));
+    }
+
+    [Fact]
+    public void A_property_that_hides_another_is_not_cut_off() =>
+        AssertRefused("lack \"name\"", () => Write<Animal[]>([new Numbered { Name = 7 }]));
+
     [Fact]
     public void Types_that_name_their_subtypes_keep_their_discriminator() =>
         Assert.Equal("""{"$type":"circle","radius":2}""", Write<Shape>(new Circle(2)));
@@ -98,7 +128,6 @@ public sealed partial class ValueKindsTests
         Check<IReadOnlyList<byte>>(all[1..4]);
         Check(all.Skip(1).Take(3));
         Assert.Equal("abc", Write<object>(all[1..4]));
-        Assert.Equal("abc", Write<object>("abc"));
         Assert.Throws<FormatException>(() => SerdeRegistry.Default.Get<Memory<byte>>().DeserializeNull());
 
         static void Check<T>(T buffer)
@@ -187,6 +216,42 @@ public sealed partial class ValueKindsTests
 
     internal sealed record Stray(string Name) : Animal(Name);
 
+    internal sealed record Cat(string Name) : Animal(Name)
+    {
+        public int Letters => Name.Length;
+    }
+
+    internal sealed record Numbered() : Animal("")
+    {
+        public new int Name { get; init; }
+    }
+
+    internal sealed record Watched(int Id)
+    {
+        public Action? OnChange;
+    }
+
+    internal abstract class Login
+    {
+        [JsonIgnore]
+        public abstract string Password { get; }
+
+        [JsonConverter(typeof(JsonStringEnumConverter<DayOfWeek>))]
+        public abstract DayOfWeek Day { get; }
+
+        [JsonNumberHandling(JsonNumberHandling.WriteAsString)]
+        public abstract long Id { get; }
+    }
+
+    internal sealed class WebLogin : Login
+    {
+        public override long Id => 1;
+
+        public override DayOfWeek Day => DayOfWeek.Monday;
+
+        public override string Password => "secret";
+    }
+
     [JsonDerivedType(typeof(Circle), "circle")]
     internal abstract record Shape;
 
@@ -233,6 +298,8 @@ public sealed partial class ValueKindsTests
     [JsonSerializable(typeof(Dog))]
     [JsonSerializable(typeof(Stray))]
     [JsonSerializable(typeof(Mixed))]
+    [JsonSerializable(typeof(Login))]
+    [JsonSerializable(typeof(WebLogin))]
     [JsonSerializable(typeof((int, string)))]
     internal sealed partial class Kinds : JsonSerializerContext;
 
