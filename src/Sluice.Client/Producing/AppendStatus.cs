@@ -3,7 +3,7 @@ namespace Sluice.Producing;
 /// <summary>The result of appending a record to a partition's batch.</summary>
 internal enum AppendStatus
 {
-    /// <summary>The record is in a batch that was already open.</summary>
+    /// <summary>The record is in a batch that was already open, or that waits behind others.</summary>
     Appended,
 
     /// <summary>The record is the first one of a batch, and the sender must be told.</summary>

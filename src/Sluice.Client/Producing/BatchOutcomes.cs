@@ -145,12 +145,16 @@ internal sealed class BatchOutcomes(
     /// </summary>
     private void End(ProducerBatch batch, Action report, bool wasAccepted)
     {
-        _handlers.Add(() =>
+        // Waking a thread costs a good part of what sending the batch does. A late batch may be in its hands already.
+        if (batch.HasHandlers || batch.IsLate) _handlers.Add(Finish);
+        else Finish();
+        batch.Partition.Remove(batch, wasAccepted);
+
+        void Finish()
         {
             report();
             batch.End();
-        });
-        batch.Partition.Remove(batch, wasAccepted);
+        }
     }
 
     private void RepeatOrGiveUp(ProducerBatch batch, Error error)

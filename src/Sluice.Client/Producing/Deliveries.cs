@@ -14,6 +14,9 @@ internal sealed class Deliveries
     private Entry[] _entries = [];
     private int _count;
 
+    /// <summary>False if nobody has to be called.</summary>
+    public bool HasHandlers { get; private set; }
+
     public void Add(DeliveryHandler? handler, object? state, long timestampMs)
     {
         if (_count > 0)
@@ -26,6 +29,7 @@ internal sealed class Deliveries
             }
         }
         if (_count == _entries.Length) Grow();
+        HasHandlers |= handler is not null;
         _entries[_count++] = new Entry { Handler = handler, State = state, TimestampMs = timestampMs, Records = 1 };
     }
 

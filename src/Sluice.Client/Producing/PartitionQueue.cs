@@ -76,7 +76,8 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
             if (!batch.TryAppend(in record, timestampMs, _expectedSize, handler, state)) return AppendStatus.NoMemory;
             _nextNumber++;
             _open = batch;
-            return AppendStatus.Opened;
+            // The sender knows of an earlier full batch, and looks again when it has sent that.
+            return _full.Count > 1 ? AppendStatus.Appended : AppendStatus.Opened;
         }
     }
 

@@ -38,6 +38,8 @@ internal sealed class ProducerBatch(PartitionQueue partition, long number, TimeS
 
     public int RecordCount { get; private set; }
 
+    public bool HasHandlers => _deliveries.HasHandlers;
+
     /// <summary>The size of the batch, with its header.</summary>
     public int Size => _length;
 

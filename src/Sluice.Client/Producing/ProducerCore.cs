@@ -12,6 +12,7 @@ namespace Sluice.Producing;
 internal sealed class ProducerCore : IOpenClient
 {
     private const int ManyBatches = 64;
+    private const int MaxRests = 10;
 
     /// <summary>With a shorter time, a small <c>metadata.max.age.ms</c> would make each record wait for metadata.</summary>
     private static readonly TimeSpan ShortestIdleTime = TimeSpan.FromSeconds(1);
@@ -94,8 +95,15 @@ internal sealed class ProducerCore : IOpenClient
     {
         await AppendLaterAsync(target, () => copy, cancellationToken).Stay();
         if (_settings.BufferMemory / ManyBatches < _settings.BatchSize) return; // the buffer would run empty meanwhile
-        // The pause decides nothing, so it has the real clock, and never waits for a test to move the time.
-        await _records.Memory.WhenRoomy().WaitAsync(LongestRest, Runtime.Thread.Time, CancellationToken.None).StayQuietly();
+        for (int rests = 0; rests < MaxRests; rests++)
+        {
+            long used = _records.Memory.Used;
+            Task roomy = _records.Memory.WhenRoomy();
+            if (roomy.IsCompleted) return;
+            // The pause decides nothing, so it has the real clock, and never waits for a test to move the time.
+            await Task.WhenAny(roomy, Task.Delay(LongestRest, Runtime.Thread.Time, CancellationToken.None)).Stay();
+            if (_records.Memory.Used >= used) return; // resting makes no room
+        }
     }
 
     public async Task FlushAsync(CancellationToken cancellationToken)

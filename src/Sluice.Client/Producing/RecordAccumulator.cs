@@ -55,9 +55,10 @@ internal sealed class RecordAccumulator(ProducerSettings settings, ClientRuntime
         if (hasMoved)
         {
             topic.ChangeSticky(partition);
-            partition = topic.Sticky;
-            queue = topic.Partitions[partition];
+            int next = topic.Sticky;
+            queue = topic.Partitions[next];
             status = queue.TryAppend(in record, timestampMs, now, canMove: false, handler, state);
+            hasMoved = next != partition || status == AppendStatus.NoMemory;
         }
         if (status == AppendStatus.Opened) Woken.Enqueue(queue);
         if (status == AppendStatus.Opened || hasMoved) Signal.Set(); // the batch of the former partition may be full

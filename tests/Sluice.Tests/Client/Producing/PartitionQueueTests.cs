@@ -229,6 +229,15 @@ public sealed class PartitionQueueTests
         Assert.Equal(AppendStatus.TurnIsOver, _queue.TryAppend(record, 0, TimeSpan.Zero, canMove: true, null, null));
     }
 
+    [Fact]
+    public void The_sender_is_told_of_the_first_full_batch_and_not_of_those_behind_it()
+    {
+        string value = new('a', 600);
+        AppendStatus[] results = [Append(value), Append(value), Append(value)];
+        Assert.Equal([AppendStatus.Opened, AppendStatus.Opened, AppendStatus.Appended], results);
+        Assert.Equal(2, _queue.Backlog);
+    }
+
     private AppendStatus Append(string value, PartitionQueue? queue = null) => (queue ?? _queue).TryAppend(
         new EncodedRecord(default, true, Encoding.UTF8.GetBytes(value), false, null), 0, TimeSpan.Zero, canMove: false, null, null);
 
