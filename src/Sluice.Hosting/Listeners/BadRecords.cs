@@ -10,14 +10,20 @@ internal static class BadRecords
             || IsOfParser(failure.GetType())
             || AreCauseOf(failure.InnerException));
 
-    /// <summary>Returns true for Sluice's own deserializers, which mark every failure that passes as retriable.</summary>
-    public static bool AreOnlyCauseIn(object deserializer) => deserializer is EventDeserializer events
-        ? events.All.All(AreOnlyCauseIn)
+    /// <summary>
+    /// Returns true for what Sluice's deserializers throw besides, if a part of the data is missing or out of range. They also run the
+    /// application's converters and constructors, whose other exceptions may come from a key vault or a database.
+    /// </summary>
+    public static bool AreCauseIn(object deserializer, Exception? failure) => IsOfSluice(deserializer)
+        && failure is NotSupportedException or KeyNotFoundException or NullReferenceException or ArithmeticException;
+
+    private static bool IsOfSluice(object deserializer) => deserializer is EventDeserializer events
+        ? events.All.All(IsOfSluice)
         : deserializer.GetType().Assembly.GetName().Name?.StartsWith("Sluice.Client", StringComparison.Ordinal) == true;
 
     /// <summary>It goes by names, because this package depends on none of these libraries.</summary>
     private static bool IsOfParser(Type? type) => type is not null
         && (type.Name is "JsonException" or "XmlException" or "SerializationException" or "AvroException" or "ProtoException"
-                or "InvalidProtocolBufferException" or "MessagePackSerializationException"
+                or "InvalidProtocolBufferException" or "MessagePackSerializationException" or "ValidationException"
             || IsOfParser(type.BaseType));
 }

@@ -41,7 +41,7 @@ internal sealed class UnreadRecords<TKey, TValue>(ListenerRuntime runtime, IDese
     }
 
     public bool LiesInRecord(DeserializationException failure) => BadRecords.AreCauseOf(failure.InnerException)
-        || BadRecords.AreOnlyCauseIn(failure.Component == MessageComponentType.Key ? keys : values);
+        || BadRecords.AreCauseIn(failure.Component == MessageComponentType.Key ? keys : values, failure.InnerException);
 
     private Exception? Read(TypedRun<TKey, TValue> run, out MessageComponentType component)
     {

@@ -99,6 +99,17 @@ public sealed class PassingFailureTests : TestHost
     }
 
     [Fact]
+    public async Task Code_of_the_application_that_fails_inside_the_JSON_serde_makes_no_dead_letter()
+    {
+        await PrepareAsync("no JSON", "{}", """{"number":"1"}""");
+        App.MapTopic("orders", static (Card _) => { }).WithDeadLetter();
+        await App.StartAsync(Token);
+
+        await Until.TrueAsync(() => Status.Blocked.Count == 1 || Status.DeadLettered == 3);
+        Assert.Equal(2, Status.DeadLettered);
+    }
+
+    [Fact]
     public async Task A_transactional_processor_tries_the_record_again()
     {
         await PrepareAsync("a", "b");
@@ -133,6 +144,11 @@ public sealed class PassingFailureTests : TestHost
     }
 
     private sealed record Ticket(string Text, string Topic);
+
+    private sealed class Card(string number)
+    {
+        public string Number { get; } = number.Length == 0 ? number : throw new InvalidOperationException("The key vault is sealed.");
+    }
 
     private sealed class MoodySerde : ISerde<Ticket>
     {
