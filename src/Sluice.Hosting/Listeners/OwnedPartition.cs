@@ -35,6 +35,9 @@ internal sealed class OwnedPartition(TopicPartition id, TopicRoute route)
     /// <summary>The offset after everything that was read, or −1.</summary>
     public long ReadUpTo { get; private set; } = -1;
 
+    /// <summary>Where the partition ended when <see cref="LeaderWatch"/> last asked, or −1.</summary>
+    public long EndAtLeader { get; set; } = -1;
+
     /// <summary>The number of records in <see cref="Runs"/>.</summary>
     public int InFlight { get; set; }
 

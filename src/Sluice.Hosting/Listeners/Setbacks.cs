@@ -15,6 +15,9 @@ internal sealed class Setbacks(Dispatcher dispatcher)
     /// <summary>When the first commit began that was not followed by a success, or null.</summary>
     public TimeSpan? CommitsSince { get; set; }
 
+    /// <summary>Since when <see cref="LeaderWatch"/> has waited for an answer of all leaders, or null.</summary>
+    public TimeSpan? LeadersSilentSince { get; set; }
+
     /// <summary>The topics that did not exist at the last look.</summary>
     public string[] MissingTopics { get; set; } = [];
 
@@ -29,7 +32,8 @@ internal sealed class Setbacks(Dispatcher dispatcher)
     /// <param name="unread">How far the consumer is behind the end, or null if no broker has said that yet.</param>
     public void Watch(OwnedPartition partition, long? unread, TimeSpan now)
     {
-        if (unread == 0 || partition.InFlight > 0 || !dispatcher.IsHungry) partition.Starvation = null;
+        bool isAtEnd = unread == 0 && partition.EndAtLeader <= partition.ReadUpTo;
+        if (isAtEnd || partition.InFlight > 0 || !dispatcher.IsHungry) partition.Starvation = null;
         else if (partition.Starvation?.Offset != partition.ReadUpTo) partition.Starvation = (partition.ReadUpTo, now);
     }
 
@@ -41,6 +45,7 @@ internal sealed class Setbacks(Dispatcher dispatcher)
         if (now - CommitsSince > Patience) return "The listener can't commit. Its log says why.";
         if (Array.Find(MissingTopics, topic => !dispatcher.Partitions.Keys.Any(id => id.Topic == topic)) is { } missing)
             return $"The topic {missing} doesn't exist.";
+        if (now - LeadersSilentSince > Patience) return "A partition of the listener is offline, or its leader can't be reached.";
         return dispatcher.Partitions.Values.FirstOrDefault(partition => now - partition.Starvation?.Since > Patience) is { } starved
             ? $"The listener gets no records of {starved.Id}, although it is not known to be at the end."
             : null;

@@ -41,6 +41,7 @@ internal sealed class TypedListener<TKey, TValue>(ListenerRuntime runtime, Liste
         {
             await subscription.StartAsync(Stop.Requested).ConfigureAwait(false);
             _ = subscription.FollowAsync(Stop.Requested);
+            _ = new LeaderWatch(Runtime).RunAsync(Stop.Requested);
             workers.Start();
             await CommitUntilEndAsync(membership).ConfigureAwait(false);
         }
