@@ -28,7 +28,6 @@ public sealed class KafkaClientOptions
     public Action<Error>? OnConnectingFailed { get; set; }
 
     /// <summary>Returns false while brokers must not create a topic on its first use. It must not block or throw.</summary>
-    /// <remarks>Other topics that the client looks for at the same moment are not created either.</remarks>
     public Func<string, bool>? MayCreateTopic { get; set; }
 
     /// <summary>Is asked for bytes before a response is received, and again, by estimate, before it is read into objects.</summary>

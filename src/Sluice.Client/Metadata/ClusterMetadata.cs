@@ -153,7 +153,8 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     /// <summary>Asks for topics without remembering them; null for all. Brokers and topics are in the response only once.</summary>
     public async Task<MetadataResponse> RequestAsync(IEnumerable<string>? topics, bool createsTopics, CancellationToken cancellationToken)
     {
-        if (runtime.MayCreateTopic is { } mayCreate && topics?.All(mayCreate) == false) createsTopics = false;
+        if (runtime.MayCreateTopic is { } mayCreate && createsTopics && topics?.All(mayCreate) == false)
+            return await RequestWithReservedAsync([.. topics], mayCreate, cancellationToken).Stay();
         var request = new MetadataRequest
         {
             Topics = topics is null ? null : [.. topics.Select(static name => new MetadataRequestTopic { Name = name })],
@@ -168,6 +169,18 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
                 ? connection.RequestAsync<MetadataResponse>(
                     ApiKey.Metadata, request, runtime.Settings.ClientId, runtime.Settings.RequestTimeout, token)
                 : throw ClientErrors.UnsupportedApi(connection.Address, ApiKey.Metadata);
+    }
+
+    /// <summary>A request creates all of its topics or none. So those that are missing and may be created get a second one.</summary>
+    private async Task<MetadataResponse> RequestWithReservedAsync(
+        string[] topics, Func<string, bool> mayCreate, CancellationToken cancellationToken)
+    {
+        MetadataResponse response = await RequestAsync(topics, createsTopics: false, cancellationToken).Stay();
+        IEnumerable<string> unknown =
+            from topic in response.Topics where topic.ErrorCode == (short)ErrorCode.UnknownTopicOrPartition select topic.Name;
+        string[] missing = [.. topics.Intersect(unknown).Where(mayCreate)];
+        if (missing.Length > 0) await RequestAsync(missing, createsTopics: true, cancellationToken).Stay();
+        return response;
     }
 
     private async Task RefreshNextAsync()

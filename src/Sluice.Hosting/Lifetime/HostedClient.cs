@@ -30,7 +30,7 @@ internal sealed class HostedClient
         Settings = new ClientSection(builder, services.GetService<IConfiguration>(), names, Override, _problems);
         Topics = new RequiredTopics(this, new SafeLogger(logs.CreateLogger(HostLog.Category)));
         Func<string, bool>? mayCreate = Options.MayCreateTopic;
-        Options.MayCreateTopic = name => !Topics.IsAwaited(name) && mayCreate?.Invoke(name) != false;
+        Options.MayCreateTopic = name => !Topics.IsReserved(name) && mayCreate?.Invoke(name) != false;
     }
 
     public SluiceBuilder Builder { get; }

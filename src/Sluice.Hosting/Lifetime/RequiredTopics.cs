@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Sluice.Protocol;
 
@@ -8,13 +9,18 @@ internal sealed class RequiredTopics(HostedClient owner, ILogger log)
 {
     private static readonly TimeSpan PatienceAtStart = TimeSpan.FromSeconds(10);
 
+    private readonly ConcurrentDictionary<string, bool> _ofListeners = new();
     private volatile string? _problem;
 
     /// <summary>Why the topics are not ready although the host has started, or null.</summary>
     public string? Problem => _problem;
 
-    /// <summary>True if a topic may still be missing. An early record must not create it with the defaults of the cluster.</summary>
-    public bool IsAwaited(string name) => _problem is not null && owner.Builder.Topics.Exists(topic => topic.Name == name);
+    /// <summary>True if the host sees to it that a topic exists. A record must not create it with the defaults of the cluster.</summary>
+    public bool IsReserved(string name) =>
+        _ofListeners.ContainsKey(name) || (_problem is not null && owner.Builder.Topics.Exists(topic => topic.Name == name));
+
+    /// <summary>Notes a topic that a listener creates again if it is deleted.</summary>
+    public void Reserve(string name) => _ofListeners[name] = true;
 
     /// <summary>Tries once while the host starts.</summary>
     /// <exception cref="KafkaException">The cluster has refused, and waiting won't help.</exception>

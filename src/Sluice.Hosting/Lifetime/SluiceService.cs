@@ -40,7 +40,7 @@ internal sealed class SluiceService : IHostedLifecycleService, IAsyncDisposable
             HostedClient client = plan.Client;
             var host = new ListenerEnvironment(client.Client, client.Options.Serdes, services, logs, client.Options.TimeProvider, StopHost);
             host = host with { Producer = client.Settings.Producer, ApplicationStopping = lifetime.ApplicationStopping };
-            host = host with { Tracing = client.Options.Tracing };
+            host = host with { Tracing = client.Options.Tracing, ReserveTopic = client.Topics.Reserve };
             return plan.Handler!.Create(plan.Id, plan.Options, host);
         });
         registry.Listeners = [.. _listeners.SelectMany(static ofClient => ofClient)];

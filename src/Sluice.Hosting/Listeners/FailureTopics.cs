@@ -27,6 +27,17 @@ internal sealed class FailureTopics(ListenerRuntime runtime)
         }
     }
 
+    /// <summary>Makes the topics pending again that somebody has deleted, which is a usual way to get rid of their records.</summary>
+    public async Task ForgetDeletedAsync(CancellationToken cancellationToken)
+    {
+        string[] known = [.. from topic in _exists where topic.Value select topic.Key];
+        if (known.Length == 0) return;
+        foreach (var found in await Admin.DescribeTopicsAsync(known, cancellationToken).ConfigureAwait(false))
+        {
+            if (found.Error?.Code == ErrorCode.UnknownTopicOrPartition) _exists.TryRemove(found.Item, out _);
+        }
+    }
+
     /// <summary>Makes sure that the topic for a record exists.</summary>
     public Task EnsureAsync(string topic, string source, CancellationToken cancellationToken) =>
         !runtime.Options.DeadLetter.AutoCreate || _exists.GetValueOrDefault(topic)
@@ -45,8 +56,11 @@ internal sealed class FailureTopics(ListenerRuntime runtime)
 
     private async Task CreateAsync(string topic, string source, bool isNeeded, CancellationToken cancellationToken)
     {
-        var found = (await Admin.DescribeTopicsAsync([source, topic], cancellationToken).ConfigureAwait(false))
+        // Several sources can share a dead letter topic. It must be safe enough for each of them.
+        string[] sources = [source, .. from route in runtime.Routes.Values where route.FailureTopic == topic select route.Source];
+        var found = (await Admin.DescribeTopicsAsync(sources.Append(topic).Distinct(), cancellationToken).ConfigureAwait(false))
             .ToDictionary(static result => result.Item);
+        source = sources.MaxBy(name => found[name].Value is { } description ? CountReplicas(description) : 0)!;
         if (found[topic] is { IsSuccess: true, Value: { } existing })
         {
             if (_exists.TryAdd(topic, true) && found[source].Value is { } other && CountReplicas(existing) < CountReplicas(other))
@@ -65,6 +79,7 @@ internal sealed class FailureTopics(ListenerRuntime runtime)
         {
             return;
         }
+        runtime.Environment.ReserveTopic?.Invoke(topic);
         _exists[topic] = true;
     }
 

@@ -11,6 +11,9 @@ internal sealed record ListenerEnvironment(
     /// <summary>The settings for writing to retry and dead letter topics.</summary>
     public ProducerConfig? Producer { get; init; }
 
+    /// <summary>Keeps the client from having brokers create a topic with their defaults.</summary>
+    public Action<string>? ReserveTopic { get; init; }
+
     /// <summary>Is canceled when the application begins to stop, which can be long before the listener is stopped.</summary>
     public CancellationToken ApplicationStopping { get; init; }
 

@@ -54,10 +54,11 @@ internal sealed class Subscription(ListenerRuntime runtime, IMembership membersh
     {
         try
         {
+            await failureTopics.ForgetDeletedAsync(stopping).ConfigureAwait(false);
             TopicRoute[] routes = [.. TopicRoute.Create(await FindSourcesAsync(stopping).ConfigureAwait(false), runtime.Options)];
+            foreach (TopicRoute route in routes) runtime.Routes.TryAdd(route.Topic, route);
             foreach (TopicRoute route in routes)
             {
-                runtime.Routes.TryAdd(route.Topic, route);
                 if (route.FailureTopic is { } topic) await failureTopics.PrepareAsync(topic, route.Source, stopping).ConfigureAwait(false);
             }
             _isUnfinished = Array.Exists(routes, route => route.FailureTopic is { } topic && failureTopics.IsPending(topic));

@@ -47,6 +47,43 @@ public sealed class ListenerTopicTests : TestHost
     }
 
     [Fact]
+    public async Task Deleted_failure_topics_come_back_like_their_most_durable_source()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(
+            static options =>
+            {
+                (options.Brokers, options.BrokerConfig["default.replication.factor"]) = (3, "1");
+                options.Topic("logs", 1, 1).Topic("pay", 2, 3);
+            },
+            Token);
+        Builder.AddSluice().Services.UseTestCluster(cluster);
+        App.MapTopic("logs", See).WithTopics("pay").WithGroup("g").WithRetry(1, TimeSpan.Zero)
+            .WithDeadLetter(static letters => letters.TopicFormat = "dead");
+        await App.StartAsync(Token);
+        await Until.TrueAsync(() => Get<IListenerRegistry>()["logs"].Status.Partitions == 6);
+
+        foreach (string topic in (string[])["pay.g.retry.0ms", "dead"])
+        {
+            TopicDescription first = await FindAsync(topic, deleted: null);
+            await Kafka.Admin.DeleteTopicAsync(topic, Token);
+            TopicDescription second = await FindAsync(topic, first);
+            Assert.Equal([3, 3, 3, 3], first.Partitions.Concat(second.Partitions).Select(static partition => partition.Replicas.Count));
+        }
+        await App.StopAsync(Token);
+    }
+
+    [Fact]
+    public async Task A_missing_source_is_created_on_its_first_use_also_beside_a_retry_topic()
+    {
+        await UseClusterAsync();
+        Builder.AddSluice();
+        App.MapTopic("orders", See).WithTopics("returns").WithRetry(1, TimeSpan.Zero);
+        await App.StartAsync(Token);
+
+        Assert.Single((await FindAsync("returns", deleted: null)).Partitions);
+    }
+
+    [Fact]
     public async Task A_pattern_finds_new_topics_and_retries_their_records_but_leaves_out_dead_letters()
     {
         await UseClusterAsync();
@@ -87,6 +124,14 @@ public sealed class ListenerTopicTests : TestHost
         Builder.AddSluice();
         App.MapTopic("^shop-(", See);
         Assert.Contains("is no regular expression", (await FailToStartAsync()).Message, StringComparison.Ordinal);
+    }
+
+    private async Task<TopicDescription> FindAsync(string topic, TopicDescription? deleted)
+    {
+        TopicDescription? found = null;
+        await Until.TrueAsync(async () =>
+            (found = (await Kafka.Admin.DescribeTopicsAsync([topic], Token))[0].Value) is not null && found.Id != deleted?.Id);
+        return found!;
     }
 
     private async Task<string?> DescribeHealthAsync(string id) =>
