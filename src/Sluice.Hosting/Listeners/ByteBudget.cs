@@ -3,13 +3,14 @@ namespace Sluice.Hosting.Listeners;
 /// <summary>
 /// Counts the bytes of the records in memory, and says who may read more. Up to the limit, every partition may. Up to twice the limit,
 /// those may that have less than their share. Beyond that, only a handler without work gets a record, so that blocked partitions starve
-/// no others.
+/// no others. At the ceiling nobody reads, because hundreds of waiting partitions would fill the heap with one record each.
 /// </summary>
 internal sealed class ByteBudget(ListenerOptions options, IReadOnlyDictionary<TopicPartition, OwnedPartition> partitions)
 {
     /// <summary>The records that brokers allow by default. A share group locks as many as it is asked for, whatever their size.</summary>
     private const int LargeRecordBytes = 1 << 20;
 
+    private readonly double _ceiling = Math.Max(2.5 * options.ByteLimit, options.MemoryBytes / 10);
     private long _used;
     private long _expectedRecordBytes = options.IsShareGroup ? LargeRecordBytes : 1;
 
@@ -28,7 +29,7 @@ internal sealed class ByteBudget(ListenerOptions options, IReadOnlyDictionary<To
 
     /// <param name="isHungry">Whether a handler could run, but has no record.</param>
     public bool IsFull(OwnedPartition partition, bool isHungry) => IsExhausted
-        ? partition.InFlight > 0 || !isHungry
+        ? partition.InFlight > 0 || !isHungry || _used >= _ceiling
         : (IsReached || partition.Route.IsRetry) && partition.InFlightBytes >= Share;
 
     /// <summary>Counts records that have become a part of a run.</summary>

@@ -77,9 +77,11 @@ public sealed class ListenerOptions
     /// <summary>The number of listeners in the host.</summary>
     internal int Listeners { get; set; } = 1;
 
+    /// <summary>This listener's part of the memory that the process may use.</summary>
+    internal long MemoryBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / Listeners;
+
     /// <summary>Up to twice this is in flight. Texts double when they are deserialized, and a copy may be kept for another topic.</summary>
-    internal long ByteLimit =>
-        MaxInFlightBytes ?? Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 24 / Listeners, 2 << 20, 64 << 20);
+    internal long ByteLimit => MaxInFlightBytes ?? Math.Clamp(MemoryBytes / 24, 2 << 20, 64 << 20);
 
     internal bool HasPatterns => Topics.Any(TopicPatterns.IsPattern);
 

@@ -53,6 +53,25 @@ public sealed class DispatcherTests
     }
 
     [Fact]
+    public void Blocked_partitions_stop_the_reading_before_they_fill_the_memory()
+    {
+        var dispatcher = new Dispatcher(new ListenerOptions { MaxInFlightBytes = 4000, Listeners = int.MaxValue }, isBatch: false);
+        var route = new TopicRoute("t", "t", TimeSpan.Zero, null, null);
+        for (int i = 0; i < 100; i++)
+        {
+            var partition = new OwnedPartition(new TopicPartition("t", i), route);
+            dispatcher.Partitions[partition.Id] = partition;
+            if (dispatcher.IsFull(partition)) continue;
+            dispatcher.Add<int, int>([new() { Topic = "t", Partition = i, SerializedSize = 1000 }], [], null, default, default);
+            Job blocked = dispatcher.Take()!;
+            blocked.DueAt = TimeSpan.MaxValue;
+            dispatcher.FreeSlot();
+            dispatcher.Return(blocked);
+        }
+        Assert.Equal(10, dispatcher.InFlight);
+    }
+
+    [Fact]
     public void Equal_delays_have_different_topics_and_no_topic_feeds_itself()
     {
         var options = new ListenerOptions { Topics = { "t" }, GroupId = "g", Retry = { WhenExhausted = ExhaustedAction.DeadLetter } };
