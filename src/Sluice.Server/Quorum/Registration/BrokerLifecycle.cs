@@ -209,14 +209,15 @@ internal sealed class BrokerLifecycle
     }
 
     /// <summary>
-    /// True if the broker was unregistered, and the cluster can do without it. One that still has replicas, or is the only broker, was
-    /// probably unregistered by mistake.
+    /// True if the broker was unregistered, and the cluster can do without it. One that still has replicas, or is the only one
+    /// that runs, was probably unregistered by mistake.
     /// </summary>
     private bool IsRemoved(MetadataImage image)
     {
         bool wasRemoved = _isRemoved;
         _isRemoved = BrokerEpoch < 0 && _lastEpoch >= 0 && image.Cluster.Broker(_settings.NodeId) is null
-            && image.Cluster.Brokers.Count > 0 && image.Topics.CountReplicas(_settings.NodeId) == 0;
+            && image.Topics.CountReplicas(_settings.NodeId) == 0
+            && (wasRemoved || image.Cluster.Brokers.Values.Any(static other => !other.Fenced));
         if (_isRemoved && !wasRemoved) _log.BrokerRemoved(_settings.NodeId);
         return _isRemoved;
     }
