@@ -32,6 +32,7 @@ public sealed class NodeTelemetry
     private readonly RecentCounts _flushes = new(Histogram.BucketCount);
     private readonly RecentCounts _verifications = new(Histogram.BucketCount);
     private readonly PartitionTraffic _highest = new();
+    private volatile bool _hasCaughtUp;
 
     internal NodeTelemetry(
         PublishedView view, MetadataDriver metadata, IReadOnlyList<ProcessorLoop> loops, TimeProvider time, Func<NodeState> state)
@@ -74,6 +75,19 @@ public sealed class NodeTelemetry
 
     /// <summary>The wall-clock time in milliseconds since 1970.</summary>
     internal long NowMs => Clock.NowMs(_time);
+
+    /// <summary>
+    /// Returns what this node still lacks of the metadata and of its partitions, or null if it has caught up. Then it stays null as long as
+    /// the node is ready, so that the trouble of one node doesn't make an orchestrator give up the others.
+    /// </summary>
+    public string? FindBacklog()
+    {
+        string? reason = NotReadyReason;
+        if (reason is null && _hasCaughtUp) return null;
+        reason ??= Backlog.OfMetadata(_metadata) ?? Backlog.OfPartitions(_view.Current);
+        _hasCaughtUp = reason is null;
+        return reason;
+    }
 
     /// <summary>
     /// Asks the processor loops whether they work. They never wait for a disk. Other lanes may do that, and a restart would not help then.

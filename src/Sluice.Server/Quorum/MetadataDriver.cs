@@ -78,6 +78,9 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
     /// <summary>True once <see cref="Image"/> has had all that a leader knew to be committed. Can be read from any lane.</summary>
     public bool HasCaughtUp => _hasCaughtUp;
 
+    /// <inheritdoc cref="QuorumWatch.HasJoined"/>
+    public bool HasJoined => _watch.HasJoined;
+
     /// <summary>The current <c>kraft.version</c>. Can be read from any lane.</summary>
     public short KRaftVersion => Node.Membership.KRaftVersion;
 
@@ -197,6 +200,7 @@ internal sealed class MetadataDriver : ILaneOwner, IRaftEvents, IMetadataSource,
         // A new leader knows what was committed before only when a record of its own epoch is committed.
         if (!_hasCaughtUp && Node.HasLeadersCommits && Image.Provenance.Epoch == Node.Epoch) _hasCaughtUp = true;
         _repair.Watch(Node, _hasCaughtUp, lane.Now);
+        if (_hasCaughtUp) _watch.CheckJoined();
         return hasMore;
     }
 

@@ -26,6 +26,7 @@ internal sealed class QuorumWatch
     private Instant _addressWarningAt = Instant.Never;
     private bool _hadLeader;
     private volatile bool _isLeaderSilent;
+    private volatile bool _hasJoined;
 
     public QuorumWatch(MetadataServices services, RaftDriver raft, QuorumAddresses addresses)
     {
@@ -37,6 +38,9 @@ internal sealed class QuorumWatch
 
     /// <summary>True if this node has not heard from a leader for a while. Can be read from any lane.</summary>
     public bool IsLeaderSilent => _isLeaderSilent;
+
+    /// <summary>True once this node has the metadata, and votes if it is meant to. Can be read from any lane.</summary>
+    public bool HasJoined => _hasJoined;
 
     private RaftNode Node => _raft.Node;
 
@@ -77,6 +81,16 @@ internal sealed class QuorumWatch
             _services.Log.VoterHasOtherDirectory(Self.Id, former.Key.DirectoryId);
 
         static ReplicaKey[] KeysOf(VoterSet set) => Array.ConvertAll(set.All.ToArray(), static voter => voter.Key);
+    }
+
+    /// <summary>Must be called only when the node has the metadata, because an old log may name voters that have gone since.</summary>
+    public void CheckJoined()
+    {
+        if (_hasJoined || Node.Recovery.IsUnderWay) return;
+        VoterSet voters = Node.CommittedMembership.Voters;
+        bool isMeantToVote = _services.Settings.IsController
+            && (_services.Settings.Quorum.JoinsAutomatically || voters.Find(Self.Id) is not null);
+        _hasJoined = !isMeantToVote || voters.Contains(Self);
     }
 
     public void End(Lane lane) => lane.Disarm(_timer);

@@ -7,12 +7,15 @@ using Sluice.Server.Metrics;
 namespace Sluice.Cli.Hosting.Http;
 
 /// <summary>
-/// The pages <c>/metrics</c> for Prometheus, and <c>/health/live</c> and <c>/health/ready</c> for orchestrators. They ask the node's lanes
-/// and wait for the answers, but no lane ever waits for a page.
+/// The pages <c>/metrics</c> for Prometheus, and those in <c>/health</c> for orchestrators. They ask the node's lanes and wait for the
+/// answers, but no lane ever waits for a page.
 /// </summary>
 internal sealed partial class TelemetryPages(NodeTelemetry telemetry, ILogger log, ConsoleHost? console)
     : IHttpApplication<HttpContext>, IDisposable
 {
+    /// <summary>Pods with empty volumes know a running node by this text, also one of another release.</summary>
+    public const string LiveText = "The node works.";
+
     private const string PlainText = "text/plain; charset=utf-8";
 
     /// <summary>After this time the page is sent without the lanes that have not answered, for example because their disk stalls.</summary>
@@ -48,8 +51,11 @@ internal sealed partial class TelemetryPages(NodeTelemetry telemetry, ILogger lo
             "/health/ready" => telemetry.NotReadyReason is { } reason
                 ? Respond(context, StatusCodes.Status503ServiceUnavailable, reason)
                 : Respond(context, StatusCodes.Status200OK, "The node is ready."),
-            "/" => Respond(context, StatusCodes.Status200OK, "/metrics\n/health/live\n/health/ready"),
-            _ => Respond(context, StatusCodes.Status404NotFound, "There is /metrics, /health/live and /health/ready."),
+            "/health/caught-up" => telemetry.FindBacklog() is { } backlog
+                ? Respond(context, StatusCodes.Status503ServiceUnavailable, backlog)
+                : Respond(context, StatusCodes.Status200OK, "The node has caught up."),
+            "/" => Respond(context, StatusCodes.Status200OK, "/metrics\n/health/live\n/health/ready\n/health/caught-up"),
+            _ => Respond(context, StatusCodes.Status404NotFound, "There is /metrics, /health/live, /health/ready and /health/caught-up."),
         };
     }
 
@@ -78,7 +84,7 @@ internal sealed partial class TelemetryPages(NodeTelemetry telemetry, ILogger lo
     {
         var answered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         LaneProbe probe = telemetry.Probe(answered.SetResult);
-        if (await WaitFor(answered.Task, LivePatience)) await Respond(context, StatusCodes.Status200OK, "The node works.");
+        if (await WaitFor(answered.Task, LivePatience)) await Respond(context, StatusCodes.Status200OK, LiveText);
         else
         {
             await Respond(context, StatusCodes.Status503ServiceUnavailable,

@@ -1,0 +1,35 @@
+using Sluice.Metadata.Images;
+using Sluice.Server.Quorum;
+using Sluice.Server.Replicas;
+
+namespace Sluice.Server.Metrics;
+
+/// <summary>Says what a node must still copy before the cluster can do without another one. Null means nothing.</summary>
+internal static class Backlog
+{
+    public static string? OfMetadata(MetadataDriver metadata)
+    {
+        if (metadata.HasJoined) return null;
+        return metadata.HasCaughtUp ? "This controller does not vote yet." : "The node still copies the metadata.";
+    }
+
+    public static string? OfPartitions(BrokerView view)
+    {
+        int count = 0;
+        string? first = null;
+        foreach (TopicImage topic in view.Image.Topics.ByName.Values)
+        {
+            for (int index = 0; index < topic.Partitions.Length; index++)
+            {
+                if (!IsBehind(topic.Partitions[index], view.NodeId)) continue;
+                first ??= $"{topic.Name}-{index}";
+                count++;
+            }
+        }
+        return first is null ? null : $"The broker is not in sync for {count} of its partitions, such as {first}.";
+    }
+
+    /// <summary>Without a leader there is nothing to copy. A replica that is being added is not missed, and may take hours.</summary>
+    private static bool IsBehind(PartitionImage partition, int broker) => partition.HasLeader
+        && partition.Replicas.Contains(broker) && !partition.Isr.Contains(broker) && !partition.AddingReplicas.Contains(broker);
+}
