@@ -10,7 +10,7 @@ public sealed class TidyTests
     [
         ".cs", ".csproj", ".props", ".slnx", ".md", ".msg", ".json", ".tsv", ".txt", ".editorconfig", ".gitignore", ".gitattributes",
         ".sh", ".java", ".js", ".html", ".css", ".rsp", ".hex", ".properties", ".gz", ".bin", ".c", ".svg", ".png",
-        ".jsonl", ".pem", ".p12", ".jks", ".crl", ".yml", ".ts", ".tsx", ".mjs", ".targets",
+        ".jsonl", ".pem", ".p12", ".jks", ".crl", ".yml", ".ts", ".tsx", ".mjs", ".targets", ".yaml", ".tpl",
     ];
 
     private static readonly string[] Nameless =

@@ -1,3 +1,4 @@
+using Sluice.Cli.Commands.Kubernetes;
 using Sluice.Cli.Support.Terminals;
 
 namespace Sluice.Cli.Commands.Images;
@@ -18,6 +19,7 @@ internal static class ImageCommand
         {
             ["run", .. string[] rest] => ImageRun.Run(rest, terminal),
             ["check", .. string[] rest] => ImageChecks.RunAsync(rest, terminal).GetAwaiter().GetResult(),
+            ["pod", .. string[] rest] => PodCommand.Run(rest, terminal),
             ["zookeeper", .. string[] rest] => ZooKeeperStandIn.ListenAsync(rest, terminal).GetAwaiter().GetResult(),
             _ => terminal.Fail("sluice image is for the scripts of the container image. To start a node, run: sluice up"),
         };

@@ -1,0 +1,102 @@
+{{/* Selectors and claim templates can't change, so they have no versions. */}}
+{{- define "sluice.selector" -}}
+app.kubernetes.io/name: sluice
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* The metadata of an object. Takes the root, and what follows the name of the release. */}}
+{{- define "sluice.metadata" -}}
+{{- $root := first . -}}
+name: {{ print $root.Release.Name (last .) | quote }}
+namespace: {{ $root.Release.Namespace | quote }}
+labels:
+  {{- include "sluice.selector" $root | nindent 2 }}
+  app.kubernetes.io/version: {{ $root.Chart.AppVersion | quote }}
+  app.kubernetes.io/managed-by: {{ $root.Release.Service }}
+{{- end }}
+
+{{/* A map with its values as texts. toString would turn 1073741824 into 1.073741824e+09. */}}
+{{- define "sluice.texts" -}}
+{{- $texts := dict }}
+{{- range $name, $value := . }}
+  {{- $_ := set $texts $name (kindIs "string" $value | ternary $value (toJson $value)) }}
+{{- end }}
+{{- toJson $texts }}
+{{- end }}
+
+{{- define "sluice.settings" -}}
+{{- $replicas := int .Values.replicationFactor }}
+{{- $inSync := ge $replicas 3 | ternary 2 1 }}
+{{- $settings := dict
+  "default.replication.factor" $replicas
+  "offsets.topic.replication.factor" $replicas
+  "transaction.state.log.replication.factor" $replicas
+  "share.coordinator.state.topic.replication.factor" $replicas
+  "min.insync.replicas" $inSync
+  "transaction.state.log.min.isr" $inSync
+  "share.coordinator.state.topic.min.isr" $inSync
+  "sluice.stop.timeout.ms" (mul .Values.stop.timeoutSeconds 1000) }}
+{{- /* A broker that gave up waiting for the quorum would be restarted ever more slowly, and might never meet the others. */}}
+{{- $_ := set $settings "initial.broker.registration.timeout.ms" 86400000 }}
+{{- include "sluice.texts" (mergeOverwrite $settings .Values.settings) }}
+{{- end }}
+
+{{/* release.json, from which the program makes the settings of each pod: src/Sluice.Cli/Hosting/Kubernetes/ChartRelease.cs. */}}
+{{- define "sluice.release" -}}
+{{- $derivedId := printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 16 | b64enc | trimSuffix "==" }}
+{{- $topics := list }}
+{{- range .Values.topics }}
+  {{- $topics = append $topics (dict
+    "name" .name
+    "partitions" (.partitions | default -1)
+    "replicationFactor" (.replicationFactor | default -1)
+    "settings" (include "sluice.texts" .settings | fromJson)) }}
+{{- end }}
+{{- $release := dict
+  "name" .Release.Name
+  "domain" (printf "%s-nodes.%s.svc.%s" .Release.Name .Release.Namespace .Values.clusterDomain)
+  "clusterId" (.Values.clusterId | default $derivedId)
+  "brokers" .Values.brokers.replicas
+  "controllers" .Values.controllers.replicas
+  "separateControllers" .Values.controllers.separate
+  "tls" (not (empty .Values.tls.secretName))
+  "settings" (include "sluice.settings" . | fromJson)
+  "topics" $topics }}
+{{- if .Values.logins.secretName }}
+  {{- $_ := set $release "logins" (pick .Values.logins "nodeUser" "superUsers") }}
+{{- end }}
+{{- with .Values.external }}
+  {{- if .enabled }}
+    {{- $isNodePort := eq .type "NodePort" }}
+    {{- $_ := set $release "external" (dict "host" .host "port" ($isNodePort | ternary .firstNodePort .port) "portPerBroker" $isNodePort) }}
+  {{- end }}
+{{- end }}
+{{- toPrettyJson $release }}
+{{- end }}
+
+{{/* The rules between values, which the schema can't explain. */}}
+{{- define "sluice.check" -}}
+{{- $brokers := int .Values.brokers.replicas }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" .Release.Name) }}
+  {{- fail "The name of the release becomes a part of host names. Use up to 40 letters, digits and hyphens, and begin with a letter." }}
+{{- end }}
+{{- range append .Values.topics .Values }}
+  {{- if lt $brokers (int .replicationFactor) }}
+    {{- fail (printf "replicationFactor %v needs as many brokers. Lower it, or raise brokers.replicas." .replicationFactor) }}
+  {{- end }}
+{{- end }}
+{{- if and (not .Values.controllers.separate) (lt $brokers (int .Values.controllers.replicas)) }}
+  {{- fail "The first brokers are the controllers, so brokers.replicas must be at least controllers.replicas." }}
+{{- end }}
+{{- if hasKey .Values.settings "sluice.stop.timeout.ms" }}
+  {{- fail "Set stop.timeoutSeconds instead of sluice.stop.timeout.ms, so that the grace period follows it." }}
+{{- end }}
+{{- with .Values.external }}
+  {{- if and .enabled (ne .type "NodePort") (not (contains "{id}" .host)) }}
+    {{- fail "Each broker needs a name of its own. Set external.host to one such as kafka-{id}.example.com." }}
+  {{- end }}
+  {{- if and .enabled (not $.Values.logins.secretName) (not .allowWithoutLogins) }}
+    {{- fail "Anybody outside could read and delete all topics. Set logins.secretName, or external.allowWithoutLogins." }}
+  {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,28 @@
+{{- if .Values.networkPolicy.enabled }}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  {{- include "sluice.metadata" (list . "") | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "sluice.selector" . | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    # Only the pods of this release reach the ports for brokers and controllers.
+    - from:
+        - podSelector:
+            matchLabels:
+              {{- include "sluice.selector" . | nindent 14 }}
+    - ports: [{port: 9092}]
+      {{- with .Values.networkPolicy.clients }}
+      from: {{ toJson . }}
+      {{- end }}
+    - ports: [{port: 9404}]
+      {{- with .Values.networkPolicy.monitoring }}
+      from: {{ toJson . }}
+      {{- end }}
+    {{- if .Values.external.enabled }}
+    - ports: [{port: 9094}]
+    {{- end }}
+{{- end }}

@@ -1,0 +1,131 @@
+# docs/operations/kubernetes.md explains how to install, scale and upgrade.
+
+image:
+  # Required. Build the Dockerfile, and push the image to a registry of yours.
+  repository: ""
+  # The default is the version of the chart.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The default is derived from the namespace and the name of the release. It can't change later.
+clusterId: ""
+clusterDomain: cluster.local
+
+# For new topics and the internal ones. min.insync.replicas is 2 from three replicas on.
+replicationFactor: 3
+
+# Lines of server.properties for all nodes, such as log.retention.hours: 72. A change restarts the pods, one after the other.
+settings:
+  sluice.balance.enable: true
+
+# Topics that are created unless they exist, such as {name: orders, partitions: 12, settings: {cleanup.policy: compact}}.
+topics: []
+
+brokers:
+  replicas: 3
+  # Kubernetes refuses a later change of these. Enlarge the claims themselves instead.
+  storage: {size: 20Gi, className: ""}
+  resources:
+    requests: {cpu: 500m, memory: 2Gi}
+    limits: {memory: 2Gi}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+controllers:
+  # It can grow later, but not shrink.
+  replicas: 3
+  # If false, the first brokers are the controllers, and the values below are not used. It can't change later.
+  separate: false
+  storage: {size: 5Gi, className: ""}
+  resources:
+    requests: {cpu: 100m, memory: 1Gi}
+    limits: {memory: 1Gi}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+tls:
+  # A Secret with tls.key, tls.crt and ca.crt. It turns on TLS for all listeners.
+  secretName: ""
+
+logins:
+  # A Secret whose keys are users, and whose values are their passwords. It turns on logins and ACLs for all listeners.
+  secretName: ""
+  # The key with which nodes log in: node, or node.ANYTHING.
+  nodeUser: node
+  superUsers: [admin]
+
+# A Service for each broker, for clients outside of Kubernetes.
+external:
+  enabled: false
+  # NodePort, LoadBalancer, or ClusterIP for TLS routes of your own.
+  type: NodePort
+  # What a broker advertises, such as "kafka-{id}.example.com". For NodePort, the default is the address of its machine.
+  host: ""
+  # For LoadBalancer and ClusterIP.
+  port: 9094
+  # For NodePort: the port of broker 0. The others have the next ones.
+  firstNodePort: 30940
+  # {id} is replaced here too.
+  annotations: {}
+  loadBalancerSourceRanges: []
+  allowWithoutLogins: false
+
+racks:
+  # Makes a label of the machine the broker.rack. For that, the chart creates a ClusterRole that may get nodes.
+  enabled: false
+  label: topology.kubernetes.io/zone
+
+# What the scheduler does if it can't spread the pods evenly: ScheduleAnyway or DoNotSchedule.
+spread:
+  machines: ScheduleAnyway
+  zones: ScheduleAnyway
+
+stop:
+  # How long a pod that is deleted goes on while the cluster can't do without it.
+  waitSeconds: 120
+  # How long the orderly stop may take after that.
+  timeoutSeconds: 60
+
+disruptionBudget:
+  enabled: true
+
+networkPolicy:
+  enabled: true
+  # Who may reach the port for clients, and that for metrics, as in "from" of a NetworkPolicy. Empty means everybody.
+  clients: []
+  monitoring: []
+
+podMonitor:
+  # Needs the Prometheus Operator.
+  enabled: false
+  interval: 15s
+  labels: {}
+
+serviceAccount:
+  annotations: {}
+
+pods:
+  labels: {}
+  annotations: {}
+  priorityClassName: ""
+  # On OpenShift, set the three ids to null.
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 1000
+    runAsGroup: 1000
+    fsGroup: 1000
+    fsGroupChangePolicy: OnRootMismatch
+    seccompProfile: {type: RuntimeDefault}
+  # For the nodes only. Variables such as KAFKA_SLUICE_CONSOLE_PASSWORD are settings, and can come from Secrets.
+  env: []
+  volumes: []
+  volumeMounts: []
+
+# For the Jobs, the test and the init container.
+hooks:
+  resources:
+    requests: {cpu: 50m, memory: 64Mi}
+    limits: {memory: 512Mi}
