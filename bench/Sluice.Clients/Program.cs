@@ -16,6 +16,7 @@ if (args is [_, _, string what] && what.Split(':', 2) is ["listener", .. var row
     return 0;
 }
 IBenchmarkedClient[] clients = [new SluiceClient(), new ConfluentClient()];
+if (Environment.GetEnvironmentVariable("SLUICE_COLD") != "1") await WarmUpAsync(clients[0]);
 Console.WriteLine("| Records | Work | CPU-s per million, Sluice | librdkafka | Thousands per second, Sluice | librdkafka |");
 Console.WriteLine("|---|---|---|---|---|---|");
 foreach ((string name, int size, int count) in new[] { ("100 B", 100, 1_000_000), ("1 KiB", 1024, 500_000), ("10 KiB", 10240, 50_000) })
@@ -25,6 +26,22 @@ foreach ((string name, int size, int count) in new[] { ("100 B", 100, 1_000_000)
     await CompareAsync($"{name}, defaults", size, count / 2, isCompressed: false, hasDefaults: true); // librdkafka's consumer pauses often
 }
 return 0;
+
+// .NET compiles a method again after 30 calls, and once more after 30 further ones. What a client calls once or a few times would thus be
+// compiled during the measured runs, at about the cost of a whole run. librdkafka has that part in C.
+async Task WarmUpAsync(IBenchmarkedClient client)
+{
+    byte[][] values = ClientRun.CreateValues(10240);
+    for (int round = 0; round < 80; round++)
+    {
+        int count = round % 8 == 0 ? 10_000 : 500; // some runs fill the producer's buffer
+        var run = new ClientRun(args[0], $"clients-{Guid.NewGuid():N}", values, count, IsCompressed: round % 2 == 1);
+        await kafka.Admin.CreateTopicAsync(run.Topic, partitions: 1);
+        await client.ProduceAsync(run);
+        await client.ConsumeAsync(run);
+        await kafka.Admin.DeleteTopicAsync(run.Topic);
+    }
+}
 
 async Task CompareAsync(string name, int size, int count, bool isCompressed, bool hasDefaults = false)
 {
