@@ -20,6 +20,21 @@ public sealed class BrokersTests
     }
 
     [Fact]
+    public async Task Moves_are_refused_if_their_plan_is_out_of_date_or_wrong()
+    {
+        await using TestConsole console = await TestConsole.StartAsync(cluster => cluster.Topic("orders"));
+        int id = console.Cluster.Brokers[0].Id;
+        Assert.Equal(1, (int)(await console.GetAsync("balance"))["brokers"]![0]!["after"]!["replicas"]!);
+        Assert.Equal(409, await MoveAsync([77], [id]));
+        Assert.Equal(400, await MoveAsync([id], []));
+        Assert.Equal(400, await MoveAsync([id], [77]));
+        Assert.Equal(400, (await console.TryAsync("POST", "balance/moves", new object?[] { null })).Status);
+
+        async Task<int> MoveAsync(int[] from, int[] to) =>
+            (await console.TryAsync("POST", "balance/moves", new[] { new { topic = "orders", partition = 0, from, to } })).Status;
+    }
+
+    [Fact]
     public async Task A_stopped_node_is_down_and_lags_and_a_move_to_it_waits()
     {
         await using TestConsole console =
