@@ -11,7 +11,7 @@ internal sealed class ByteLevelling(Layout layout) : Levelling(layout)
     /// <summary>An exchange copies at most so many times the bytes that it shifts.</summary>
     private const int MaxExchangeCost = 8;
 
-    public void Run() => Level();
+    public void Run() => Level(0, Layout.Partitions.Length);
 
     protected override double Measure(LayoutBroker broker) => broker.Load;
 
@@ -21,7 +21,7 @@ internal sealed class ByteLevelling(Layout layout) : Levelling(layout)
     protected override bool TryStep(LayoutBroker from, LayoutBroker to)
     {
         int chosen = Choose(
-            from, to, BytesToEven(from, to), replica => Helps(Layout.LoadOf(replica), from, to) && Layout.KeepsTopicEven(replica, to));
+            from, to, BytesToEven(from, to), (replica, bytes) => Helps(bytes, from, to) && Layout.KeepsTopicEven(replica, to));
         if (chosen < 0) return TryExchange(from, to);
         Layout.Move(from.Replicas[chosen], to);
         return true;

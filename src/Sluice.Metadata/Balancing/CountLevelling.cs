@@ -7,7 +7,7 @@ internal sealed class CountLevelling(Layout layout) : Levelling(layout)
 
     private readonly int[]? _shares = layout.ShareOut(layout.ReplicaCount);
 
-    public void Run() => Level();
+    public void Run() => Level(0, Layout.Partitions.Length);
 
     protected override double Measure(LayoutBroker broker) => broker.Replicas.Count - (_shares?[broker.Index] ?? 0);
 
@@ -17,7 +17,7 @@ internal sealed class CountLevelling(Layout layout) : Levelling(layout)
     protected override bool TryStep(LayoutBroker from, LayoutBroker to)
     {
         double mostBytes = Math.Max(0, 2 * BytesToEven(from, to));
-        int chosen = Choose(from, to, idealBytes: 0, replica => Layout.LoadOf(replica) <= mostBytes && Layout.KeepsTopicEven(replica, to));
+        int chosen = Choose(from, to, idealBytes: 0, (replica, bytes) => bytes <= mostBytes && Layout.KeepsTopicEven(replica, to));
         if (chosen >= 0) Layout.Move(from.Replicas[chosen], to);
         return chosen >= 0;
     }

@@ -93,6 +93,8 @@ internal sealed class Layout
         (int last, int place) = (from.Replicas[^1], _replicas[replica].Place);
         (from.Replicas[place], _replicas[last].Place) = (last, place);
         from.Replicas.RemoveAt(from.Replicas.Count - 1);
+        from.Loads[place] = from.Loads[^1];
+        from.Loads.RemoveAt(from.Loads.Count - 1);
         from.Bytes -= LoadOf(replica);
         from.GainedBytes -= BytesOf(replica);
         to.GainedBytes += BytesOf(replica);
@@ -176,6 +178,7 @@ internal sealed class Layout
     {
         _replicas[replica].Place = to.Replicas.Count;
         to.Replicas.Add(replica);
+        to.Loads.Add(LoadOf(replica));
         to.Bytes += LoadOf(replica);
     }
 

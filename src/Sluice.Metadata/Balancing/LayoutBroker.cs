@@ -14,6 +14,9 @@ internal sealed class LayoutBroker(PlannedBroker planned, int index, int rack)
     /// <summary>The number of its rack. Brokers without one share a number.</summary>
     public int Rack => rack;
 
+    /// <summary>A bit for its rack, or 0 if that is not among the first 64.</summary>
+    public ulong RackBit => rack < 64 ? 1UL << rack : 0;
+
     public bool IsActive { get; } = planned.Role == PlannedBrokerRole.Active;
 
     public bool IsLeaving { get; } = planned.Role == PlannedBrokerRole.Leaving;
@@ -24,7 +27,10 @@ internal sealed class LayoutBroker(PlannedBroker planned, int index, int rack)
     /// <summary>Its replicas, in no order.</summary>
     public List<int> Replicas { get; } = [];
 
-    /// <summary>The sum of <see cref="Layout.LoadOf"/> for its replicas.</summary>
+    /// <summary>Their <see cref="Layout.LoadOf"/> in the same order, so that a search by size need not jump through memory.</summary>
+    public List<long> Loads { get; } = [];
+
+    /// <summary>The sum of <see cref="Loads"/>.</summary>
     public long Bytes { get; set; }
 
     /// <summary>How many more bytes its disk has than before the plan.</summary>

@@ -6,6 +6,9 @@ namespace Sluice.Metadata.Balancing;
 /// </summary>
 internal sealed class LeaderLevelling
 {
+    /// <summary>A search for a chain may look at every partition, which a smaller difference is not worth.</summary>
+    private const double ChainTolerance = 0.02;
+
     private readonly Layout _layout;
     private readonly int[] _leaders;
     private readonly int[] _topics;
@@ -66,7 +69,9 @@ internal sealed class LeaderLevelling
     {
         bool hasChanged = false;
         HashSet<int> stuck = [];
-        IEnumerable<int> givers = new ArraySegment<int>(_leaders, first, end - first).Where(broker => _led[broker].Count > 1).Distinct();
+        int fewest = end - first < _layout.Active.Length ? 0 : _layout.Active.Min(broker => (int?)_led[broker.Index].Count) ?? 0;
+        int enough = fewest + Math.Max(1, (int)(fewest * ChainTolerance));
+        var givers = new ArraySegment<int>(_leaders, first, end - first).Where(broker => _led[broker].Count > enough).Distinct();
         foreach (int start in givers.OrderByDescending(broker => _led[broker].Count))
         {
             if (stuck.Contains(start)) continue;

@@ -3,7 +3,7 @@ namespace Sluice.Metadata.Balancing;
 /// <summary>
 /// Evens out one measure. The broker that has most gives to the one that has least, so that hardly any broker both gives and gets.
 /// </summary>
-internal abstract class Levelling(Layout layout) : IComparer<LayoutBroker>
+internal abstract class Levelling(Layout layout) : IComparer<LayoutBroker>, IComparer<int>
 {
     /// <summary>A broker that can give nothing to so many others is left as it is. Each such try looks at all its replicas.</summary>
     private const int MaxRefusals = 12;
@@ -11,8 +11,8 @@ internal abstract class Levelling(Layout layout) : IComparer<LayoutBroker>
     /// <summary>After the first replica that may move, so many more are looked at for a better one.</summary>
     private const int Sample = 24;
 
-    /// <summary>The racks that a broker can give nothing to, a bit for each of the first 64.</summary>
-    private readonly ulong[] _closedRacks = new ulong[layout.Brokers.Length];
+    /// <summary>The racks that a broker can give something to, as bits of <see cref="LayoutBroker.RackBit"/>.</summary>
+    private readonly ulong[] _openRacks = new ulong[layout.Brokers.Length];
 
     /// <summary>Where the next search in a broker's replicas begins, so that those that must stay are not looked at each time.</summary>
     private readonly int[] _cursors = new int[layout.Brokers.Length];
@@ -22,6 +22,8 @@ internal abstract class Levelling(Layout layout) : IComparer<LayoutBroker>
     public int Compare(LayoutBroker? x, LayoutBroker? y) => Measure(x!).CompareTo(Measure(y!)) is not 0 and var order
         ? order
         : x!.CompareLoad(y!);
+
+    public int Compare(int x, int y) => Compare(layout.Brokers[x], layout.Brokers[y]);
 
     protected abstract double Measure(LayoutBroker broker);
 
@@ -33,18 +35,21 @@ internal abstract class Levelling(Layout layout) : IComparer<LayoutBroker>
 
     protected virtual List<int> ReplicasOf(LayoutBroker broker) => broker.Replicas;
 
-    protected void Level()
+    protected virtual long LoadAt(LayoutBroker broker, int index) => broker.Loads[index];
+
+    /// <summary>Takes steps with the partitions from <paramref name="first"/> to before <paramref name="end"/>.</summary>
+    protected void Level(int first, int end)
     {
-        Array.Clear(_closedRacks);
-        List<LayoutBroker> order = [.. layout.Active];
+        FindOpenRacks(first, end);
+        List<int> order = [.. layout.Active.Select(static broker => broker.Index)];
         order.Sort(this);
         while (order.Count > 1)
         {
-            LayoutBroker from = order[^1];
+            int from = order[^1];
             order.RemoveAt(order.Count - 1);
-            int taker = GiveToFirst(from, order);
+            int taker = GiveToFirst(layout.Brokers[from], order);
             if (taker < 0) continue;
-            LayoutBroker to = order[taker];
+            int to = order[taker];
             order.RemoveAt(taker);
             order.Insert(~order.BinarySearch(from, this), from);
             order.Insert(~order.BinarySearch(to, this), to);
@@ -52,20 +57,21 @@ internal abstract class Levelling(Layout layout) : IComparer<LayoutBroker>
     }
 
     /// <summary>Returns the index in <see cref="ReplicasOf"/> of a replica of about this size that may move, or −1.</summary>
-    protected int Choose(LayoutBroker from, LayoutBroker to, double idealBytes, Func<int, bool> helps)
+    protected int Choose(LayoutBroker from, LayoutBroker to, double idealBytes, Func<int, long, bool> helps)
     {
         List<int> replicas = ReplicasOf(from);
         ref int cursor = ref _cursors[from.Index];
         int best = -1;
-        (bool IsAnotherCopy, double Distance) least = (true, double.MaxValue);
+        double least = double.MaxValue;
         for (int left = replicas.Count; left > 0; left--)
         {
             if (++cursor >= replicas.Count) cursor = 0;
             int replica = replicas[cursor];
-            long bytes = layout.BytesOf(replica);
-            (bool, double) rank = (!layout.HasMoved(replica), Math.Abs(bytes - idealBytes));
-            if (rank.CompareTo(least) >= 0 || !helps(replica) || !layout.MayMove(replica, to) || !to.HasRoomFor(bytes, from)) continue;
-            (best, least, left) = (cursor, rank, Math.Min(left, Sample));
+            long bytes = LoadAt(from, cursor);
+            double distance = Math.Abs(bytes - Math.Max(0, idealBytes));
+            if (distance >= least || !helps(replica, bytes) || !layout.MayMove(replica, to) || !to.HasRoomFor(bytes, from)) continue;
+            if (distance == 0 || layout.HasMoved(replica)) return cursor;
+            (best, least, left) = (cursor, distance, Math.Min(left, Sample));
         }
         return best;
     }
@@ -73,23 +79,39 @@ internal abstract class Levelling(Layout layout) : IComparer<LayoutBroker>
     /// <summary>Returns how many bytes would make the loads of two brokers equal.</summary>
     protected static double BytesToEven(LayoutBroker from, LayoutBroker to) => (from.Load - to.Load) / (1 / from.Weight + 1 / to.Weight);
 
-    private int GiveToFirst(LayoutBroker from, List<LayoutBroker> takers)
+    private int GiveToFirst(LayoutBroker from, List<int> takers)
     {
         int refusals = 0;
         for (int i = 0; i < takers.Count && refusals < MaxRefusals; i++)
         {
-            LayoutBroker to = takers[i];
-            ulong rack = to.Rack < 64 ? 1UL << to.Rack : 0;
-            if ((_closedRacks[from.Index] & rack) != 0) continue;
+            LayoutBroker to = layout.Brokers[takers[i]];
+            if ((_openRacks[from.Index] & to.RackBit) != to.RackBit) continue;
             if (!IsUneven(from, to)) break;
             if (!to.HasRoomFor(0, from)) continue;
-            if (!CanReachRack(from, to)) _closedRacks[from.Index] |= rack;
-            else if (TryStep(from, to)) return i;
-            else refusals++;
+            if (TryStep(from, to)) return i;
+            refusals++;
         }
         return -1;
     }
 
-    private bool CanReachRack(LayoutBroker from, LayoutBroker to) =>
-        from.Rack == to.Rack || ReplicasOf(from).Exists(replica => layout.KeepsRacks(replica, to));
+    /// <summary>One pass in the order of memory is much cheaper than a futile search of each broker's replicas for each rack.</summary>
+    private void FindOpenRacks(int first, int end)
+    {
+        Array.Clear(_openRacks);
+        for (int partition = first; partition < end; partition++)
+        {
+            (ulong used, ulong usedTwice) = (0, 0);
+            ReadOnlySpan<int> holders = layout.HoldersOf(partition);
+            foreach (int holder in holders)
+            {
+                ulong rack = layout.Brokers[holder].RackBit;
+                (used, usedTwice) = (used | rack, usedTwice | (used & rack));
+            }
+            foreach (int holder in holders)
+            {
+                ulong rack = layout.Brokers[holder].RackBit;
+                _openRacks[holder] |= (usedTwice & rack) == rack ? ulong.MaxValue : ~used | rack;
+            }
+        }
+    }
 }

@@ -23,12 +23,14 @@ internal sealed class TopicLevelling(Layout layout) : Levelling(layout)
                 most = Math.Max(most, held.Count);
                 _meanBytes += (double)Layout.BytesOf(replica) / (end - first);
             }
-            if ((_shares is not null || most > 1) && !IsEven) EvenOut();
+            if ((_shares is not null || most > 1) && !IsEven) EvenOut(topic);
             for (int replica = first; replica < end; replica++) ReplicasOf(Layout.HolderOf(replica)).Clear();
         }
     }
 
     protected override List<int> ReplicasOf(LayoutBroker broker) => _held[broker.Index];
+
+    protected override long LoadAt(LayoutBroker broker, int index) => Layout.LoadOf(ReplicasOf(broker)[index]);
 
     protected override double Measure(LayoutBroker broker) => ReplicasOf(broker).Count - (_shares?[broker.Index] ?? 0);
 
@@ -37,7 +39,7 @@ internal sealed class TopicLevelling(Layout layout) : Levelling(layout)
     protected override bool TryStep(LayoutBroker from, LayoutBroker to)
     {
         // A broker that lacks bytes gets typical replicas, and any other the cheapest.
-        int chosen = Choose(from, to, Math.Min(BytesToEven(from, to), _meanBytes), static _ => true);
+        int chosen = Choose(from, to, Math.Min(BytesToEven(from, to), _meanBytes), static (_, _) => true);
         if (chosen >= 0) Move(from, chosen, to);
         return chosen >= 0;
     }
@@ -51,21 +53,21 @@ internal sealed class TopicLevelling(Layout layout) : Levelling(layout)
         held.RemoveAt(held.Count - 1);
     }
 
-    private void EvenOut()
+    private void EvenOut(LayoutTopic topic)
     {
-        do Level();
+        do Level(topic.First, topic.End);
         while (!IsEven && TryDetour());
     }
 
     /// <summary>Racks may forbid the direct way from the fullest broker to the emptiest, and allow one through a third rack.</summary>
     private bool TryDetour()
     {
-        (LayoutBroker from, LayoutBroker to) = (Layout.Active.Max(this)!, Layout.Active.Min(this)!);
+        (LayoutBroker from, LayoutBroker to) = (Layout.Active.Max<LayoutBroker>(this)!, Layout.Active.Min<LayoutBroker>(this)!);
         foreach (LayoutBroker middle in Layout.Active)
         {
             if (middle.Rack == from.Rack || middle.Rack == to.Rack || Measure(middle) != Measure(from) - 1) continue;
-            int first = Choose(from, middle, _meanBytes, replica => middle.StaysRoomyWith(Layout.BytesOf(replica)));
-            int second = first < 0 ? -1 : Choose(middle, to, _meanBytes, replica => to.StaysRoomyWith(Layout.BytesOf(replica)));
+            int first = Choose(from, middle, _meanBytes, (_, bytes) => middle.StaysRoomyWith(bytes));
+            int second = first < 0 ? -1 : Choose(middle, to, _meanBytes, (_, bytes) => to.StaysRoomyWith(bytes));
             if (second < 0) continue;
             Move(middle, second, to);
             Move(from, first, middle);
