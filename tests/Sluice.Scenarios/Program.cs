@@ -4,6 +4,7 @@ using Sluice.Scenarios.Capacity;
 using Sluice.Scenarios.Damage;
 using Sluice.Scenarios.Everyday;
 using Sluice.Scenarios.ExactlyOnce;
+using Sluice.Scenarios.Growth;
 using Sluice.Scenarios.Migration;
 using Sluice.Scenarios.Mirroring;
 using Sluice.Scenarios.Queues;
@@ -26,6 +27,7 @@ internal static class Program
         ["exactly-once", .. var options] => PipelineCampaign.RunAsync(options),
         ["uploads", .. var options] => UploadCampaign.RunAsync(options),
         ["damage", .. var options] => DamageCampaign.RunAsync(options),
+        ["grow", .. var options] => GrowCampaign.RunAsync(options),
         ["queue", .. var options] => QueueCampaign.RunAsync(options),
         ["mirror", .. var options] => MirrorCampaign.RunAsync(options),
         ["migrate", .. var options] => MigrationCampaign.RunAsync(options),

@@ -18,6 +18,8 @@ internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId
     /// <summary>With the default timeouts, a node that returns by itself does so within four seconds.</summary>
     private const int ReturnMs = 6000;
 
+    private ClusterState? _lastRound;
+
     /// <summary>Looks at the cluster, and throws if the node can't leave it.</summary>
     public async Task<NodeFacts> CheckAsync(CancellationToken stop)
     {
@@ -94,8 +96,10 @@ internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId
     private async Task MoveAsync(BalancedCluster cluster, long bytesPerSecond, CancellationToken stop)
     {
         ClusterState state = await ClusterState.ReadAsync(cluster, [nodeId]);
+        var moves = _lastRound is null ? state.PlanRemoval() : state.PlanRemovalSince(_lastRound);
+        _lastRound = state;
         using IDisposable waiting = reporter.WaitFor("the replicas to be copied");
-        await new ClusterBalancer(cluster, progress, reporter, stop).RunAsync(state.UnderWay, state.PlanRemoval(), bytesPerSecond);
+        await new ClusterBalancer(cluster, progress, reporter, stop).RunAsync(state.UnderWay, moves, bytesPerSecond);
         progress.Clear();
     }
 

@@ -1,0 +1,34 @@
+namespace Sluice.Scenarios.Growth;
+
+/// <summary>Plays a <see cref="GrowRun"/>: <c>./campaign grow</c>.</summary>
+internal static class GrowCampaign
+{
+    public static async Task<int> RunAsync(string[] words)
+    {
+        string program = SluiceProgram.Path;
+        Dictionary<string, int> numbers = new() { ["--seed"] = Random.Shared.Next(1_000_000) };
+        foreach (string[] option in words.Chunk(2))
+        {
+            if (option is ["--program", var file]) program = Path.GetFullPath(file);
+            else if (!CampaignOptions.TrySetNumber(numbers, option)) return CampaignOptions.Refuse();
+        }
+        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess) return CampaignOptions.Refuse("This needs root on Linux.");
+        Console.WriteLine($"repeat: ./campaign grow {CampaignOptions.Format(numbers)}");
+        string folder = Directory.CreateTempSubdirectory("sluice-grow-").FullName;
+        try
+        {
+            using var machines = new Machines(program, folder);
+            using var cleanup = new SignalCleanup(machines.Dispose);
+            await using KafkaClient kafka = machines.Found(1, 2, 3);
+            await new GrowRun(machines, kafka).RunAsync(new Random(numbers["--seed"]));
+        }
+        catch (Exception failure)
+        {
+            Console.WriteLine($"FAILED: {failure}\nlogs: {folder}");
+            return 1;
+        }
+        Directory.Delete(folder, recursive: true);
+        Console.WriteLine("all promises kept");
+        return 0;
+    }
+}

@@ -1,0 +1,85 @@
+using System.Diagnostics;
+using Xunit;
+
+namespace Sluice.Scenarios.Growth;
+
+/// <summary>Under load, three nodes become five. Then one dies for good, another is removed, and a third loses its disk.</summary>
+internal sealed class GrowRun(Machines machines, KafkaClient kafka)
+{
+    private const int Replicas = 3;
+    private const double MaxDifference = 0.15;
+
+    private readonly SteadyLoad _load = new(kafka);
+
+    public async Task RunAsync(Random random)
+    {
+        int[] nodes = [1, 2, 3, 4, 5];
+        random.Shuffle(nodes);
+        (int killed, int removed, int wiped) = (nodes[0], nodes[1], nodes[2]);
+        machines.Run("health", "--exit-when-healthy");
+        await _load.StartAsync();
+
+        machines.Add(4, 5);
+        await SettleAsync("grown", nodes, voters: nodes);
+
+        machines[killed].Kill();
+        await SettleAsync($"node {killed} killed", nodes[1..], voters: nodes);
+
+        await InterruptRemovalAsync(removed);
+        machines.Run("remove", $"{removed}", "--yes", "--throttle", "5MB");
+        machines.Run("remove", $"{removed}", "--yes");
+        Assert.Equal(0, machines[removed].Stop());
+        machines.Run("remove", $"{killed}", "--yes");
+        await SettleAsync($"nodes {removed} and {killed} removed", nodes[2..], voters: nodes[2..]);
+
+        machines.Run("may-stop", $"{wiped}", "--wait");
+        machines.ReplaceDisk(wiped);
+        await SettleAsync($"disk of node {wiped} replaced", nodes[2..], voters: nodes[2..]);
+        machines.Run("health", "--exit-when-healthy");
+        Console.WriteLine($"{await _load.FinishAsync()} records were written and read; none failed, none is lost");
+    }
+
+    /// <summary>Kills the command in the middle of its moves.</summary>
+    private async Task InterruptRemovalAsync(int node)
+    {
+        using ChildProcess command = machines.Begin("remove", $"{node}", "--yes", "--throttle", "100KB");
+        await Until.ClusterSaysAsync("replicas move", async () =>
+        {
+            command.ThrowIfFailed();
+            return (await kafka.Admin.ListPartitionReassignmentsAsync()).Any(move => move.Removing.Contains(node));
+        }, SluiceProgram.Patience);
+    }
+
+    /// <summary>Waits until all replicas are in sync on these brokers, and the brokers have about the same bytes.</summary>
+    private async Task SettleAsync(string step, int[] brokers, int[] voters)
+    {
+        long start = Stopwatch.GetTimestamp();
+        long[] bytes = [];
+        try
+        {
+            await Until.ClusterSaysAsync($"the cluster has settled ({step})", IsSettledAsync, SluiceProgram.Patience);
+        }
+        finally
+        {
+            Console.WriteLine($"{step}: after {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s, bytes {string.Join(' ', bytes)}");
+        }
+
+        async Task<bool> IsSettledAsync()
+        {
+            machines.ThrowIfFailed();
+            _load.ThrowIfFailed();
+            var topics = await kafka.Admin.DescribeTopicsAsync(await kafka.Admin.ListTopicsAsync(includeInternal: true));
+            bool areWhole = topics.SelectMany(static topic => topic.EnsureSuccess().Partitions)
+                .All(partition => partition.Replicas.Count == Replicas && partition.InSync.Intersect(brokers).Count() == Replicas);
+            bytes = await ReadBytesAsync(brokers);
+            return areWhole && bytes.Max() <= bytes.Min() * (1 + MaxDifference)
+                && (await kafka.Admin.DescribeMetadataQuorumAsync()).Voters.Select(static voter => voter.Id).ToHashSet().SetEquals(voters);
+        }
+    }
+
+    private async Task<long[]> ReadBytesAsync(int[] brokers) =>
+    [
+        .. from broker in await kafka.Admin.DescribeLogDirectoriesAsync(brokers.Order())
+           select broker.EnsureSuccess().SelectMany(static directory => directory.Replicas).Sum(static replica => replica.SizeBytes),
+    ];
+}
