@@ -42,6 +42,9 @@ public sealed class BrokerSettings
         Authorization = AuthorizerSettings.Read(_reader, properties);
         CheckPlaceholders();
         WithoutEffect = SettingsWithoutEffect.In(properties);
+
+        // What a misspelling leaves open can only be told if all else is valid.
+        if (_reader.Problems.Count == 0) new RiskyMisspellings(_reader, properties, Listeners).Check();
         if (_reader.Problems.Count > 0) throw new SettingsException(_reader.Problems) { Warnings = Warnings };
     }
 

@@ -184,7 +184,9 @@ internal sealed class ListenerReader(SettingReader settings, ProcessRoles roles,
             settings.Report(InterBroker, $"Only one of {InterBroker} and {InterBrokerProtocol} should be set.");
         }
         string name = (settings.String(InterBroker) ?? settings.String(InterBrokerProtocol) ?? "PLAINTEXT").ToUpperInvariant();
-        if (!_map.ContainsKey(name))
+
+        // A controller has no listener for brokers, so its map needn't have the default one.
+        if (!_map.ContainsKey(name) && (settings.IsSet(InterBroker) || roles != ProcessRoles.Controller))
         {
             settings.Report(InterBroker, $"Listener with name {name} defined in {InterBroker} not found in {Map}.");
         }

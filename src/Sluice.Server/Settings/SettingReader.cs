@@ -1,4 +1,3 @@
-using Sluice.Base.Text;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Images;
 using Sluice.Security;
@@ -48,6 +47,13 @@ internal sealed class SettingReader : TypedSettings
     /// <summary>Adds a problem.</summary>
     public void Report(string name, string message) => _problems.Add(new SettingProblem(name, message, _properties.OriginOf(name)));
 
+    /// <summary>Adds a problem, and takes back the warning that the setting is ignored.</summary>
+    public void ReportInsteadOfWarning(string name, string message)
+    {
+        _warnings.RemoveAll(warning => warning.Setting == name);
+        Report(name, message);
+    }
+
     /// <summary>Adds a warning.</summary>
     public void Warn(string name, string message) => _warnings.Add(new SettingProblem(name, message, _properties.OriginOf(name)));
 
@@ -62,7 +68,8 @@ internal sealed class SettingReader : TypedSettings
                 Warn(name, $"{name} is ignored, because there is no such listener.");
             else if (name.AsSpan(..^baseName.Length).ContainsAnyInRange('A', 'Z'))
                 Warn(name, $"{name} is ignored. Write it in lower case.");
-            else if (SettingCatalog.Instance.FindBroker(name) is null && Nearest(baseName) is { } meant)
+            else if (SettingCatalog.Instance.FindBroker(name) is null
+                && UnknownNames.FindMeant(baseName) is { } meant && meant != baseName)
                 Warn(name, $"Unknown setting {name} is ignored. Did you mean {name[..^baseName.Length]}{meant}?");
         }
     }
@@ -87,7 +94,7 @@ internal sealed class SettingReader : TypedSettings
         }
         else if (name.StartsWith(OwnSettings.Prefix, StringComparison.Ordinal))
         {
-            string? meant = Nearest(name);
+            string? meant = UnknownNames.FindMeant(name);
             Report(name, $"Unknown setting {name}.{(meant is null ? "" : $" Did you mean {meant}?")}");
         }
         else if (RemovedSettings.Explain(name) is { } removed)
@@ -107,7 +114,7 @@ internal sealed class SettingReader : TypedSettings
             string broker = topic.Synonyms.Length > 0 ? $" The broker's default for it is {topic.Synonyms[^1]}." : "";
             Warn(name, $"Setting {name} belongs to topics and is ignored here.{broker}");
         }
-        else if (Nearest(name) is { } meant)
+        else if (UnknownNames.FindMeant(name) is { } meant)
         {
             Warn(name, $"Unknown setting {name} is ignored. Did you mean {meant}?");
         }
@@ -116,7 +123,4 @@ internal sealed class SettingReader : TypedSettings
             Warn(name, $"Unknown setting {name} is ignored.");
         }
     }
-
-    private static string? Nearest(string name) =>
-        NearestName.Find(name, SettingCatalog.Instance.All(SettingScope.Broker).Select(definition => definition.Name));
 }

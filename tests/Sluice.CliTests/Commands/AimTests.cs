@@ -137,6 +137,10 @@ public sealed class AimTests(TerminalTests.OneNode node) : IClassFixture<Termina
         Assert.False(Directory.Exists(url));
     }
 
+    [Fact]
+    public void A_folder_may_have_a_time_in_its_name() =>
+        Assert.Equal(ExitCode.NotFound, RunningCommand.Run("backup list shop@2026-01-31T10:30").ExitCode);
+
     private string Create(string flags)
     {
         string topic = $"t{Guid.NewGuid():N}";

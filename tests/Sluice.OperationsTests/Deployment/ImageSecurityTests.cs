@@ -179,6 +179,7 @@ public sealed class ImageSecurityTests
     [InlineData("KAFKA_ZOOKEEPER_SET_ACL=true", "KAFKA_CONFLUENT_METRICS_REPORTER_SASL_MECHANISM=PLAIN", "KAFKA_SOMETHING=1")]
     [InlineData("KAFKA_MOUNTED_CONF_DIR=/bitnami/kafka/config/", "KAFKA_LOG_FILE=/var/log/kafka.log")]
     [InlineData("KAFKA_SECURITY_PROTOCOL_MAP=A:PLAINTEXT", "KAFKA_CONFIG_PROVIDERS_ENV_CLASS=a.B")]
+    [InlineData("KAFKA_EXTERNAL_LISTENER=PLAINTEXT://kafka-nossl:9092")]
     public void Harmless_variables_stop_nothing(params string[] variables) =>
         Assert.Equal("7", new FakeContainer([.. KRaft, .. variables]).Setting("node.id"));
 

@@ -67,6 +67,7 @@ public sealed class ImageVariablesTests
     [Theory]
     [InlineData(ZooKeeper, "KAFKA_BROKER_ID=999")]
     [InlineData(ZooKeeper, "KAFKA_BROKER_ID=-1")]
+    [InlineData(ZooKeeper, "KAFKA_ADVERTISED_HOST_NAME=kafka-2.8")]
     [InlineData("KAFKA_ZOOKEEPER_CONNECT=zookeeper2:2181", "KAFKA_ADVERTISED_HOST_NAME=kafka2")]
     public void The_only_broker_on_its_ZooKeeper_starts(params string[] variables) =>
         Assert.Equal("broker,controller", new FakeContainer(variables).Setting("process.roles"));

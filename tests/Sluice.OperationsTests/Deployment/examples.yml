@@ -231,4 +231,5 @@ own-scripts:
         echo export KAFKA_LOG_DIRS=/data >>/etc/confluent/docker/bash-config
         echo export KAFKA_NODE_ID=5 >>/etc/kafka/docker/configure
         dub template /etc/confluent/docker/kafka.properties.template /etc/kafka/kafka.properties
+        KAFKA_NODE_ID=5 KAFKA_LOG_DIRS=/data kafka-storage.sh format --standalone -t own -c /opt/kafka/config/server.properties
         exec /opt/kafka/start

@@ -66,7 +66,9 @@ internal sealed partial class BackupPlace
         RawSetting Trim(string name, string value) => new(name, value.TrimEnd(), file);
     }
 
-    /// <summary>A single letter is a drive of Windows. <c>me@host:path</c> and <c>s3:bucket</c> are no folders either.</summary>
-    [GeneratedRegex(@"^(?:[A-Za-z][\w+.@-]+:/|[\w.-]+@[\w.-]+:|(?i:s3|azure|arn):)")]
+    /// <summary>
+    /// A single letter is a drive of Windows. <c>me@host:path</c> and <c>s3:bucket</c> are no folders, but <c>shop@10:30</c> is one.
+    /// </summary>
+    [GeneratedRegex(@"^(?:[A-Za-z][\w+.@-]+:/|[\w.-]+@[\w.-]+:(?!(?<=\d\d:)\d\d)|(?i:s3|azure|arn):)")]
     private static partial Regex Scheme();
 }

@@ -60,12 +60,6 @@ internal static class ImageTranslation
             draft.UseSingleReplicas();
         }
         Complete(draft);
-
-        // A controller has no listener for brokers, so its map needn't have the default one.
-        string name = InterBrokerName(draft);
-        if (draft.List("process.roles") is ["controller"] && draft[InterBroker] is null && draft[Map] is { } map
-            && !draft.List(Map).Any(entry => entry.StartsWith($"{name}:", StringComparison.OrdinalIgnoreCase)))
-            draft.Set(Map, $"{name}:{name},{map}");
     }
 
     private static string[] FindQuorumFlags(ImageDraft draft)

@@ -33,6 +33,7 @@ internal static partial class SeveralBrokers
     [GeneratedRegex("^(-?1|0|100?[01]|99+)$")]
     private static partial Regex LoneId();
 
-    [GeneratedRegex(@"\b(kafka|broker)[-_]?0?[2-9](?=[:.]|$)")]
+    /// <summary>In kafka-3.6, the number is a version.</summary>
+    [GeneratedRegex(@"\b(kafka|broker)[-_]?0?[2-9](?=:|\.\D|$)")]
     private static partial Regex LaterHost();
 }

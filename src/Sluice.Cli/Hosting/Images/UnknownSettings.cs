@@ -1,28 +1,18 @@
-using System.IO.Enumeration;
 using System.Text.RegularExpressions;
-using Sluice.Base.Text;
 using Sluice.Metadata.Configs;
 using Sluice.Security;
 using Sluice.Server.Settings;
+using static Sluice.Server.Settings.UnknownNames;
 using ListenerProtocol = Sluice.Server.Settings.SecurityProtocol;
 
 namespace Sluice.Cli.Hosting.Images;
 
 /// <summary>
-/// Refuses settings that Sluice doesn't know, if a port could be open or the data could be elsewhere for lack of them. Like Kafka, the
-/// node only warns about all others.
+/// Refuses settings that Sluice doesn't know, if a port could be open or the data could be elsewhere for lack of them. Images have
+/// variables of their own, so this goes beyond the misspellings that every node refuses.
 /// </summary>
 internal static partial class UnknownSettings
 {
-    /// <summary>Settings of clients and of other programs, which files often give to the broker too.</summary>
-    private static readonly string[] OfOthers =
-    [
-        "confluent.*", "zookeeper.*", "zk.*", "*jmx*", "*.port", "*.opts", "config.providers.*", "rsm.config.*", "rlmm.config.*",
-        "schema.registry.*", "connect.*", "ui.*", "clusters.*", "producer.*", "consumer.*", "*topic*", "ssl.enabled.mechanisms",
-    ];
-
-    private static readonly string[] OfAuthorizer = ["super.users", "allow.everyone.if.no.acl.found"];
-
     public static void Check(ImageDraft draft)
     {
         List<ListenerProtocol> protocols = [.. ImageListeners.Of(draft)
@@ -49,7 +39,7 @@ internal static partial class UnknownSettings
             static entry => entry.Split(':')[0])).Any(listener => ListenerPrefix.Has(setting.Name, listener));
         if (name != setting.Name && !hasListener)
             return name.EndsWith("client.auth", StringComparison.Ordinal) && !AsksForNothing(name, setting.Value) ? "security" : null;
-        if (IsKnown(name) || OfOthers.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name))) return null;
+        if (!IsSuspect(name)) return null;
         if (setting.Origin.StartsWith('/') && SecretText.IsStray(setting.Name, setting.Value)) return null;
         if (name is "mounted.conf.dir" or "conf.file")
             return ImageFiles.IsRead(setting.Value.TrimEnd('/')) ? null : "the place of the settings";
@@ -68,6 +58,7 @@ internal static partial class UnknownSettings
     private static bool CouldLeaveOpen(string name, string value, List<ListenerProtocol> protocols)
     {
         (bool hasLogin, bool hasTls) = (protocols.Exists(ImageListeners.UsesSasl), protocols.Exists(ImageListeners.UsesTls));
+        value = Address().Replace(value, ""); // A host may be named kafka-nossl.
         bool wantsLogin = value.Contains("SASL", StringComparison.OrdinalIgnoreCase);
         bool wantsTls = value.Contains("SSL", StringComparison.OrdinalIgnoreCase);
         bool namesProtocols = wantsLogin || wantsTls || value.Contains("PLAINTEXT", StringComparison.OrdinalIgnoreCase);
@@ -92,12 +83,8 @@ internal static partial class UnknownSettings
 
     private static string BaseName(string name) => ListenerPrefix.TryStrip(name, out string plain) ? plain : name;
 
-    private static bool IsKnown(string name) =>
-        SettingCatalog.Instance.FindBroker(name) is not null || OfAuthorizer.Contains(name) || RemovedSettings.Explain(name) is not null
-        || name.StartsWith(OwnSettings.Prefix, StringComparison.Ordinal); // The node itself refuses these.
-
-    private static string? FindMeant(string name) =>
-        NearestName.Find(name, SettingCatalog.Instance.All(SettingScope.Broker).Select(static one => one.Name).Concat(OfAuthorizer));
+    [GeneratedRegex("://[^,]*")]
+    private static partial Regex Address();
 
     [GeneratedRegex(@"^((kraft|(meta\.?)?data|kafka|cfg)\.)?(logs?|data|storage|volume)\.?(d[a-z]{1,3}|director(y|ies)|paths?|folders?)$")]
     private static partial Regex Place();

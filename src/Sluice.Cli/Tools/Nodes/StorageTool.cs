@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Cli.Hosting;
+using Sluice.Cli.Hosting.Images;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Tools.Arguments;
 using Sluice.Cli.Tools.Cluster;
@@ -93,6 +94,8 @@ internal static class StorageTool
 
     private static int Format(ToolArguments arguments, BrokerSettings settings, Output output)
     {
+        // If the image has made the node its own only voter, it stands alone already.
+        bool isAlone = settings.Properties.OriginOf("controller.quorum.voters") == ImageDraft.Own;
         DevelopmentStorage.CreateFormatter(settings).Format(
             new FormatRequest
             {
@@ -100,7 +103,7 @@ internal static class StorageTool
                 Release = arguments.Value("release-version"),
                 Features = arguments.Values("feature"),
                 ScramUsers = arguments.Values("add-scram"),
-                Standalone = arguments.Has("standalone"),
+                Standalone = arguments.Has("standalone") && !isAlone,
                 NoInitialControllers = arguments.Has("no-initial-controllers"),
                 InitialControllers = arguments.Value("initial-controllers"),
                 IgnoreFormatted = arguments.Has("ignore-formatted"),
