@@ -10,7 +10,7 @@ internal static class PassingFailures
     {
         null => false,
         KafkaTimeoutException or BrokerUnreachableException => true,
-        KafkaException { Error: var error } => error.IsRetriable || error.IsAuthenticationFailure || error.IsAuthorizationFailure,
+        KafkaException { Error: { IsRetriable: true } or { IsAuthenticationFailure: true } or { IsAuthorizationFailure: true } } => true,
         HttpRequestException or SocketException or TimeoutException or OperationCanceledException or OutOfMemoryException => true,
         // With these two, parsers say that the bytes are wrong.
         IOException when failure is not EndOfStreamException && failure.GetType().Name != "InvalidProtocolBufferException" => true,
