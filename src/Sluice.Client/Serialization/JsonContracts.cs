@@ -15,6 +15,7 @@ internal sealed class JsonContracts
 {
     private readonly ConcurrentDictionary<(Type Declared, Type Actual), JsonSubtype> _subtypes = new();
     private readonly ConcurrentDictionary<(Type Declared, Type Actual), string?> _cutProperties = new();
+    private readonly JsonFieldClashes? _clashes;
 
     /// <param name="given">The application's options, which are read-only.</param>
     /// <param name="withFields">Whether public fields count as properties.</param>
@@ -23,8 +24,10 @@ internal sealed class JsonContracts
         Given = given;
         Whole = new JsonSerializerOptions(given) { TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(Guard) };
         Whole.IncludeFields |= withFields;
+        if (withFields) _clashes = new JsonFieldClashes(given);
         // A converter would begin anew to count references.
         if (given.ReferenceHandler is null) Whole.Converters.Add(new AbstractTypes(this));
+        if (given.ReferenceHandler is null && _clashes is not null) Whole.Converters.Add(_clashes);
         Whole.MakeReadOnly();
     }
 
@@ -55,6 +58,9 @@ internal sealed class JsonContracts
         }
         return parts;
     }
+
+    /// <summary>Returns these contracts, or those without fields if the type needs them.</summary>
+    public JsonContracts For(Type type) => _clashes?.CanConvert(type) == true ? _clashes.WithoutFields : this;
 
     /// <summary>Returns the application's contract for a type, without looking at the types within it.</summary>
     public JsonTypeInfo? Peek(Type type) => Given.TypeInfoResolver!.GetTypeInfo(type, Given);
@@ -113,6 +119,7 @@ internal sealed class JsonContracts
         Type type = contract.Type;
         if (Nullable.GetUnderlyingType(type) is not null) return; // the contract of the underlying type has the guard
         RemoveMachinery(contract);
+        JsonPrivateSetters.AddTo(contract, this);
         if (UnfitTypes.FindLoss(contract) is { } problem)
         {
             contract.OnSerializing = _ => throw UnfitTypes.Refuse(type, problem);
@@ -147,9 +154,10 @@ internal sealed class JsonContracts
         // What a proxy adds, such as one of Entity Framework, is no data.
         while (actual.Assembly.IsDynamic && actual.BaseType is { IsAbstract: false } real && declared.IsAssignableFrom(real)) actual = real;
         ThrowIfForeign(actual);
+        JsonSerializerOptions options = For(actual).Whole;
         return new JsonSubtype(
-            declared.IsAbstract ? Peek(declared)! : Whole.GetTypeInfo(declared),
-            Whole.TypeInfoResolver!.GetTypeInfo(actual, Whole) ?? throw Unknown(actual));
+            declared.IsAbstract ? Peek(declared)! : options.GetTypeInfo(declared),
+            options.TypeInfoResolver!.GetTypeInfo(actual, options) ?? throw Unknown(actual));
     }
 
     private sealed class AbstractTypes(JsonContracts contracts) : JsonConverterFactory

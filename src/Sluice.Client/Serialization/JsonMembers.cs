@@ -41,15 +41,15 @@ internal sealed class JsonMembers
     public static bool WritesSnakeCase(JsonSerializerOptions options) =>
         options.PropertyNamingPolicy == JsonNamingPolicy.SnakeCaseLower || options.PropertyNamingPolicy == JsonNamingPolicy.SnakeCaseUpper;
 
-    /// <summary>True if the JSON may have a name such as order_id for a property such as orderId. It looks only at underscores.</summary>
-    public bool AreInSnakeCase(ReadOnlySpan<byte> json)
+    /// <summary>True if the JSON may have a name such as order_id or order-id for orderId. It looks only at these separators.</summary>
+    public bool HaveSeparators(ReadOnlySpan<byte> json)
     {
         if (WritesSnakeCase(_root.Options)) return false;
-        while (json.IndexOf((byte)'_') is >= 0 and int underscore && json[underscore..].IndexOf((byte)'"') is >= 0 and int length)
+        while (json.IndexOfAny("_-"u8) is >= 0 and int separator && json[separator..].IndexOf((byte)'"') is >= 0 and int length)
         {
-            ReadOnlySpan<byte> rest = json[(underscore + length + 1)..];
+            ReadOnlySpan<byte> rest = json[(separator + length + 1)..];
             if (rest.TrimStart(" \t\r\n"u8) is [(byte)':', ..]
-                && IsKnownWithoutUnderscores(json[(json[..underscore].LastIndexOf((byte)'"') + 1)..(underscore + length)])) return true;
+                && IsKnownWithoutSeparators(json[(json[..separator].LastIndexOf((byte)'"') + 1)..(separator + length)])) return true;
             json = rest;
         }
         return false;
@@ -67,7 +67,7 @@ internal sealed class JsonMembers
         if (_cannotBeFilled)
         {
             throw WrongType(
-                _root.Type, "would stay empty. Give its properties public setters, [JsonInclude] or parameters in its constructor.");
+                _root.Type, "would stay empty. Give its properties setters, or parameters in its constructor.");
         }
         throw new JsonException(
             $"SLU2042 The JSON has members such as \"{name}\", but none of {_root.Type}, such as \"{_root.Properties[0].Name}\". It "
@@ -78,14 +78,14 @@ internal sealed class JsonMembers
         || (property.ObjectCreationHandling ?? _root.PreferredPropertyObjectCreationHandling
             ?? _root.Options.PreferredObjectCreationHandling) == JsonObjectCreationHandling.Populate;
 
-    private bool IsKnownWithoutUnderscores(ReadOnlySpan<byte> name)
+    private bool IsKnownWithoutSeparators(ReadOnlySpan<byte> name)
     {
-        if (name.Length > MaxNameBytes || name[0] == '_') return false;
+        if (name.Length > MaxNameBytes || name[0] is (byte)'_' or (byte)'-') return false;
         Span<char> text = stackalloc char[MaxNameBytes];
         int length = 0;
         foreach (char letter in text[..Encoding.UTF8.GetChars(name, text)])
         {
-            if (letter != '_') text[length++] = letter;
+            if (letter is not ('_' or '-')) text[length++] = letter;
         }
         return _namesAtAnyDepth.Contains(text[..length]);
     }

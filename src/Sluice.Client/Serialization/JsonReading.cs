@@ -19,7 +19,7 @@ internal sealed class JsonReading<T>(JsonTypeInfo<T> type)
     {
         if (data is [0xEF, 0xBB, 0xBF, ..]) data = data[3..]; // a byte order mark
         JsonMembers members = _members ??= new JsonMembers(type);
-        if (_foreignLeft > 0 || members.AreInSnakeCase(data))
+        if (_foreignLeft > 0 || members.HaveSeparators(data))
         {
             bool isForeign = _translator.TryTranslate(data, out ReadOnlySpan<byte> translated);
             _foreignLeft = isForeign ? ForeignRun : Math.Max(_foreignLeft - 1, 0);

@@ -45,12 +45,12 @@ internal static partial class JsonScalars
         return Math.Min(end + 1, json.Length);
     }
 
-    /// <summary>In Python, a whole number easily becomes 3.0.</summary>
+    /// <summary>In Python, a whole number easily becomes 3.0, and in Java 1.0E7.</summary>
     private static bool TryWriteWhole(JsonElement value, Utf8JsonWriter writer)
     {
-        if (value.ValueKind != JsonValueKind.Number || value.TryGetInt64(out _)) return false;
-        if (value.GetRawText().Split('.') is not [string whole, string fraction] || fraction.AsSpan().ContainsAnyExcept('0')) return false;
-        writer.WriteRawValue(whole);
+        if (value.ValueKind != JsonValueKind.Number || value.TryGetInt64(out _) || value.TryGetUInt64(out _)) return false;
+        if (!Int128.TryParse(value.GetRawText(), NumberStyles.Float, CultureInfo.InvariantCulture, out Int128 whole)) return false;
+        writer.WriteRawValue(whole.ToString(CultureInfo.InvariantCulture));
         return true;
     }
 

@@ -71,17 +71,8 @@ internal sealed class JsonSerdes
     private static JsonSerde<T> Create<T>(JsonContracts contracts, Func<Type, SerdeEntry?>? findSerde, bool mayIndent)
     {
         contracts.ThrowIfUnfit(typeof(T));
-        JsonTypeInfo? type;
-        try
-        {
-            contracts.Whole.TryGetTypeInfo(typeof(T), out type);
-        }
-        catch (InvalidOperationException)
-        {
-            // A field may have the name of the property that shows it. Any other reason is thrown again here.
-            contracts = new JsonContracts(contracts.Given, withFields: false);
-            contracts.Whole.TryGetTypeInfo(typeof(T), out type);
-        }
+        contracts = contracts.For(typeof(T));
+        contracts.Whole.TryGetTypeInfo(typeof(T), out JsonTypeInfo? type);
         return new JsonSerde<T>((JsonTypeInfo<T>?)type ?? throw JsonContracts.Unknown(typeof(T)), contracts, findSerde, mayIndent);
     }
 }

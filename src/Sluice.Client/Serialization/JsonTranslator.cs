@@ -51,10 +51,10 @@ internal sealed class JsonTranslator(JsonTypeInfo root)
         return null;
     }
 
-    /// <summary>Finds the property for a name in snake case, unless the object has it under its real name, too.</summary>
-    private static JsonPropertyInfo? FindForSnakeCase(JsonTypeInfo contract, string name, HashSet<JsonPropertyInfo?> taken) =>
-        name.IndexOf('_', StringComparison.Ordinal) > 0 && !JsonMembers.WritesSnakeCase(contract.Options)
-        && Find(contract, name.Replace("_", "", StringComparison.Ordinal), ignoreCase: true) is { } property
+    /// <summary>Finds the property for a name in snake or kebab case, unless the object has it under its real name, too.</summary>
+    private static JsonPropertyInfo? FindForSeparated(JsonTypeInfo contract, string name, HashSet<JsonPropertyInfo?> taken) =>
+        name.AsSpan().IndexOfAny('_', '-') > 0 && !JsonMembers.WritesSnakeCase(contract.Options)
+        && Find(contract, name.Replace('-', '_').Replace("_", "", StringComparison.Ordinal), ignoreCase: true) is { } property
         && !contract.Properties.Any(static other => other.IsExtensionData)
         && taken.Add(property) ? property : null;
 
@@ -106,7 +106,7 @@ internal sealed class JsonTranslator(JsonTypeInfo root)
             string name = member.Name;
             if (name == discriminator) continue;
             JsonPropertyInfo? property = Find(contract, name, ignoreCase);
-            if (property is null && (property = FindForSnakeCase(contract, name, taken)) is not null)
+            if (property is null && (property = FindForSeparated(contract, name, taken)) is not null)
                 (name, isChanged) = (property.Name, true);
             writer.WritePropertyName(name);
             isChanged |= Write(member.Value, property is { CustomConverter: null } ? property.PropertyType : null, writer);

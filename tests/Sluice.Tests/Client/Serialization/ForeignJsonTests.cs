@@ -87,6 +87,25 @@ public sealed partial class ForeignJsonTests
     }
 
     [Fact]
+    public void Names_with_hyphens_are_read_unless_the_real_name_is_there()
+    {
+        Assert.Equal(new Order("o-1", -2), Read<Order>("""{"amount":-2,"order-id":"o-1"}"""));
+        Assert.Equal(new Order("real", 0), Read<Order>("""{"orderId":"real","order-id":"other"}"""));
+    }
+
+    [Fact]
+    public void Whole_numbers_may_have_an_exponent() =>
+        Assert.Equal([10_000_000, -12_345_678, 100, 0], Read<int[]>("[1.0E7,-1.2345678E7,1e+2,-0.0]"));
+
+    [Theory]
+    [InlineData("1.25E1")]
+    [InlineData("1E-40")]
+    [InlineData("1.0E10")]
+    [InlineData("1E999999999999")]
+    [InlineData("1.00000000000000000000000000000000000000000000000001")]
+    public void A_number_is_never_rounded_to_fit(string json) => Assert.Throws<JsonException>(() => Read<int[]>($"[{json}]"));
+
+    [Fact]
     public void A_byte_order_mark_is_passed_over() => Assert.Equal(new Staged(1, Stage.New), Read<Staged>("\uFEFF{\"id\":1}"));
 
     [Fact]
@@ -137,7 +156,7 @@ public sealed partial class ForeignJsonTests
 
     internal sealed class Closed
     {
-        public int Id { get; private set; }
+        public int Id { get; }
     }
 
     [JsonSerializable(typeof(Staged))]
