@@ -13,6 +13,7 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
 {
     private readonly long _started = Stopwatch.GetTimestamp();
     private QuorumEntry? _quorumEntry;
+    private NodeFolder? _unusedFounder;
 
     /// <summary>Lines to print below the first one.</summary>
     public IReadOnlyList<string> Hints { get; init; } = [];
@@ -48,6 +49,12 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
         if (NodeFolder.Around(file) is { } folder)
         {
             FolderStorage.Prepare(folder, settings, start);
+            if (folder.MayFound)
+            {
+                _unusedFounder = folder;
+                output.Warn("This node waits for a running cluster. If the cluster has never run, stop the node, "
+                    + $"empty {string.Join(", ", settings.Disk.AllDirs)}, and start it with --new-cluster.");
+            }
             if (settings.IsController) _quorumEntry = new QuorumEntry(settings);
         }
         else if (start != FirstStart.Refuse)
@@ -74,6 +81,7 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
         string data = string.Join(", ", settings.Disk.AllDirs);
         string role = isBroker ? "broker" : "controller";
         lines.Print($"✔ {role} {broker.NodeId} ready in {seconds} s          {where}   (data: {data}{DataRemark})");
+        if (_unusedFounder is { } folder) _ = Task.Run(() => FolderStorage.EndFounding(folder, settings));
         if (_quorumEntry is { } entry) _ = Task.Run(() => entry.JoinAsync(lines));
         if (Prepare is null) PrintHints();
         else _ = Task.Run(() => Prepare(broker, lines)).ContinueWith(_ => PrintHints(), TaskScheduler.Default);

@@ -9,7 +9,7 @@ namespace Sluice.Cli.Hosting;
 /// <summary>Formats the directories of a node that has a <see cref="NodeFolder"/>.</summary>
 internal static class FolderStorage
 {
-    /// <summary>Afterwards the folder can't found a cluster any more, even if the flag for that stays in a script.</summary>
+    /// <summary>A folder founds a cluster only once, even if the flag for that stays in a script.</summary>
     public static void Prepare(NodeFolder folder, BrokerSettings settings, FirstStart start)
     {
         IDisk disk = Machine.Disk(settings);
@@ -23,10 +23,15 @@ internal static class FolderStorage
                 _ => throw new CommandFailedException(Advise(folder, metadata)),
             };
             DevelopmentStorage.CreateFormatter(settings).Format(request, TextWriter.Null);
+            if (start == FirstStart.NewCluster) EndFounding(folder, settings);
         }
-        if (!folder.MayFound) return;
+    }
+
+    /// <summary>A node that joins calls this only when it has found its cluster, because <c>--join</c> may have been a mistake.</summary>
+    public static void EndFounding(NodeFolder folder, BrokerSettings settings)
+    {
         folder.ForbidFounding();
-        disk.SyncDirectory(Path.GetFullPath(folder.Location));
+        Machine.Disk(settings).SyncDirectory(Path.GetFullPath(folder.Location));
     }
 
     private static string Advise(NodeFolder folder, string directory) => folder.MayFound

@@ -94,6 +94,23 @@ public sealed class InitTests : IDisposable
         [(8, true), (9, false)],
         NewNode.Plan(NodePlace.ParseAll(["a", "b"], []), lastId: 7, controllers: 4).Select(static node => (node.Id, node.IsController)));
 
+    [Fact]
+    public void A_machine_that_is_added_twice_keeps_its_id() => Assert.Equal(
+        [5, 4],
+        from node in NewNode.Plan(NodePlace.ParseAll(["a", "b"], []), lastId: 4, controllers: 3)
+        select node.KeepEarlierId([new(4, NodePlace.Parse("b"))]).Id);
+
+    [Fact]
+    public void A_node_that_was_told_to_join_by_mistake_can_still_found_its_cluster()
+    {
+        Run("init a.test");
+        Assert.False(Start(FirstStart.Join));
+
+        Directory.Delete(_folder["c/node-1/data"], recursive: true);
+
+        Assert.True(Start(FirstStart.NewCluster));
+    }
+
     /// <returns>True if the node knows voters, with which it could found a cluster.</returns>
     private bool Start(FirstStart start)
     {

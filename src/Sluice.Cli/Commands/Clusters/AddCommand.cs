@@ -30,13 +30,15 @@ internal sealed class AddCommand : FriendlyCommand
         (ClusterDescription cluster, MetadataQuorum quorum) = await DescribeAsync(run, folder);
         NodePlace[] existing = [.. cluster.Brokers.Select(static broker => new NodePlace(broker.Host, broker.Port, broker.Rack))];
         NodePlace[] places = NodePlace.ParseAll(run.Get(_options.Hosts), existing);
-        int[] written = [.. folder.ReadNodes().Keys];
-        int[] used = [.. written, .. cluster.Brokers.Select(static broker => broker.Id), .. quorum.Voters.Select(static voter => voter.Id)];
-        NewNode[] nodes = NewNode.Plan(places, used.Max(), quorum.Voters.Count);
+        SortedDictionary<int, NodePlace> written = folder.ReadNodes();
+        int[] members = [.. cluster.Brokers.Select(static broker => broker.Id), .. quorum.Voters.Select(static voter => voter.Id)];
+        var absent = written.ExceptBy(members, static node => node.Key);
+        int lastId = members.Concat(written.Keys).Max();
+        NewNode[] nodes = [.. NewNode.Plan(places, lastId, quorum.Voters.Count).Select(node => node.KeepEarlierId(absent))];
         if (!run.IsDryRun)
         {
             // The cluster runs, so a folder that is copied again from here must not found it again.
-            foreach (int id in written) folder.FolderOf(id).ForbidFounding();
+            foreach (int id in written.Keys) folder.FolderOf(id).ForbidFounding();
             IEnumerable<NodeEndpoint> controllers = quorum.Voters.SelectMany(static voter => voter.Endpoints.Take(1));
             folder.Add(nodes, controllers.Select(static endpoint => HumanText.FormatAddress(endpoint.Host, endpoint.Port)));
             UpdateLogins(run, folder, string.Join(',', existing.Concat(places).Select(static place => place.ClientAddress)));

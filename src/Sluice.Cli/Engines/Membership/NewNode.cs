@@ -13,10 +13,17 @@ internal sealed record NewNode(int Id, NodePlace Place, bool IsController)
 
     /// <summary>Gives the places their ids and roles.</summary>
     /// <param name="places">Where the new nodes run.</param>
-    /// <param name="lastId">The highest id that was ever used. Ids are not used again, because a removed node may still run.</param>
+    /// <param name="lastId">The highest id that was ever used. No other place gets an old one, whose node may still run.</param>
     /// <param name="controllers">How many controllers the cluster has.</param>
     public static NewNode[] Plan(IEnumerable<NodePlace> places, int lastId, int controllers) =>
         [.. places.Select((place, index) => new NewNode(lastId + 1 + index, place, controllers + index < MaxControllers))];
+
+    /// <summary>Takes the id that its address has got before, if any, so that adding a machine twice makes one node.</summary>
+    /// <param name="absent">The nodes that have got folders, but are not in the cluster.</param>
+    public NewNode KeepEarlierId(IEnumerable<KeyValuePair<int, NodePlace>> absent) => this with
+    {
+        Id = (from node in absent where node.Value.ClientAddress == Place.ClientAddress select node.Key).LastOrDefault(Id),
+    };
 
     /// <summary>Returns the settings that all nodes of a new cluster share, and so do those that are added later.</summary>
     public static Dictionary<string, string> ChooseSharedSettings(int nodes)

@@ -31,6 +31,8 @@ internal sealed partial record NodePlace(string Host, int Port, string? Rack)
         List<NodePlace> all = [.. existing];
         foreach (NodePlace place in texts.Select(Parse))
         {
+            if (existing.Contains(place))
+                throw CommandFailedException.Usage($"{place} is a node already. If it was rebuilt, copy its folder again, and use --join.");
             if (all.Select(place.FindConflict).OfType<string>().FirstOrDefault() is { } conflict)
                 throw CommandFailedException.Usage($"{place}: {conflict}");
             all.Add(place);
