@@ -77,11 +77,20 @@ public sealed class PodTests
     [Fact]
     public void An_upgrade_removes_only_the_brokers_beyond_the_new_count()
     {
-        ChartRelease separate = Four with { SeparateControllers = true };
+        var inPods = Enumerable.Range(0, 6).Select(static id => new BrokerDescription(id, $"kafka-broker-{id}.nodes", 1, null, id == 4));
+        var cluster = new ClusterDescription("id", 0, [.. inPods, new(7, "elsewhere", 1, null, false)]);
 
-        Assert.Equal([3, 2], separate.FindLeaving(separate with { Brokers = 2 }).Select(static pod => pod.NodeId));
-        Assert.Empty(Four.FindLeaving(Four with { Brokers = 5, Controllers = 5 }));
+        Assert.Equal([5, 4], Four.FindSurplus(cluster).Select(static broker => broker.Id));
     }
+
+    [Theory]
+    [InlineData("log.retention.hours", "72", false)]
+    [InlineData("log.retention.hours", "${env:HOURS}", false)]
+    [InlineData("log.retention.hours", "3d", true)]
+    [InlineData("listeners", "PLAINTEXT://:9092", true)]
+    public void A_setting_with_which_no_node_starts_is_refused_before_an_upgrade(string name, string value, bool isRefused) => Assert.Equal(
+        isRefused ? typeof(CommandFailedException) : null,
+        Xunit.Record.Exception(() => PodSettings.Check(Four with { Settings = new() { [name] = value } }))?.GetType());
 
     [Fact]
     public void An_upgrade_after_which_the_nodes_would_not_understand_one_another_is_refused()
@@ -92,7 +101,7 @@ public sealed class PodTests
             Four with { Tls = true }, Four with { Logins = new("node", []) },
         ];
 
-        Assert.All(upgrades, static next => Assert.Throws<CommandFailedException>(() => Four.FindLeaving(next)));
+        Assert.All(upgrades, static next => Assert.Throws<CommandFailedException>(() => Four.CheckUpgrade(next)));
     }
 
     [Theory]

@@ -28,9 +28,8 @@ internal static class ChartHooks
     /// </summary>
     public static int BeforeStop(string podName, string limit, Terminal terminal)
     {
-        ChartRelease release = PodFiles.ReadRelease();
-        Pod pod = release.FindPod(podName);
-        if (!release.ListPods().Contains(pod) || !File.Exists($"{PodFiles.Data}/meta.properties")) return ExitCode.Ok;
+        Pod pod = PodFiles.ReadRelease().FindPod(podName);
+        if (!File.Exists($"{PodFiles.Data}/meta.properties")) return ExitCode.Ok;
         return Run(terminal, "cluster", "may-stop", $"{pod.NodeId}", "--wait", "--timeout", limit);
     }
 
@@ -40,19 +39,20 @@ internal static class ChartHooks
     /// </summary>
     public static async Task<int> BeforeUpgradeAsync(ChartRelease next, Terminal terminal)
     {
+        PodSettings.Check(next);
         if (!File.Exists(PodFiles.Release)) return ExitCode.Ok;
         ChartRelease current = PodFiles.ReadRelease();
-        int[] leaving = [.. current.FindLeaving(next).Select(static pod => pod.NodeId)];
-        if (leaving.Length == 0) return ExitCode.Ok;
+        current.CheckUpgrade(next);
+        if (next.Brokers >= current.Brokers && !await HasSurplusAsync(current, next, terminal)) return ExitCode.Ok;
         await using KafkaClient client = Connect(SaveContext(current with { Brokers = next.Brokers }, terminal), terminal);
-        ClusterDescription cluster = await client.Admin.DescribeClusterAsync();
 
-        // Otherwise replicas would move to a broker that leaves next.
-        foreach (int broker in leaving[1..].Intersect(from known in cluster.Brokers where !known.IsFenced select known.Id))
-            await BrokerCordon.SetAsync(client.Admin, broker, CancellationToken.None);
-        foreach (int broker in leaving)
+        // A removed broker registers again if its pod restarts while the next one is emptied.
+        while (next.FindSurplus(await client.Admin.DescribeClusterAsync()) is [var first, .. var later])
         {
-            int code = await Task.Run(() => Run(terminal, "cluster", "remove", $"{broker}", "--yes"));
+            // Otherwise replicas would move to a broker that leaves next.
+            foreach (BrokerDescription broker in later.Where(static broker => !broker.IsFenced))
+                await BrokerCordon.SetAsync(client.Admin, broker.Id, CancellationToken.None);
+            int code = await Task.Run(() => Run(terminal, "cluster", "remove", $"{first.Id}", "--yes"));
             if (code != ExitCode.Ok) return code;
         }
         return ExitCode.Ok;
@@ -102,6 +102,22 @@ internal static class ChartHooks
     {
         SaveContext(PodFiles.ReadRelease(), terminal);
         return Run(terminal, "cluster", "health", "--exit-when-healthy", "--timeout", "4m");
+    }
+
+    /// <summary>After <c>kubectl scale</c>, a cluster has more brokers than its ConfigMap says.</summary>
+    private static async Task<bool> HasSurplusAsync(ChartRelease current, ChartRelease next, Terminal terminal)
+    {
+        try
+        {
+            await using KafkaClient client = Connect(SaveContext(current, terminal), terminal);
+            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+            return next.FindSurplus(await client.Admin.DescribeClusterAsync(patience.Token)).Length > 0;
+        }
+        catch (Exception e) when (e is KafkaException or ConfigException or CommandFailedException or OperationCanceledException)
+        {
+            terminal.Warn($"The cluster has not named its brokers. The upgrade goes on, because it may be the repair. {e.Message}");
+            return false;
+        }
     }
 
     private static KafkaClient Connect(PodSettings settings, Output output)

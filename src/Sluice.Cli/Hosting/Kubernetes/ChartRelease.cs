@@ -60,15 +60,23 @@ internal sealed record ChartRelease
         _ => throw new CommandFailedException($"\"{name}\" is not a pod of the chart, such as {Name}-broker-0."),
     };
 
-    /// <summary>Returns the brokers that an upgrade drops, the last one first. Throws if it would harm the quorum.</summary>
-    public Pod[] FindLeaving(ChartRelease next)
+    /// <summary>Returns the brokers in pods beyond the count, the last one first.</summary>
+    public BrokerDescription[] FindSurplus(ClusterDescription cluster) =>
+    [
+        .. from broker in cluster.Brokers
+           where broker.Id >= Brokers && broker.Host == Broker(broker.Id).Host
+           orderby broker.Id descending
+           select broker,
+    ];
+
+    /// <summary>Throws if a roll can't lead to the next release.</summary>
+    public void CheckUpgrade(ChartRelease next)
     {
         if (next.ClusterId != ClusterId) throw Refuse($"clusterId must stay {ClusterId}, because the volumes belong to that cluster");
         if (next.SeparateControllers != SeparateControllers) throw Refuse("controllers.separate can't change: no voter would be left");
         if (next.Controllers < Controllers) throw Refuse($"controllers.replicas can't fall below {Controllers}: voters would be missing");
         if (next.Tls != Tls || (next.Logins is null) != (Logins is null))
             throw Refuse("A roll can't turn TLS or logins on or off. For that, uninstall and install again, which keeps the volumes");
-        return [.. ListPods().Where(pod => pod.IsBroker && pod.NodeId >= next.Brokers).Reverse()];
 
         static CommandFailedException Refuse(string why) => new($"{why}. Nothing was changed.");
     }

@@ -1,3 +1,4 @@
+using Sluice.Metadata.Configs;
 using Sluice.Security.Sasl;
 using Sluice.Server.Settings;
 
@@ -16,6 +17,18 @@ internal sealed class PodSettings(ChartRelease release, IReadOnlyDictionary<stri
     public IEnumerable<KeyValuePair<string, string>> ClientUsers => passwords.Where(static user => !IsNodeUser(user.Key));
 
     private string Protocol => (release.Logins is null ? "" : "SASL_") + (release.Tls ? "SSL" : "PLAINTEXT");
+
+    /// <summary>Throws for a setting with which no node starts. Each is judged alone, because pods may get more from variables.</summary>
+    public static void Check(ChartRelease release)
+    {
+        foreach ((string name, string value) in release.Settings)
+        {
+            if (value.Contains("${", StringComparison.Ordinal)) continue;
+            if (SettingCatalog.Instance.FindBroker(name)?.Check(value) is { } refusal)
+                throw new CommandFailedException($"{refusal}\nCorrect {name} in the value \"settings\". Nothing was changed.");
+        }
+        _ = new PodSettings(release with { Logins = null }, new Dictionary<string, string>()).ForNode(release.ListPods().Last(), "", null);
+    }
 
     /// <param name="pod">The pod of the node.</param>
     /// <param name="machineAddress">The IP address of its machine.</param>
