@@ -20,9 +20,11 @@ internal static class Meter
         double exact = ExactSeconds(nodes);
         ProcessReading self = ProcessReading.Of(Environment.ProcessId);
         double busy = Machine.BusySeconds();
+        double stolen = Machine.StolenSeconds();
         long start = System.Diagnostics.Stopwatch.GetTimestamp();
         Sample sample = workload.Run();
         double seconds = System.Diagnostics.Stopwatch.GetElapsedTime(start).TotalSeconds;
+        bool wasPaused = cell is ClosedLoopCell { Rate: > 0 } && Machine.StolenSeconds() - stolen > Machine.MostStolenShare * seconds;
         exact = sample.Server?.Cpu.Seconds ?? ExactSeconds(nodes) - exact;
         double load = (ProcessReading.Of(Environment.ProcessId) - self).Seconds + sample.LoadSeconds;
         ServerReading reading = sample.Server ?? ServerReading.Since(cpu, nodes) with { AllocatedBytes = Allocated(server) - allocated };
@@ -46,7 +48,7 @@ internal static class Meter
             WritebackMiB = MemoryReading.WritebackMiB(),
             LoadCores = load / seconds,
             ForeignCores = foreign,
-            IsDisturbed = foreign > Machine.MostForeignCores && !cell.KeepsDiskBusy,
+            IsDisturbed = wasPaused || (foreign > Machine.MostForeignCores && !cell.KeepsDiskBusy),
         };
         workload.Clean();
         return result;

@@ -38,6 +38,6 @@ internal sealed record RunResult
     /// <summary>The cores that other programs used.</summary>
     public required double ForeignCores { get; init; }
 
-    /// <summary>True if other programs used too much CPU time for this run to count.</summary>
+    /// <summary>True if this run does not count, because other programs were too busy or the machine stood still.</summary>
     public required bool IsDisturbed { get; init; }
 }
