@@ -152,13 +152,27 @@ public readonly struct LogRepair
             disk.CreateDirectory(state.Path);
             new PartitionMetadataFile(disk, state.TopicIdPath).WriteUnsynced(state.TopicId);
             state.SaveEpochs(state.EpochFile);
+            for (int i = 0; i < state.Segments.Count; i++) DoubtIfUnlisted(state, i);
             state.Inventory.Rewrite();
             using var held = state.Lock.EnterScope();
             (state.TopicIdIsUnsynced, state.DirectoryIsDirty) = (true, true);
             for (int i = 0; i < state.Segments.Count; i++) state.Damage.Suspect(state.Segments[i]);
         }
 
-        disk.Open(SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.Log), DiskOpenMode.OpenOrCreate).Dispose();
+        string path = SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.Log);
+        if (disk.FileExists(path)) return;
+        DoubtIfUnlisted(state, state.Segments.FloorIndex(segment.BaseOffset));
+        state.Inventory.SaveDamage();
+        disk.Open(path, DiskOpenMode.OpenOrCreate).Dispose();
+    }
+
+    /// <summary>A deleted file can be read only until the node stops. The next start must not take its gap for compaction.</summary>
+    private static void DoubtIfUnlisted(LogState state, int index)
+    {
+        using var held = state.Lock.EnterScope();
+        LogSegment segment = state.Segments[index];
+        if (segment.Listed is null && (state.Settings.IsCompact || state.CleanerOffset > 0))
+            state.Damage.Add(new DamagedRange(segment.BaseOffset, state.Segments.EndOffset(index, state.LogEndOffset), IsCertain: false));
     }
 
     /// <summary>Returns true if the segment was the active one. Only a sealed segment can be replaced.</summary>

@@ -41,7 +41,13 @@ internal sealed class SegmentInventory(LogState state)
         bool hasAllEpochs = file.Epochs.Entries is [var first, ..] && file.Epochs.EndOffset <= state.RecoveryPoint
             && state.Epochs.EpochAt(first.StartOffset - 1) < 0;
         _epochsEnd = hasAllEpochs ? file.Epochs.EndOffset : 0;
-        if (!fits || (!hasAllEpochs && file.Epochs.EndOffset > 0) || file.IsTorn || file.NeedlessLines > MaxNeedlessLines) Rewrite();
+        if (!fits || (!hasAllEpochs && file.Epochs.EndOffset > 0) || file.IsTorn || file.NeedlessLines > MaxNeedlessLines)
+        {
+            // Lines that are only appended are not flushed, so a power cut would leave the new file with less than the old one had.
+            if (IsKept) ListFlushed();
+            Rewrite();
+        }
+
         SaveDamage();
         List();
     }

@@ -10,7 +10,7 @@ namespace Sluice.Storage.Damage;
 /// Compares a log that is being opened with its inventory. A segment that is missing comes back as an empty file, so that neither the
 /// start of the log moves nor a gap looks like compaction. Only suspect segments are read.
 /// </summary>
-internal sealed class StartCheck(LogState state, LogOpenState opening, long nowMs)
+internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnlyList<DiskEntry> asLeft, long nowMs)
 {
     private readonly InventoryFile _file =
         state.Damage.IsTracked && state.Directory.InventoryId is not null ? InventoryFile.Read(state) : new();
@@ -58,9 +58,8 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, long nowM
             state.Segments.Active.HasWrongAborted = HasOtherAborted(state.Segments.Active, active);
         foreach (long baseOffset in orphans.Keys.Where(baseOffset => !state.Segments.HasBase(baseOffset)))
         {
-            // After a crash, retention may have removed only the log file of the first segment.
             int next = state.Segments.FloorIndex(baseOffset) + 1;
-            long end = next < state.Segments.Count && (next > 0 || opening.CleanShutdown) ? state.Segments[next].BaseOffset : 0;
+            long end = next < state.Segments.Count && (next > 0 || !MayBeHalfDeleted(baseOffset)) ? state.Segments[next].BaseOffset : 0;
             bool isLost = end > opening.LogStartOffset && end <= RecoveryPoint && !opening.IsRestored && !IsCovered(baseOffset);
             if (isLost) state.Damage.Suspect(AddEmpty(baseOffset, orphans));
         }
@@ -159,6 +158,16 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, long nowM
         segment.MustReachEnd |= segment.Health != SegmentHealth.Sound || (segment.SizeBytes == 0 && segment != state.Segments[0]);
         if (segment.MustReachEnd || !segment.TryReadNextOffset(out long next)) state.Damage.Suspect(segment);
         else if (next < endOffset) _doubts.Add(new DamagedRange(next, endOffset, IsCertain: false));
+    }
+
+    /// <summary>
+    /// A crash may have interrupted retention, which first renames the log file. A second crash can take that trace away, and then only
+    /// other replicas can tell.
+    /// </summary>
+    private bool MayBeHalfDeleted(long baseOffset)
+    {
+        string renamed = SegmentFiles.Name(baseOffset, SegmentFiles.Log + SegmentFiles.Deleted);
+        return !opening.CleanShutdown && (!opening.HasOtherReplicas || asLeft.Any(entry => entry.Name == renamed));
     }
 
     /// <summary>True if compaction has merged the segment of an offset into the one before it.</summary>

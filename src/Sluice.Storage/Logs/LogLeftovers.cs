@@ -12,9 +12,8 @@ namespace Sluice.Storage.Logs;
 /// </summary>
 internal static class LogLeftovers
 {
-    public static IReadOnlyList<DiskEntry> Tidy(LogState state)
+    public static IReadOnlyList<DiskEntry> Tidy(LogState state, IReadOnlyList<DiskEntry> listing)
     {
-        IReadOnlyList<DiskEntry> listing = state.Directory.Disk.List(state.Path);
         List<string> cleaned = WithSuffix(listing, SegmentFiles.Cleaned);
         List<string> swaps = WithSuffix(listing, SegmentFiles.Swap);
         List<string> deleted = WithSuffix(listing, SegmentFiles.Deleted);

@@ -48,10 +48,11 @@ internal sealed class LogLoader
         _state.Damage.IsTracked = _state.TopicId != Uuid.MetadataTopic;
         if (!isNew)
         {
-            IReadOnlyList<DiskEntry> listing = LogLeftovers.Tidy(_state);
+            IReadOnlyList<DiskEntry> asLeft = disk.List(_state.Path);
+            IReadOnlyList<DiskEntry> listing = LogLeftovers.Tidy(_state, asLeft);
             _state.MayBeOnOtherVolume = !_state.Directory.Holds(listing);
             if (LocalStartFile.BelongsTo(listing)) tiered = BeginAtLocalStart(ref listing);
-            _check = new StartCheck(_state, _opening, _nowMs);
+            _check = new StartCheck(_state, _opening, asLeft, _nowMs);
             _opening = _opening with { RecoveryPoint = _check.RecoveryPoint, ListedEnd = _check.FlushedEnd };
             FindSegments(listing);
             LoadEpochs();
