@@ -21,11 +21,13 @@ public static class BalancePlanner
     /// <param name="brokers">All brokers. Replicas on others count as fenced.</param>
     /// <param name="partitions">All partitions.</param>
     /// <param name="goal">How much the plan does.</param>
+    /// <param name="maxDiskShare">The replicas of leaving brokers fill no disk further.</param>
     public static BalancePlan Plan(
-        IEnumerable<PlannedBroker> brokers, IEnumerable<PlannedPartition> partitions, BalanceGoal goal = BalanceGoal.EvenLoad)
+        IEnumerable<PlannedBroker> brokers, IEnumerable<PlannedPartition> partitions, BalanceGoal goal = BalanceGoal.EvenLoad,
+        double maxDiskShare = 1)
     {
         var layout = new Layout(brokers, partitions);
-        var urgent = new UrgentMoves(layout);
+        var urgent = new UrgentMoves(layout, maxDiskShare);
         string? obstacle = null;
         long steps = -1;
         for (int round = 0; round < MaxRounds && steps != layout.Steps; round++)

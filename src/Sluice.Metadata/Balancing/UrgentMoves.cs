@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Sluice.Metadata.Balancing;
 
 /// <summary>Moves the replicas that can't stay where they are, each to the broker that lacks its topic most.</summary>
-internal sealed class UrgentMoves(Layout layout)
+internal sealed class UrgentMoves(Layout layout, double maxDiskShare)
 {
     /// <summary>The share of a disk that stays free even if a leaving broker can't be emptied then.</summary>
     private const double Reserve = 0.05;
@@ -54,8 +54,8 @@ internal sealed class UrgentMoves(Layout layout)
     }
 
     /// <summary>A disk that other files have nearly filled still gives half of what it has left.</summary>
-    private static bool Fits(long bytes, LayoutBroker to) =>
-        to.DiskShareWith(bytes) <= Math.Max(1 - Reserve, (1 + to.Planned.Disk.ShareWith(0)) / 2);
+    private bool Fits(long bytes, LayoutBroker to) =>
+        to.DiskShareWith(bytes) <= Math.Min(maxDiskShare, Math.Max(1 - Reserve, (1 + to.Planned.Disk.ShareWith(0)) / 2));
 
     private void MoveToUnusedRack(int replica, LayoutBroker from, int[] racks)
     {

@@ -10,6 +10,9 @@ public sealed class BalanceSurvey
 {
     private const long MaxReplicaBytes = 1L << 46;
 
+    /// <summary>A partition that lacks a replica still takes records, but one on a full disk does not.</summary>
+    private const double MaxDiskShare = 0.85;
+
     private readonly MetadataImage _image;
     private readonly Dictionary<int, LoadReport> _loads;
     private readonly int[] _dead;
@@ -43,13 +46,15 @@ public sealed class BalanceSurvey
         if (WaitsForFollowers && Led.Any(IsCatchingUp)) return Wait("replicas are still catching up");
 
         PlannedPartition[] partitions = ListPartitions();
-        BalancePlan plan = BalancePlanner.Plan(ListBrokers(PlannedBrokerRole.Leaving), partitions, BalanceGoal.EmptyLeavingBrokers);
+        BalancePlan plan = BalancePlanner.Plan(
+            ListBrokers(PlannedBrokerRole.Leaving), partitions, BalanceGoal.EmptyLeavingBrokers, MaxDiskShare);
         if (plan.Moves.Length > 0)
         {
             string reason = $"Broker {Join(missed)} has been away for longer than {BalanceDecisions.DeadSetting}, so others replace it.";
             return new(reason, BalanceGoal.EmptyLeavingBrokers, plan.Moves);
         }
-        return Members is null && Full.Length == 0 ? new(plan.Obstacle, null, []) : DecideOnLoad(partitions);
+        BalanceVerdict verdict = Members is null && Full.Length == 0 ? new(null, null, []) : DecideOnLoad(partitions);
+        return plan.Obstacle is null ? verdict : verdict with { Reason = $"{plan.Obstacle} {verdict.Reason}".TrimEnd() };
     }
 
     internal static string Join(IEnumerable<int> ids) => string.Join(',', ids);

@@ -157,6 +157,16 @@ public sealed class BalanceDecisionsTests
     }
 
     [Fact]
+    public void The_replicas_of_a_dead_broker_do_not_fill_the_other_disks()
+    {
+        _running.Remove(5);
+        foreach (int broker in _running) _otherFiles[broker] = 72 * GiB;
+        Pass(minutes: 60);
+        Assert.All(_running, broker => Assert.InRange(72 + Replicas(broker), 84, 85));
+        AssertSaid("Broker 5 cannot be emptied");
+    }
+
+    [Fact]
     public void A_full_disk_is_relieved_and_gets_nothing_back_when_it_has_room_again()
     {
         _otherFiles[1] = 70 * GiB;
