@@ -47,6 +47,29 @@ public sealed class ClusterBalanceTests : IDisposable
     }
 
     [Fact]
+    public async Task Moves_to_a_stopped_broker_do_not_hold_up_its_removal_and_a_standing_throttle_stays()
+    {
+        const string Standing = "leader.replication.throttled.replicas=*";
+        string controller = $"127.0.0.1:{ServerProperties.FreePort()}";
+        string quorum = $"controller.quorum.bootstrap.servers={controller}";
+        using NodeProcess first = Start(_first, ["--standalone"], $"listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://{controller}", quorum);
+        Run("kafka-topics", "--create", "--topic", "t", "--partitions", "50", "--config", Standing);
+        using NodeProcess second = Start(_second, [], "process.roles=broker", "node.id=2", "listeners=PLAINTEXT://127.0.0.1:0", quorum);
+        second.Stop();
+        await using var client = new KafkaClient(first.Bootstrap);
+        var moves = Enumerable.Range(0, 50).ToDictionary(static i => new TopicPartition("t", i), static IReadOnlyList<int>? (_) => [2]);
+        Assert.All(await client.Admin.AlterPartitionReassignmentsAsync(moves), static result => Assert.Null(result.Error));
+
+        Run("cluster", "remove", "2", "--yes");
+
+        string described = Run("kafka-topics", "--describe");
+        Assert.Equal(50, described.Split("Replicas: 1\t").Length - 1);
+        Assert.Contains(Standing, described, StringComparison.Ordinal);
+
+        string Run(params string[] words) => SluiceProgram.Succeed(SluiceProgram.Path, [.. words, "--bootstrap-server", first.Bootstrap]);
+    }
+
+    [Fact]
     public void A_wrong_address_is_explained()
     {
         string nobody = $"127.0.0.1:{ServerProperties.FreePort()}";

@@ -13,6 +13,7 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar progr
     private const int PollMs = 250;
 
     private readonly Dictionary<TopicPartition, ReplicaMove> _started = [];
+    private readonly HashSet<int> _missedBrokers = [];
     private bool _wasRefused;
 
     /// <summary>Carries out the moves, and waits also for those that are under way already.</summary>
@@ -39,7 +40,7 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar progr
     private async Task CarryOutAsync(ReplicaMove[] underWay, ReplicaMove[] moves, bool isThrottled)
     {
         foreach (ReplicaMove move in underWay) _started[move.Partition] = move;
-        var waiting = new Queue<ReplicaMove>(moves);
+        var waiting = new Queue<ReplicaMove>(moves.OrderByDescending(move => _started.ContainsKey(move.Partition)));
         try
         {
             await WatchAsync(waiting);
@@ -70,9 +71,22 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar progr
             ReplicaMove[] all = [.. waiting.Concat(_started.Values).DistinctBy(static move => move.Partition)];
             string note = $"{_started.Count - running.Length} of {all.Length} partitions";
             progress.Show(await CountCopiedBytesAsync(running), all.Sum(static move => move.Bytes), note);
-            await StartAsync(waiting, MaxAtOnce - underWay.Count);
+            await NameMissedBrokersAsync(running.ExceptBy(waiting.Select(static move => move.Partition), static move => move.Partition));
+
+            // A move that only gets another target takes no further place. Its old target may be dead, and would never make room.
+            int redirected = waiting.Count(move => underWay.Contains(move.Partition));
+            await StartAsync(waiting, Math.Max(redirected, MaxAtOnce - underWay.Count));
             await Task.Delay(PollMs, stop);
         }
+    }
+
+    /// <summary>A broker that is down may only be restarting, so the wait goes on.</summary>
+    private async Task NameMissedBrokersAsync(IEnumerable<ReplicaMove> running)
+    {
+        ClusterDescription now = await cluster.Admin.DescribeClusterAsync(stop);
+        IEnumerable<int> live = now.Brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.Id);
+        foreach (int id in running.SelectMany(static move => move.Added).Except(live).Where(_missedBrokers.Add))
+            cluster.Warn($"Moves wait for broker {id}, which is down. Start it, or press Ctrl-C and run: sluice cluster remove {id}");
     }
 
     /// <summary>Ctrl-C does not end it, so that the advice can say how many moves have started.</summary>

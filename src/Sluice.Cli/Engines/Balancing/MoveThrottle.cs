@@ -5,10 +5,14 @@ namespace Sluice.Cli.Engines.Balancing;
 /// <summary>Limits how fast the moving replicas of a cluster are copied. All brokers get the same rates.</summary>
 internal sealed class MoveThrottle(BalancedCluster cluster)
 {
+    /// <summary>No command sets this list, so it is the operator's standing throttle, and stays.</summary>
+    private const string AllReplicas = "*";
+
     /// <summary>Sets the throttle for these moves.</summary>
     public async Task SetAsync(long bytesPerSecond, IEnumerable<ReplicaMove> moves)
     {
-        foreach (var failed in await ChangeAsync(ThrottleChanges.ListReplicas(moves))) failed.EnsureSuccess();
+        var lists = await SelectChangesAsync(ThrottleChanges.ListReplicas(moves), static old => old != AllReplicas);
+        foreach (var failed in await ChangeAsync(lists)) failed.EnsureSuccess();
         var rates = ThrottleChanges.SetRates(cluster.LiveBrokers, ThrottleChanges.NetworkRates, bytesPerSecond);
         foreach (var failed in await ChangeAsync(rates)) failed.EnsureSuccess();
     }
@@ -22,7 +26,8 @@ internal sealed class MoveThrottle(BalancedCluster cluster)
         try
         {
             await RemoveAsync(ThrottleChanges.RemoveRates(cluster.LiveBrokers, ThrottleChanges.NetworkRates), "brokers");
-            await RemoveAsync(ThrottleChanges.RemoveReplicas(await FindThrottledTopicsAsync()), "topics");
+            var lists = ThrottleChanges.RemoveReplicas(await cluster.Admin.ListTopicsAsync(includeInternal: true));
+            await RemoveAsync(await SelectChangesAsync(lists, static old => old is not (null or AllReplicas)), "topics");
         }
         catch (KafkaException e)
         {
@@ -41,12 +46,16 @@ internal sealed class MoveThrottle(BalancedCluster cluster)
         }
     }
 
-    private async Task<IEnumerable<string>> FindThrottledTopicsAsync()
+    /// <summary>Keeps those changes of topics whose settings have a suitable value now. That is null if the topic sets none.</summary>
+    private async Task<Dictionary<ConfigTarget, IReadOnlyList<ConfigChange>>> SelectChangesAsync(
+        Dictionary<ConfigTarget, IReadOnlyList<ConfigChange>> changes, Func<string?, bool> isSuitable)
     {
-        IReadOnlyList<string> topics = await cluster.Admin.ListTopicsAsync(includeInternal: true);
-        return from topic in await cluster.Admin.DescribeConfigsAsync(topics.Select(ConfigTarget.Topic))
-               where ThrottleChanges.ReplicaLists.Any(name => topic.Value?.GetValueOrDefault(name)?.Origin == ConfigOrigin.Topic)
-               select topic.Item.Name;
+        var selected = from topic in await cluster.Admin.DescribeConfigsAsync(changes.Keys)
+                       from change in changes[topic.Item]
+                       let old = topic.Value?.GetValueOrDefault(change.Name)
+                       where isSuitable(old?.Origin == ConfigOrigin.Topic ? old.Value : null)
+                       group change by topic.Item;
+        return selected.ToDictionary(static topic => topic.Key, static IReadOnlyList<ConfigChange> (topic) => [.. topic]);
     }
 
     /// <returns>What has failed. A topic that was deleted meanwhile needs no settings, so it is left out.</returns>
