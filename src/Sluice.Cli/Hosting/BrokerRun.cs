@@ -48,6 +48,7 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
         BrokerSettings settings = SettingsLoader.LoadFile(file, overrides, output);
         if (NodeFolder.Around(file) is { } folder)
         {
+            if (start == FirstStart.NewCluster && folder.MayFound && !MeetFounders(folder, settings)) return ExitCode.Ok;
             FolderStorage.Prepare(folder, settings, start);
             if (folder.MayFound)
             {
@@ -70,6 +71,14 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
         {
             throw new CommandFailedException(FormatAdvice.For(e.Directory, file, settings));
         }
+    }
+
+    private bool MeetFounders(NodeFolder folder, BrokerSettings settings)
+    {
+        var stop = new TaskCompletionSource();
+        signals.OnStop(() => stop.TrySetResult());
+        string founders = folder.ReadFounding().InitialControllers!;
+        return FoundersMeeting.WaitAsync(founders, settings, output.Error.WriteLine, stop.Task).GetAwaiter().GetResult();
     }
 
     private void Announce(ReadyBroker broker, BrokerSettings settings, NodeOutput lines)
