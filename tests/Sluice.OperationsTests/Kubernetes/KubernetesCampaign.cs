@@ -113,7 +113,7 @@ public sealed class KubernetesCampaign
         {
             byte[] value = RandomNumberGenerator.GetBytes(100_000);
             await Parallel.ForAsync(0, Megabytes * 10, new ParallelOptions { MaxDegreeOfParallelism = 100 },
-                async (i, _) => await producer.ProduceAsync("bulk", $"{i}", value));
+                async (i, stop) => await producer.ProduceAsync("bulk", $"{i}", value, cancellationToken: stop));
         }
         Assert.False(await site.MayEvictAsync("kafka-broker-0"));
         site.Kubelet.Log($"== {first.Name} has {Megabytes} MB to copy");
