@@ -47,6 +47,13 @@ public sealed partial class JsonMemberKindsTests
         Assert.Equal("""[{"count":2},{"item1":1,"item2":2}]""", Write<object[]>([new Counter(), (1, 2)]));
     }
 
+    [Fact]
+    public void A_field_with_the_name_of_its_property_does_not_hide_other_fields()
+    {
+        var refusal = Assert.Throws<InvalidOperationException>(static () => Write(new Labelled(1)));
+        Assert.Contains("SLU2040", refusal.Message, StringComparison.Ordinal);
+    }
+
     private static string Write<T>(T value, SerdeRegistry? serdes = null) =>
         Encoding.UTF8.GetString((serdes ?? new SerdeRegistry()).Get<T>().Serialize(value));
 
@@ -80,6 +87,11 @@ public sealed partial class JsonMemberKindsTests
         public List<ICounted>? Parts { get; private set; }
 
         public ReadOnlyCollection<int>? Numbers { get; private set; }
+    }
+
+    internal sealed record Labelled(int Id)
+    {
+        public Counter Counter = new();
     }
 
     internal sealed class Counter : ICounted

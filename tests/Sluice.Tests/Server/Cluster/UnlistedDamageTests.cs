@@ -54,6 +54,9 @@ public sealed class UnlistedDamageTests
         for (int i = 0; i < 4; i++) cluster.WriteWithKey();
         cluster.WaitUntilSound();
         SteppedMember harmed = cluster.Replicas[1];
+        cluster.Restart(harmed, static () => { });
+        cluster.WaitUntilSound();
+        cluster.AssertServesAll(harmed);
         var log = Replica(harmed).Log!;
         log.OnDamageFound(static () => { });
 
