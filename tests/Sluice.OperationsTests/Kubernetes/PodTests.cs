@@ -88,6 +88,9 @@ public sealed class PodTests
     [InlineData("log.retention.hours", "${env:HOURS}", false)]
     [InlineData("log.retention.hours", "3d", true)]
     [InlineData("listeners", "PLAINTEXT://:9092", true)]
+    [InlineData("sluice.balance.enabled", "true", true)]
+    [InlineData("authoriser.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer", true)]
+    [InlineData("confluent.license", "none", false)]
     public void A_setting_with_which_no_node_starts_is_refused_before_an_upgrade(string name, string value, bool isRefused) => Assert.Equal(
         isRefused ? typeof(CommandFailedException) : null,
         Xunit.Record.Exception(() => PodSettings.Check(Four with { Settings = new() { [name] = value } }))?.GetType());

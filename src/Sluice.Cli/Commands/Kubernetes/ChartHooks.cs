@@ -111,7 +111,9 @@ internal static class ChartHooks
         {
             await using KafkaClient client = Connect(SaveContext(current, terminal), terminal);
             using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-            return next.FindSurplus(await client.Admin.DescribeClusterAsync(patience.Token)).Length > 0;
+
+            // A broker that is down must not keep an upgrade from repairing the quorum.
+            return next.FindSurplus(await client.Admin.DescribeClusterAsync(patience.Token)).Any(static broker => !broker.IsFenced);
         }
         catch (Exception e) when (e is KafkaException or ConfigException or CommandFailedException or OperationCanceledException)
         {

@@ -75,7 +75,7 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar progr
 
             // A move that only gets another target takes no further place. Its old target may be dead, and would never make room.
             int redirected = waiting.Count(move => underWay.Contains(move.Partition));
-            await StartAsync(waiting, Math.Max(redirected, MaxAtOnce - underWay.Count));
+            await StartAsync(waiting, Math.Max(redirected, MaxAtOnce - running.Length));
             await Task.Delay(PollMs, stop);
         }
     }
@@ -86,7 +86,7 @@ internal sealed class ClusterBalancer(BalancedCluster cluster, ProgressBar progr
         ClusterDescription now = await cluster.Admin.DescribeClusterAsync(stop);
         IEnumerable<int> live = now.Brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.Id);
         foreach (int id in running.SelectMany(static move => move.Added).Except(live).Where(_missedBrokers.Add))
-            cluster.Warn($"Moves wait for broker {id}, which is down. Start it, or press Ctrl-C and run: sluice cluster remove {id}");
+            cluster.Warn($"Moves wait for broker {id}, which is down. Start it, or end this command and run: sluice cluster remove {id}");
     }
 
     /// <summary>Ctrl-C does not end it, so that the advice can say how many moves have started.</summary>

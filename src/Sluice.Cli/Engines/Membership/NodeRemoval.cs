@@ -99,7 +99,10 @@ internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId
         var moves = _lastRound is null ? state.PlanRemoval() : state.PlanRemovalSince(_lastRound);
         _lastRound = state;
         using IDisposable waiting = reporter.WaitFor("the replicas to be copied");
-        await new ClusterBalancer(cluster, progress, reporter, stop).RunAsync(state.UnderWay, moves, bytesPerSecond);
+
+        // Moves between other brokers may wait for one that is dead.
+        var underWay = Array.FindAll(state.UnderWay, move => move.From.Replicas.Contains(nodeId) || move.To.Contains(nodeId));
+        await new ClusterBalancer(cluster, progress, reporter, stop).RunAsync(underWay, moves, bytesPerSecond);
         progress.Clear();
     }
 

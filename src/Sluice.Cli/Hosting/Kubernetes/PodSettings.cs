@@ -27,7 +27,19 @@ internal sealed class PodSettings(ChartRelease release, IReadOnlyDictionary<stri
             if (SettingCatalog.Instance.FindBroker(name)?.Check(value) is { } refusal)
                 throw new CommandFailedException($"{refusal}\nCorrect {name} in the value \"settings\". Nothing was changed.");
         }
-        _ = new PodSettings(release with { Logins = null }, new Dictionary<string, string>()).ForNode(release.ListPods().Last(), "", null);
+        var withoutSecrets = new PodSettings(release with { Logins = null }, new Dictionary<string, string>());
+        try
+        {
+            _ = BrokerSettings.Read(withoutSecrets.ForNode(release.ListPods().Last(), "localhost", null), "localhost");
+        }
+        catch (SettingsException e)
+        {
+            // No variable makes an unknown name right.
+            if (e.Problems.FirstOrDefault(problem => IsUnknown(problem.Setting)) is { } unknown)
+                throw new CommandFailedException($"{unknown}\nNothing was changed.");
+        }
+
+        bool IsUnknown(string name) => release.Settings.ContainsKey(name) && SettingCatalog.Instance.FindBroker(name) is null;
     }
 
     /// <param name="pod">The pod of the node.</param>
