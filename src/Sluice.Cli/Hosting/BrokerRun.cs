@@ -48,7 +48,8 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
         BrokerSettings settings = SettingsLoader.LoadFile(file, overrides, output);
         if (NodeFolder.Around(file) is { } folder)
         {
-            if (start == FirstStart.NewCluster && folder.MayFound && !MeetFounders(folder, settings)) return ExitCode.Ok;
+            if (start == FirstStart.NewCluster && folder.MayFound && settings.Quorum.FoundingNeedsAll)
+                output.Error.WriteLine("The cluster begins when all its first controllers have started and reach one another.");
             FolderStorage.Prepare(folder, settings, start);
             if (folder.MayFound)
             {
@@ -71,14 +72,6 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
         {
             throw new CommandFailedException(FormatAdvice.For(e.Directory, file, settings));
         }
-    }
-
-    private bool MeetFounders(NodeFolder folder, BrokerSettings settings)
-    {
-        var stop = new TaskCompletionSource();
-        signals.OnStop(() => stop.TrySetResult());
-        string founders = folder.ReadFounding().InitialControllers!;
-        return FoundersMeeting.WaitAsync(founders, settings, output.Error.WriteLine, stop.Task).GetAwaiter().GetResult();
     }
 
     private void Announce(ReadyBroker broker, BrokerSettings settings, NodeOutput lines)

@@ -32,7 +32,7 @@ internal sealed class ProspectiveRole(RaftNode node) : ElectionRole(node, isPreV
     /// <summary>A node with an empty disk gives all voters the time to object, because one of them may have the metadata.</summary>
     protected override void OnWon(in RaftStep step)
     {
-        if (Node.Recovery.Memory == VoterMemory.Blank && !Votes.HaveAllVoted) return;
+        if (AwaitsObjections()) return;
         if (!_givesWay) Node.BecomeCandidate(Node.Epoch + 1, step);
     }
 
@@ -40,8 +40,11 @@ internal sealed class ProspectiveRole(RaftNode node) : ElectionRole(node, isPreV
 
     protected override void OnTimedOut(in RaftStep step)
     {
-        if (Votes.IsWon && !_givesWay) Node.BecomeCandidate(Node.Epoch + 1, step);
+        bool mustWait = Node.Settings.FoundingNeedsAll && AwaitsObjections();
+        if (Votes.IsWon && !_givesWay && !mustWait) Node.BecomeCandidate(Node.Epoch + 1, step);
         else if (Node.CanFollow(Node.LeaderId)) Node.BecomeFollower(Node.Epoch, Node.LeaderId, step);
         else Node.BecomeUnattached(Node.Epoch, Node.LeaderId, Node.State.VotedKey, step);
     }
+
+    private bool AwaitsObjections() => Node.Recovery.Memory == VoterMemory.Blank && !Votes.HaveAllVoted;
 }

@@ -22,6 +22,9 @@ public sealed record RaftSettings(ReplicaKey Local, ulong Seed)
     /// <summary><c>controller.quorum.auto.join.enable</c>: if this node is no voter, it asks the leader to make it one.</summary>
     public bool JoinsQuorum { get; init; }
 
+    /// <summary>True if a node with an empty disk waits for all voters without a limit, and not only for one election.</summary>
+    public bool FoundingNeedsAll { get; init; }
+
     /// <summary><c>controller.quorum.election.timeout.ms</c>. A random time of up to the same length is added.</summary>
     public int ElectionTimeoutMs { get; init; } = 1000;
 

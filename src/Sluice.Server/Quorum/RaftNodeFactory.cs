@@ -27,6 +27,7 @@ internal static class RaftNodeFactory
             ServerCount = quorum.BootstrapServers.Count,
             Endpoints = VoterRecords.EndpointsOf(services.Settings.Listeners),
             IsController = services.Settings.IsController,
+            FoundingNeedsAll = quorum.FoundingNeedsAll,
             JoinsQuorum = quorum.JoinsAutomatically,
         };
         var levels = new Dictionary<string, short>(StringComparer.Ordinal);

@@ -15,6 +15,9 @@ public static class OwnSettings
     /// </summary>
     public const string FlushBeforeAck = "sluice.log.flush.before.ack";
 
+    /// <summary>If true, a majority of voters with empty disks begins no cluster, because the missing voter may have one.</summary>
+    public const string FoundingNeedsAll = "sluice.quorum.founding.needs.all";
+
     /// <summary>Which decisions of the authorizer are logged: <c>all</c>, <c>denied</c> or <c>none</c>.</summary>
     public const string Audit = "sluice.authorizer.audit";
 

@@ -12,6 +12,9 @@ public sealed record QuorumSettings
     /// <summary><c>controller.quorum.auto.join.enable</c>: a controller that is no voter adds itself (KIP-853).</summary>
     public required bool JoinsAutomatically { get; init; }
 
+    /// <inheritdoc cref="OwnSettings.FoundingNeedsAll"/>
+    public bool FoundingNeedsAll { get; init; }
+
     /// <summary><c>controller.quorum.election.timeout.ms</c>.</summary>
     public required int ElectionTimeoutMs { get; init; }
 
@@ -55,6 +58,7 @@ public sealed record QuorumSettings
             Voters = Parse(settings, "controller.quorum.voters", "{id}@{host}:{port}", QuorumVoter.TryParse),
             BootstrapServers = Parse(settings, "controller.quorum.bootstrap.servers", "{host}:{port}", QuorumVoter.TryParseServer),
             JoinsAutomatically = settings.Boolean("controller.quorum.auto.join.enable"),
+            FoundingNeedsAll = settings.Boolean(OwnSettings.FoundingNeedsAll),
             ElectionTimeoutMs = settings.Int("controller.quorum.election.timeout.ms"),
             ElectionBackoffMaxMs = settings.Int("controller.quorum.election.backoff.max.ms"),
             FetchTimeoutMs = settings.Int("controller.quorum.fetch.timeout.ms"),

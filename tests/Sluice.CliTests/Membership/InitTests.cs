@@ -1,11 +1,8 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Sluice.Cli.Engines.Membership;
 using Sluice.Cli.Hosting;
 using Sluice.Cli.Support;
 using Sluice.CliTests.Replay;
-using Sluice.Server.Hosting.Formatting;
 using Sluice.Server.Settings;
 using Xunit;
 
@@ -112,31 +109,6 @@ public sealed class InitTests : IDisposable
         Directory.Delete(_folder["c/node-1/data"], recursive: true);
 
         Assert.True(Start(FirstStart.NewCluster));
-    }
-
-    [Fact]
-    public async Task A_majority_of_the_first_controllers_waits_for_the_last_one()
-    {
-        int[] ports = [.. Enumerable.Range(0, 3).Select(static _ => TestKit.ServerProperties.FreePort())];
-        Run($"init {string.Join(' ', ports.Select(static port => $"127.0.0.1:{port}"))}");
-        string founders = new NodeFolder(_folder["c/node-1"]).ReadFounding().InitialControllers!;
-        using TcpListener second = Listen(1);
-        var said = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        Task<bool> met = FoundersMeeting.WaitAsync(founders, Load("c/node-1"), line => said.TrySetResult(line), Task.Delay(-1));
-
-        Assert.Same(said.Task, await Task.WhenAny(said.Task, met));
-        Assert.Contains("node 3 (127.0.0.1", await said.Task, StringComparison.Ordinal);
-        Assert.False(met.IsCompleted);
-        using TcpListener third = Listen(2);
-        Assert.True(await met);
-
-        TcpListener Listen(int index)
-        {
-            var listener = new TcpListener(IPAddress.Loopback, InitialController.ParseAll(founders)[index].Port);
-            listener.Start();
-            return listener;
-        }
     }
 
     /// <returns>True if the node knows voters, with which it could found a cluster.</returns>

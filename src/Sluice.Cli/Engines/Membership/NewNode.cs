@@ -40,6 +40,7 @@ internal sealed record NewNode(int Id, NodePlace Place, bool IsController)
             ["share.coordinator.state.topic.replication.factor"] = replicas,
             ["share.coordinator.state.topic.min.isr"] = inSync,
             ["sluice.balance.enable"] = "true",
+            ["sluice.quorum.founding.needs.all"] = "true",
 
             // A person may need more than Kafka's minute to get to the next machine.
             ["initial.broker.registration.timeout.ms"] = "3600000",
