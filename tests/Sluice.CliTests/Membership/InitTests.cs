@@ -111,6 +111,17 @@ public sealed class InitTests : IDisposable
         Assert.True(Start(FirstStart.NewCluster));
     }
 
+    [Fact]
+    public void The_folders_of_earlier_nodes_learn_of_added_controllers()
+    {
+        Run("init a.test b.test");
+        Directory.Delete(_folder["c/node-2"], recursive: true);
+
+        new ClusterFolder(_folder["c"]).Add(NewNode.Plan([NodePlace.Parse("d.test")], lastId: 2, controllers: 1), ["a.test:9093"]);
+
+        Assert.Equal(["a.test", "d.test"], Load("c/node-1").Quorum.BootstrapServers.Select(static server => server.Host));
+    }
+
     /// <returns>True if the node knows voters, with which it could found a cluster.</returns>
     private bool Start(FirstStart start)
     {

@@ -45,7 +45,8 @@ internal sealed class Machines : IDisposable
         var refusal = Assert.Throws<InvalidOperationException>(_nodes[id].WaitUntilReady);
         Assert.Contains("founded already", refusal.Message, StringComparison.Ordinal);
         Run("renew", "--dir", ClusterFolder);
-        File.Copy($"{ClusterFolder}/node-{id}/node.pem", $"{FolderOf(id)}/node.pem", overwrite: true);
+        foreach (string file in (string[])["node.pem", "server.properties"])
+            File.Copy($"{ClusterFolder}/node-{id}/{file}", $"{FolderOf(id)}/{file}", overwrite: true);
         Start(id, "--join");
         Assert.True(_nodes[id].Says("has joined the quorum"), $"{_nodes[id]}");
     }

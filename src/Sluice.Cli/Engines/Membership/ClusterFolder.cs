@@ -93,6 +93,7 @@ internal sealed class ClusterFolder(string path)
     public void Add(NewNode[] nodes, IEnumerable<string> controllers)
     {
         string[] all = [.. controllers, .. from node in nodes where node.IsController select node.Place.ControllerAddress];
+        foreach (int id in ReadNodes().Keys) FolderOf(id).UpdateControllers(all);
         Dictionary<string, string> index = _files.ReadSettings(IndexName);
         foreach (NewNode node in nodes)
         {

@@ -35,6 +35,18 @@ internal sealed class NodeFolder(string path)
     public void WriteIdentity(string clusterId) =>
         Files.Write(IdentityName, PrivateFolder.Format([new(ClusterIdKey, clusterId)], "The cluster that this node belongs to."));
 
+    /// <summary>With a new disk, a node finds its cluster only through this line, and its first controllers may all be gone.</summary>
+    public void UpdateControllers(IEnumerable<string> addresses)
+    {
+        const string Start = "controller.quorum.bootstrap.servers=";
+        if (!File.Exists(Files[SettingsName])) return;
+        IEnumerable<string> lines =
+            from line in InputFile.ReadText(Files[SettingsName]).Split('\n')
+            let isWhole = line.StartsWith(Start, StringComparison.Ordinal) && !line.TrimEnd().EndsWith('\\')
+            select isWhole ? Start + string.Join(',', addresses) : line;
+        Files.Write(SettingsName, string.Join('\n', lines));
+    }
+
     public void AllowFounding(string controllers, string scramUser) => Files.Write(FoundingName, PrivateFolder.Format(
         [new(ControllersKey, controllers), new(UserKey, scramUser)], "The first start deletes this, so that a cluster is founded once."));
 
