@@ -100,8 +100,9 @@ internal sealed class QuorumWatch
     {
         VoterSet all = Node.Membership.Voters;
         int voters = all.Count;
+        int needed = _services.Settings.Quorum.FoundingNeedsAll && Node.Recovery.Memory == VoterMemory.Blank ? voters : all.Majority;
         string majority = voters > 1 && all.Find(_services.Settings.NodeId) is not null
-            ? $"{all.Majority} of the {voters} controllers must run, reach one another, and have the cluster id {_services.ClusterId}. "
+            ? $"{needed} of the {voters} controllers must run, reach one another, and have the cluster id {_services.ClusterId}. "
             : "";
         string setting = _services.Settings.Quorum.Voters.Count > 0 ? "controller.quorum.voters" : "controller.quorum.bootstrap.servers";
         string others = _raft.DescribePeers();

@@ -21,5 +21,6 @@ public sealed class FoundingTests
         }
 
         Assert.Equal(isFounded, cluster.RunUntil(() => cluster.Leader is not null, maxMs: 30_000));
+        Assert.Equal(!isFounded, cluster.Log.Lines.Any(static line => line.Contains("3 of the 3 controllers", StringComparison.Ordinal)));
     }
 }
