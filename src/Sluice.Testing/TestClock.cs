@@ -3,13 +3,14 @@ namespace Sluice.Testing;
 /// <summary>
 /// The clock of a cluster and its clients. It is as fast as the real one, but a test can skip time. Timers that are due then run at once.
 /// </summary>
-internal sealed class TestClock : TimeProvider
+internal sealed class TestClock : TimeProvider, ISkippingClock
 {
     /// <summary>The real clock has this limit too. It is about 49 days.</summary>
     public static readonly TimeSpan LongestTimer = TimeSpan.FromMilliseconds(uint.MaxValue - 1);
 
     private readonly Lock _gate = new();
     private readonly HashSet<Timer> _running = [];
+    private readonly List<WeakReference<ClientThread>> _clients = [];
     private readonly long _start = System.GetTimestamp();
     private long _skippedTicks;
     private int _firing; // timers whose callbacks run now
@@ -46,6 +47,25 @@ internal sealed class TestClock : TimeProvider
 
     /// <inheritdoc/>
     public override DateTimeOffset GetUtcNow() => System.GetUtcNow().AddTicks(Interlocked.Read(ref _skippedTicks));
+
+    /// <inheritdoc/>
+    public void AddClient(ClientThread thread)
+    {
+        lock (_gate)
+        {
+            _clients.RemoveAll(static client => !client.TryGetTarget(out _));
+            _clients.Add(new(thread));
+        }
+    }
+
+    /// <summary>Waits until the threads of the clients have done the work that waits for them now.</summary>
+    public Task WaitForClientsAsync()
+    {
+        WeakReference<ClientThread>[] clients;
+        lock (_gate) clients = [.. _clients];
+        return Task.WhenAll(clients.Select(static client =>
+            client.TryGetTarget(out ClientThread? thread) ? thread.Start(static async () => await Task.Yield()) : Task.CompletedTask));
+    }
 
     /// <summary>Lets some time be over at once.</summary>
     public void Skip(TimeSpan time)

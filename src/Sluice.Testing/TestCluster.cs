@@ -320,6 +320,7 @@ public sealed class TestCluster : IAsyncDisposable
         {
             long before = Interlocked.Read(ref _traffic);
             for (int i = 0; i < TurnsOfClients; i++) await WaitForPoolAsync().ConfigureAwait(false);
+            await _clock.WaitForClientsAsync().ConfigureAwait(false);
             await Thread.RestAsync().ConfigureAwait(false);
             long traffic = Interlocked.Read(ref _traffic);
             bool isQuiet = traffic == before && !_clock.IsAnyDue;

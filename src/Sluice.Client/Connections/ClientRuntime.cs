@@ -62,6 +62,7 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
     {
         var tcp = new TcpDialer();
         var thread = new ClientThread();
+        (options.TimeProvider as ISkippingClock)?.AddClient(thread);
         var runtime = new ClientRuntime(
             config.ToClientSettings(),
             options.TimeProvider == TimeProvider.System ? thread.Time : options.TimeProvider,
