@@ -1,0 +1,39 @@
+using System.Buffers;
+using System.Text.Json;
+
+namespace Sluice.Schemas;
+
+/// <summary>
+/// A schema with all that it refers to. Any thread may use it. Whatever the input, its members end quickly, and throw only
+/// <see cref="SchemaException"/>.
+/// </summary>
+public abstract class ParsedSchema
+{
+    public abstract SchemaLanguage Language { get; }
+
+    /// <summary>The schema printed again, as a registry stores it.</summary>
+    public abstract string Text { get; }
+
+    /// <summary>The print in which orders and spellings without a meaning make no difference.</summary>
+    public abstract string NormalizedText { get; }
+
+    /// <summary>What subjects are named after: the full name of the type, those of all messages in their order, or the title.</summary>
+    public abstract IReadOnlyList<string> RecordNames { get; }
+
+    /// <summary>The schema in a format that a client asks for, such as <c>serialized</c>, or null if the language lacks it.</summary>
+    public virtual string? TextIn(string format) => null;
+
+    /// <summary>Why this schema can't read all data of another one of its language. Empty if it can.</summary>
+    /// <param name="lenient">Optional properties of JSON objects may come and go.</param>
+    public abstract IReadOnlyList<Incompatibility> ReasonsNotToRead(ParsedSchema writer, bool lenient = false);
+
+    /// <summary>Writes a payload, which has neither an id nor a path in front, as one JSON value.</summary>
+    /// <param name="messagePath">For Protobuf, the indexes that lead to the message. Empty means the first one.</param>
+    public abstract void Decode(ReadOnlySpan<byte> payload, ReadOnlySpan<int> messagePath, Utf8JsonWriter json);
+
+    /// <summary>The reverse of <see cref="Decode"/>. A value that doesn't fit is refused with the name of the field.</summary>
+    public abstract void Encode(JsonElement value, ReadOnlySpan<int> messagePath, IBufferWriter<byte> payload);
+
+    /// <summary>The indexes that lead to the Protobuf message of this name.</summary>
+    public virtual int[] MessagePathOf(string recordName) => [];
+}

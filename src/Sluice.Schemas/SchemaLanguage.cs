@@ -1,0 +1,8 @@
+namespace Sluice.Schemas;
+
+public enum SchemaLanguage
+{
+    Avro,
+    Protobuf,
+    Json,
+}
