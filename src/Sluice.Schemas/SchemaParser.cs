@@ -1,0 +1,25 @@
+namespace Sluice.Schemas;
+
+public static class SchemaParser
+{
+    /// <param name="references">All that the schema refers to, directly or not, each after those that it needs.</param>
+    /// <param name="isNew">Names and defaults must be valid, which those of stored and imported schemas need not be.</param>
+    /// <exception cref="SchemaException">The schema is invalid, or beyond one of the <see cref="SchemaLimits"/>.</exception>
+    public static ParsedSchema Parse(SchemaLanguage language, string text, IReadOnlyList<NamedText> references, bool isNew = false)
+    {
+        if (references.Count > SchemaLimits.MaxReferences)
+        {
+            throw SchemaLimits.Exceeded("The schema refers to too many others", SchemaLimits.MaxReferences, "references");
+        }
+
+        if (text.Length + references.Sum(reference => (long)reference.Text.Length) > SchemaLimits.MaxTextLength)
+        {
+            throw SchemaLimits.Exceeded("The schema is too large with its references", SchemaLimits.MaxTextLength, "characters");
+        }
+
+        return language switch
+        {
+            _ => throw new SchemaException($"{language} is not a known language of schemas."),
+        };
+    }
+}
