@@ -4,7 +4,7 @@ using Sluice.Base;
 namespace Sluice.Metadata.Configs;
 
 /// <summary>
-/// Every setting of Kafka 4.3.1 and of Sluice itself. They stand in the table <c>settings.tsv</c>, whose columns are separated by tabs:
+/// Every setting of Kafka 4.4.0 and of Sluice itself. They stand in the table <c>settings.tsv</c>, whose columns are separated by tabs:
 /// scope, name, type, default, valid values (see <see cref="SettingRule"/>), importance, update mode and synonyms. The first line is a
 /// heading. In the default, <c>[a,b]</c> is a list and <c>""</c> the empty text. Immutable and read once.
 /// </summary>

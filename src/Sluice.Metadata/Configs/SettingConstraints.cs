@@ -27,6 +27,10 @@ public static class SettingConstraints
         new(SettingScope.Broker, "group.share.max.share.sessions", "group.share.max.size"),
         new(SettingScope.Broker, "group.streams.max.standby.replicas", "group.streams.num.standby.replicas"),
         new(SettingScope.Group, "group.streams.max.standby.replicas", "streams.num.standby.replicas"),
+        new(SettingScope.Broker, "group.streams.max.warmup.replicas", "group.streams.num.warmup.replicas"),
+        new(SettingScope.Group, "group.streams.max.warmup.replicas", "streams.num.warmup.replicas"),
+        new(SettingScope.Broker, "group.streams.task.offset.interval.ms", "group.streams.min.task.offset.interval.ms"),
+        new(SettingScope.Group, "streams.task.offset.interval.ms", "group.streams.min.task.offset.interval.ms"),
         .. GroupOrders(),
     ];
 

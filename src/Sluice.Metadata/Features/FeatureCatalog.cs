@@ -4,7 +4,7 @@ using Sluice.Metadata.Records;
 namespace Sluice.Metadata.Features;
 
 /// <summary>
-/// The features of 4.3.1, in the order its tools print them, with supported ranges, defaults of new clusters and dependencies.
+/// The features of 4.4.0, in the order its tools print them, with supported ranges, defaults of new clusters and dependencies.
 /// </summary>
 public static class FeatureCatalog
 {
@@ -21,7 +21,7 @@ public static class FeatureCatalog
         new(TransactionVersion, new VersionRange(0, 2)) { DefaultSince = [24, 24], Needs = [0, 0] },
         new(GroupVersion, new VersionRange(0, 1)) { DefaultSince = [22], Needs = [0] },
         new(FeaturesImage.EligibleLeaderReplicasName, new VersionRange(0, 1)) { DefaultSince = [26], Needs = [23] },
-        new(ShareVersion, new VersionRange(0, 1)) { DefaultSince = [28], Needs = [0] },
+        new(ShareVersion, new VersionRange(0, 2)) { DefaultSince = [28, 31], Needs = [0, 0] },
         new(StreamsVersion, new VersionRange(0, 1)) { DefaultSince = [29], Needs = [0] },
     ];
 

@@ -9,24 +9,25 @@ public static class MetadataVersions
     /// <summary>The oldest level a 4.x node runs with.</summary>
     public const short Minimum = 7;
 
-    /// <summary>The newest level that 4.3.1 has released for production.</summary>
-    public const short Latest = 30;
+    /// <summary>The newest level that 4.4.0 has released for production.</summary>
+    public const short Latest = 33;
 
     /// <summary>
-    /// The level that 4.3.1 has for tests and needs <c>unstable.feature.versions.enable</c>. Its records are those of
+    /// The level that 4.4.0 has for tests and needs <c>unstable.feature.versions.enable</c>. Its records are those of
     /// <see cref="Latest"/>.
     /// </summary>
-    public const short Unstable = 31;
+    public const short Unstable = 34;
 
     private static readonly string[] Names =
     [
         "3.0-IV1", "3.1-IV0", "3.2-IV0", "3.3-IV0", "3.3-IV1", "3.3-IV2", "3.3-IV3", "3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2",
         "3.6-IV0", "3.6-IV1", "3.6-IV2", "3.7-IV0", "3.7-IV1", "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0", "3.9-IV0", "4.0-IV0",
-        "4.0-IV1", "4.0-IV2", "4.0-IV3", "4.1-IV0", "4.1-IV1", "4.2-IV0", "4.2-IV1", "4.3-IV0", "4.4-IV0",
+        "4.0-IV1", "4.0-IV2", "4.0-IV3", "4.1-IV0", "4.1-IV1", "4.2-IV0", "4.2-IV1", "4.3-IV0", "4.4-IV0", "4.4-IV1", "4.4-IV2",
+        "4.5-IV0",
     ];
 
     // Levels whose records differ from those of the level below: a downgrade past one would lose metadata.
-    private static readonly short[] FormatChanges = [7, 8, 11, 13, 14, 15, 17, 23, 30];
+    private static readonly short[] FormatChanges = [7, 8, 11, 13, 14, 15, 17, 23, 30, 32, 33];
 
     /// <summary>The release name of a level, such as 4.3-IV0; the number when it has none.</summary>
     public static string Name(short level) =>
@@ -76,6 +77,12 @@ public static class MetadataVersions
     public static bool HasControllerRegistration(short level) => level >= 15;
     public static bool HasDirectories(short level) => level >= 17;
     public static bool HasCordonedDirectories(short level) => level >= 30;
+    public static bool HasAclRanges(short level) => level >= 32;
+    public static bool HasControllerUnregistration(short level) => level >= 33;
+
+    /// <summary>A sentence that ends the refusal of what needs a higher level, such as 4.4-IV1.</summary>
+    public static string HowToRaise(string release) =>
+        $"When all nodes support it, raise the level with: kafka-features --bootstrap-server HOST:PORT upgrade --release-version {release}";
 
     /// <summary>Before 3.6-IV0 every shrink of an ISR raises the leader epoch.</summary>
     public static bool BumpsLeaderEpochOnShrink(short level) => level < 12;

@@ -126,6 +126,9 @@ public sealed class MetadataDelta
                 ControllerImage controller = ClusterRecords.Read(register);
                 _cluster = _cluster with { Controllers = _cluster.Controllers.SetItem(controller.Id, controller) };
                 return true;
+            case UnregisterControllerRecord gone:
+                _cluster = _cluster with { Controllers = _cluster.Controllers.Remove(gone.ControllerId) };
+                return true;
             default:
                 return false;
         }

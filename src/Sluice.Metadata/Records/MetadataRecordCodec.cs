@@ -79,6 +79,7 @@ public static class MetadataRecordCodec
         RemoveDelegationTokenRecord => 26,
         RegisterControllerRecord => 27,
         ClearElrRecord => 28,
+        UnregisterControllerRecord => 29,
         _ => throw new ArgumentException($"{message.GetType().Name} is not a metadata record", nameof(message)),
     };
 

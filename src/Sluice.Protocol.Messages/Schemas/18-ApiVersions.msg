@@ -1,9 +1,11 @@
 # 18-ApiVersions.msg — tells which APIs, versions and features a node has.  KIP-35, KIP-511, KIP-584
-request ApiVersions key 18 v0-4 flexible v3+
+request ApiVersions key 18 v0-5 flexible v3+
   ClientSoftwareName     string        v3+
   ClientSoftwareVersion  string        v3+
+  ClusterId              string?       v5+ =null
+  NodeId                 int32         v5+ =-1
 
-response ApiVersions key 18 v0-4 flexible v3+
+response ApiVersions key 18 v0-5 flexible v3+
   ErrorCode               int16
   ApiKeys                 []ApiKey
     ApiKey      int16

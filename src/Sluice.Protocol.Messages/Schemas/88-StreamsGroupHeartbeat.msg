@@ -1,5 +1,5 @@
 # 88-StreamsGroupHeartbeat.msg — joins, keeps and leaves a streams group.  KIP-1071
-request StreamsGroupHeartbeat key 88 v0 flexible v0+
+request StreamsGroupHeartbeat key 88 v0-1 flexible v0+
   GroupId                   string
   MemberId                  string
   MemberEpoch               int32
@@ -43,15 +43,16 @@ request StreamsGroupHeartbeat key 88 v0 flexible v0+
   TaskEndOffsets            []TaskOffset?  =null
   ShutdownApplication       bool
 
-response StreamsGroupHeartbeat key 88 v0 flexible v0+
+response StreamsGroupHeartbeat key 88 v0-1 flexible v0+
   ThrottleTimeMs            int32
   ErrorCode                 int16
   ErrorMessage              string?       =null
   MemberId                  string
   MemberEpoch               int32
   HeartbeatIntervalMs       int32
-  AcceptableRecoveryLag     int32
+  AcceptableRecoveryLag     int32         v0
   TaskOffsetIntervalMs      int32
+  AcceptableRecoveryLag64   int64         v1+ =-1
   Status                    []?
     StatusCode    int8
     StatusDetail  string
@@ -60,6 +61,7 @@ response StreamsGroupHeartbeat key 88 v0 flexible v0+
     Partitions     []int32
   StandbyTasks              []TaskIds?    =null
   WarmupTasks               []TaskIds?    =null
+  TopologyDescriptionRequired  bool       v1+
   EndpointInformationEpoch  int32
   PartitionsByUserEndpoint  []EndpointToPartitions?  =null
     UserEndpoint       struct

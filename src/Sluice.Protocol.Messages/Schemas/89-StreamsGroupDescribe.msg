@@ -1,9 +1,10 @@
 # 89-StreamsGroupDescribe.msg — describes streams groups.  KIP-1071
-request StreamsGroupDescribe key 89 v0 flexible v0+
+request StreamsGroupDescribe key 89 v0-1 flexible v0+
   GroupIds                     []string
   IncludeAuthorizedOperations  bool
+  IncludeTopologyDescription   bool          v1+ strict
 
-response StreamsGroupDescribe key 89 v0 flexible v0+
+response StreamsGroupDescribe key 89 v0-1 flexible v0+
   ThrottleTimeMs  int32
   Groups          []Group
     ErrorCode             int16
@@ -53,3 +54,18 @@ response StreamsGroupDescribe key 89 v0 flexible v0+
       TargetAssignment  struct:Assignment
       IsClassic         bool
     AuthorizedOperations  int32         =-2147483648
+    TopologyDescription   struct?       v1+ =null
+      Subtopologies  []DescribedSubtopology
+        SubtopologyId  string
+        Nodes          []Node
+          Name          string
+          NodeType      int8
+          SourceTopics  []string
+          SinkTopic     string?       =null
+          Stores        []string
+          Successors    []string
+      GlobalStores   []GlobalStore
+        Source     struct:Node
+        Processor  struct:Node
+    TopologyDescriptionStatus  int8     v1+
+    AssignorName          string?       v1+ =null

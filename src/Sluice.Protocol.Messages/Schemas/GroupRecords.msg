@@ -187,6 +187,8 @@ group-value StreamsGroupMetadata type 17 v0 flexible v0+
   LastAssignmentConfigs   []AssignmentConfig?  tag1 =null
     Key    string
     Value  string
+  StoredDescriptionTopologyEpoch  int32  tag2 =-1
+  FailedDescriptionTopologyEpoch  int32  tag3 =-1
 
 group-key StreamsGroupMemberMetadata type 19 v0 flexible never
   GroupId   string

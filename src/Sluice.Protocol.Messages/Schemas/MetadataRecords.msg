@@ -174,3 +174,6 @@ metadata RegisterControllerRecord type 27 v0 flexible v0+
 # an empty name means every topic  KIP-966
 metadata ClearElrRecord type 28 v0 flexible v0+
   TopicName  string
+
+metadata UnregisterControllerRecord type 29 v0 flexible v0+
+  ControllerId  int32

@@ -173,8 +173,7 @@ internal static class ErrorCodeTable
             "The record state is invalid. The acknowledgement of delivery could not be completed."),
         new("SHARE_SESSION_NOT_FOUND", "The share session was not found."),
         new("INVALID_SHARE_SESSION_EPOCH", "The share session epoch is invalid."),
-        new("FENCED_STATE_EPOCH",
-            "The share coordinator rejected the request because the share-group state epoch did not match."),
+        new("FENCED_STATE_EPOCH", "The coordinator rejected the request because the state epoch did not match."),
         new("INVALID_VOTER_KEY", "The voter key doesn't match the receiving replica's key."),
         new("DUPLICATE_VOTER", "The voter is already part of the set of voters."),
         new("VOTER_NOT_FOUND", "The voter is not part of the set of voters."),
@@ -184,5 +183,9 @@ internal static class ErrorCodeTable
         new("STREAMS_INVALID_TOPOLOGY_EPOCH", "The supplied topology epoch is invalid."),
         new("STREAMS_TOPOLOGY_FENCED", "The supplied topology epoch is outdated."),
         new("SHARE_SESSION_LIMIT_REACHED", "The limit of share sessions has been reached."),
+        new("GROUP_DELETION_FAILED", "DeleteGroups could not complete; see the error message on the per-group result for details."),
+        new("STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED",
+            "The broker could not process the topology description update; see the error message for details."),
+        new("CONTROLLER_ID_NOT_REGISTERED", "The given controller ID was not registered."),
     ];
 }

@@ -25,6 +25,8 @@ public static class SettingsWithoutEffect
             "Coordinators write their records uncompressed, and read every codec."),
         (["group.share.assignors", "group.share.persister.class.name"],
             "Share groups have one assignor and one store, as in Kafka, and other Java classes can't be loaded."),
+        (["group.share.dlq.manager.class.name"], "Dead letters are built in, and other Java classes can't be loaded."),
+        (["group.*.assignor.offload.enable"], "The coordinator itself decides what it computes on another thread."),
         (["group.share.initialize.retry.interval.ms"],
             "The state of a partition that could not be initialized is tried again with a later heartbeat."),
         (["share.coordinator.cold.partition.snapshot.interval.ms"],

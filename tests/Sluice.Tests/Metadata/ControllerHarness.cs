@@ -59,7 +59,7 @@ internal sealed class ControllerHarness
         [
             new() { Name = "metadata.version", MinSupportedVersion = 7, MaxSupportedVersion = 30 },
             new() { Name = "group.version", MaxSupportedVersion = 1 },
-            new() { Name = "share.version", MaxSupportedVersion = 1 },
+            new() { Name = "share.version", MaxSupportedVersion = 2 },
             new() { Name = "streams.version", MaxSupportedVersion = 1 },
             new() { Name = "transaction.version", MaxSupportedVersion = 2 },
             new() { Name = "eligible.leader.replicas.version", MaxSupportedVersion = 1 },

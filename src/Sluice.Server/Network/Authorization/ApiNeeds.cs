@@ -75,6 +75,7 @@ internal static class ApiNeeds
         ApiKey.DeleteShareGroupOffsets => new(Essential, Counted, [Request(Delete, Group), Each(Read, Topic)]),
         ApiKey.StreamsGroupHeartbeat =>
             new(Essential, Counted, [Request(Read, Group), Each(Describe, Topic), Extra(Create, Topic), Extra(Create, Cluster)]),
+        ApiKey.StreamsGroupTopologyDescriptionUpdate => new(Ordinary, Counted, [Request(Read, Group)]),
         ApiKey.StreamsGroupDescribe => new(Ordinary, Counted, [Each(Describe, Group), Each(Describe, Topic)]),
         ApiKey.ListGroups => new(Ordinary, Counted, [Each(Describe, Group), Instead(Describe)]),
         ApiKey.DeleteGroups => new(Essential, Counted, [Each(Delete, Group)]),
@@ -113,7 +114,7 @@ internal static class ApiNeeds
             or ApiKey.ListPartitionReassignments => new(Ordinary, Counted, [Request(Describe, Cluster)]),
         ApiKey.CreateAcls or ApiKey.DeleteAcls or ApiKey.AlterUserScramCredentials or ApiKey.AlterReplicaLogDirs or ApiKey.ElectLeaders
             or ApiKey.AlterPartitionReassignments or ApiKey.UpdateFeatures or ApiKey.UnregisterBroker or ApiKey.AddRaftVoter
-            or ApiKey.RemoveRaftVoter => new(Ordinary, Counted, [Request(Alter, Cluster)]),
+            or ApiKey.RemoveRaftVoter or ApiKey.UnregisterController => new(Ordinary, Counted, [Request(Alter, Cluster)]),
         ApiKey.Vote or ApiKey.BeginQuorumEpoch or ApiKey.EndQuorumEpoch or ApiKey.FetchSnapshot =>
             new(Vital, Counted, [Request(ClusterAction, Cluster)]),
         ApiKey.UpdateRaftVoter or ApiKey.ControllerRegistration or ApiKey.InitializeShareGroupState or ApiKey.ReadShareGroupStateSummary
