@@ -1,3 +1,5 @@
+using Sluice.Schemas.Protobuf;
+
 namespace Sluice.Schemas;
 
 public static class SchemaParser
@@ -19,6 +21,7 @@ public static class SchemaParser
 
         return language switch
         {
+            SchemaLanguage.Protobuf => ProtobufSchema.Parse(text, references, isNew),
             _ => throw new SchemaException($"{language} is not a known language of schemas."),
         };
     }

@@ -1,0 +1,131 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+
+namespace Sluice.Schemas.Protobuf;
+
+/// <summary>Writes one encoded message in Protobuf's JSON. A well-known type that its own form can't hold shows its fields.</summary>
+internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json, int payloadBytes)
+{
+    // One byte can stand for a long name.
+    private readonly long _maxBytes = SchemaLimits.MaxTextLength + (32L * payloadBytes);
+    private readonly long _start = json.BytesCommitted + json.BytesPending;
+
+    public void WriteMessage(ProtoMessage message, List<WireValue> parts, int depth)
+    {
+        var values = new MessageValues(message, parts, symbols, depth);
+        switch (values.Unknown.Count > 0 ? JsonForm.Fields : WellKnownTypes.FormOf(message))
+        {
+            case JsonForm.Text when WellKnownTypes.Format(message, values) is { } text:
+                json.WriteStringValue(text);
+                break;
+            case JsonForm.OnlyField:
+                WriteField(message.Fields[0], values[1], depth);
+                break;
+            case JsonForm.Value:
+                ProtoField kind = values.Fields.FirstOrDefault().Field ?? message.Fields[0];
+                WriteValue(kind, values[kind.Number], depth);
+                break;
+            case JsonForm.Any when values.Fields.Any():
+                WriteAny(TextOf(message.Fields[0], values.Last(1)), values.Last(2), depth + 1);
+                break;
+            default:
+                json.WriteStartObject();
+                WriteFields(values, depth);
+                json.WriteEndObject();
+                break;
+        }
+    }
+
+    private static string TextOf(ProtoField field, WireValue value)
+    {
+        if (field.Type != ProtoType.String) return Scalars.Format(field, value.Bits);
+        if (Utf8.IsValid(value.Bytes.Span)) return Encoding.UTF8.GetString(value.Bytes.Span);
+        throw new SchemaException($"The field '{field.FullName}' is a string, but its bytes are not UTF-8.");
+    }
+
+    private void WriteAny(string url, WireValue content, int depth)
+    {
+        json.WriteStartObject();
+        json.WriteString("@type", url);
+        if (WellKnownTypes.Find(url, symbols) is not { } message) json.WriteBase64String("@value", content.Bytes.Span);
+        else if (WellKnownTypes.FormOf(message) == JsonForm.Fields)
+            WriteFields(new MessageValues(message, [content], symbols, depth), depth);
+        else
+        {
+            json.WritePropertyName("value");
+            WriteMessage(message, [content], depth);
+        }
+        json.WriteEndObject();
+    }
+
+    private void WriteFields(MessageValues values, int depth)
+    {
+        foreach ((ProtoField field, List<WireValue> parts) in values.Fields)
+        {
+            json.WritePropertyName(field.JsonName);
+            WriteField(field, parts, depth);
+        }
+        UnknownFields.Decode(values, json);
+    }
+
+    private void WriteField(ProtoField field, List<WireValue> parts, int depth)
+    {
+        if (field.IsMap) WriteMap(field, parts, depth + 1);
+        else if (field.IsRepeated)
+        {
+            json.WriteStartArray();
+            foreach (WireValue item in MessageValues.Unpack(field, parts)) WriteValue(field, [item], depth);
+            json.WriteEndArray();
+        }
+        else WriteValue(field, parts, depth);
+    }
+
+    private void WriteMap(ProtoField field, List<WireValue> parts, int depth)
+    {
+        ProtoMessage type = field.Message!;
+        var entries = new OrderedDictionary<string, List<WireValue>>();
+        foreach (WireValue part in parts)
+        {
+            var entry = new MessageValues(type, [part], symbols, depth);
+            if (entry.Unknown.Count > 0) throw new SchemaException($"An entry of the map '{field.FullName}' doesn't have its types.");
+            entries[TextOf(type.Fields[0], entry.Last(1))] = entry[2];
+        }
+        json.WriteStartObject();
+        foreach ((string key, List<WireValue> value) in entries)
+        {
+            json.WritePropertyName(key);
+            WriteValue(type.Fields[1], value, depth);
+        }
+        json.WriteEndObject();
+    }
+
+    private void WriteValue(ProtoField field, List<WireValue> parts, int depth)
+    {
+        if (json.BytesCommitted + json.BytesPending - _start > _maxBytes)
+            throw SchemaLimits.Exceeded("The value is too large as JSON", _maxBytes, "bytes");
+        if (field.Message is { } message) WriteMessage(message, parts, depth + 1);
+        else WriteScalar(field, parts.LastOrDefault());
+    }
+
+    private void WriteScalar(ProtoField field, WireValue value)
+    {
+        switch (field.Type)
+        {
+            case ProtoType.Bytes: json.WriteBase64StringValue(value.Bytes.Span); break;
+            case ProtoType.Bool: json.WriteBooleanValue(value.Bits != 0); break;
+            case ProtoType.Int32 or ProtoType.SFixed32: json.WriteNumberValue((int)value.Bits); break;
+            case ProtoType.UInt32 or ProtoType.Fixed32: json.WriteNumberValue((uint)value.Bits); break;
+            case ProtoType.SInt32: json.WriteNumberValue(Scalars.Unzigzag((uint)value.Bits)); break;
+            case ProtoType.Enum when WellKnownTypes.IsNull(field): json.WriteNullValue(); break;
+            case ProtoType.Enum when !field.Enum!.Names.ContainsKey((int)value.Bits): json.WriteNumberValue((int)value.Bits); break;
+            case ProtoType.Float when BitConverter.UInt32BitsToSingle((uint)value.Bits) is var single && float.IsFinite(single):
+                json.WriteNumberValue(single);
+                break;
+            case ProtoType.Double when BitConverter.UInt64BitsToDouble(value.Bits) is var real && double.IsFinite(real):
+                json.WriteNumberValue(real);
+                break;
+            default: json.WriteStringValue(TextOf(field, value)); break;
+        }
+    }
+}

@@ -1,0 +1,103 @@
+using System.Buffers;
+using System.Text.Json;
+using Google.Protobuf;
+
+namespace Sluice.Schemas.Protobuf;
+
+/// <summary>A .proto file with all that it imports.</summary>
+internal sealed class ProtobufSchema : ParsedSchema
+{
+    // A schema has no path, but a descriptor needs one.
+    private const string FileName = "default";
+
+    private readonly ProtoFile _file;
+    private readonly ProtoSymbols _symbols;
+    private string? _serialized;
+
+    private ProtobufSchema(ProtoFile file, ProtoSymbols symbols)
+    {
+        _file = file;
+        _symbols = symbols;
+    }
+
+    public override SchemaLanguage Language => SchemaLanguage.Protobuf;
+
+    public override string Text => field ??= new ProtoPrinter(NewOptions(), normalizes: false).Print(_file);
+
+    public override string NormalizedText => field ??= new ProtoPrinter(NewOptions(), normalizes: true).Print(_file);
+
+    public override IReadOnlyList<string> RecordNames => field ??= [.. Messages.Select(message => message.FullName)];
+
+    private IEnumerable<ProtoMessage> Messages => _file.Elements.OfType<ProtoMessage>().Where(message => !message.IsMapEntry);
+
+    /// <summary>Reads the text of a .proto file, or its FileDescriptorProto in base64. The references may have either form too.</summary>
+    public static ProtobufSchema Parse(string text, IReadOnlyList<NamedText> references, bool isNew)
+    {
+        var linker = new ProtoLinker(references);
+        ProtoFile file = linker.Load(linker.Read(FileName, text), isNew);
+        if (isNew) ProtoRules.Check(file);
+        return new ProtobufSchema(file, linker.Symbols);
+    }
+
+    public override string? TextIn(string format) => format.Equals("serialized", StringComparison.OrdinalIgnoreCase)
+        ? _serialized ??= new DescriptorWriter(NewOptions()).Write(_file).ToByteString().ToBase64()
+        : null;
+
+    public override IReadOnlyList<Incompatibility> ReasonsNotToRead(ParsedSchema writer, bool lenient = false) =>
+        writer is ProtobufSchema other
+            ? new ProtobufComparison(_file, other._file).FindReasons()
+            : throw new SchemaException($"A Protobuf schema can't be compared with one in {writer.Language}.");
+
+    public override void Decode(ReadOnlySpan<byte> payload, ReadOnlySpan<int> messagePath, Utf8JsonWriter json)
+    {
+        try
+        {
+            new ProtobufDecoder(_symbols, json, payload.Length).WriteMessage(MessageAt(messagePath), [new(payload.ToArray())], depth: 0);
+        }
+        catch (InvalidOperationException) when (json.CurrentDepth >= json.Options.MaxDepth)
+        {
+            throw SchemaLimits.Exceeded("The value is too deep", json.Options.MaxDepth, "levels");
+        }
+    }
+
+    public override void Encode(JsonElement value, ReadOnlySpan<int> messagePath, IBufferWriter<byte> payload)
+    {
+        try
+        {
+            payload.Write(new ProtobufEncoder(_symbols).EncodeMessage(MessageAt(messagePath), value, depth: 0).Bytes.Span);
+        }
+        catch (Exception invalid) when (invalid is InvalidOperationException or FormatException)
+        {
+            // A JSON document checks its strings only when they are read.
+            throw new SchemaException($"The value has a string that can't be read. {invalid.Message}");
+        }
+    }
+
+    public override int[] MessagePathOf(string recordName)
+    {
+        string name = recordName.TrimStart('.');
+        ProtoElement? element = Messages.FirstOrDefault(message => message.FullName == name)
+            ?? Messages.FirstOrDefault(message => message.FullName == ProtoSymbols.Join(_file.FullName, name))
+            ?? throw new SchemaException($"The schema has no message '{recordName}'. It has: {string.Join(", ", RecordNames.Take(20))}.");
+        var path = new Stack<int>();
+        for (; element is ProtoMessage { Parent: ProtoScope scope } message; element = scope) path.Push(scope.Messages.IndexOf(message));
+        return [.. path];
+    }
+
+    private ProtoOptions NewOptions() => new(_symbols, new ProtoLimits());
+
+    private ProtoMessage MessageAt(ReadOnlySpan<int> path)
+    {
+        if (path.IsEmpty) path = (int[])[0];
+        // A file that only passes another one on stands for that.
+        ProtoScope scope = _file is { Messages: [], Imported: [(var passedOn, true)] } ? passedOn : _file;
+        foreach (int index in path)
+        {
+            ProtoMessage? message = scope.Messages.ElementAtOrDefault(index);
+            // No record is the entry of a map, so this writer has counted only the messages that the text shows.
+            if (message is { IsMapEntry: true }) message = scope.Messages.Where(other => !other.IsMapEntry).ElementAtOrDefault(index);
+            scope = message ?? throw new SchemaException($"The schema has no message at the index {index} of '{scope.FullName}'.");
+        }
+        return (ProtoMessage)scope;
+    }
+}
