@@ -12,7 +12,10 @@ public static class SchemaLimits
     /// <summary>Levels of brackets in a schema, and of objects and arrays in a value.</summary>
     public const int MaxDepth = 500;
 
-    /// <summary>Steps of one comparison. A value may take as many, and more in proportion to its size.</summary>
+    /// <summary>Characters of a number in JSON.</summary>
+    public const int MaxNumberLength = 1000;
+
+    /// <summary>Steps to parse or to compare. A value may take as many, and more in proportion to its size.</summary>
     public const int MaxSteps = 2_000_000;
 
     /// <summary>Reasons that one comparison reports.</summary>

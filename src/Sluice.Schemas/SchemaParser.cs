@@ -1,3 +1,5 @@
+using Sluice.Schemas.Avro;
+using Sluice.Schemas.Json;
 using Sluice.Schemas.Protobuf;
 
 namespace Sluice.Schemas;
@@ -22,6 +24,8 @@ public static class SchemaParser
         return language switch
         {
             SchemaLanguage.Protobuf => ProtobufSchema.Parse(text, references, isNew),
+            SchemaLanguage.Avro => AvroSchema.Parse(text, references, isNew),
+            SchemaLanguage.Json => JsonSchema.Parse(text, references, isNew),
             _ => throw new SchemaException($"{language} is not a known language of schemas."),
         };
     }

@@ -1,0 +1,54 @@
+using System.Buffers;
+using System.Text.Json;
+using Sluice.Schemas.Trees;
+
+namespace Sluice.Schemas.Avro;
+
+/// <summary>A schema of Apache Avro. The project's README says how its values look in JSON.</summary>
+internal sealed class AvroSchema(AvroType root) : ParsedSchema
+{
+    public override SchemaLanguage Language => SchemaLanguage.Avro;
+
+    public override string Text => field ??= AvroPrinter.Print(Root, normalizes: false);
+
+    public override string NormalizedText => field ??= AvroPrinter.Print(Root, normalizes: true);
+
+    public override IReadOnlyList<string> RecordNames => Root.Name is null ? [] : [Root.Label];
+
+    public AvroType Root => root;
+
+    public static AvroSchema Parse(string text, IReadOnlyList<NamedText> references, bool isNew)
+    {
+        var parser = new AvroParser();
+        foreach (NamedText reference in references)
+        {
+            try
+            {
+                parser.Import(reference.Text);
+            }
+            catch (SchemaException e)
+            {
+                throw new SchemaException($"The reference '{Excerpt.Of(reference.Name)}' is invalid. {e.Message}");
+            }
+        }
+
+        var schema = new AvroSchema(parser.Parse(text, isNew));
+
+        // What can't be printed is refused now, and not when it is stored.
+        if (parser.MovesDefinitions) _ = schema.Text;
+        return schema;
+    }
+
+    public override IReadOnlyList<Incompatibility> ReasonsNotToRead(ParsedSchema writer, bool lenient = false) => writer is AvroSchema avro
+        ? new AvroComparison().Explain(Root, avro.Root, "")
+        : throw new SchemaException($"An Avro schema can't be compared with one in {writer.Language}.");
+
+    public override void Decode(ReadOnlySpan<byte> payload, ReadOnlySpan<int> messagePath, Utf8JsonWriter json) =>
+        new AvroDecoder(payload, json).Decode(Root);
+
+    public override void Encode(JsonElement value, ReadOnlySpan<int> messagePath, IBufferWriter<byte> payload)
+    {
+        JsonTree tree = TreeReader.Read(value, out StepBudget budget);
+        payload.Write(new AvroEncoder(budget).Encode(Root, tree));
+    }
+}
