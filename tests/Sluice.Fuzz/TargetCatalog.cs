@@ -6,6 +6,7 @@ using Sluice.Fuzz.Files;
 using Sluice.Fuzz.Messages;
 using Sluice.Fuzz.Mirroring;
 using Sluice.Fuzz.Network;
+using Sluice.Fuzz.Schemas;
 using Sluice.Fuzz.Security;
 using Sluice.Fuzz.Tiering;
 using Sluice.Protocol.Compression;
@@ -54,6 +55,7 @@ internal static class TargetCatalog
         ("log", name => new LogTarget(name)),
         ("metadata", name => new MetadataTarget(name)),
         .. TieringAndMirror,
+        .. SchemaTarget.All,
     ];
 
     public static IEnumerable<string> Names => All.Select(target => target.Name);

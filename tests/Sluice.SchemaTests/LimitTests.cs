@@ -43,6 +43,17 @@ public sealed class LimitTests
         static ParsedSchema Chain(string type) => Linked(3000, next => $"{{'items':{next}}}", $"{{'type':'{type}'}}");
     }
 
+    [Theory]
+    [InlineData("allOf")]
+    [InlineData("oneOf")]
+    public void A_change_among_thousands_of_branches_is_named(string keyword)
+    {
+        string branches = string.Concat(Enumerable.Range(0, 2000).Select(i => $"{{'required':['p{i}']}},"));
+        Assert.StartsWith("The field 'a' is required", Wide("a").ReasonsNotToRead(Wide("b"))[^1].Description, StringComparison.Ordinal);
+
+        ParsedSchema Wide(string last) => Sample.Json($"{{'type':'object','{keyword}':[{branches}{{'required':['{last}']}}]}}");
+    }
+
     [Fact]
     public void Unions_within_unions_take_no_exponential_time()
     {

@@ -14,8 +14,8 @@ internal sealed partial class JsonComparison(bool lenient) : PairComparison<Face
         if (writers.Count == 1) return [Inner(reader, writers[0])];
         if (reader.IsChoice && writer.IsChoice) return CheckChoices(reader, readers, writer, writers);
         if (readers.Count == 1) return [Inner(readers[0], writer, reader.PathOfPart(0))];
-        if (reader.Role == FacetRole.AllOf && writer.Role == FacetRole.AllOf) return CheckProducts(readers, writers);
-        if (reader.Role is FacetRole.Whole or FacetRole.AllOf) return readers.Select((one, i) => Inner(one, writer, reader.PathOfPart(i)));
+        if (reader.Role == FacetRole.Whole) return readers.Select(part => Inner(part, writer));
+        if (reader.Role == FacetRole.AllOf) return CheckAllOf(reader, readers, writer, writers);
         if (writer.IsChoice) return writers.Select(branch => Inner(reader, branch));
         if (reader.Role == FacetRole.OneOf && writer.Role == FacetRole.AllOf) return CheckProductInOneOf(reader, readers, writer);
 
@@ -34,6 +34,15 @@ internal sealed partial class JsonComparison(bool lenient) : PairComparison<Face
 
     private bool Reads(Subschema? reader, Subschema? writer) => Reads(Facet.Of(reader), Facet.Of(writer));
 
+    /// <summary>Pairing two lists comes first, since comparing each part with the whole writer takes quadratic time.</summary>
+    private IEnumerable<Finding> CheckAllOf(Facet reader, List<Facet> readers, Facet writer, List<Facet> writers)
+    {
+        if (writer.Role == FacetRole.AllOf) return CheckProducts(readers, writers);
+        if (writers is [{ Role: FacetRole.OwnRules }, { Role: FacetRole.AllOf } product]) return [Inner(reader, product)];
+        if (writer.Role == FacetRole.Whole && writers.Exists(part => Reads(reader, part))) return [];
+        return readers.Select((part, i) => Inner(part, writer, reader.PathOfPart(i)));
+    }
+
     /// <summary>An allOf may contain the oneOf or become a branch of it, but may not turn into it.</summary>
     private IEnumerable<Finding> CheckProductInOneOf(Facet reader, List<Facet> readers, Facet writer)
     {
@@ -46,16 +55,16 @@ internal sealed partial class JsonComparison(bool lenient) : PairComparison<Face
 
     private IEnumerable<Finding> CheckBecomesBranch(Facet reader, List<Facet> readers, Facet writer, List<Facet> writers)
     {
+        if (writers.Find(part => part.IsChoice) is { } choice)
+        {
+            if (!HasAsBranch(readers, writer)) yield return Inner(reader, choice);
+            yield break;
+        }
+
         foreach (JsonTypes type in TypeNames.Split(writer.Types))
         {
             Facet written = writer with { Types = type };
             if (readers.Exists(branch => Reads(branch, written))) continue;
-            if (writers.Find(part => part.IsChoice) is { } choice)
-            {
-                yield return Inner(reader, choice);
-                yield break;
-            }
-
             string problem = $"has no branch in the reader's {reader.Keyword} that reads the writer's {TypeNames.Describe(type)}";
             yield return Reason("COMBINED_TYPE_SUBSCHEMAS_CHANGED", "", problem);
             int meant = readers.FindIndex(branch => (branch.Types & type) != 0);
@@ -69,9 +78,7 @@ internal sealed partial class JsonComparison(bool lenient) : PairComparison<Face
         var matching = new BranchMatching(readers.Count, (written, read) => Reads(readers[read], writers[written]), Budget);
         int lost = Enumerable.Range(0, writers.Count).FirstOrDefault(i => !matching.TryPair(i), -1);
         if (lost < 0 && !isCriterionChanged) yield break;
-
-        // The whole choice may have become one branch.
-        if (readers.Exists(branch => branch.Role == FacetRole.Whole && Reads(branch, writer))) yield break;
+        if (HasAsBranch(readers, writer)) yield break;
         if (isCriterionChanged) yield return CriterionChanged(writer);
         if (lost < 0) yield break;
         bool isNarrowed = readers.Count < writers.Count;
@@ -79,6 +86,10 @@ internal sealed partial class JsonComparison(bool lenient) : PairComparison<Face
         yield return Reason(isNarrowed ? "SUM_TYPE_NARROWED" : "COMBINED_TYPE_SUBSCHEMAS_CHANGED", "", problem);
         if (!isNarrowed && matching.NextFree is int meant) yield return Inner(readers[meant], writers[lost], reader.PathOfPart(meant));
     }
+
+    /// <summary>A whole choice may become one branch of another.</summary>
+    private bool HasAsBranch(List<Facet> readers, Facet writer) =>
+        readers.Exists(branch => branch.Role == FacetRole.Whole && Reads(branch, writer));
 
     private IEnumerable<Finding> CheckProducts(List<Facet> readers, List<Facet> writers)
     {

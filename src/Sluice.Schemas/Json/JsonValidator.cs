@@ -44,7 +44,9 @@ internal sealed class JsonValidator(StepBudget budget)
 
         if (schema.Values?.Contains(TreePrinter.KeyOf(value, budget)) == false)
         {
-            return new($"must be {(schema.Values.Count == 1 ? "" : "one of ")}{Excerpt.Of(schema.Values)}, but is {value}");
+            // A wrong constant mostly tells that another branch was meant, whose message is then preferred.
+            bool isConstant = schema.Values.Count == 1;
+            return new($"must be {(isConstant ? "" : "one of ")}{Excerpt.Of(schema.Values)}, but is {value}", Depth: isConstant ? -1 : 0);
         }
 
         if (schema.Foreign is null) return null;

@@ -22,9 +22,10 @@ internal sealed class KeywordReader(JsonSchemaParser parser, JsonTree tree, Subs
         }
     }
 
+    /// <summary>Draft 4 lacks "const", but public schemas that name this draft rely on it.</summary>
     private static Draft FirstDraftOf(string keyword) => keyword switch
     {
-        "const" or "contains" or "propertyNames" => Draft.Six,
+        "contains" or "propertyNames" => Draft.Six,
         "if" or "then" or "else" => Draft.Seven,
         "unevaluatedItems" or "unevaluatedProperties" or "dependentRequired" or "dependentSchemas" => Draft.Of2019,
         "minContains" or "maxContains" or "$recursiveRef" => Draft.Of2019,
@@ -40,7 +41,9 @@ internal sealed class KeywordReader(JsonSchemaParser parser, JsonTree tree, Subs
             case "allOf": schema.AllOf = Schemas(value); break;
             case "anyOf": schema.AnyOf = Schemas(value); break;
             case "oneOf": schema.OneOf = Schemas(value); break;
-            case "$schema" or "$id" or "title" or "description" or "format": Expect(value.IsString, "a string", value); break;
+            case "$schema" or "$id" or "title" or "description" or "format":
+                Expect(value.IsString || value == JsonTree.Null, "a string", value);
+                break;
             default: return false;
         }
 

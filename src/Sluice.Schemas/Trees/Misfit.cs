@@ -2,6 +2,7 @@ namespace Sluice.Schemas.Trees;
 
 /// <summary>Why a value doesn't fit its schema. It is no exception, because trying the branches of a union makes many.</summary>
 /// <param name="Problem">The rest of a sentence about the field, such as "is missing".</param>
+/// <param name="Depth">How far the value did fit. Of several branches, the deepest one explains the failure.</param>
 internal sealed record Misfit(string Problem, string Path = "", int Depth = 0)
 {
     public Misfit In(string field) => new(Problem, Excerpt.Of($".{Excerpt.Of(field)}{Path}"), Depth + 1);

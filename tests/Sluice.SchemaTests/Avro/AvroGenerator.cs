@@ -14,7 +14,7 @@ internal sealed class AvroGenerator(Random changes, int rarity)
     ];
 
     private static readonly string[] Extras =
-        ["", "", "", @"'doc':'a\n\u001b\/😀',", "'z':[1e7,0.10,-0,null,123456789012345678901],'a':{'y':1,'x':true},"];
+        ["", "", "", @"'doc':'a\n\u001b\/😀',", "'z':[1e7,0.10,-0,null,9007199254740993],'a':{'y':1,'x':true},"];
 
     private readonly List<string> _finished = [];
     private readonly Stack<string> _open = [];
@@ -52,7 +52,7 @@ internal sealed class AvroGenerator(Random changes, int rarity)
                 return ($"{{{extra}'{(kind == "map" ? "values" : "items")}':{element},'type':'{kind}'}}", kind == "map" ? "{}" : "[]");
 
             // The first branch of a union never leads back, so that each type has a finite value.
-            case "known" when _finished.Concat(labels?.Count > 0 ? _open : []).ToArray() is [_, ..] known:
+            case "known" when _finished.Concat(labels?.Count > 0 ? OpenIn(space) : []).ToArray() is [_, ..] known:
                 string name = Pick(shape, known);
                 return labels?.Add(name) == false ? null : ($"'{name}'", null);
             default:
@@ -63,6 +63,9 @@ internal sealed class AvroGenerator(Random changes, int rarity)
                 string Logical(string logicalType) => $"{{'logicalType':{logicalType},'type':'{type}'}}";
         }
     }
+
+    /// <summary>Within a namespace, Java doesn't find an unfinished type that has none.</summary>
+    private IEnumerable<string> OpenIn(string space) => _open.Where(name => space.Length == 0 || name.Contains('.'));
 
     private (string, string?) Union(Random shape, string space, int depth)
     {

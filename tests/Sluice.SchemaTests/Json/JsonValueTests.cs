@@ -22,6 +22,8 @@ public sealed class JsonValueTests
     [InlineData("'items':[{}],'additionalItems':false", "[1]", "[1,2]", "'[1]' is not allowed")]
     [InlineData("'oneOf':[{'minimum':1},{'maximum':2}]", "3", "2", "fits 2 branches")]
     [InlineData("'anyOf':[{'type':'null'},{'required':['a']}]", "null", "{}", "'a' is missing")]
+    [InlineData("'oneOf':[{'required':['a']},{'properties':{'kind':{'const':2}}}]", "{'kind':2}", "{'kind':1}", "'a' is missing")]
+    [InlineData("'$schema':'http://json-schema.org/draft-04/schema#','description':null,'const':1", "1", "2", "must be 1")]
     [InlineData("'if':{'minimum':5},'then':{'not':{'const':7}}", "6", "7", "\"not\"")]
     [InlineData(Newest + "'contains':{'const':1},'maxContains':1", "[1,2]", "[1,1]", "may have 1")]
     [InlineData(Newest + "'allOf':[{'properties':{'a':{}}}],'unevaluatedProperties':false", "{'a':1}", "{'b':1}", "'b' is not")]
