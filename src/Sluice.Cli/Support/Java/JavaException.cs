@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Sluice.Cli.Support.Java;
 
 /// <summary>A failure that Kafka's tool prints as an exception of Java, with its class and its causes.</summary>
@@ -6,6 +8,9 @@ namespace Sluice.Cli.Support.Java;
 /// <param name="cause">Only another <see cref="JavaException"/> is printed as the cause.</param>
 internal sealed class JavaException(string className, string message, Exception? cause = null) : Exception(message, cause)
 {
+    /// <summary>The value in a JSON file that is wrong, if that is the failure.</summary>
+    public JsonElement WrongValue { get; init; }
+
     /// <summary>The class and the message.</summary>
     public string Headline => $"{className}: {Message}";
 

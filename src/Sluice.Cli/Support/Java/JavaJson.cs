@@ -25,7 +25,7 @@ internal static class JavaJson
     }
 
     public static JsonElement GetField(this JsonElement json, string name) =>
-        json.FindField(name) ?? throw Mismatch($"No such field exists: `{name}`");
+        json.FindField(name) ?? throw Mismatch($"No such field exists: `{name}`", json);
 
     /// <summary>Returns the items of an array of objects.</summary>
     public static IEnumerable<JsonElement> GetItems(this JsonElement json) =>
@@ -57,9 +57,10 @@ internal static class JavaJson
     public static TopicPartition ReadPartition(this JsonElement json) =>
         new(json.GetField("topic").ReadText(), json.GetField("partition").ReadInt());
 
-    private static JavaException Unexpected(string wanted, JsonElement json) => Mismatch($"Expected {wanted}, received {Show(json)}");
+    private static JavaException Unexpected(string wanted, JsonElement json) => Mismatch($"Expected {wanted}, received {Show(json)}", json);
 
-    private static JavaException Mismatch(string message) => new("com.fasterxml.jackson.databind.JsonMappingException", message);
+    private static JavaException Mismatch(string message, JsonElement json) =>
+        new("com.fasterxml.jackson.databind.JsonMappingException", message) { WrongValue = json };
 
     private static string Show(JsonElement json) => json.ValueKind switch
     {

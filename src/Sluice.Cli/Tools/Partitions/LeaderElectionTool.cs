@@ -38,7 +38,7 @@ internal static class LeaderElectionTool
     {
         Check(arguments);
         ElectionType type = ReadType(arguments.Value("election-type")!);
-        TopicPartition[]? partitions = arguments.Value("path-to-json-file") is { } path ? ReadFile(path, terminal)
+        TopicPartition[]? partitions = arguments.Value("path-to-json-file") is { } path ? JsonFile.Read(path, terminal).ReadWith(ReadFile)
             : arguments.Value("topic") is { } topic ? [new TopicPartition(topic, arguments.Number<int>("partition")!.Value)]
             : null;
         await using KafkaClient kafka = ToolClient.Create<ClientConfig>(ReadProperties(arguments, terminal), terminal);
@@ -81,9 +81,9 @@ internal static class LeaderElectionTool
         .SetDefault("request.timeout.ms", "15000");
 
     /// <summary>Returns the partitions in the order in which Kafka's tool asks for them, because that shows in its output.</summary>
-    private static TopicPartition[] ReadFile(string path, Output output)
+    private static TopicPartition[] ReadFile(JsonFile file)
     {
-        JsonElement list = JavaJson.Parse(JsonFile.Read(path, output)).FindField("partitions")
+        JsonElement list = file.Parse().FindField("partitions")
             ?? throw new CommandFailedException("Replica election data is missing \"partitions\" field");
         TopicPartition[] partitions = [.. list.GetItems().Select(JavaJson.ReadPartition)];
         if (partitions.FindRepeated(JavaOrder.HashOf) is [_, ..] repeated)

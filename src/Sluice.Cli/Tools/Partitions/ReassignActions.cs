@@ -14,11 +14,11 @@ internal sealed class ReassignActions(ReassignCalls cluster, Output output)
         foreach (PartitionReassignment move in moves) output.Out.WriteLine(ReassignText.Describe(move));
     }
 
-    public async Task GenerateAsync(string topicsJson, int[] brokers, bool isRackAware)
+    public async Task GenerateAsync(JsonFile topicsFile, int[] brokers, bool isRackAware)
     {
         if (brokers.FindRepeated(static id => id) is [_, ..] repeated)
             throw ReassignFailures.OfCommand($"Broker list contains duplicate entries: {JavaText.FormatList(repeated)}");
-        string[] topics = ReassignmentFile.ParseTopics(topicsJson);
+        string[] topics = topicsFile.ReadWith(ReassignmentFile.ParseTopics);
         BrokerDescription[] running = await cluster.ListBrokersAsync();
         ReassignmentFile current = await cluster.AddDirectoriesAsync(await cluster.ListPartitionsAsync(topics), running);
         foreach (int id in brokers.Except(running.Select(static one => one.Id)))

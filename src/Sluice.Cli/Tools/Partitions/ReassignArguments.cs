@@ -43,7 +43,7 @@ internal sealed class ReassignArguments(ToolArguments arguments)
 
     public int[] ReadBrokers(string flag) => [.. JavaStrings.Split(ReadText(flag), ',').Select(Parse<int>)];
 
-    public string ReadFile(string flag, Output output)
+    public JsonFile ReadFile(string flag, Output output)
     {
         string path = ReadText(flag);
         try

@@ -105,8 +105,8 @@ internal static class ReassignTool
     {
         var actions = new ReassignActions(cluster, output);
         if (action == "list") return actions.ListAsync();
-        string text = values.ReadFile(action == "generate" ? TopicsFile : PlanFile, output);
-        if (action == "generate") return actions.GenerateAsync(text, values.ReadBrokers("broker-list"), !values.Has("disable-rack-aware"));
+        JsonFile file = values.ReadFile(action == "generate" ? TopicsFile : PlanFile, output);
+        if (action == "generate") return actions.GenerateAsync(file, values.ReadBrokers("broker-list"), !values.Has("disable-rack-aware"));
         var execution = new ReassignExecution(cluster, output.Out)
         {
             IsAdditional = values.Has("additional"),
@@ -115,7 +115,7 @@ internal static class ReassignTool
             DirectoryRate = values.ReadNumber(DirectoryThrottle),
         };
         var mover = new DirectoryMover(cluster, output.Out, values.ReadNumber("timeout"));
-        ReassignmentFile plan = ReassignmentFile.Parse(text);
+        ReassignmentFile plan = file.ReadWith(ReassignmentFile.Parse);
         return action switch
         {
             "execute" => execution.RunAsync(plan, mover),

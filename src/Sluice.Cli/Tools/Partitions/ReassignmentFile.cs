@@ -24,11 +24,11 @@ internal sealed record ReassignmentFile(
         Partitions.SelectMany(static one => one.Brokers, static (one, broker) => new Replica(one.Partition, broker));
 
     /// <exception cref="JavaException">The text is not such a file.</exception>
-    public static ReassignmentFile Parse(string text)
+    public static ReassignmentFile Parse(JsonFile file)
     {
         List<(TopicPartition, int[])> partitions = [];
         Dictionary<Replica, string> directories = [];
-        foreach (JsonElement item in ReadItems(text, "partitions", static e => ReassignFailures.OfOperation(e.Message, e)))
+        foreach (JsonElement item in ReadItems(file, "partitions", static e => ReassignFailures.OfOperation(e.Message, e)))
         {
             TopicPartition partition = item.ReadPartition();
             int[] brokers = item.GetField("replicas").ReadList(JavaJson.ReadInt);
@@ -47,9 +47,9 @@ internal sealed record ReassignmentFile(
 
     /// <summary>Reads the file for which a plan is made: <c>{"version":1,"topics":[{"topic":"a"}]}</c>.</summary>
     /// <exception cref="JavaException">The text is not such a file.</exception>
-    public static string[] ParseTopics(string text)
+    public static string[] ParseTopics(JsonFile file)
     {
-        var items = ReadItems(text, "topics", static e => ReassignFailures.OfOperation("The input string is not a valid JSON"));
+        var items = ReadItems(file, "topics", static e => ReassignFailures.OfOperation("The input string is not a valid JSON"));
         string[] topics = [.. items.Select(static item => item.GetField("topic").ReadText())];
         return topics.FindRepeated(JavaOrder.HashOf) is [_, ..] repeated
             ? throw ReassignFailures.OfCommand($"List of topics to reassign contains duplicate entries: {JavaText.FormatList(repeated)}")
@@ -100,12 +100,12 @@ internal sealed record ReassignmentFile(
         json.WriteEndObject();
     }
 
-    private static IEnumerable<JsonElement> ReadItems(string text, string field, Func<JavaException, JavaException> explainSyntax)
+    private static IEnumerable<JsonElement> ReadItems(JsonFile file, string field, Func<JavaException, JavaException> explainSyntax)
     {
         JsonElement root;
         try
         {
-            root = JavaJson.Parse(text);
+            root = file.Parse();
         }
         catch (JavaException e)
         {

@@ -22,7 +22,8 @@ internal static class DeleteRecordsTool
     private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
     {
         await using KafkaClient client = ToolClient.Create(arguments, terminal);
-        IReadOnlyList<TopicPartitionOffset> offsets = OffsetFile.Parse(JsonFile.Read(arguments.Value("offset-json-file")!, terminal));
+        IReadOnlyList<TopicPartitionOffset> offsets =
+            JsonFile.Read(arguments.Value("offset-json-file")!, terminal).ReadWith(OffsetFile.Parse);
         terminal.Out.WriteLine("Executing records delete operation");
         var results = await DeleteAsync(client.Admin, offsets, terminal);
         terminal.Out.WriteLine("Records delete operation completed:");

@@ -8,9 +8,9 @@ internal static class OffsetFile
 {
     public const string Example = """{"partitions": [{"topic": "orders", "partition": 0, "offset": 100}]}""";
 
-    public static IReadOnlyList<TopicPartitionOffset> Parse(string json)
+    public static IReadOnlyList<TopicPartitionOffset> Parse(JsonFile file)
     {
-        JsonElement root = ParseJson(json);
+        JsonElement root = ParseJson(file);
         if (root.FindField("version")?.ReadInt() is { } version and not 1)
             throw new CommandFailedException($"Not supported version field value {version}");
         JsonElement partitions = root.FindField("partitions") ?? throw new CommandFailedException("Missing partitions field");
@@ -27,11 +27,11 @@ internal static class OffsetFile
             : throw new CommandFailedException($"Offset json file contains duplicate topic partitions: {repeated}");
     }
 
-    private static JsonElement ParseJson(string text)
+    private static JsonElement ParseJson(JsonFile file)
     {
         try
         {
-            return JavaJson.Parse(text);
+            return file.Parse();
         }
         catch (JavaException e)
         {

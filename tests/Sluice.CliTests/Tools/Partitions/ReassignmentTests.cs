@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Cli.Engines.Balancing;
+using Sluice.Cli.Support;
 using Sluice.Cli.Support.Java;
 using Sluice.Cli.Tools.Partitions;
 using Sluice.Metadata.Balancing;
@@ -18,16 +19,27 @@ public sealed class ReassignmentTests
     [InlineData("{\"a\":[1,", "Unexpected end-of-input within/between Array entries", 9)]
     public void A_mistake_in_JSON_is_named_with_its_place(string text, string beginning, int column)
     {
-        string message = Assert.Throws<JavaException>(() => ReassignmentFile.Parse(text)).Message;
+        string message = Assert.Throws<JavaException>(() => Parse(text)).Message;
         Assert.StartsWith(beginning, message, StringComparison.Ordinal);
         Assert.EndsWith($"line: 1, column: {column}]", message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Nesting_without_end_is_refused() => Assert.Throws<JavaException>(() => ReassignmentFile.Parse(new string('[', 1_000_000)));
+    [Theory]
+    [InlineData("\n\n[]", "plan.json:3: Expected JSON object")]
+    [InlineData("{\"주문\":\"0\",\r\n\"partitions\":[{\"topic\":\"0\",\r\n\"partition\":\"0\"}\n]}", "plan.json:3: Expected `Integer`")]
+    [InlineData("{\"partitions\":[\n{\"partition\":0\n}]}", "plan.json:2: No such field exists: `topic`")]
+    public void A_wrong_or_missing_value_is_named_with_its_file_and_line(string text, string beginning)
+    {
+        using var errors = new StringWriter();
+        Assert.Throws<JavaException>(() => Parse(text, new Output(TextWriter.Null, errors)));
+        Assert.StartsWith(beginning, errors.ToString(), StringComparison.Ordinal);
+    }
 
     [Fact]
-    public void What_follows_the_first_value_is_ignored() => Assert.Empty(ReassignmentFile.Parse("{} and more").Partitions);
+    public void Nesting_without_end_is_refused() => Assert.Throws<JavaException>(() => Parse(new string('[', 1_000_000)));
+
+    [Fact]
+    public void What_follows_the_first_value_is_ignored() => Assert.Empty(Parse("{} and more").Partitions);
 
     [Fact]
     public void A_proposal_puts_the_replicas_of_a_partition_into_different_racks()
@@ -59,4 +71,7 @@ public sealed class ReassignmentTests
         new([.. brokers.Select(static (ids, i) => (new TopicPartition("a", i), ids))], new Dictionary<Replica, string>());
 
     private static BrokerDescription CreateBroker(int id, string? rack) => new(id, "host", 9092, rack, IsFenced: false);
+
+    private static ReassignmentFile Parse(string text, Output? output = null) =>
+        new JsonFile("plan.json", text, output ?? Output.Nowhere).ReadWith(ReassignmentFile.Parse);
 }
