@@ -95,7 +95,7 @@ internal sealed class ContainerEngine : IDisposable
     {
         if (command.Length == 0) command = service.Command;
         if (command.Length == 0) command = JsonSerializer.Deserialize<string[]>(FindInstruction("CMD "))!;
-        return [service.Name, FindInstruction("USER "), FindInstruction("ENV "), .. service.Variables, .. command];
+        return [service.Name, FindInstruction("ARG RUN_AS="), FindInstruction("ENV "), .. service.Variables, .. command];
     }
 
     private static string FindInstruction(string start) =>
