@@ -8,10 +8,12 @@ trap 'exit 130' INT
 
 done_before=/bitnami/kafka/.user_scripts_initialized
 if [[ ! -e $done_before ]] && compgen -G '/docker-entrypoint-initdb.d/*.sh' >/dev/null; then
+  /opt/kafka/bin/sluice image show /opt/bitnami/kafka/config/server.properties
   for script in /docker-entrypoint-initdb.d/*.sh; do
     if [[ -x $script ]]; then "$script"; else . "$script"; fi || { echo "$script has failed, so the node doesn't start." >&2; exit 1; }
   done
   touch $done_before
 fi
+[[ -z $CUSTOM_INIT_SCRIPT ]] || /opt/kafka/bin/sluice image show /opt/kafka/config/server.properties
 eval "$CUSTOM_INIT_SCRIPT" || { echo "CUSTOM_INIT_SCRIPT has failed, so the node doesn't start." >&2; exit 1; }
 exec /opt/kafka/bin/sluice image run "$@"

@@ -5,6 +5,7 @@ set -euo pipefail
 cd /etc/kafka/docker
 chmod 755 . ./*.sh
 chmod 644 server.properties
+install -m 644 sample.properties /opt/kafka/.sample
 bin=/opt/kafka/bin
 $bin/sluice links $bin --program $bin/sluice
 
@@ -28,7 +29,10 @@ done
 
 # script COMMAND PATH…: each path gets a file of its own, because users edit them.
 script() { for path in "${@:2}"; do printf '#!/bin/bash\n%s\n' "$1" >"$path"; chown 1000:0 "$path"; chmod 775 "$path"; done; }
-script : /etc/{kafka,confluent}/docker/{configure,configureDefaults,ensure,bash-config} /opt/bitnami/scripts/kafka/setup.sh
+script : /etc/{kafka,confluent}/docker/{configure,configureDefaults,ensure,bash-config}
+# After these stages, scripts expect the variables in a file. The node itself doesn't need them there.
+script "$bin/sluice image show /etc/kafka/kafka.properties || true" /etc/confluent/docker/configure
+script "$bin/sluice image show /opt/bitnami/kafka/config/server.properties || true" /opt/bitnami/scripts/kafka/setup.sh
 script 'exec "$@"' /opt/bitnami/scripts/kafka/entrypoint.sh /entrypoint.sh /__cacert_entrypoint.sh
 # People mount their JAAS files over the whole of /etc/kafka.
 script '[[ -e /etc/kafka/docker/run ]] || exec /etc/confluent/docker/run "$@"; exec /etc/kafka/docker/run "$@"' \
@@ -37,6 +41,7 @@ script "exec $bin/sluice image check \"\$@\"" $bin/{cub,dub,ub}
 script "exec $bin/sluice image zookeeper \"\$@\"" $bin/zookeeper-server-start{,.sh}
 own stages.sh /etc/confluent/docker/run
 own launch.sh /etc/confluent/docker/launch
+cat /etc/confluent/docker/{configure,ensure,launch,run} >/opt/kafka/.stages
 ln -s run.sh run
 ln -s launch.sh launch
 ln -s $bin /opt/bitnami/kafka/bin

@@ -16,10 +16,16 @@ internal static class SettingsLoader
     /// <param name="path">The file.</param>
     /// <param name="overrides">The values of <c>--override</c>, each <c>key=value</c>.</param>
     /// <param name="output">Receives the warnings.</param>
-    public static BrokerSettings LoadFile(string path, IEnumerable<string> overrides, Output output) =>
-        ImageFiles.IsMarked(path)
-            ? Load(ImageTranslation.Translate(new LocalContainer(), ParseOverrides(overrides)), output)
-            : Load(ReadFile(path), ParseOverrides(overrides), output);
+    public static BrokerSettings LoadFile(string path, IEnumerable<string> overrides, Output output)
+    {
+        IEnumerable<RawSetting> flags = ParseOverrides(overrides);
+        if (ImageFiles.IsMarked(path)) return Load(ImageTranslation.Translate(new LocalContainer(), flags), output);
+        byte[] content = ReadFile(path);
+        if (!ImageFiles.IsCopy(content)) return Load(Parse(path, content), flags, output);
+        var container = new LocalContainer();
+        var copy = new EditedFile(container, Path.GetFullPath(path), content);
+        return Load(ImageTranslation.Translate(container, copy.ReadChanges().Concat(flags)), output);
+    }
 
     /// <summary>Loads the settings of a container. Throws if they cannot be used.</summary>
     public static BrokerSettings Load(ImagePlan plan, Output output)
@@ -32,7 +38,7 @@ internal static class SettingsLoader
     /// <summary>Returns the texts that <see cref="LoadFile"/> would check.</summary>
     public static ServerProperties ReadUnchecked(string path, IEnumerable<string> overrides)
     {
-        ServerProperties file = ReadFile(path);
+        ServerProperties file = Parse(path, ReadFile(path));
         Complete(file, ParseOverrides(overrides));
         return file;
     }
@@ -117,10 +123,12 @@ internal static class SettingsLoader
         foreach (SettingProblem warning in warnings) output.Warn(warning.ToString());
     }
 
-    private static ServerProperties ReadFile(string path)
+    private static byte[] ReadFile(string path) =>
+        path.Length > 0 ? InputFile.ReadAllBytes(path) : throw CommandFailedException.Usage("The name of the configuration file is empty.");
+
+    private static ServerProperties Parse(string path, byte[] content)
     {
-        if (path.Length == 0) throw CommandFailedException.Usage("The name of the configuration file is empty.");
-        var properties = ServerProperties.FromFile(InputFile.ReadAllBytes(path), path);
+        var properties = ServerProperties.FromFile(content, path);
         NodeFolder.Around(path)?.Anchor(properties);
         if (properties.All.Count == 0 || properties.HasKnownSetting) return properties;
         throw new CommandFailedException($"{path} has none of Kafka's settings. Is it the right file?");

@@ -98,6 +98,17 @@ public sealed class ImageSecurityTests
     }
 
     [Fact]
+    public void A_misspelling_is_refused_unless_the_right_spelling_would_add_nothing()
+    {
+        string[] variables = [.. KRaft, "KAFKA_LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093,SASL_PLAINTEXT://:9094",
+            "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT",
+            "KAFKA_SECURITY_INTER_BROKER_PROTOCAL=SASL_PLAINTEXT"];
+        Assert.Contains("Did you mean security.inter.broker.protocol?", new FakeContainer(variables).Refusal(), StringComparison.Ordinal);
+        var named = new FakeContainer([.. variables, "KAFKA_INTER_BROKER_LISTENER_NAME=PLAINTEXT"]);
+        Assert.Equal("PLAINTEXT", named.Setting("inter.broker.listener.name"));
+    }
+
+    [Fact]
     public void Settings_in_a_place_that_is_not_read_are_refused()
     {
         Assert.Contains(ImageFiles.Template, new FakeContainer().WithFile(ImageFiles.Template).Refusal(), StringComparison.Ordinal);

@@ -22,6 +22,8 @@ public sealed class ImageVariablesTests
     [InlineData("sluice.sasl.jaas.file", "/jaas", "EXTRA_ARGS=-Djava.security.auth.login.config=/jaas")]
     [InlineData("offsets.topic.replication.factor", "1", "KAFKA_CFG_NODE_ID=7")]
     [InlineData("offsets.topic.replication.factor", null)]
+    [InlineData("offsets.topic.replication.factor", "1", "KAFKA_CONTROLLER_QUORUM_VOTERS=7@localhost:9093")]
+    [InlineData("offsets.topic.replication.factor", null, "KAFKA_CONTROLLER_QUORUM_VOTERS=7@localhost:9093,8@localhost:9094")]
     public void A_variable_becomes_a_setting(string setting, string? value, params string[] variables) =>
         Assert.Equal(value, new FakeContainer([.. KRaft, .. variables]).Setting(setting));
 
@@ -79,17 +81,6 @@ public sealed class ImageVariablesTests
             "KAFKA_ADVERTISED_PROTOCOL_NAME=OUT", "KAFKA_ADVERTISED_HOST_NAME=a", "KAFKA_ADVERTISED_PORT=9094");
         Assert.Equal("OUT://a:9094,IN://:9092", container.Setting("advertised.listeners"));
         Assert.Equal("IN", container.Setting("inter.broker.listener.name"));
-    }
-
-    [Fact]
-    public void A_line_of_the_sample_counts_only_if_a_script_has_changed_or_added_it()
-    {
-        string sample = $"# sluice image:{File.ReadAllText(Repository.PathOf("deploy/image/sample.properties"))}";
-        static FakeContainer With(string text) => new FakeContainer(KRaft).WithFile("/opt/kafka/config/kraft/server.properties", text);
-        Assert.Empty(ImageFiles.Read(With(sample)).Added);
-        Assert.Equal("/data", With(sample.Replace("/tmp/kraft-combined-logs", "/data", StringComparison.Ordinal)).Setting("log.dirs"));
-        Assert.Equal("node.id", Assert.Single(ImageFiles.Read(With($"{sample}node.id=1\n")).Added).Name);
-        Assert.Null(With("broker.rack=mounted").Setting("broker.rack"));
     }
 
     [Fact]

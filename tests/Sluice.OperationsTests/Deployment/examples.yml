@@ -230,6 +230,8 @@ own-scripts:
       - |
         echo export KAFKA_LOG_DIRS=/data >>/etc/confluent/docker/bash-config
         echo export KAFKA_NODE_ID=5 >>/etc/kafka/docker/configure
+        export KAFKA_NUM_PARTITIONS=LATER
         dub template /etc/confluent/docker/kafka.properties.template /etc/kafka/kafka.properties
+        sed -i s/LATER/2/ /etc/kafka/kafka.properties
         KAFKA_NODE_ID=5 KAFKA_LOG_DIRS=/data kafka-storage.sh format --standalone -t own -c /opt/kafka/config/server.properties
         exec /opt/kafka/start

@@ -26,7 +26,7 @@ internal static class ImageChecks
         {
             ["kafka-ready", string count, string seconds] => await WaitForBrokersAsync(flags, (int)Parse(count), seconds),
             ["zk-ready", _, _] => null, // Nothing needs ZooKeeper any more.
-            ["template", ImageFiles.Template, string target] when ImageFiles.IsMarked(target) => null, // It stands for the result.
+            ["template", ImageFiles.Template, string target] when ImageFiles.IsMarked(target) => ShownSettings.Write(target),
             ["wait", string host, string port, string seconds] =>
                 await WaitAsync(seconds, stop => ConnectAsync(host, (int)Parse(port), stop)),
             ["http-ready", string url, string seconds] => await WaitAsync(seconds, stop => GetAsync(url, stop)),

@@ -19,6 +19,7 @@ internal static class ImageCommand
         {
             ["run", .. string[] rest] => ImageRun.Run(rest, terminal),
             ["check", .. string[] rest] => ImageChecks.RunAsync(rest, terminal).GetAwaiter().GetResult(),
+            ["show", string path] => ShownSettings.Write(path) is { } failure ? terminal.Fail(failure) : ExitCode.Ok,
             ["pod", .. string[] rest] => PodCommand.Run(rest, terminal),
             ["zookeeper", .. string[] rest] => ZooKeeperStandIn.ListenAsync(rest, terminal).GetAwaiter().GetResult(),
             _ => terminal.Fail("sluice image is for the scripts of the container image. To start a node, run: sluice up"),

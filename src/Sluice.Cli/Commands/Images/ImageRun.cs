@@ -23,6 +23,8 @@ internal static class ImageRun
         BrokerSettings settings = SettingsLoader.Load(plan, terminal);
         CertificateTrial.Run(settings);
         RequireWritable(settings.Disk.AllDirs);
+        using IDisposable? claim = OnlyBroker.Require(plan, settings.Disk.AllDirs, terminal, signals);
+        if (signals.Signal != 0) return ExitCode.Ok;
         if (plan.FormatFlags is { } flags && !settings.Disk.AllDirs.All(static folder => File.Exists($"{folder}/meta.properties")))
             StorageTool.Format(settings, [.. flags, .. ZooKeeperStandIn.TakeUsers()]);
         WriteClientFiles(plan);
@@ -45,7 +47,8 @@ internal static class ImageRun
     {
         if (folders.Any(IsWritable)) return;
         throw new CommandFailedException($"The user of this container may not write to {folders[0]}. Give that folder to the user 1000, "
-            + "or run the container as its owner: user: \"1001:0\" for a volume of Bitnami's image, user: root for one of wurstmeister's.");
+            + "or run the container as its owner: user: \"1001:0\" for a volume of Bitnami's image, user: root for one of wurstmeister's "
+            + "or for a folder that Docker has created on the host.");
     }
 
     private static bool IsWritable(string folder)

@@ -25,6 +25,9 @@ internal sealed class ImageDraft(IContainer container)
     /// <summary>True if the user has mounted the file to which Bitnami's image adds nothing.</summary>
     public bool HasFinalFile { get; set; }
 
+    /// <summary>True if a script has put a quorum into a sample file, and so relies on the roles and listeners of the sample.</summary>
+    public bool HasEditedQuorum { get; set; }
+
     /// <summary>True if a user has Bitnami's default password, for lack of another.</summary>
     public bool HasPublishedPassword { get; set; }
 

@@ -1,4 +1,3 @@
-using System.Text;
 using Sluice.Server.Settings;
 
 namespace Sluice.Cli.Hosting.Images;
@@ -21,13 +20,6 @@ internal static class ImageFiles
     private static readonly string[] Samples =
         ["/opt/kafka/config/kraft/server.properties", "/etc/kafka/server.properties", "/etc/kafka/kraft/server.properties"];
 
-    /// <summary>The lines of <c>deploy/image/sample.properties</c>. Without them, sed would find nothing to change, and succeed.</summary>
-    private static readonly string[] SampleLines =
-    [
-        "node.id=1", "controller.quorum.voters=1@localhost:9093", "listeners=PLAINTEXT://:9092,CONTROLLER://:9093",
-        "advertised.listeners=PLAINTEXT://localhost:9092", "log.dirs=/tmp/kraft-combined-logs",
-    ];
-
     private static ReadOnlySpan<byte> Mark => "# sluice image:"u8;
 
     private static IEnumerable<string> Paths => ImageConventions.All.SelectMany(static image => image.SettingsFiles).Concat(Samples);
@@ -39,25 +31,20 @@ internal static class ImageFiles
     public static bool IsMarked(string path) =>
         path.Length > 0 && File.Exists(path) && Paths.Contains(Path.GetFullPath(path)) && InputFile.ReadAllBytes(path).StartsWith(Mark);
 
-    /// <summary>Returns the first file that the user has mounted, and the lines that scripts have added to marked files.</summary>
-    public static (string? Path, RawSetting[] Mounted, List<RawSetting> Added) Read(IContainer container)
+    /// <summary>True for a file that a script has made from a marked one, as with <c>sed … &gt;/tmp/server.properties</c>.</summary>
+    public static bool IsCopy(byte[] content) => content.StartsWith(Mark) && File.Exists(EditedFile.Sample);
+
+    /// <summary>Returns the first file that the user has mounted, and the marked files.</summary>
+    public static (string? Path, RawSetting[] Mounted, List<EditedFile> Marked) Read(IContainer container)
     {
-        (string? Path, RawSetting[] Mounted, List<RawSetting> Added) found = (null, [], []);
+        (string? Path, RawSetting[] Mounted, List<EditedFile> Marked) found = (null, [], []);
         foreach (string path in Paths)
         {
             if (container.ReadFile(path) is not { } content) continue;
-            if (content.StartsWith(Mark)) found.Added.AddRange(ServerProperties.FromFile(HideSampleLines(content), path).All);
+            if (content.StartsWith(Mark)) found.Marked.Add(new EditedFile(container, path, content));
             else if (found.Path is null && IsRead(path) && ServerProperties.FromFile(content, path).All is { Count: > 0 } settings)
                 (found.Path, found.Mounted) = (path, [.. settings]);
         }
         return found;
-    }
-
-    /// <summary>The same line counts if a script has added it, behind the end of the sample.</summary>
-    private static byte[] HideSampleLines(byte[] content)
-    {
-        string[] lines = Encoding.Latin1.GetString(content).Split('\n');
-        int end = Array.IndexOf(lines, "# End of the sample.");
-        return Encoding.Latin1.GetBytes(string.Join('\n', lines.Select((line, at) => at < end && SampleLines.Contains(line) ? "" : line)));
     }
 }

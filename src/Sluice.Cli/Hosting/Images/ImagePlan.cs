@@ -10,6 +10,9 @@ internal sealed class ImagePlan
     /// <summary>How new folders are formatted, as flags of <c>kafka-storage format</c>. Null if the user does that.</summary>
     public required IReadOnlyList<string>? FormatFlags { get; init; }
 
+    /// <summary>The <c>zookeeper.connect</c> in place of which the node has got a controller of its own, or null.</summary>
+    public required RawSetting? ZooKeeper { get; init; }
+
     /// <summary>The topics to create.</summary>
     public required IReadOnlyList<FirstTopic> Topics { get; init; }
 

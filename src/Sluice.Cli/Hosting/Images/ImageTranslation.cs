@@ -18,10 +18,11 @@ internal static class ImageTranslation
     public static ImagePlan Translate(IContainer container, IEnumerable<RawSetting> flags)
     {
         var draft = new ImageDraft(container);
-        ImageVariables.Apply(draft, flags);
+        ImageVariables.Apply(draft, [.. flags]);
         Dictionary<string, string> controllerLogin = [];
         bool isSingle = SingleNode.IsMeant(draft);
         string? objection = isSingle ? SeveralBrokers.FindObjection(draft) : null;
+        RawSetting? zooKeeper = isSingle && draft[SeveralBrokers.ZooKeeper] is not null ? draft.Settings[SeveralBrokers.ZooKeeper] : null;
         if (isSingle) controllerLogin = SingleNode.Apply(draft);
         else CompleteQuorumNode(draft);
         MendPrefixes(draft);
@@ -42,6 +43,7 @@ internal static class ImageTranslation
             Settings = settings,
             FormatFlags = ImageDraft.IsYes(draft.Variable("KAFKA_SKIP_KRAFT_STORAGE_INIT")) ? null
                 : [$"--cluster-id={clusterId}", .. logins.FormatFlags, .. FindQuorumFlags(draft)],
+            ZooKeeper = zooKeeper,
             Topics = FirstTopic.Read(draft),
             ControllerLogin = controllerLogin,
             ClientSettings = BitnamiClient.Describe(draft, logins),
@@ -51,7 +53,7 @@ internal static class ImageTranslation
 
     private static void CompleteQuorumNode(ImageDraft draft)
     {
-        if (draft.IsForBitnami && !draft.HasFinalFile)
+        if (draft.HasEditedQuorum || (draft.IsForBitnami && !draft.HasFinalFile))
         {
             draft.SetDefault("process.roles", "broker,controller");
             draft.SetDefault(Controllers, "CONTROLLER");
@@ -59,8 +61,18 @@ internal static class ImageTranslation
             if (draft.List("process.roles").Length == 2) draft.SetDefault(Opened, "PLAINTEXT://:9092,CONTROLLER://:9093");
             draft.UseSingleReplicas();
         }
+        if (IsAlone(draft) && (draft["offsets.topic.replication.factor"] ?? draft["default.replication.factor"]) is null)
+        {
+            draft.UseSingleReplicas();
+            draft.Warnings.Add("The only voter is this node, on localhost, so the internal topics get one replica. With Kafka's three, "
+                + "groups would wait for ever. If more brokers are to join, set KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR.");
+        }
         Complete(draft);
     }
+
+    /// <summary>All nodes of a cluster name the same voters, and localhost leads no other container to this one.</summary>
+    private static bool IsAlone(ImageDraft draft) => draft.List("process.roles").Length == 2
+        && draft.List(Voters) is [string voter] && voter.Split('@', ':') is [_, "localhost" or "127.0.0.1", _];
 
     private static string[] FindQuorumFlags(ImageDraft draft)
     {

@@ -30,7 +30,7 @@ internal static partial class ImageVariables
     /// <summary>Kafka's scripts or Java itself add these to the options of the JVM.</summary>
     private static readonly string[] MoreJavaOptions = ["KAFKA_JVM_PERFORMANCE_OPTS", "EXTRA_ARGS", "JAVA_TOOL_OPTIONS", "KAFKA_HEAP_OPTS"];
 
-    public static void Apply(ImageDraft draft, IEnumerable<RawSetting> flags)
+    public static void Apply(ImageDraft draft, RawSetting[] flags)
     {
         // Kubernetes and Docker's links describe other containers in variables that begin with their names.
         foreach ((string name, string value) in draft.Container.Variables)
@@ -40,8 +40,13 @@ internal static partial class ImageVariables
         ReadValueFiles(draft);
         foreach (ImageConventions image in ImageConventions.All) Resolve(draft, image);
 
-        (string? path, RawSetting[] mounted, List<RawSetting> added) = ImageFiles.Read(draft.Container);
+        (string? path, RawSetting[] mounted, List<EditedFile> marked) = ImageFiles.Read(draft.Container);
         List<RawSetting> variables = ToSettings(draft);
+        HashSet<string> removed = [.. marked.SelectMany(static file => file.Removed)];
+        variables.RemoveAll(setting => removed.Contains(setting.Name));
+        RawSetting[] added = [.. marked.SelectMany(static file => file.ReadChanges())];
+        draft.HasEditedQuorum =
+            added.Concat(flags).Any(static setting => EditedFile.Meetings.Contains(setting.Name) && setting.Origin.StartsWith('/'));
         draft.HasFinalFile = path == ImageFiles.OfBitnami;
         draft.IsForBitnami = SignsOfBitnami.Any(draft.Container.Variables.ContainsKey);
         if (draft.HasFinalFile && variables.RemoveAll(static one => !IsOwn(one)) > 0)
@@ -58,6 +63,10 @@ internal static partial class ImageVariables
 
         static bool IsOwn(RawSetting setting) => setting.Name.StartsWith(OwnSettings.Prefix, StringComparison.Ordinal);
     }
+
+    /// <summary>Returns the settings that stand in the variables themselves. No file is read, and no command runs.</summary>
+    public static IEnumerable<RawSetting> Read(IContainer container) =>
+        ToSettings(new ImageDraft(container)).GroupBy(static setting => setting.Name, static (_, same) => same.Last());
 
     /// <summary><c>X_FILE</c> names a file with the value of <c>X</c>, which is how Docker's secrets reach Bitnami's image.</summary>
     private static void ReadValueFiles(ImageDraft draft)

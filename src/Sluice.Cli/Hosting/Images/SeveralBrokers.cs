@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Sluice.Cli.Hosting.Images;
 
-/// <summary>Brokers that were to meet in ZooKeeper would each become a cluster. Each must guess from its own settings.</summary>
+/// <summary>Brokers that were to meet in ZooKeeper would each become a cluster. Often their own settings show that.</summary>
 internal static partial class SeveralBrokers
 {
     public const string ZooKeeper = "zookeeper.connect";
@@ -12,9 +12,11 @@ internal static partial class SeveralBrokers
     {
         if (draft[ZooKeeper] is not { } ensemble || FindSign(draft, ensemble) is not { } sign) return null;
         return $"{draft.OriginOf(sign)}={draft[sign]} looks like one of several brokers that meet in ZooKeeper, which "
-            + "Kafka 4 and Sluice don't use. For a cluster, set KAFKA_PROCESS_ROLES and KAFKA_CONTROLLER_QUORUM_VOTERS as in Sluice's "
-            + $"deploy/compose/cluster.yml. For a single broker, remove {draft.OriginOf(ZooKeeper)}.";
+            + $"Kafka 4 and Sluice don't use. {DescribeCure(draft.OriginOf(ZooKeeper))}";
     }
+
+    public static string DescribeCure(string origin) => "For a cluster, set KAFKA_PROCESS_ROLES and KAFKA_CONTROLLER_QUORUM_VOTERS as in "
+        + $"Sluice's deploy/compose/cluster.yml. For a single broker, remove {origin}.";
 
     private static string? FindSign(ImageDraft draft, string ensemble)
     {

@@ -50,7 +50,7 @@ internal static class SingleNode
     private static void ReplaceZooKeeper(ImageDraft draft)
     {
         string origin = draft.OriginOf(ZooKeeper);
-        draft.Warnings.Add($"{origin} is ignored. This node keeps its metadata itself (KRaft), and is a cluster of its own.");
+        draft.Warnings.Add($"{origin} is not needed. This node keeps its metadata itself (KRaft), and is a cluster of its own.");
         foreach (string name in draft.Settings.Keys.Where(static name => name.StartsWith("zookeeper.", StringComparison.Ordinal)).ToArray())
             draft.Take(name);
     }

@@ -49,7 +49,7 @@ internal static partial class UnknownSettings
             bool isElsewhere = folder.StartsWith('/') && !draft.List("log.dirs").Any(one => Volume.IsWithin(one, folder));
             return isElsewhere ? "the place of the data" : null;
         }
-        if (AsksForNothing(name, setting.Value) || IsInForce(draft, setting)) return null;
+        if (AsksForNothing(name, setting.Value) || IsInForce(draft, setting) || IsSettled(draft, setting)) return null;
         bool isMissedPassword = draft.HasPublishedPassword && name.Contains("passw", StringComparison.Ordinal) && !Tls().IsMatch(name);
         return isMissedPassword || CouldLeaveOpen(name, setting.Value, protocols) ? "security" : null;
     }
@@ -75,6 +75,15 @@ internal static partial class UnknownSettings
         setting.Name.Split('.', 2) is [not "ssl" and string listener, string rest]
         && ImageListeners.ProtocolOf(draft, listener.ToUpperInvariant()).UsesTls()
         && setting.Value.Trim() == (draft[$"{ListenerPrefix.Of(listener)}ssl.{rest}"] ?? draft[$"ssl.{rest}"]);
+
+    /// <summary>True if the right spelling would add nothing: it is there too, or Kafka forbids it beside another that is.</summary>
+    private static bool IsSettled(ImageDraft draft, RawSetting setting) => FindMeant(setting.Name) switch
+    {
+        null or "ssl.client.auth" => false, // With SASL, that one counts only behind the name of a listener.
+        "security.inter.broker.protocol" when draft.OriginOf(ImageListeners.InterBroker) != ImageDraft.Own =>
+            ImageListeners.Of(draft).Exists(listener => ImageListeners.FindProtocolName(draft, listener.Name) == setting.Value.Trim()),
+        string meant => draft[meant] == setting.Value.Trim(),
+    };
 
     private static bool AsksForNothing(string name, string value) => value.Trim().Length == 0
         || (name.Contains("allow", StringComparison.Ordinal) || name.Contains("disable", StringComparison.Ordinal)

@@ -1,0 +1,124 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+
+namespace Sluice.Cli.Commands.Images;
+
+/// <summary>
+/// Brokers that were to meet in ZooKeeper may have equal settings, so only ZooKeeper can tell that there are several. Each tries to hold
+/// the same ephemeral entry there for as long as it runs. Nothing else depends on ZooKeeper, which may be missing.
+/// </summary>
+internal sealed class ZooKeeperClaim : IDisposable
+{
+    private const int UsualPort = 2181;
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LongPause = TimeSpan.FromSeconds(30);
+
+    private readonly TaskCompletionSource<bool> _hasRival = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _stop = new();
+    private readonly HashSet<string> _warnings = [];
+    private readonly DnsEndPoint[] _servers;
+    private readonly string _root;
+    private readonly bool _isNew;
+    private readonly TimeSpan _patience;
+    private readonly TimeSpan _timeout;
+    private readonly Action<string> _warn;
+    private readonly Task _work;
+
+    /// <param name="ensemble">The value of <c>zookeeper.connect</c>.</param>
+    /// <param name="isNew">True if this broker has no data. It then lets one with data go first.</param>
+    /// <param name="patience">How long ZooKeeper may take to start, and to forget a broker that was killed.</param>
+    /// <param name="timeout">How long either side of the session may be silent.</param>
+    /// <param name="warn">Gets each warning once.</param>
+    public ZooKeeperClaim(string ensemble, bool isNew, TimeSpan patience, TimeSpan timeout, Action<string> warn)
+    {
+        string[] parts = ensemble.Split('/', 2);
+        _servers = [.. parts[0].Split(',', StringSplitOptions.TrimEntries).Select(ParseServer).OfType<DnsEndPoint>()];
+        _root = $"/{parts.ElementAtOrDefault(1)}".TrimEnd('/');
+        (_isNew, _patience, _timeout, _warn) = (isNew, patience, timeout, warn);
+        _work = Task.Run(RunAsync);
+    }
+
+    /// <summary>True if another broker uses this ZooKeeper. False if none does, or if ZooKeeper doesn't tell.</summary>
+    public Task<bool> HasRival => _hasRival.Task;
+
+    /// <summary>Gives the entry up, so that the next container needn't wait. A ZooKeeper that hangs doesn't hold up the stop.</summary>
+    public void Dispose()
+    {
+        _stop.Cancel();
+        if (Task.WaitAny([_work], 4 * Pause) == 0) _stop.Dispose();
+    }
+
+    private static DnsEndPoint? ParseServer(string text) =>
+        Uri.TryCreate($"zk://{text}", UriKind.Absolute, out Uri? address) && address.DnsSafeHost.Length > 0
+            ? new(address.DnsSafeHost, address.Port > 0 ? address.Port : UsualPort)
+            : null;
+
+    private async Task RunAsync()
+    {
+        var clock = Stopwatch.StartNew();
+        while (!_stop.IsCancellationRequested)
+        {
+            bool mayBeStarting = false;
+            foreach (DnsEndPoint server in _servers) mayBeStarting |= await VisitAsync(server);
+            bool isLate = clock.Elapsed >= _patience;
+            if ((isLate || !mayBeStarting) && _hasRival.TrySetResult(false) && !_stop.IsCancellationRequested)
+                Warn("ZooKeeper can't be asked whether other brokers use it. If some do, each becomes a cluster of its own.");
+            if (_isNew && !HasRival.IsCompleted && clock.Elapsed > 8 * Pause)
+                Warn($"Waiting up to {_patience.TotalSeconds} s for ZooKeeper, to ask whether other brokers use it.");
+            await RestAsync(isLate ? LongPause : Pause);
+        }
+    }
+
+    /// <summary>Holds the entry for as long as a server responds. Returns true if it is worth waiting for that server.</summary>
+    private async Task<bool> VisitAsync(DnsEndPoint server)
+    {
+        try
+        {
+            using var session = new ZooKeeperSession(_timeout);
+            await session.OpenAsync(server, _stop.Token);
+            await ClaimAsync(session);
+            while (await RestAsync(6 * Pause)) await session.PingAsync();
+            await session.CloseAsync();
+            return false;
+        }
+        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException or InvalidDataException
+            or ArgumentException or InvalidOperationException)
+        {
+            // A container that doesn't run has no name, and this one has no ZooKeeper.
+            return server.Host is not ("localhost" or "127.0.0.1")
+                && e is IOException or OperationCanceledException or SocketException { SocketErrorCode: SocketError.ConnectionRefused };
+        }
+    }
+
+    private async Task ClaimAsync(ZooKeeperSession session)
+    {
+        if (_isNew) await RestAsync(2 * Pause);
+        var clock = Stopwatch.StartNew();
+        while (await session.HasChildrenAsync($"{_root}/brokers/ids", _stop.Token)
+            || !await session.TryCreateAsync($"/sluice-broker{Uri.EscapeDataString(_root)}", _stop.Token))
+        {
+            if (clock.Elapsed >= _patience)
+            {
+                Warn("Another broker uses the same ZooKeeper, but is not in one cluster with this one.");
+                _hasRival.TrySetResult(true);
+            }
+            if (_isNew && !HasRival.IsCompleted)
+                Warn($"ZooKeeper knows another broker. Waiting up to {_patience.TotalSeconds} s, in case that one has ended.");
+            await RestAsync(4 * Pause);
+        }
+        _hasRival.TrySetResult(false);
+    }
+
+    /// <summary>Returns false if the node stops.</summary>
+    private async Task<bool> RestAsync(TimeSpan time)
+    {
+        await Task.Delay(time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return !_stop.IsCancellationRequested;
+    }
+
+    private void Warn(string message)
+    {
+        if (_warnings.Add(message)) _warn(message);
+    }
+}

@@ -1,0 +1,59 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Sluice.Cli.Hosting.Images;
+using Xunit;
+
+namespace Sluice.OperationsTests.Deployment;
+
+/// <summary>What it means when a script edits one of the image's files of settings.</summary>
+public sealed class EditedFileTests
+{
+    private const string Edited = "/opt/kafka/config/kraft/server.properties";
+    private static readonly string Sample = File.ReadAllText(Repository.PathOf("deploy/image/sample.properties")).ReplaceLineEndings("\n");
+    private static readonly string Original = $"# sluice image:{Sample}";
+
+    [Fact]
+    public void A_line_of_the_sample_counts_only_if_a_script_has_changed_or_added_it()
+    {
+        Assert.Empty(ImageFiles.Read(With(Original)).Marked[0].ReadChanges());
+        Assert.Equal("node.id", Assert.Single(ImageFiles.Read(With($"{Original}node.id=1\n")).Marked[0].ReadChanges()).Name);
+        Assert.Null(With("broker.rack=mounted").Setting("broker.rack"));
+    }
+
+    [Theory]
+    [InlineData("/tmp/kraft-combined-logs", "/data", "log.dirs", "/data")]
+    [InlineData("/tmp/kafka-logs", "/data", "log.dirs", "/data")]
+    [InlineData("hours=168", "hours=-1", "log.retention.hours", "-1")]
+    [InlineData("#log.retention", "log.retention", "log.retention.bytes", "1073741824")]
+    [InlineData("#(advertised.*)your.host.name", "$1a", "advertised.listeners", "PLAINTEXT://a:9092")]
+    [InlineData("broker.id=0", "broker.id=4", "node.id", "4")]
+    [InlineData("1@localhost:9093", "1@kafka:9093,2@b:9093", "process.roles", "broker,controller")]
+    [InlineData("localhost", "kafka", "controller.quorum.bootstrap.servers", null)]
+    public void A_script_finds_the_lines_of_old_and_new_samples(string pattern, string replacement, string setting, string? value) =>
+        Assert.Equal(value, With(Regex.Replace(Original, pattern, replacement)).Setting(setting));
+
+    [Fact]
+    public void A_host_that_is_replaced_everywhere_does_not_turn_a_voter_into_a_cluster_of_its_own()
+    {
+        string text = Original.Replace("1@localhost:9093", "1@kafka:9093,2@b:9093", StringComparison.Ordinal)
+            .Replace("localhost", "kafka", StringComparison.Ordinal);
+        Assert.Equal("1@kafka:9093,2@b:9093", With(text).Setting("controller.quorum.voters"));
+    }
+
+    [Theory]
+    [InlineData(":ZONE", ":east", "broker.rack", "서울:east")]
+    [InlineData("broker.rack.*\n", "", "broker.rack", null)]
+    [InlineData("partitions=6", "partitions=1", "num.partitions", "1")]
+    [InlineData("partitions=1", "partitions=2", "num.partitions", "6")]
+    public void A_script_changes_and_deletes_the_variables_that_were_shown(string pattern, string replacement, string name, string? value)
+    {
+        FakeContainer container = With(Original, "KAFKA_BROKER_RACK=서울:ZONE", "KAFKA_CFG_NUM_PARTITIONS=6");
+        (byte[] content, byte[] shown) = ImageFiles.Read(container).Marked[0].Show(ImageVariables.Read(container));
+        container.WithFile(EditedFile.ShownPath(Edited), Encoding.ASCII.GetString(shown))
+            .WithFile(Edited, Regex.Replace(Encoding.ASCII.GetString(content), pattern, replacement));
+        Assert.Equal(value, container.Setting(name));
+    }
+
+    private static FakeContainer With(string text, params string[] variables) =>
+        new FakeContainer(variables).WithFile(EditedFile.Sample, Sample).WithFile(Edited, text);
+}

@@ -1,0 +1,50 @@
+using Sluice.Cli.Commands.Images;
+using Xunit;
+
+namespace Sluice.OperationsTests.Deployment;
+
+/// <summary>How brokers with equal settings learn of each other.</summary>
+public sealed class ZooKeeperClaimTests : IDisposable
+{
+    private readonly FakeZooKeeper _zooKeeper = new();
+    private readonly TaskCompletionSource<string> _warning = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("/", true)]
+    [InlineData("/other", false)]
+    [InlineData("/kafka", true)]
+    public async Task A_broker_has_a_rival_if_one_of_Sluice_or_Kafka_uses_the_same_path(string path, bool hasRival)
+    {
+        using ZooKeeperClaim first = Claim(_zooKeeper.Address, TimeSpan.Zero);
+        Assert.False(await first.HasRival);
+        using ZooKeeperClaim second = Claim(_zooKeeper.Address + path, TimeSpan.Zero);
+        Assert.Equal(hasRival, await second.HasRival);
+    }
+
+    [Fact]
+    public async Task A_new_container_waits_until_ZooKeeper_has_forgotten_the_one_before()
+    {
+        ZooKeeperClaim old = Claim(_zooKeeper.Address, TimeSpan.Zero);
+        Assert.False(await old.HasRival);
+        using ZooKeeperClaim next = Claim(_zooKeeper.Address, SluiceProgram.Patience);
+        Assert.StartsWith("ZooKeeper knows another broker", await WaitForWarningAsync(), StringComparison.Ordinal);
+        old.Dispose();
+        Assert.False(await next.HasRival);
+    }
+
+    [Fact]
+    public async Task Without_a_ZooKeeper_a_broker_starts_with_a_warning()
+    {
+        using ZooKeeperClaim claim = Claim(":,a:b", SluiceProgram.Patience);
+        Assert.False(await claim.HasRival);
+        Assert.StartsWith("ZooKeeper can't be asked", await WaitForWarningAsync(), StringComparison.Ordinal);
+    }
+
+    public void Dispose() => _zooKeeper.Dispose();
+
+    private Task<string> WaitForWarningAsync() => _warning.Task.WaitAsync(SluiceProgram.Patience, TestContext.Current.CancellationToken);
+
+    private ZooKeeperClaim Claim(string ensemble, TimeSpan patience) =>
+        new(ensemble, isNew: true, patience, SluiceProgram.Patience, message => _warning.TrySetResult(message));
+}
