@@ -225,6 +225,10 @@ internal sealed class AdminClient : IAdminClient
         string group, IEnumerable<string> topics, CancellationToken cancellationToken) =>
         _shareOffsets.DeleteShareGroupOffsetsAsync(group, topics, cancellationToken);
 
+    public Task<long> GiveUpDeadLettersAsync(
+        string group, TopicPartition partition, long firstOffset, long lastOffset, CancellationToken cancellationToken) =>
+        _shareOffsets.GiveUpDeadLettersAsync(group, partition, firstOffset, lastOffset, cancellationToken);
+
     public Task<GroupLag> DescribeGroupLagAsync(string group, CancellationToken cancellationToken) =>
         _lags.DescribeGroupLagAsync(group, cancellationToken);
 

@@ -73,6 +73,8 @@ internal sealed partial class LogDirectoryAdmin
             Damage = [.. storage.Damage.Select(Read)],
             FullDirectories = [.. storage.FullDirectories],
             BlockedRetention = [.. storage.BlockedRetention.Select(static replica => new TopicPartition(replica.Topic, replica.Partition))],
+            HeldDeadLetters = [.. response.HeldLetters.Select(ShareOffsetAdmin.Read)],
+            GroupsWithoutDeadLetters = [.. response.GroupsWithoutLetters],
             IsTieredStorageFailing = storage.IsStoreFailing,
             FoundCount = storage.FoundCount,
             RepairedCount = storage.RepairedCount,

@@ -73,6 +73,33 @@ internal sealed class ShareOffsetAdmin(AdminCalls calls, AdminRequests requests)
         }
     }
 
+    public Task<long> GiveUpDeadLettersAsync(
+        string group, TopicPartition partition, long firstOffset, long lastOffset, CancellationToken cancellationToken)
+    {
+        var request = new DeleteShareGroupOffsetsRequest
+        {
+            GroupId = group,
+            GiveUp = new() { Topic = partition.Topic, Partition = partition.Partition, FirstOffset = firstOffset, LastOffset = lastOffset },
+        };
+        return calls.RunAsync(GiveUpAsync, cancellationToken);
+
+        async Task<long> GiveUpAsync(CancellationToken token)
+        {
+            BrokerNode leader = (await requests.FindLeadersAsync([partition], token).Stay()).Single();
+            var response = await requests.SendAsync<DeleteShareGroupOffsetsResponse>(leader, ApiKey.DeleteShareGroupOffsets, request, token)
+                .Stay();
+
+            // Apache Kafka takes this for a request without topics.
+            bool isUnderstood = response.GivenUpCount >= 0 || response.ErrorCode == (short)ErrorCode.GroupAuthorizationFailed;
+            short code = isUnderstood ? response.ErrorCode : (short)ErrorCode.UnsupportedVersion;
+            AdminErrors.OfBroker($"give up dead letters of the share group \"{group}\" in {partition}", code).ThrowIfAny();
+            return response.GivenUpCount;
+        }
+    }
+
+    public static HeldDeadLetters Read(DescribeLogDirsResponseHeldLetters held) =>
+        new(held.GroupId, new TopicPartition(held.Topic, held.Partition), held.Count, held.FirstOffset, held.LastOffset, held.Cause);
+
     /// <summary>
     /// A partition with an error stays in the list without a start, so that one without a leader doesn't hide the others.
     /// Only deleted topics are left out.

@@ -9,7 +9,7 @@ public enum DeliveryState
     Acquired = 1,
     Acknowledged = 2,
 
-    /// <summary>Apache Kafka reserves this state for dead-letter queues.</summary>
+    /// <summary>The record is not delivered any more, and waits until its dead letter is stored.</summary>
     Archiving = 3,
     Archived = 4,
 }

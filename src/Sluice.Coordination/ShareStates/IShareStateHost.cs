@@ -14,6 +14,9 @@ public interface IShareStateHost
     /// <summary>False if the view is older than this leadership. It may then lack topics that the last coordinator knew.</summary>
     bool IsCurrent(IClusterView cluster);
 
+    /// <summary>Tells the leader of a partition that records wait for dead letters. It does no harm if that gets lost.</summary>
+    void RemindLeader(ShareKey key);
+
     /// <summary>Begins to flush the log.</summary>
     void RequestFlush();
 

@@ -18,6 +18,7 @@ public sealed class ShareStateShard(IShareStateHost host, int updatesPerSnapshot
         ErrorCode.CoordinatorNotAvailable, "The memory for share partitions is used up. Delete unused share groups, or add memory.");
 
     private readonly Dictionary<ShareKey, StoredState> _states = [];
+    private readonly LetterReminders _reminders = new(host);
     private StateCleaner? _cleaner;
 
     /// <summary>
@@ -44,7 +45,11 @@ public sealed class ShareStateShard(IShareStateHost host, int updatesPerSnapshot
         }
     }
 
-    public override void OnLoaded(Decision decision) => _cleaner = new StateCleaner(_states, host, Timers, pruneIntervalMs, decision.Now);
+    public override void OnLoaded(Decision decision)
+    {
+        _cleaner = new StateCleaner(_states, host, Timers, pruneIntervalMs, decision.Now);
+        if (_states.Count > 0) _reminders.Start(Timers, decision.Now);
+    }
 
     public override void OnClusterChanged(Decision decision) => _cleaner?.OnTopicsChanged(decision.Now);
 
@@ -86,6 +91,7 @@ public sealed class ShareStateShard(IShareStateHost host, int updatesPerSnapshot
         if (batches > MaxBatches) return ShareStateResult.Failure(ErrorCode.InvalidRequest, "The share partition has too many ranges.");
         if (batches > state.Batches.Count && !host.Memory.Admits(0, MemoryNeed.Pressing)) return NoMemory;
         Store(key, stored, change with { LeaderEpoch = state.LeaderEpoch }, decision); // only a read brings a new leader
+        if (LetterReminders.AwaitsLetters(change)) _reminders.Start(Timers, decision.Now);
         return ShareStateResult.Done;
     }
 
@@ -124,6 +130,7 @@ public sealed class ShareStateShard(IShareStateHost host, int updatesPerSnapshot
 
     private void Set(ShareKey key, StoredState? next)
     {
+        _reminders.OnStored(key, next?.State);
         if (_states.TryGetValue(key, out StoredState old)) HeldBytes -= BytesOf(key, old);
         if (next is { } stored) HeldBytes += BytesOf(key, _states[key] = stored);
         else if (_states.Remove(key)) _states.TrimIfSparse();

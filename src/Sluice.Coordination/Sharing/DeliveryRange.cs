@@ -25,9 +25,18 @@ internal record struct DeliveryRange(long First, long Last, DeliveryState State 
     /// <summary>True if the next write must have this range.</summary>
     public bool IsChanged { get; set; }
 
+    /// <summary>Why the records wait for dead letters: true if they were rejected, and false if they have reached the limit.</summary>
+    public bool IsRejected { get; set; }
+
+    /// <summary>True if their dead letters can't be written for a reason of their own, so that others go first.</summary>
+    public bool IsPostponed { get; set; }
+
+    /// <summary>True if postponed letters are to be tried again. They stay postponed meanwhile, and so stay visible.</summary>
+    public bool IsResumed { get; set; }
+
     public readonly int Count => (int)Math.Min(Last - First + 1, int.MaxValue);
 
-    public readonly bool IsDone => State > DeliveryState.Acquired;
+    public readonly bool IsDone => State is > DeliveryState.Acquired and not DeliveryState.Archiving;
 
     /// <summary>Locks are not stored, so a delivery counts there only when it has ended.</summary>
     public readonly StateBatch Stored => State == DeliveryState.Acquired
@@ -37,7 +46,9 @@ internal record struct DeliveryRange(long First, long Last, DeliveryState State 
     /// <summary>Returns true if this range can be joined to the one before it.</summary>
     public readonly bool IsLike(in DeliveryRange other) =>
         State == other.State && Deliveries == other.Deliveries && LockEnd == other.LockEnd && Member == other.Member
-        && (IsDone || (!BeginsBundle && IsBundled == other.IsBundled));
+        && (State == DeliveryState.Archiving
+            ? (IsRejected, IsPostponed, IsResumed, IsChanged) == (other.IsRejected, other.IsPostponed, other.IsResumed, other.IsChanged)
+            : IsDone || (!BeginsBundle && IsBundled == other.IsBundled));
 
     /// <summary>Sets a state in which no member holds the records.</summary>
     public void Settle(DeliveryState state) => (State, Member, LockEnd, IsChanged) = (state, null, default, true);

@@ -9,7 +9,7 @@ namespace Sluice.Coordination.Sharing;
 /// Nothing is undone if a write fails: the next one repeats it. So the stored state is always one that this object has had, without its
 /// locks, and a new leader can only deliver too much, never too little.
 /// </summary>
-public sealed class SharePartition
+public sealed partial class SharePartition
 {
     /// <summary>How far a batch may reach beyond the limit of locks. So the state fits into one record, however it is divided.</summary>
     private const int MaxOverhang = 16_384;
@@ -32,12 +32,15 @@ public sealed class SharePartition
                 range.State = batch.State > DeliveryState.Acquired ? batch.State : DeliveryState.Available;
                 range.Deliveries = Math.Clamp(batch.DeliveryCount, (short)0, (short)(short.MaxValue - 1));
                 range.DeliveredTogether = range.Count;
+                range.IsRejected = range.Deliveries < rules.DeliveryLimit; // The reason is not stored.
             }
         }
-        _window.Compact();
+        Compact();
     }
 
     public DeliveryRules Rules { get; set; }
+
+    public int StateEpoch => _stateEpoch;
 
     /// <summary>All records before this offset are done.</summary>
     public long StartOffset => _window.Start;
@@ -102,11 +105,18 @@ public sealed class SharePartition
 
     public void EndAcquisition() => Compact();
 
-    /// <summary>Gives up the records that the log does not have any more, also those that members hold.</summary>
+    /// <summary>
+    /// Gives up the records that the log does not have any more, also those that members hold. Those stay that are to get a dead letter, or
+    /// may still get one.
+    /// </summary>
     public void OnLogStart(long offset)
     {
         if (offset <= _window.Start) return;
-        foreach (ref DeliveryRange range in _window.Cut(0, offset - 1)) Settle(ref range, DeliveryState.Archived);
+        foreach (ref DeliveryRange range in _window.Cut(0, offset - 1))
+        {
+            if (range.State == DeliveryState.Available || (range.State == DeliveryState.Acquired && !Rules.HasDeadLetters))
+                Settle(ref range, DeliveryState.Archived);
+        }
         Compact();
     }
 
@@ -130,6 +140,7 @@ public sealed class SharePartition
             {
                 if (type == AcknowledgementType.Renew) range.LockEnd = now.PlusMs(Rules.LockMs);
                 else if (type == AcknowledgementType.Release) Release(ref range);
+                else if (type == AcknowledgementType.Reject) Settle(ref range, FailedState, isRejected: true);
                 else Settle(ref range, type == AcknowledgementType.Accept ? DeliveryState.Acknowledged : DeliveryState.Archived);
             }
         }
@@ -205,20 +216,22 @@ public sealed class SharePartition
     }
 
     private void Release(ref DeliveryRange range) =>
-        Settle(ref range, range.Deliveries >= Rules.DeliveryLimit ? DeliveryState.Archived : DeliveryState.Available);
+        Settle(ref range, range.Deliveries >= Rules.DeliveryLimit ? FailedState : DeliveryState.Available);
 
-    private void Settle(ref DeliveryRange range, DeliveryState state)
+    private void Settle(ref DeliveryRange range, DeliveryState state, bool isRejected = false)
     {
         range.Settle(state);
+        range.IsRejected = isRejected;
         HasChanges = true;
     }
 
     private void Compact()
     {
         _window.Compact();
-        NextLockEnd = Instant.Never;
+        (NextLockEnd, AwaitsLetters) = (Instant.Never, false);
         foreach (ref DeliveryRange range in _window.Ranges)
         {
+            AwaitsLetters |= range.State == DeliveryState.Archiving;
             if (range.Member is null) continue;
             NextLockEnd = Instant.Min(NextLockEnd, range.LockEnd);
             if (range.Deliveries <= SuspectDeliveries) range.DeliveredTogether = Math.Max(range.DeliveredTogether, range.Count);

@@ -9,6 +9,7 @@ namespace Sluice.Metadata.Configs;
 public static class SettingConstraints
 {
     private const int CleanerThreadBytes = 1 << 20;
+    private const string LetterTopic = "errors.deadletterqueue.topic.name";
 
     private static readonly string[] GroupKinds = ["consumer", "share", "streams"];
 
@@ -43,6 +44,8 @@ public static class SettingConstraints
         {
             SettingScope.Broker => CheckBroker(settings),
             SettingScope.Topic => TieringRules.CheckTopic(settings),
+            SettingScope.Group when settings.String(LetterTopic)?.StartsWith("__", StringComparison.Ordinal) == true =>
+                [new(LetterTopic, $"{LetterTopic}: DLQ topic name must not start with '__'")],
             _ => [],
         };
         foreach (SettingConflict conflict in others) yield return conflict;

@@ -47,3 +47,12 @@ response DescribeLogDirs key 35 v1-5 flexible v2+
     ScrubSkipped     int32
     IsScrubDone      bool
   SluiceVersion  string  v2+ tag21325  # only Sluice, and only if the request has IncludeStorage
+  HeldLetters  []HeldLetters  v2+ tag21330  # only Sluice, and only if the request has IncludeStorage
+    GroupId      string
+    Topic        string
+    Partition    int32
+    Count        int64
+    FirstOffset  int64
+    LastOffset   int64
+    Cause        string
+  GroupsWithoutLetters  []string  v2+ tag21331  # likewise: they name a dead-letter topic, but share.version is too low

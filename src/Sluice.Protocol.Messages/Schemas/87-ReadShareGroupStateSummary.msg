@@ -6,6 +6,10 @@ request ReadShareGroupStateSummary key 87 v0-1 flexible v0+
     Partitions  []Partition
       Partition    int32
       LeaderEpoch  int32
+  Reminders  []Reminder  tag21324  # only Sluice: a coordinator tells the leader that records wait for dead letters
+    GroupId    string
+    TopicId    uuid
+    Partition  int32
 
 response ReadShareGroupStateSummary key 87 v0-1 flexible v0+
   Results  []Result

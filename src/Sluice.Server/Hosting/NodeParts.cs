@@ -62,7 +62,7 @@ internal sealed class NodeParts
         TopicCreation = new AutoTopicCreation(Metadata, settings, seams.Loggers.Server);
         ShareStates = NodeCoordinators.CreateShareStates(settings, seams, this);
         Groups.ChangeShareStates = ShareStates.Change;
-        Sharing = new ShareDelivery(View, seams.Memory.ShareSessions, seams.Memory.ShareRequests);
+        Sharing = new ShareDelivery(View, seams.Memory.ShareSessions, seams.Memory.ShareRequests, seams.Memory.DeadLetters, TopicCreation);
         Network = new NodeNetwork(settings, seams, this, directories.Data, events.OnLaneFailed);
         Ends = NodeCoordinators.CreateEndRequests(settings, seams, this);
         if (settings.IsController)

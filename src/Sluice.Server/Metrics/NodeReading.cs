@@ -9,6 +9,7 @@ using Sluice.Server.Replicas.Repair;
 using Sluice.Server.Replicas.Tiering;
 using Sluice.Server.Runtime;
 using Sluice.Server.Shares;
+using Sluice.Server.Shares.DeadLetters;
 
 namespace Sluice.Server.Metrics;
 
@@ -68,6 +69,9 @@ internal sealed record NodeReading
     public (int Sessions, long Partitions, long Evictions) FetchSessions { get; init; }
 
     public (int Sessions, IEnumerable<ShareCounters> Loops) Sharing { get; init; } = (0, []);
+
+    /// <summary>The dead letters of each share group, or null if the node is no broker.</summary>
+    public IReadOnlyDictionary<string, LetterCounts>? DeadLetters { get; init; }
 
     /// <summary>The metrics that clients have pushed, with the labels of each client.</summary>
     public (string Labels, ClientSeries[] Series)[] Clients { get; init; } = [];

@@ -160,6 +160,7 @@ public sealed class NodeTelemetry
             Tiering = parts.Tiering?.Attempts,
             FetchSessions = parts.FetchSessions.Count(),
             Sharing = (parts.Sharing.SessionCount, parts.Sharing.Counters),
+            DeadLetters = parts.Sharing.Letters.ReadCounts(),
             Clients = parts.ClientTelemetry?.Read() ?? [],
         };
     }

@@ -1,6 +1,7 @@
 using Sluice.Coordination.Sharing;
 using Sluice.Server.Runtime;
 using Sluice.Server.Shares;
+using Sluice.Server.Shares.DeadLetters;
 
 namespace Sluice.Server.Metrics;
 
@@ -8,6 +9,7 @@ namespace Sluice.Server.Metrics;
 internal static class ShareMetrics
 {
     private const string Sessions = "kafka.server:type=ShareSessionCache,name=";
+    private const string Letters = "kafka.server:type=ShareGroupMetrics,name=DeadLetterQueue";
     private const string LoadTime = "kafka.server:type=ShareGroupMetrics,name=PartitionLoadTimeMs";
 
     public static MetricDefinition[] All { get; } =
@@ -26,7 +28,20 @@ internal static class ShareMetrics
             static reading => RequestMetrics.TimeQuantilesOf(CountLoads(reading)).Select(static one => new Sample(one.Value, one.Label))),
         MetricDefinition.Count(LoadTime, "Reads of the state of a share partition.", [],
             static reading => [new Sample(CountLoads(reading).Sum())]),
+        MetricDefinition.Counter(Letters + "RecordCount", "Dead letters that share groups have stored.", ["group"],
+            static reading => ByGroup(reading, static counts => counts.Written)),
+        MetricDefinition.Counter(Letters + "TotalProduceRequestsPerSec", "Attempts to store a batch of dead letters.", ["group"],
+            static reading => ByGroup(reading, static counts => counts.Requests)),
+        MetricDefinition.Counter(Letters + "FailedProduceRequestsPerSec", "Such attempts that failed, and were repeated.", ["group"],
+            static reading => ByGroup(reading, static counts => counts.Failures)),
+        MetricDefinition.Gauge("sluice_dead_letters_held", "Records whose dead letters can't be written.", ["group"],
+            static reading => ByGroup(reading, static counts => counts.Held)),
+        MetricDefinition.Counter("sluice_dead_letters_given_up_total", "Such records that an operator has given up.", ["group"],
+            static reading => ByGroup(reading, static counts => counts.GivenUp)),
     ];
+
+    private static IEnumerable<Sample> ByGroup(MetricsReading reading, Func<LetterCounts, long> read) =>
+        reading.Node.DeadLetters?.Select(entry => new Sample(read(entry.Value), entry.Key)) ?? [];
 
     private static long[] CountLoads(MetricsReading reading)
     {

@@ -63,6 +63,9 @@ internal sealed class MemoryShares(long heapBytes)
 
     public MemoryAccount ShareRequests => field ??= OpenForRequests("share-requests", 512, AskAgain);
 
+    public MemoryAccount DeadLetters => field ??= Open("dead-letters", 512,
+        "Dead letters of share groups wait for each other. Check the replicas of their topics.", maximumBytes: heapBytes / 32);
+
     /// <summary>Markers, verifications and share states of other brokers are separate, so that no client can hold them up.</summary>
     public MemoryAccount BrokerRequests => field ??= OpenForRequests("broker-requests", 256, "Other brokers get an error and ask again.");
 

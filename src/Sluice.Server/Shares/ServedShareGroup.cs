@@ -1,6 +1,7 @@
 using Sluice.Server.Network.Authorization;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Partitions;
+using Sluice.Server.Shares.DeadLetters;
 
 namespace Sluice.Server.Shares;
 
@@ -23,7 +24,10 @@ internal sealed class ServedShareGroup(ShareLoop loop, string id)
         get
         {
             BrokerView view = loop.Delivery.View;
-            return _settings?.MetadataOffset == view.Image.Provenance.Offset ? _settings : _settings = ShareSettings.Read(view, id);
+            if (_settings?.MetadataOffset == view.Image.Provenance.Offset) return _settings;
+            var settings = ShareSettings.Read(view, id);
+            if (settings.LacksLevel && _settings is not { LacksLevel: true }) view.Loggers.Groups.LettersNeedLevel(id);
+            return _settings = settings;
         }
     }
 

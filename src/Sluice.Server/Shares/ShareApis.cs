@@ -13,7 +13,7 @@ internal static class ShareApis
         new ShareGroupDescribeHandler(groups),
         new DescribeShareGroupOffsetsHandler(groups, states),
         new AlterShareGroupOffsetsHandler(groups),
-        new DeleteShareGroupOffsetsHandler(groups),
+        new DeleteShareGroupOffsetsHandler(groups, delivery),
         new ShareFetchHandler(delivery),
         new ShareAcknowledgeHandler(delivery),
         .. states.Handlers,

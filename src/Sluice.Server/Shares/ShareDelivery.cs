@@ -3,7 +3,9 @@ using Sluice.Coordination.ShareGroups;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
+using Sluice.Server.Requests;
 using Sluice.Server.Runtime;
+using Sluice.Server.Shares.DeadLetters;
 using Sluice.Server.Shares.States;
 
 namespace Sluice.Server.Shares;
@@ -12,7 +14,8 @@ namespace Sluice.Server.Shares;
 /// Delivers the records of the partitions that this node leads to share groups. All that it keeps for one group belongs to one processor
 /// loop, and needs no lock. This class passes requests there, and has the limits that all loops share.
 /// </summary>
-internal sealed class ShareDelivery(PublishedView published, MemoryAccount sessions, MemoryAccount requests)
+internal sealed class ShareDelivery(
+    PublishedView published, MemoryAccount sessions, MemoryAccount requests, MemoryAccount letters, AutoTopicCreation creation)
 {
     /// <summary>Smaller requests are not counted: a connection has only one of them at a time.</summary>
     private const int LargeRequestBytes = 4 * 1024;
@@ -26,13 +29,26 @@ internal sealed class ShareDelivery(PublishedView published, MemoryAccount sessi
     /// <summary>Counts sessions and share partitions.</summary>
     public MemoryAccount Memory => sessions;
 
+    public LetterBoard Letters { get; } = new(published, letters);
+
+    public AutoTopicCreation TopicCreation => creation;
+
     public int SessionCount => Volatile.Read(ref _sessions);
 
     public IEnumerable<ShareCounters> Counters => _loops.Select(static loop => loop.Counters);
 
     /// <summary>Must be called before the first request.</summary>
-    public void UseLoops(IReadOnlyList<ProcessorLoop> loops, ShareCoordinator states, BlockingPool pool) =>
+    public void UseLoops(IReadOnlyList<ProcessorLoop> loops, ShareCoordinator states, BlockingPool pool)
+    {
         _loops = [.. loops.Select(loop => new ShareLoop(this, loop, states.ClientOf(loop), pool))];
+        states.ResumeLetters = key =>
+        {
+            ShareLoop loop = LoopOf(key.Group);
+            loop.Lane.Post(_ => loop.ResumeLetters(key.Group, new PartitionKey(key.TopicId, key.Partition)));
+        };
+    }
+
+    public ShareLoop LoopOf(string group) => _loops[CoordinatorKeys.PartitionOf(group, _loops.Length)];
 
     /// <summary>Passes a request to the loop of its group, or returns why it is refused. On the loop of the request.</summary>
     public ErrorCode Submit(RequestContext context, ShareRequest request)
@@ -45,7 +61,7 @@ internal sealed class ShareDelivery(PublishedView published, MemoryAccount sessi
             context.Held = new HeldMemory(requests, bytes);
         }
         context.ReleaseFrame();
-        ShareLoop loop = _loops[CoordinatorKeys.PartitionOf(request.Group, _loops.Length)];
+        ShareLoop loop = LoopOf(request.Group);
         ClientConnection connection = context.Connection;
 
         // Encrypting for all members would be too much for one loop.

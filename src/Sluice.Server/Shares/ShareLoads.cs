@@ -9,7 +9,7 @@ namespace Sluice.Server.Shares;
 /// Loads the next batches of a share partition from the disk or from tiered storage, and then wakes its fetches. The loads belong to the
 /// share partition, so that a fetch which doesn't wait leaves them to the next one. Owned by the loop of its group.
 /// </summary>
-internal sealed class ShareLoads(Partition partition, ProcessorLoop loop, ShareFetchLine line) : LaneTimer
+internal sealed class ShareLoads(Partition partition, ProcessorLoop loop, Action wake) : LaneTimer
 {
     /// <summary>How long a file is kept for a fetch that may not come, and how long to pause after an obstacle.</summary>
     private const int PauseMs = 100;
@@ -52,7 +52,7 @@ internal sealed class ShareLoads(Partition partition, ProcessorLoop loop, ShareF
         Loaded?.Release();
         if (!_isPaused) return;
         _isPaused = false;
-        line.Wake();
+        wake();
     }
 
     private ErrorCode Judge(long offset, ReadObstacle obstacle) =>
@@ -68,7 +68,7 @@ internal sealed class ShareLoads(Partition partition, ProcessorLoop loop, ShareF
             _obstacle = bytes.WasRefused ? ReadObstacle.Descriptors : ReadObstacle.Loads;
         }
         if (_isPaused || bytes.IsUnusual) loop.Lane.Arm(this, loop.Lane.Now.PlusMs(PauseMs));
-        if (!_isPaused) line.Wake();
+        if (!_isPaused) wake();
     }
 
     /// <summary>A session may load thousands of partitions at once. So only those keep their file that don't get on without.</summary>

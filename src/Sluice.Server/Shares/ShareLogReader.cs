@@ -17,7 +17,7 @@ internal sealed class ShareLogReader(Partition partition, ProcessorLoop loop, Sh
     /// <summary>The log makes sure that so many bytes are in the page cache. A response has no more of a partition, or one batch.</summary>
     private const int MaxBytes = 1 << 20;
 
-    private readonly ShareLoads _loads = new(partition, loop, line);
+    private readonly ShareLoads _loads = new(partition, loop, () => line.Wake());
     private bool _readsCommitted;
 
     /// <summary>The offset behind the last record that the group may read, at the time of <see cref="Look"/>.</summary>

@@ -71,6 +71,18 @@ internal sealed class ShareLoop(ShareDelivery delivery, ProcessorLoop processor,
         }
     }
 
+    public SharePartitionHost? Find(string group, PartitionKey key) => _groups.GetValueOrDefault(group)?.Find(key);
+
+    /// <summary>Takes up a share partition whose records wait for dead letters, if this node leads it and has not done so yet.</summary>
+    public void ResumeLetters(string id, PartitionKey key)
+    {
+        if (Find(id, key) is not null || delivery.View.Topics.Find(key.TopicId) is not { } topic || !topic.Has(key.Index)) return;
+        if (topic[key.Index] is not { } partition || partition.CheckLeader() != ErrorCode.None) return;
+        if (!_groups.TryGetValue(id, out ServedShareGroup? group)) _groups[id] = group = new(this, id);
+        SharePartitionHost.TryCreate(group, key, partition)?.LoadForLetters();
+        RemoveIfEmpty(group);
+    }
+
     public void RemoveIfEmpty(ServedShareGroup group)
     {
         if (group.Sessions.Count == 0 && group.Hosts.Count == 0 && _groups.Remove(group.Id)) _groups.TrimIfSparse();

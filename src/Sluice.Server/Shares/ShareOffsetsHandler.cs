@@ -19,7 +19,7 @@ internal abstract class ShareOffsetsHandler<TRequest, TResponse>(GroupCoordinato
 {
     protected sealed override bool IsEnabled(BrokerView view) => view.HasShareGroups;
 
-    protected sealed override void Handle(RequestContext context, BrokerView view, TRequest request) =>
+    protected override void Handle(RequestContext context, BrokerView view, TRequest request) =>
         coordinator.SubmitAll<string, TResponse>(
             context, [GroupOf(request)], id => coordinator.PartitionOf(id, view.Image),
             (_, onDone) => new ShardCall<GroupShard, TResponse>(

@@ -12,7 +12,8 @@ namespace Sluice.Server.Shares;
 /// A ShareFetch or ShareAcknowledge request in progress, on the loop of its group. It applies the acknowledgements and waits until they are
 /// stored. Only then does it acquire records, or waits for some. So it never waits with new locks or open files.
 /// </summary>
-internal sealed class ShareOperation(ShareLoop loop, RequestContext context, ShareRequest request, object connection) : LaneTimer, ILaneWork
+internal sealed class ShareOperation(ShareLoop loop, RequestContext context, ShareRequest request, object connection)
+    : LaneTimer, ILaneWork, IStateWaiter
 {
     private const int MaxWaitLimitMs = 300_000;
     private const int MaxRefusalWaitMs = 1_000;

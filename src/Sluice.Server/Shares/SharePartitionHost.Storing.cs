@@ -16,9 +16,10 @@ internal sealed partial class SharePartitionHost
     /// </summary>
     private const int EmptyStartMs = 10_000;
 
-    private List<ShareOperation> _forThisWrite = [];
-    private List<ShareOperation> _forNextWrite = [];
+    private List<IStateWaiter> _forThisWrite = [];
+    private List<IStateWaiter> _forNextWrite = [];
     private ShareOperation? _forLoad;
+    private SharePartition? _beforeLoad; // only if it has dead letters
     private bool _isBusy;
     private bool _hasFailed;
     private bool _hasWarnedOfEnd;
@@ -52,6 +53,7 @@ internal sealed partial class SharePartitionHost
 
     private void Load()
     {
+        if (_state is { AwaitsLetters: true }) _beforeLoad = _state;
         (_state, _isBusy) = (null, true);
         int leaderEpoch = _leaderEpoch;
         Instant start = Loop.Lane.Now;
@@ -77,12 +79,15 @@ internal sealed partial class SharePartitionHost
         if (!Verify()) return;
         WarnIfBeyondLog(stored.Batches is [.., var last] ? last.LastOffset + 1 : stored.StartOffset);
         if (stored.StartOffset >= 0) _state = new SharePartition(stored, _group.Settings.Rules);
+        if (_beforeLoad is { } earlier) _state?.InheritLetters(earlier);
+        if (_state is null) _letters?.Close();
+        else _beforeLoad = null;
         if (!_isStartStored)
         {
             _state?.MarkUnstored();
             FireBy(Loop.Lane.Now.PlusMs(_state is null ? RetryMs : EmptyStartMs));
         }
-        if (_sessions == 0 || stored.StartOffset > 0) OnChanged();
+        if (_sessions == 0 || stored.StartOffset > 0 || _state is { AwaitsLetters: true } || _letters is not null) OnChanged();
         Line.Wake();
     }
 
@@ -134,9 +139,9 @@ internal sealed partial class SharePartitionHost
         return error;
     }
 
-    private void Confirm(List<ShareOperation> operations, ErrorCode error)
+    private void Confirm(List<IStateWaiter> operations, ErrorCode error)
     {
-        foreach (ShareOperation operation in operations) operation.OnStored(_key, error);
+        foreach (IStateWaiter operation in operations) operation.OnStored(_key, error);
         operations.Clear();
     }
 }

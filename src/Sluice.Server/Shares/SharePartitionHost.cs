@@ -10,7 +10,7 @@ namespace Sluice.Server.Shares;
 
 /// <summary>
 /// Drives a <see cref="SharePartition"/> during one leadership of its partition, and is its only timer. It stays in memory while sessions
-/// name it, members hold records of it, or changes are not stored. Owned by the loop of its group.
+/// name it, members hold records of it, changes are not stored, or records wait for dead letters. Owned by the loop of its group.
 /// </summary>
 internal sealed partial class SharePartitionHost : LaneTimer
 {
@@ -52,7 +52,8 @@ internal sealed partial class SharePartitionHost : LaneTimer
     private ShareLoop Loop => _group.Loop;
 
     /// <summary>True if nothing would be lost with this object.</summary>
-    private bool IsAtRest => !_isBusy && (_state is null || (!_state.HasChanges && _state.NextLockEnd == Instant.Never));
+    private bool IsAtRest =>
+        !_isBusy && _letters is not { IsBusy: true } && (_state is null || (!_state.HasChanges && _state.NextLockEnd == Instant.Never));
 
     /// <summary>Returns null if there is no memory.</summary>
     public static SharePartitionHost? TryCreate(ServedShareGroup group, PartitionKey key, Partition partition) =>
@@ -129,7 +130,7 @@ internal sealed partial class SharePartitionHost : LaneTimer
             Loop.Counters.Acknowledged[(int)type] += Math.Max(0, last - Math.Max(first, start) + 1);
 
         // An acknowledgement that changes nothing may repeat one that is being written.
-        List<ShareOperation>? waiting = _state!.HasChanges ? _forNextWrite : _isBusy ? _forThisWrite : null;
+        List<IStateWaiter>? waiting = _state!.HasChanges ? _forNextWrite : _isBusy ? _forThisWrite : null;
         waiting?.Add(operation);
         OnChanged();
         Line.Wake();
@@ -168,11 +169,12 @@ internal sealed partial class SharePartitionHost : LaneTimer
     {
         if (_state is { } state)
         {
+            ContinueLetters(state);
             if (state.HasChanges && !_isBusy) Write(state);
             FireBy(state.NextLockEnd);
             Hold(OwnBytes + ((long)(state.RangeCount / FewRanges) * FewRanges * BytesOfRange));
         }
-        if (_sessions == 0 && IsAtRest) Close(ErrorCode.None);
+        if (_sessions == 0 && IsAtRest && _state is not { AwaitsLetters: true }) Close(ErrorCode.None);
     }
 
     /// <summary>The timer is never put off. Most locks end by an acknowledgement, and to fire in vain now and then costs less.</summary>
@@ -193,6 +195,7 @@ internal sealed partial class SharePartitionHost : LaneTimer
         if (_isClosed) return;
         (_isClosed, _state) = (true, null);
         Hold(0);
+        _letters?.Close();
         Loop.Lane.Disarm(this);
         _partition.StopWaiting(Line);
         _group.Hosts.Remove(_key);

@@ -42,6 +42,7 @@ internal enum Counter
     EndedShareMembers,
     LeadersReplacedUnawares,
     IdleTimes,
+    DeadLetters,
 
     // Faults of a coordinator that has just written a state, in the order of TransactionStatus.
     FaultsAtEmpty,

@@ -17,11 +17,12 @@ internal sealed class ClusterShares
     private readonly SimulatedShareGroup[] _groups;
     private readonly ShareWatcher[] _watchers;
     private readonly ShareConsumer[] _members;
+    private readonly LetterTopicAdmin? _letters;
     private readonly int _turnsPerMishap;
     private int _lastMember;
 
     /// <summary>Creates the topic. The cluster must be healthy.</summary>
-    public ClusterShares(ClusterWorld world, ClusterPlan cluster)
+    public ClusterShares(ClusterWorld world, ClusterPlan cluster, bool hasLetters = false)
     {
         _world = world;
         SharePlan plan = cluster.Shares!;
@@ -40,6 +41,7 @@ internal sealed class ClusterShares
         _deleters = plan.DeletesRecords ? [new ClusterDeleter(world, "queue-deleter", partitions[0])] : [];
         _groups = [.. plan.Groups.Select(id => new SimulatedShareGroup(
             id, topicId, plan, [.. partitions.Select(one => new DeliveryModel(id, one.Model, plan, world.Tally))]))];
+        if (hasLetters) _letters = new LetterTopicAdmin(world, _groups[0], admin);
         _watchers = [.. _groups.Select(group => new ShareWatcher(world, group))];
         _members = [.. Enumerable.Range(0, _groups.Length * (2 + world.Random.NextInt(3))).Select(CreateMember)];
         _turnsPerMishap = 100 << world.Random.NextInt(4);
@@ -59,6 +61,7 @@ internal sealed class ClusterShares
             if (model.Log.End < model.StartOffset + MostBacklog && _world.Random.NextInt(3) == 0) producer.Turn();
         }
         foreach (ShareWatcher watcher in _watchers) watcher.Turn();
+        _letters?.Turn();
         if (AreMembersPaused) return;
         foreach (ShareConsumer member in _members) member.TurnAll();
         if (_groups[0].IsEnding) return;
@@ -75,6 +78,7 @@ internal sealed class ClusterShares
     /// <summary>Checks what holds when <see cref="AreDone"/> is true.</summary>
     public void Check()
     {
+        _letters?.ReadLetters();
         foreach (DeliveryModel model in _groups.SelectMany(static group => group.Models)) model.Check();
     }
 

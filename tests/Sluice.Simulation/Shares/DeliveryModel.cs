@@ -10,6 +10,8 @@ internal sealed class DeliveryModel(string group, PartitionModel log, SharePlan 
 {
     private readonly Dictionary<long, List<Delivery>> _deliveries = [];
     private readonly List<long> _doneMs = []; // for each offset, when the start offset was first seen behind it
+    private HashSet<long>? _letters; // null if the group has no dead-letter topic
+    private bool _hasCopies;
 
     public PartitionModel Log => log;
 
@@ -44,6 +46,17 @@ internal sealed class DeliveryModel(string group, PartitionModel log, SharePlan 
         while (_doneMs.Count < offset) _doneMs.Add(nowMs);
     }
 
+    public void ExpectLetters(bool hasCopies) => (_letters, _hasCopies) = ([], hasCopies);
+
+    public void AddLetter(long offset, byte[]? value)
+    {
+        tally.Count(Counter.DeadLetters);
+        _letters!.Add(offset);
+        if (value is null) return;
+        if (!_hasCopies || !Values.TryRead(value, out long id) || (log.At(offset) is { } record && record.Id != id))
+            throw Violation("wrong-dead-letter", $"{offset} has another value");
+    }
+
     /// <summary>Checks that there was a reason to give up each record. The start offset must have reached the end.</summary>
     public void Check()
     {
@@ -53,6 +66,8 @@ internal sealed class DeliveryModel(string group, PartitionModel log, SharePlan 
             if (log.At(offset) is not { Id: var id }) continue;
             if (plan.IsCompact && (!newerKeys.Add(Values.Key(id)) || Values.IsDeletion(id))) continue;
             List<Delivery> all = _deliveries.GetValueOrDefault(offset, []);
+            if (_letters?.Contains(offset) == false && !all.Exists(static one => one.Sent == AcknowledgementType.Accept))
+                throw Violation("no-dead-letter", $"{offset} was not accepted: {string.Join(", ", all)}");
             if (all.Exists(static one => one.IsFinished)) continue;
             long doneMs = _doneMs[(int)offset];
             int seen = Math.Min(all.Count, all.Max(static one => (int?)one.Count) ?? 0);

@@ -9,11 +9,9 @@ internal sealed class SharePlan
 {
     public const string Topic = "queue";
 
-    private readonly short _replicas;
-
     public SharePlan(Prng random, short replicas, int minInSync)
     {
-        _replicas = replicas;
+        Replicas = replicas;
         Partitions = 1 + random.NextInt(3);
         Groups = random.NextInt(3) == 0 ? ["workers", "auditors"] : ["workers"];
         LockMs = 1000 + random.NextInt(1000);
@@ -38,6 +36,8 @@ internal sealed class SharePlan
             ("request.timeout.ms", $"{2000 + random.NextInt(10_000)}"),
         ];
     }
+
+    public short Replicas { get; }
 
     public int Partitions { get; }
 
@@ -64,7 +64,7 @@ internal sealed class SharePlan
                 throw new ViolationException("unexpected-answer", $"the settings of {group} get {error}");
         }
         return admin.CreateTopic(
-            Topic, Partitions, _replicas,
+            Topic, Partitions, Replicas,
             IsCompact ? [("cleanup.policy", "compact"), ("segment.ms", "200"), ("min.cleanable.dirty.ratio", "0.01")] : []);
     }
 }

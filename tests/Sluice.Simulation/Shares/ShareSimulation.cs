@@ -19,8 +19,8 @@ internal sealed class ShareSimulation : WorkloadSimulation
     private readonly ClusterShares _shares;
     private readonly SharePlan _plan;
 
-    private ShareSimulation(ClusterWorld world, ClusterPlan plan)
-        : base(world, plan) => (_shares, _plan) = (new ClusterShares(world, plan), plan.Shares!);
+    private ShareSimulation(ClusterWorld world, ClusterPlan plan, bool hasLetters)
+        : base(world, plan) => (_shares, _plan) = (new ClusterShares(world, plan, hasLetters), plan.Shares!);
 
     protected override bool IsDone => _shares.AreDone;
 
@@ -28,7 +28,7 @@ internal sealed class ShareSimulation : WorkloadSimulation
     {
         var random = new Prng(seed, "shares");
         var plan = new ClusterPlan(random, hasAcls: false, hasTransactions: false, hasShares: true, isOneNode: random.NextInt(3) == 0);
-        return Run(seed, isTraced, isWindows, random, plan, world => new ShareSimulation(world, plan));
+        return Run(seed, isTraced, isWindows, random, plan, world => new ShareSimulation(world, plan, hasLetters: seed % 2 == 0));
     }
 
     protected override void RunWithAimedFaults(int milliseconds)

@@ -82,6 +82,14 @@ public interface IGroupAdmin
     Task<IReadOnlyList<AdminResult<string>>> DeleteShareGroupOffsetsAsync(
         string group, IEnumerable<string> topics, CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Lets a share group go on without the dead letters that are held up from one offset to another, and returns their number. The records
+    /// are not delivered again. <see cref="StorageDescription.HeldDeadLetters"/> lists them. Only Sluice holds letters up.
+    /// </summary>
+    Task<long> GiveUpDeadLettersAsync(
+        string group, TopicPartition partition, long firstOffset, long lastOffset, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
     /// <summary>Returns how far a group of any kind is behind the ends of its partitions.</summary>
     Task<GroupLag> DescribeGroupLagAsync(string group, CancellationToken cancellationToken = default);
 }

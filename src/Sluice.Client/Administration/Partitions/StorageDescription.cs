@@ -15,6 +15,12 @@ public sealed record StorageDescription
     /// <summary>The replicas whose old records stay because of a timestamp in the future.</summary>
     public IReadOnlyList<TopicPartition> BlockedRetention { get; init; } = [];
 
+    /// <summary>The dead letters of share groups that this broker can't write, for the partitions that it leads.</summary>
+    public IReadOnlyList<HeldDeadLetters> HeldDeadLetters { get; init; } = [];
+
+    /// <summary>The share groups that name a dead-letter topic in vain, because the feature <c>share.version</c> is below 2.</summary>
+    public IReadOnlyList<string> GroupsWithoutDeadLetters { get; init; } = [];
+
     public bool IsTieredStorageFailing { get; init; }
 
     /// <summary>How often it has found a replica damaged.</summary>

@@ -8,13 +8,15 @@ using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Requests;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
+using Sluice.Server.Shares.DeadLetters;
 using Sluice.Storage.Logs;
 
 namespace Sluice.Server.Admin.Topics;
 
 /// <summary>35 DescribeLogDirs (KIP-113, KIP-827): lists the log directories of this node with the sizes of their partitions.</summary>
 internal sealed class DescribeLogDirsHandler(
-    IReadOnlyList<LogDirectory> directories, IReadOnlyDictionary<LogDirectory, SpaceGauge> spaces, RepairRequests repairs)
+    IReadOnlyList<LogDirectory> directories, IReadOnlyDictionary<LogDirectory, SpaceGauge> spaces, RepairRequests repairs,
+    LetterBoard letters)
     : RequestHandler<DescribeLogDirsRequest>
 {
     public override ApiKey Key => ApiKey.DescribeLogDirs;
@@ -27,6 +29,7 @@ internal sealed class DescribeLogDirsHandler(
         var response = new DescribeLogDirsResponse();
         foreach (LogDirectory directory in directories) response.Results.Add(Describe(directory, view, wanted, request.IncludeTiered));
         if (request.IncludeStorage) (response.Storage, response.SluiceVersion) = (repairs.Describe(view), NodeVersion.Text);
+        if (request.IncludeStorage) letters.Describe(response);
         context.Respond(response);
     }
 

@@ -1,6 +1,8 @@
 using Sluice.Coordination.ShareStates;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Server.Network;
+using Sluice.Server.Replicas;
 
 namespace Sluice.Server.Shares.States;
 
@@ -8,7 +10,19 @@ namespace Sluice.Server.Shares.States;
 internal sealed class ReadShareGroupStateSummaryHandler(ShareCoordinator coordinator)
     : ShareStateHandler<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(coordinator)
 {
+    /// <summary>No broker sends as many in one request.</summary>
+    private const int MaxReminders = 1_000;
+
+    private readonly ShareCoordinator _coordinator = coordinator;
+
     public override ApiKey Key => ApiKey.ReadShareGroupStateSummary;
+
+    protected override void Handle(RequestContext context, BrokerView view, ReadShareGroupStateSummaryRequest request)
+    {
+        foreach (ReadShareGroupStateSummaryRequestReminder reminder in request.Reminders.Take(MaxReminders))
+            _coordinator.ResumeLetters(new ShareKey(reminder.GroupId, reminder.TopicId, reminder.Partition));
+        base.Handle(context, view, request);
+    }
 
     protected override ReadShareGroupStateSummaryRequest ToRequest(string id, ILookup<Uuid, (int Index, ShareState Values)> topics) => new()
     {

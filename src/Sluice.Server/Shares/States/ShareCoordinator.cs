@@ -27,6 +27,9 @@ internal sealed class ShareCoordinator(
 
     public BrokerLinks Links => links;
 
+    /// <summary>Passes a reminder of dead letters on to this node as the partition's leader. Can be called from any lane.</summary>
+    public Action<ShareKey> ResumeLetters { get; set; } = static _ => { };
+
     /// <summary>The requests of other brokers. They have their own memory, so that no client can hold them up.</summary>
     public MemoryAccount RequestsOfBrokers { get; } = services.Memory.BrokerRequests;
 
@@ -91,7 +94,7 @@ internal sealed class ShareCoordinator(
     {
         BrokerSettings settings = links.View.Current.Settings;
         return new(
-            new ShareStateHost(host, Services, ShardMemory),
+            new ShareStateHost(host, Services, ShardMemory, ClientOf(shards.Loop)),
             settings.Int("share.coordinator.snapshot.update.records.per.snapshot"),
             settings.Int("share.coordinator.state.topic.prune.interval.ms"));
     }

@@ -7,6 +7,7 @@ using Sluice.Server.Coordinators;
 using Sluice.Server.Network;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
+using Sluice.Server.Shares.DeadLetters;
 
 namespace Sluice.Server.Shares.States;
 
@@ -24,11 +25,14 @@ internal sealed class ShareStateClient(ShareCoordinator coordinator, AutoTopicCr
     private static readonly ShareStateResult Unavailable = ShareStateResult.Failure(ErrorCode.CoordinatorNotAvailable);
 
     private readonly StateRequests _requests = new(coordinator, loop);
+    private readonly ReminderRequests _reminders = new(coordinator.Links, loop);
     private readonly Dictionary<ShareKey, Call> _lastCalls = [];
     private int _calls;
     private bool _isClosed;
 
     public LogEndRequests LogEnds { get; } = new(coordinator.Links, loop);
+
+    public LetterRequests Letters { get; } = new(coordinator.Links, coordinator.Services, loop);
 
     /// <summary>Lets a share partition begin anew. With a start offset of −1, its leader chooses where.</summary>
     public void Initialize(ShareKey key, int stateEpoch, long startOffset, Action<ShareStateResult> onDone) =>
@@ -48,10 +52,21 @@ internal sealed class ShareStateClient(ShareCoordinator coordinator, AutoTopicCr
     public void Delete(ShareKey key, Action<ShareStateResult> onDone) =>
         Add(new(ApiKey.DeleteShareGroupState, key, ShareState.None), onDone);
 
+    /// <inheritdoc cref="IShareStateHost.RemindLeader"/>
+    public void RemindLeader(ShareKey key)
+    {
+        BrokerView view = coordinator.Links.View.Current;
+        int leader = view.Image.Topics.Find(key.TopicId)?.Partitions.ElementAtOrDefault(key.Partition)?.Leader ?? -1;
+        if (leader == view.NodeId) coordinator.ResumeLetters(key);
+        else _reminders.Send(leader, key, key, static _ => { });
+    }
+
     public void OnBrokersChanged()
     {
         _requests.DropStaleLinks();
         LogEnds.DropStaleLinks();
+        Letters.DropStaleLinks();
+        _reminders.DropStaleLinks();
     }
 
     /// <summary>Closes the connections, because the node stops.</summary>
@@ -60,6 +75,8 @@ internal sealed class ShareStateClient(ShareCoordinator coordinator, AutoTopicCr
         _isClosed = true;
         _requests.Close();
         LogEnds.Close();
+        Letters.Close();
+        _reminders.Close();
     }
 
     private void Add(StateRequest request, Action<ShareStateResult> onDone)

@@ -6,8 +6,9 @@ using Sluice.Server.Coordinators;
 
 namespace Sluice.Server.Shares.States;
 
-/// <summary>Gives a shard of share states the access to its log that pruning needs.</summary>
-internal sealed class ShareStateHost(ShardHost<ShareStateShard> host, CoordinatorServices services, MemoryAccount memory)
+/// <summary>Gives a shard of share states the access to its log that pruning needs, and a way to the leaders.</summary>
+internal sealed class ShareStateHost(
+    ShardHost<ShareStateShard> host, CoordinatorServices services, MemoryAccount memory, ShareStateClient client)
     : IShareStateHost
 {
     public long LogEndOffset => host.Partition.Log?.LogEndOffset ?? 0;
@@ -17,6 +18,8 @@ internal sealed class ShareStateHost(ShardHost<ShareStateShard> host, Coordinato
     public bool IsCurrent(IClusterView cluster) => cluster.FindTopic(InternalTopics.ShareStates) is { } topic
         && host.Partition.Name.Partition < topic.PartitionCount
         && topic.LeaderEpochOf(host.Partition.Name.Partition) >= host.Leadership.LeaderEpoch;
+
+    public void RemindLeader(ShareKey key) => client.RemindLeader(key);
 
     public void RequestFlush() => services.RequestFlush(host.Partition);
 

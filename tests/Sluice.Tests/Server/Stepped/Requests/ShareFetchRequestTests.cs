@@ -461,7 +461,7 @@ public sealed class ShareFetchRequestTests
         Assert.Equal(0, response.Results[0].Partitions[0].ErrorCode);
     }
 
-    private sealed class Member(SteppedClient client, string id, Uuid topic)
+    internal sealed class Member(SteppedClient client, string id, Uuid topic)
     {
         public SteppedClient Client => client;
 

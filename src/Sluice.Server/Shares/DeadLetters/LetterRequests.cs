@@ -1,0 +1,54 @@
+using Sluice.Coordination.Sharing;
+using Sluice.Protocol;
+using Sluice.Protocol.Messages;
+using Sluice.Server.Coordinators;
+using Sluice.Server.Network;
+using Sluice.Server.Replicas;
+
+namespace Sluice.Server.Shares.DeadLetters;
+
+/// <summary>Stores batches of dead letters on all in-sync replicas, wherever their leader is. Owned by a processor loop.</summary>
+internal sealed class LetterRequests(BrokerLinks links, CoordinatorServices services, ProcessorLoop loop)
+    : BrokerRequests<TopicPartition, (LetterTarget Target, byte[] Batch), ErrorCode>(links, loop)
+{
+    private const short AllReplicas = -1;
+
+    /// <summary>Larger batches have a request of their own, so that no request exceeds what a broker takes.</summary>
+    private const int SmallBytes = 4 * 1024;
+
+    private readonly BrokerLinks _node = links;
+    private readonly ProcessorLoop _loop = loop;
+
+    /// <summary><paramref name="onDone"/> is called once, perhaps at once. After an error, the batch may be stored all the same.</summary>
+    public void Store(LetterTarget target, byte[] batch, Action<ErrorCode> onDone)
+    {
+        BrokerView view = _node.View.Current;
+        int index = target.Partition.Partition;
+        int? leader = view.Image.Topics.Find(target.TopicId)?.Partitions.ElementAtOrDefault(index)?.Leader;
+        if (leader is not { } broker) onDone(ErrorCode.UnknownTopicOrPartition);
+        else if (broker < 0) onDone(ErrorCode.LeaderNotAvailable);
+        else if (broker != view.NodeId) Send(broker, target.Partition, (target, batch), onDone);
+        else if (view.Topics.Find(target.TopicId)?[index] is { } here) new LetterAppend(here, services, _loop, onDone).Begin(batch);
+        else onDone(ErrorCode.NotLeaderOrFollower);
+    }
+
+    protected override ErrorCode ResultOf(ErrorCode error) => error;
+
+    protected override bool CanJoin((LetterTarget Target, byte[] Batch) first, (LetterTarget Target, byte[] Batch) other) =>
+        first.Target.TopicId == other.Target.TopicId && Math.Max(first.Batch.Length, other.Batch.Length) <= SmallBytes;
+
+    protected override PeerRequest Prepare(List<(LetterTarget Target, byte[] Batch)> items, Action<Func<TopicPartition, ErrorCode>?> onDone)
+    {
+        var request = new ProduceRequest { Acks = AllReplicas, TimeoutMs = _node.Peers.RequestTimeoutMs / 2 };
+        request.TopicData.Add(new() { Name = items[0].Target.Partition.Topic, TopicId = items[0].Target.TopicId });
+        foreach ((LetterTarget target, byte[] batch) in items)
+            request.TopicData[0].PartitionData.Add(new() { Index = target.Partition.Partition, Records = batch });
+        return new PeerRequest<ProduceResponse>(
+            ApiKey.Produce, _ => request, response => onDone(response is null ? null : name => Read(response, name.Partition)));
+    }
+
+    private static ErrorCode Read(ProduceResponse response, int index) =>
+        response.Responses is [var topic] && topic.PartitionResponses.Find(partition => partition.Index == index) is { } found
+            ? (ErrorCode)found.ErrorCode
+            : ErrorCode.UnknownServerError;
+}
