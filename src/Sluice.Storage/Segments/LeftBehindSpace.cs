@@ -46,8 +46,9 @@ internal static class LeftBehindSpace
         {
             if (entry.IsDirectory || !SegmentFiles.TryParseOffset(entry.Name, out _)) continue;
             bool isLog = entry.Name.EndsWith(SegmentFiles.Log, StringComparison.Ordinal);
-            if ((isLog && isDeleted) || entry.Name.EndsWith(SegmentFiles.Log + SegmentFiles.Deleted, StringComparison.Ordinal))
-                disk.DeleteFile($"{partition}/{entry.Name}");
+            if (isLog && isDeleted) disk.DeleteFile($"{partition}/{entry.Name}");
+            else if (entry.Name.EndsWith(SegmentFiles.Log + SegmentFiles.Deleted, StringComparison.Ordinal))
+                KeepOnlyName(disk, $"{partition}/{entry.Name}");
             else if (entry.Name.EndsWith(SegmentFiles.Log + SegmentFiles.Cleaned, StringComparison.Ordinal))
                 Empty(disk, $"{partition}/{entry.Name}");
             else if (isLog) active = entry.Name;
@@ -55,6 +56,20 @@ internal static class LeftBehindSpace
         if (active is null) return;
         using IDiskFile file = disk.Open($"{partition}/{active}", DiskOpenMode.ReadWrite);
         file.FreeReserved();
+    }
+
+    /// <summary>The name tells the start that the segment is not lost. Its bytes may also belong to a backup made of hard links.</summary>
+    private static void KeepOnlyName(IDisk disk, string path)
+    {
+        disk.DeleteFile(path);
+        try
+        {
+            disk.Open(path, DiskOpenMode.CreateNew).Dispose();
+        }
+        catch (DiskException)
+        {
+            // Freeing more space comes first. Without the name, the start asks the other replicas for the segment.
+        }
     }
 
     /// <summary>The file must stay, because its name tells the start that a replacement of segments is not complete.</summary>

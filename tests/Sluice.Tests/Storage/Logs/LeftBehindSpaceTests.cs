@@ -25,7 +25,8 @@ public sealed class LeftBehindSpaceTests
             file.WriteAt(0, new byte[capacity > 1_000_000 ? 10_000_000 : 100_000]);
         }
         LeftBehindSpace.FreeIfScarce(disk, "/data");
-        Assert.Equal((keepsFolder, keepsSegment, true), (disk.FileExists(Deleted), disk.FileExists(Replaced), disk.FileExists(Active)));
+        Assert.Equal((keepsFolder, true, true), (disk.FileExists(Deleted), disk.FileExists(Replaced), disk.FileExists(Active)));
+        Assert.Equal(keepsSegment, disk.Find(Replaced)?.Length > 0);
     }
 
     [Fact]
