@@ -34,6 +34,7 @@ public sealed class SegmentCheck : IDisposable
         {
             SoundBatches batches = _batches ??= Open();
             long end = BytesRead + maxBytes;
+            batches.StopAt(end);
             while (batches.MoveNext() && (_isSurvey || batches.Faults.Count == 0))
             {
                 _indexes?.Add(batches.Current);

@@ -10,7 +10,8 @@ namespace Sluice.Server.Replicas.Repair;
 /// </summary>
 internal sealed class ScrubRound
 {
-    private const int StepBytes = 1 << 20;
+    /// <summary>A request that needs the core may have to wait for a whole step.</summary>
+    private const int StepBytes = 128 << 10;
 
     private readonly Queue<(TopicPartition Name, long SizeBytes)> _waiting = []; // the first one is being read
     private readonly Queue<Partition> _suspects = [];
