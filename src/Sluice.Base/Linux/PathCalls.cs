@@ -46,6 +46,9 @@ public static unsafe class PathCalls
     /// <summary>Returns the properties of a link itself, or of what has this path if it is no link.</summary>
     public static Errno StatLink(string path, out FileStat stat) => Stat(AtCurrentDirectory, path, AtNoFollow, out stat);
 
+    /// <summary>Returns the properties of an entry of an open directory, which spares the system the way to it.</summary>
+    public static Errno StatIn(int directory, string name, out FileStat stat) => Stat(directory, name, 0, out stat);
+
     /// <summary>Returns the properties of an open file.</summary>
     public static Errno Stat(int descriptor, out FileStat stat) => Stat(descriptor, "", AtEmptyPath, out stat);
 

@@ -51,17 +51,18 @@ public sealed class LinuxDisk : IDisk
     public IReadOnlyList<DiskEntry> List(string directory, string prefix)
     {
         var entries = new List<DiskEntry>();
-        foreach (string name in Names(directory))
+        List<string> names = Names(directory);
+        using var folder = new LinuxFile(OpenDescriptor(directory, OpenFlags.ReadOnly | OpenFlags.Directory), directory);
+        foreach (string name in names)
         {
             if (!name.StartsWith(prefix, StringComparison.Ordinal)) continue;
-            string path = $"{directory}/{name}";
-            Errno error = PathCalls.Stat(path, out FileStat stat);
+            Errno error = PathCalls.StatIn(folder.Descriptor, name, out FileStat stat);
 
             // The file was deleted after its name was read, or it is a link that leads nowhere. Any other file must not be left out: the
             // caller would think that it does not exist, and could write other records in its place.
             if (error == Errno.ENOENT) continue;
-            bool isBrokenLink = error != Errno.None && PathCalls.StatLink(path, out stat) == Errno.None && stat.IsLink;
-            if (!isBrokenLink) LinuxFailure.ThrowIf(error, "stat", path);
+            bool isBrokenLink = error != Errno.None && PathCalls.StatLink($"{directory}/{name}", out stat) == Errno.None && stat.IsLink;
+            if (error != Errno.None && !isBrokenLink) throw LinuxFailure.From(error, "stat", $"{directory}/{name}");
             entries.Add(Entry(name, stat) with { IsBrokenLink = isBrokenLink });
         }
 

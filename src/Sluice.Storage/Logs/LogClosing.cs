@@ -64,10 +64,21 @@ public sealed class LogClosing
 
         // A log that never had records can be created again. So a node with thousands of them need not wait for the disk.
         if (state is { LogEndOffset: 0, Version: 0, MayHaveRemovedFiles: false }) return null;
-        if (state.LogEndOffset > state.LogStartOffset || state.Producers.Entries.Count > 0)
-            ProducerSnapshots.Write(state, state.LogEndOffset, state.Producers);
+        if (state.LogEndOffset > state.LogStartOffset || state.Producers.Entries.Count > 0) WriteSnapshot(state);
         var closing = new LogClosing(state);
         if (closing._hasNewEpochs) state.EpochFile.WriteStaged(state.Epochs.Entries.ToArray());
         return closing;
+    }
+
+    /// <summary>
+    /// Uses the file of the stop before again, because making one and deleting the other costs more than all else that a small log needs.
+    /// A crash may leave either content under either name. No recovery reads them, since both lie behind the base of the last segment.
+    /// </summary>
+    private static void WriteSnapshot(LogState state)
+    {
+        long end = state.LogEndOffset, earlier = state.AsOpened?.EndOffset ?? end;
+        bool isReused = earlier > state.Segments.Active.BaseOffset && earlier < end;
+        ProducerSnapshots.Write(state, isReused ? earlier : end, state.Producers);
+        if (isReused) ProducerSnapshots.Rename(state, earlier, end);
     }
 }

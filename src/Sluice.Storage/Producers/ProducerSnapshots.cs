@@ -54,9 +54,14 @@ internal static class ProducerSnapshots
         if (producers.Entries.Count > ProducerSnapshot.EntriesPerPiece) return false;
         byte[] bytes = ProducerSnapshot.Write(producers.Entries);
         if (!bytes.AsSpan().SequenceEqual(Read(state, from, bytes.Length))) return false;
+        Rename(state, from, to);
+        return true;
+    }
+
+    public static void Rename(LogState state, long from, long to)
+    {
         state.Directory.Disk.Rename(PathOf(state, from), PathOf(state, to));
         state.DirectoryIsDirty = true;
-        return true;
     }
 
     /// <summary>

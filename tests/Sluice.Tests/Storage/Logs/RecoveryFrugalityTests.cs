@@ -35,6 +35,38 @@ public sealed class RecoveryFrugalityTests
     }
 
     [Fact]
+    public void A_clean_restart_deletes_no_snapshot_and_knows_the_newest_sequence()
+    {
+        using var fixture = new LogFixture(Large);
+        fixture.AppendOk(new Batch { ProducerId = 5, Epoch = 0, Sequence = 0 });
+        fixture.Reopen();
+        fixture.AppendOk(new Batch { ProducerId = 5, Epoch = 0, Sequence = 1 });
+        var deletes = new CountingFaults(DiskOperationKind.Delete, SegmentFiles.ProducerSnapshot);
+        fixture.Memory.Faults = deletes;
+
+        PartitionLog log = fixture.Reopen();
+
+        Assert.Equal(0, deletes.Count);
+        Assert.False(fixture.Exists(1, SegmentFiles.ProducerSnapshot));
+        Assert.Equal(1, Assert.Single(log.Producers).LastSequence);
+    }
+
+    [Fact]
+    public void A_snapshot_that_got_its_new_name_but_not_its_content_before_a_power_cut_is_not_believed()
+    {
+        using var fixture = new LogFixture(Large);
+        fixture.AppendOk(new Batch { ProducerId = 5, Epoch = 0, Sequence = 0 });
+        fixture.Reopen();
+        fixture.AppendOk(new Batch { ProducerId = 5, Epoch = 0, Sequence = 1 });
+        fixture.Disk.Rename(
+            SegmentFiles.Path(fixture.Path, 1, SegmentFiles.ProducerSnapshot),
+            SegmentFiles.Path(fixture.Path, 2, SegmentFiles.ProducerSnapshot));
+
+        Assert.Equal(1, Assert.Single(fixture.Recover(recoveryPoint: 2).Producers).LastSequence);
+        Assert.Equal(1, Assert.Single(fixture.Reopen().Producers).LastSequence);
+    }
+
+    [Fact]
     public void An_outdated_producer_snapshot_is_replaced()
     {
         using var fixture = new LogFixture(Large);
