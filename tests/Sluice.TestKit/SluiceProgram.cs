@@ -8,9 +8,10 @@ public static class SluiceProgram
     /// <summary>Ends tests that hang. Nothing takes as long, even on a slow and busy machine.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
-    /// <summary>The path of the program.</summary>
-    public static string Path { get; } =
-        System.IO.Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "sluice.exe" : "sluice");
+    /// <summary>The path of the program. CI names a folder in which the same build is compiled ahead.</summary>
+    public static string Path { get; } = System.IO.Path.Combine(
+        Environment.GetEnvironmentVariable("SLUICE_TEST_PROGRAM_FOLDER") ?? AppContext.BaseDirectory,
+        OperatingSystem.IsWindows() ? "sluice.exe" : "sluice");
 
     /// <summary>Runs a command until it ends.</summary>
     public static ProgramResult Run(params string[] arguments) => RunAs(Path, null, arguments);
