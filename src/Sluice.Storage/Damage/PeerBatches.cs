@@ -22,10 +22,11 @@ internal sealed class PeerBatches(ReadOnlyMemory<byte> bytes) : IFileSource
     /// <param name="wanted">The range.</param>
     /// <param name="lowestOffset">A batch may begin before the range, down to here: a log can start within one.</param>
     /// <param name="epochAt">The epochs of this log.</param>
-    /// <param name="epochBehind">The epoch behind the damage, which may have begun within it while this log has lost the proof.</param>
+    /// <param name="isBelieved">Says whether a batch counts even with another epoch, as this log may have had to guess its own.</param>
     /// <param name="believesGaps">False if missing offsets count as damage of the other replica.</param>
     public static PeerBatches? Select(
-        ReadOnlyMemory<byte> bytes, DamagedRange wanted, long lowestOffset, Func<long, int> epochAt, int epochBehind, bool believesGaps)
+        ReadOnlyMemory<byte> bytes, DamagedRange wanted, long lowestOffset, Func<long, int> epochAt, Predicate<BatchEntry> isBelieved,
+        bool believesGaps)
     {
         var fit = new PeerBatches(bytes) { EndOffset = wanted.FirstOffset };
         using var batches = new BatchStream(fit, 0, bytes.Length, checkSums: true);
@@ -35,7 +36,7 @@ internal sealed class PeerBatches(ReadOnlyMemory<byte> bytes) : IFileSource
             if (batch.LastOffset < wanted.FirstOffset && fit.Batches.Count == 0) continue;
             bool isLegacy = batch.Magic < RecordBatchHeader.CurrentMagic;
             bool isEmpty = !isLegacy && batch.Size == RecordBatchHeader.Size;
-            if (batch.LeaderEpoch != epochBehind && !HasItsEpoch(batch, wanted, epochAt)) break;
+            if (!isBelieved(batch) && !HasItsEpoch(batch, wanted, epochAt)) break;
             bool hasGap = batch.BaseOffset > fit.EndOffset && !isLegacy;
             if (hasGap && (!believesGaps || batches.PeekNext()?.BaseOffset <= batch.LastOffset)) break;
 

@@ -23,7 +23,7 @@ public sealed class SegmentRebuild : IDisposable
     private readonly DamagedRange[] _ranges;
     private readonly DamagedRange[] _faults;
     private readonly List<AbortedTxn> _aborted = [];
-    private readonly List<EpochEntry> _earlierEpochs = []; // those that begin earlier than the log knows
+    private readonly List<(EpochEntry Entry, long EndOffset)> _otherEpochs = []; // where fetched batches contradict the log's epochs
     private readonly bool _isCompacted;
     private readonly ProducerStates _producers;
     private readonly IEnumerator<RebuildStep> _work;
@@ -94,14 +94,26 @@ public sealed class SegmentRebuild : IDisposable
     /// <summary>Answers with what another replica has sent. Returns false if that is of no use.</summary>
     /// <param name="records">Its batches from the first wanted offset on.</param>
     /// <param name="believesGaps">True to believe a gap in a log that is not compacted, because no replica has more.</param>
-    public bool Offer(ReadOnlyMemory<byte> records, bool believesGaps)
+    /// <param name="committedEnd">Its high watermark, if it is in sync. Below that, it knows better where epochs begin.</param>
+    public bool Offer(ReadOnlyMemory<byte> records, bool believesGaps, long committedEnd = 0)
     {
         // The border between two ranges may come from a damaged offset, so a batch may cross it.
         DamagedRange wanted = Wanted with { EndOffset = EndOfWanted(_ranges) };
-        int epochBehind;
-        using (_old.State.Lock.EnterScope()) epochBehind = _old.State.Epochs.EpochAt(EndOfWanted(_old.State.Damage.Ranges));
-        _answer = PeerBatches.Select(records, wanted, _doneTo, _old.EpochAt, epochBehind, believesGaps || _isCompacted);
+        LogState state = _old.State;
+        int epochBefore, epochBehind;
+        using (state.Lock.EnterScope())
+        {
+            epochBefore = state.Epochs.EpochAt(Wanted.FirstOffset - 1);
+            epochBehind = state.Epochs.EpochAt(EndOfWanted(state.Damage.Ranges));
+            committedEnd = Math.Min(committedEnd, state.HighWatermark); // above it, the epochs must show where the logs diverge
+        }
+
+        if (_otherEpochs is [.., var last] && last.EndOffset >= Wanted.FirstOffset) epochBefore = last.Entry.Epoch;
+        _answer = PeerBatches.Select(records, wanted, _doneTo, _old.EpochAt, IsBelieved, believesGaps || _isCompacted);
         return _answer is not null;
+
+        bool IsBelieved(BatchEntry batch) => batch.LeaderEpoch == epochBehind
+            || (batch.LastOffset < committedEnd && batch.LeaderEpoch >= epochBefore && batch.LeaderEpoch < epochBehind);
     }
 
     /// <summary>Answers that no replica has the offsets up to one. Those that are not certain to be damaged stay as they are.</summary>
@@ -119,7 +131,7 @@ public sealed class SegmentRebuild : IDisposable
         _new = null;
         try
         {
-            foreach (EpochEntry entry in _earlierEpochs) EpochReplay.BeginEarlier(state, entry);
+            foreach (var (entry, endOffset) in _otherEpochs) EpochReplay.Correct(state, entry, endOffset);
             DoubtCompaction(isSame: files.Segment.SizeBytes == (_old.Segment.Listed?.SizeBytes ?? _old.SizeBytes));
             if (!ProducerSnapshots.IsValid(state, _doneTo)) ProducerSnapshots.Write(state, _doneTo, _producers);
             if (_doneTo < EndOffset) LogRepair.SplitAt(state, _doneTo, nowMs);
@@ -238,15 +250,20 @@ public sealed class SegmentRebuild : IDisposable
         _new!.Append(bytes, own.Current);
     }
 
+    private void NoteEpoch(in BatchEntry batch)
+    {
+        if (batch.LeaderEpoch < 0 || _old.EpochAt(batch.LastOffset) is var known && (known < 0 || known == batch.LeaderEpoch)) return;
+        if (_otherEpochs is [.., var (entry, _)] && entry.Epoch == batch.LeaderEpoch) _otherEpochs[^1] = (entry, batch.LastOffset + 1);
+        else _otherEpochs.Add((new EpochEntry(batch.LeaderEpoch, Math.Min(batch.BaseOffset, _new!.NextOffset)), batch.LastOffset + 1));
+    }
+
     private void AppendAnswer()
     {
         if (_answer is { } answer)
         {
             foreach (BatchEntry batch in answer.Batches)
             {
-                bool isEarly = _old.EpochAt(batch.LastOffset) is >= 0 and int known && batch.LeaderEpoch > known;
-                if (isEarly && !_earlierEpochs.Exists(one => one.Epoch == batch.LeaderEpoch))
-                    _earlierEpochs.Add(new EpochEntry(batch.LeaderEpoch, Math.Min(batch.BaseOffset, _new!.NextOffset)));
+                NoteEpoch(batch);
                 _new!.Append(answer.BytesOf(batch), batch);
             }
 

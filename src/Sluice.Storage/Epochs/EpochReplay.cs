@@ -29,15 +29,15 @@ internal static class EpochReplay
         return true;
     }
 
-    /// <summary>For the writer: moves the start of an epoch back to a repaired batch, which recovery could not read.</summary>
-    public static void BeginEarlier(LogState state, EpochEntry entry)
+    /// <summary>For the writer: gives an epoch the offsets of repaired batches, which recovery could not read.</summary>
+    public static void Correct(LogState state, EpochEntry entry, long endOffset)
     {
         using (state.Lock.EnterScope())
         {
             EpochEntry[] all = state.Epochs.Entries.ToArray();
             state.Epochs.Clear();
-            foreach (EpochEntry one in all)
-                state.Epochs.Assign(one.Epoch, one.Epoch == entry.Epoch ? Math.Min(one.StartOffset, entry.StartOffset) : one.StartOffset);
+            foreach (EpochEntry one in all.Append(entry).OrderBy(static one => one.Epoch))
+                state.Epochs.Assign(one.Epoch, one.Epoch > entry.Epoch ? Math.Max(one.StartOffset, endOffset) : one.StartOffset);
         }
 
         state.SaveEpochs();

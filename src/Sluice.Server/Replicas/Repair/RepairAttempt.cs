@@ -32,6 +32,9 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
     /// <inheritdoc cref="SegmentRebuild.Problem"/>
     public string? Problem { get; private set; }
 
+    private PartitionImage? State =>
+        context.Services.Peers.View.Current.Image.Topics.Partition(context.Partition.TopicId, context.Partition.Name.Partition);
+
     public void Begin() => context.Services.EndCompaction(context.Partition, () => Later(Survey));
 
     public void Cancel()
@@ -95,9 +98,8 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
 
     private Queue<int> FindSources()
     {
-        BrokerView view = context.Services.Peers.View.Current;
-        if (view.Image.Topics.Partition(context.Partition.TopicId, context.Partition.Name.Partition) is not { } state) return [];
-        return new(state.Replicas.Where(id => id != view.NodeId)
+        if (State is not { } state) return [];
+        return new(state.Replicas.Where(id => id != context.Services.Peers.View.Current.NodeId)
             .OrderByDescending(id => (id == context.LastSource, id == state.Leader, state.Isr.Contains(id))));
     }
 
@@ -114,7 +116,7 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
         context.Sources.Ask(source, context.Partition, rebuild.Wanted.FirstOffset, context.Lane, answer =>
         {
             if (_isCancelled) return;
-            if (TryTake(rebuild, answer))
+            if (TryTake(rebuild, source, answer))
             {
                 context.LastSource = source;
                 Continue(rebuild);
@@ -126,12 +128,12 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
         });
     }
 
-    private bool TryTake(SegmentRebuild rebuild, FetchResponsePartition? answer)
+    private bool TryTake(SegmentRebuild rebuild, int source, FetchResponsePartition? answer)
     {
         if (answer is not { ErrorCode: 0, Records: { } records }) return false;
         context.FetchedBytes += records.Length;
         context.Counters.FetchedBytes += records.Length;
-        return rebuild.Offer(records, believesGaps: false);
+        return rebuild.Offer(records, believesGaps: false, committedEnd: State?.Isr.Contains(source) == true ? answer.HighWatermark : 0);
     }
 
     private void OnNotSupplied(SegmentRebuild rebuild, Answers answers)

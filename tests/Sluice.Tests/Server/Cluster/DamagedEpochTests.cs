@@ -105,6 +105,33 @@ public sealed class DamagedEpochTests
         AssertEqual(cluster);
     }
 
+    [Theory]
+    [InlineData(6)]
+    [InlineData(7)]
+    public void Epochs_that_had_to_be_guessed_behind_a_damaged_length_are_corrected_by_the_repair(int damaged)
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(7);
+        foreach (int count in (int[])[1, 4])
+        {
+            cluster.Restart(cluster.Leader(), static () => { });
+            cluster.WaitUntilSound();
+            cluster.Write(count);
+        }
+        SteppedMember harmed = cluster.Replicas.First(one => one != cluster.Leader());
+
+        cluster.Restart(harmed, () =>
+        {
+            harmed.Disk.DeleteFile(Epochs);
+            harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}");
+            Flip(harmed, damaged, position: 9);
+        });
+        using (SegmentCheck check = Replica(harmed).Log!.BeginCheck(5)!) check.Step(int.MaxValue);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
     [Fact]
     public void A_recovery_takes_no_leader_epoch_from_one_damaged_batch()
     {
