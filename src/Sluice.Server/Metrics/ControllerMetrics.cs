@@ -12,9 +12,10 @@ internal static class ControllerMetrics
     [
         MetricDefinition.Gauge(Controller + "ActiveControllerCount", "1 on the active controller. The sum of all nodes must be 1.",
             static reading => reading.Metadata is { } metadata ? metadata.IsActiveController ? 1 : 0 : null),
-        Partitions("OfflinePartitionsCount", "Partitions without a leader. Should be 0.", static partition => !partition.State.HasLeader),
-        Partitions("PreferredReplicaImbalanceCount", "Partitions that their preferred replica does not lead.",
-            static partition => partition.State.Leader != partition.State.PreferredReplica),
+        MetricDefinition.Gauge(Controller + "OfflinePartitionsCount", "Partitions without a leader. Should be 0.",
+            static reading => PartitionsOf(reading).Count(static partition => !partition.State.HasLeader)),
+        MetricDefinition.Gauge(Controller + "PreferredReplicaImbalanceCount", "Partitions that their preferred replica does not lead.",
+            static reading => PartitionsOf(reading).Count(static partition => partition.State.Leader != partition.State.PreferredReplica)),
         MetricDefinition.Gauge(Controller + "GlobalTopicCount", "Topics of the cluster.", static reading => reading.Node.Topics.Count),
         MetricDefinition.Gauge(Controller + "GlobalPartitionCount", "Partitions of the cluster.",
             static reading => reading.Node.Topics.Values.Sum(static topic => topic.Partitions.Length)),
@@ -48,11 +49,6 @@ internal static class ControllerMetrics
 
     private static IEnumerable<PartitionReading> PartitionsOf(MetricsReading reading) =>
         reading.Node.Topics.Values.SelectMany(static topic => topic.Partitions);
-
-    /// <summary>Dashboards add these up, so a node that knows another as the active controller leaves the counting to that one.</summary>
-    private static MetricDefinition Partitions(string name, string help, Func<PartitionReading, bool> counts) =>
-        MetricDefinition.Gauge(Controller + name, help,
-            reading => reading.Metadata is { IsActiveController: false, LeaderId: >= 0 } ? 0 : PartitionsOf(reading).Count(counts));
 
     private static MetricDefinition Brokers(string name, string help, Func<BrokerImage, bool> counts) =>
         MetricDefinition.Gauge(Controller + name, help, reading => reading.Node.View.Image.Cluster.Brokers.Values.Count(counts));

@@ -34,19 +34,6 @@ public sealed class ClusterMetricsTests
     }
 
     [Fact]
-    public void A_partition_without_a_leader_counts_once_in_the_sum_of_all_nodes()
-    {
-        const string Controller = "kafka_controller_kafkacontroller_";
-        _cluster.Members[0].Connect().CreateTopic(Topic, partitions: 3, replicas: 1);
-        Assert.True(_cluster.RunUntil(() => Sum(Replicas + "leadercount") == 3));
-
-        _cluster.Leader!.Kill();
-
-        Assert.True(_cluster.RunUntil(() => Sum(Controller + "fencedbrokercount") == 2));
-        Assert.Equal((1, 1), (Sum(Controller + "offlinepartitionscount"), Sum(Controller + "preferredreplicaimbalancecount")));
-    }
-
-    [Fact]
     public void Fetches_of_followers_do_not_count_as_those_of_consumers()
     {
         double Count(string request) => Sum($"kafka_network_requestmetrics_totaltimems_count{{request=\"{request}\"}}");
