@@ -6,6 +6,7 @@ using Sluice.Fuzz.Files;
 using Sluice.Fuzz.Messages;
 using Sluice.Fuzz.Mirroring;
 using Sluice.Fuzz.Network;
+using Sluice.Fuzz.Protobuf;
 using Sluice.Fuzz.Schemas;
 using Sluice.Fuzz.Security;
 using Sluice.Fuzz.Tiering;
@@ -56,9 +57,17 @@ internal static class TargetCatalog
         ("metadata", name => new MetadataTarget(name)),
         .. TieringAndMirror,
         .. SchemaTarget.All,
+        .. ProtobufTargets,
     ];
 
     public static IEnumerable<string> Names => All.Select(target => target.Name);
+
+    private static (string, Func<string, FuzzTarget>)[] ProtobufTargets =>
+    [
+        ("proto-text", name => new ProtoTextTarget(name)),
+        ("proto-descriptor", name => new ProtoDescriptorTarget(name)),
+        ("proto-value", name => new ProtoValueTarget(name)),
+    ];
 
     private static (string, Func<string, FuzzTarget>)[] TieringAndMirror =>
     [

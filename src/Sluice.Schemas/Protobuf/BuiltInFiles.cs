@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using System.Text;
 using Google.Protobuf.Compiler;
 using Google.Protobuf.Reflection;
 using Google.Protobuf.WellKnownTypes;
@@ -10,62 +10,60 @@ internal static class BuiltInFiles
 {
     private const string Heading = "// file ";
 
-    private static readonly ConcurrentDictionary<string, Lazy<ProtoFile>> Files = new();
-    private static readonly Lazy<Dictionary<string, string>> Texts = new(ReadTexts);
+    private static readonly string[] WithOwnJson = ["any", "duration", "field_mask", "struct", "timestamp", "wrappers"];
+    private static readonly Dictionary<string, Lazy<ProtoFile>> Files = ListFiles();
 
     /// <summary>The message that defines the options of a declaration.</summary>
     public static ProtoMessage OptionsOf(ProtoElement element) =>
         Find("google/protobuf/descriptor.proto")!.Messages.Find(message => message.Name == element.OptionsType)!;
 
     /// <summary>The file has types with a JSON form of their own. That relies on their fields, so no reference replaces it.</summary>
-    public static bool HasOwnJson(string path) => WithOwnJson(path) is not null;
+    public static bool HasOwnJson(string path) => WithOwnJson.Any(name => path == GooglePath(name));
 
-    public static ProtoFile? Find(string path)
+    public static ProtoFile? Find(string path) => Files.GetValueOrDefault(path)?.Value;
+
+    private static string GooglePath(string name) => $"google/protobuf/{name}.proto";
+
+    private static Dictionary<string, Lazy<ProtoFile>> ListFiles()
     {
-        if (DescriptorOf(path) is null && !Texts.Value.ContainsKey(path)) return null;
-        return Files.GetOrAdd(path, static path => new Lazy<ProtoFile>(() => Load(path))).Value;
+        var files = new Dictionary<string, Lazy<ProtoFile>>();
+        Add("any", () => AnyReflection.Descriptor);
+        Add("api", () => ApiReflection.Descriptor);
+        Add("compiler/plugin", () => PluginReflection.Descriptor);
+        Add("descriptor", () => DescriptorReflection.Descriptor);
+        Add("duration", () => DurationReflection.Descriptor);
+        Add("empty", () => EmptyReflection.Descriptor);
+        Add("field_mask", () => FieldMaskReflection.Descriptor);
+        Add("source_context", () => SourceContextReflection.Descriptor);
+        Add("struct", () => StructReflection.Descriptor);
+        Add("timestamp", () => TimestampReflection.Descriptor);
+        Add("type", () => TypeReflection.Descriptor);
+        Add("wrappers", () => WrappersReflection.Descriptor);
+        foreach (string section in ReadTexts().Split(Heading).Skip(1))
+        {
+            string path = section[..section.IndexOf('\n')].TrimEnd();
+            string package = path[..path.LastIndexOf('/')].Replace('/', '.');
+            files[path] = new(() => Load(path, $"syntax = 'proto3'; package {package}; {section[path.Length..]}"));
+        }
+        return files;
+
+        void Add(string name, Func<FileDescriptor> descriptor) =>
+            files[GooglePath(name)] = new(() => Load(GooglePath(name), descriptor().SerializedData.ToBase64()));
     }
 
-    private static ProtoFile Load(string path)
+    private static ProtoFile Load(string path, string text)
     {
         var linker = new ProtoLinker([]);
-        ProtoFile file = linker.Read(path, DescriptorOf(path)?.SerializedData.ToBase64() ?? Texts.Value[path]);
+        ProtoFile file = linker.Read(path, text);
         file.IsBuiltIn = true;
         return linker.Link(file, isNew: true);
     }
 
-    private static FileDescriptor? WithOwnJson(string path) => path switch
+    private static string ReadTexts()
     {
-        "google/protobuf/any.proto" => AnyReflection.Descriptor,
-        "google/protobuf/duration.proto" => DurationReflection.Descriptor,
-        "google/protobuf/field_mask.proto" => FieldMaskReflection.Descriptor,
-        "google/protobuf/struct.proto" => StructReflection.Descriptor,
-        "google/protobuf/timestamp.proto" => TimestampReflection.Descriptor,
-        "google/protobuf/wrappers.proto" => WrappersReflection.Descriptor,
-        _ => null,
-    };
-
-    private static FileDescriptor? DescriptorOf(string path) => path switch
-    {
-        "google/protobuf/api.proto" => ApiReflection.Descriptor,
-        "google/protobuf/compiler/plugin.proto" => PluginReflection.Descriptor,
-        "google/protobuf/descriptor.proto" => DescriptorReflection.Descriptor,
-        "google/protobuf/empty.proto" => EmptyReflection.Descriptor,
-        "google/protobuf/source_context.proto" => SourceContextReflection.Descriptor,
-        "google/protobuf/type.proto" => TypeReflection.Descriptor,
-        _ => WithOwnJson(path),
-    };
-
-    private static Dictionary<string, string> ReadTexts()
-    {
-        using var reader = new StreamReader(typeof(BuiltInFiles).Assembly.GetManifestResourceStream("built-in-files.txt")!);
-        var texts = new Dictionary<string, string>();
-        foreach (string section in reader.ReadToEnd().Split(Heading).Skip(1))
-        {
-            string path = section[..section.IndexOf('\n')].TrimEnd();
-            string package = path[..path.LastIndexOf('/')].Replace('/', '.');
-            texts[path] = $"syntax = \"proto3\"; package {package}; {section[path.Length..]}";
-        }
-        return texts;
+        using Stream resource = typeof(BuiltInFiles).Assembly.GetManifestResourceStream("built-in-files.txt")!;
+        byte[] bytes = new byte[resource.Length];
+        resource.ReadExactly(bytes);
+        return Encoding.UTF8.GetString(bytes);
     }
 }

@@ -54,6 +54,13 @@ internal sealed class ProtoOptions(ProtoSymbols symbols, ProtoLimits limits)
         return all.Written;
     }
 
+    /// <summary>The text format calls a group by the name of its message.</summary>
+    private static ProtoField? FindField(ProtoMessage message, string name)
+    {
+        if (message.ByName.TryGetValue(name, out ProtoField? field) && field.Name == name) return field;
+        return message.ByName.TryGetValue(name.ToLowerInvariant(), out field) && field.WireType == WireType.StartGroup ? field : null;
+    }
+
     /// <summary>The full name needs a leading dot only if it would mean something else here.</summary>
     private string NameOf(ProtoField extension, ProtoElement owner) =>
         FindExtension(extension.FullName, BuiltInFiles.OptionsOf(owner), owner) == extension
@@ -66,9 +73,7 @@ internal sealed class ProtoOptions(ProtoSymbols symbols, ProtoLimits limits)
     private bool TryEncode(ProtoMessage message, ProtoOption option, ProtoElement owner, WireWriter writer)
     {
         string name = option.Path[0];
-        ProtoField? field = name[0] is '(' or '['
-            ? FindExtension(name[1..^1], message, owner)
-            : message.ByName.GetValueOrDefault(name) ?? message.ByName.GetValueOrDefault(name.ToLowerInvariant());
+        ProtoField? field = name[0] is '(' or '[' ? FindExtension(name[1..^1], message, owner) : FindField(message, name);
         if (field is null) return false;
         OptionValue value = option.Path.Length == 1 ? option.Value : new OptionValue { Fields = [option with { Path = option.Path[1..] }] };
         if (value.Items is null) return TryEncode(field, value, owner, writer);

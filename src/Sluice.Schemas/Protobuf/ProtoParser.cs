@@ -94,7 +94,7 @@ internal sealed class ProtoParser(ProtoTokens tokens, ProtoLimits limits)
             throw tokens.Error("a map can't have a label, be in a oneof, or be an extension");
         }
         string name = tokens.Name();
-        bool isGroup = type == "group";
+        bool isGroup = type == "group" && scope.File.Edition is null;
         if (isGroup && !char.IsAsciiLetterUpper(name[0])) throw tokens.Error($"the group '{name}' must begin with a capital letter");
         if (isGroup) (type, name) = (name, name.ToLowerInvariant());
         var field = new ProtoField(scope, name, ReadNumber(), type) { Label = label, Oneof = oneof, Extendee = extendee };

@@ -107,7 +107,7 @@ internal sealed class ProtobufComparison(ProtoFile readerFile, ProtoFile writerF
             AddChange("FIELD_NUMERIC_LABEL_CHANGED", reader, "label", read, written);
     }
 
-    /// <param name="field">What the reason names. For the key and the value of a map, that is the map.</param>
+    /// <summary>The reason names <paramref name="field"/>. For the key and the value of a map, that is the map.</summary>
     private void CompareTypes(ProtoField reader, ProtoField writer, ProtoField field)
     {
         if (KindOf(reader) != KindOf(writer)) AddChange("FIELD_KIND_CHANGED", field, "kind", KindOf(reader), KindOf(writer));

@@ -14,7 +14,11 @@ internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json,
     public void WriteMessage(ProtoMessage message, List<WireValue> parts, int depth)
     {
         var values = new MessageValues(message, parts, symbols, depth);
-        switch (values.Unknown.Count > 0 ? JsonForm.Fields : WellKnownTypes.FormOf(message))
+        JsonForm form = WellKnownTypes.FormOf(message);
+        // These types never gain fields, and their JSON has no place for any.
+        if (form != JsonForm.Fields && values.Unknown is [var unknown, ..])
+            throw new SchemaException($"The bytes are no value of '{message.FullName}': it has no such field {unknown.Number}.");
+        switch (form)
         {
             case JsonForm.Text when WellKnownTypes.Format(message, values) is { } text:
                 json.WriteStringValue(text);

@@ -14,8 +14,7 @@ internal sealed class ProtobufEncoder(ProtoSymbols symbols)
         ProtoLimits.CheckDepth(depth, "value");
         var writer = new WireWriter();
         bool isObject = value.ValueKind == JsonValueKind.Object;
-        bool hasUnknownFields = isObject && value.TryGetProperty(UnknownFields.Property, out _) && !HasType(value);
-        switch (hasUnknownFields ? JsonForm.Fields : WellKnownTypes.FormOf(message))
+        switch (WellKnownTypes.FormOf(message))
         {
             case JsonForm.Text when !isObject:
                 if (value.ValueKind != JsonValueKind.String || !WellKnownTypes.TryEncode(message, value.GetString()!, writer))
@@ -27,8 +26,8 @@ internal sealed class ProtobufEncoder(ProtoSymbols symbols)
             case JsonForm.Value:
                 WriteField(message.ByName[KindOf(value)], value, writer, depth);
                 break;
-            case JsonForm.Any when isObject && HasType(value):
-                string url = value.GetProperty("@type").ToString();
+            case JsonForm.Any when isObject && value.TryGetProperty("@type", out JsonElement type):
+                string url = type.ToString();
                 WriteSingle(message.Fields[0], new WireValue(Encoding.UTF8.GetBytes(url)), writer);
                 WriteSingle(message.Fields[1], EncodeAny(url, value, depth + 1), writer);
                 break;
@@ -39,8 +38,6 @@ internal sealed class ProtobufEncoder(ProtoSymbols symbols)
         }
         return new WireValue(writer.Written);
     }
-
-    private static bool HasType(JsonElement value) => value.TryGetProperty("@type", out _);
 
     private static string ExampleOf(ProtoMessage message) =>
         message.Name switch { "Timestamp" => "2030-01-31T12:00:00Z", "Duration" => "1.5s", _ => "name,address.city" };
