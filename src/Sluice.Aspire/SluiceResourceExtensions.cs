@@ -27,10 +27,12 @@ public static class SluiceResourceExtensions
             .WithEndpoint(port: port, name: SluiceResource.BrokerEndpointName)
             .WithEndpoint(name: ControllerEndpointName)
             .WithHttpEndpoint(name: SluiceResource.ConsoleEndpointName)
+            .WithHttpEndpoint(name: SluiceResource.RegistryEndpointName)
             .WithHttpEndpoint(name: MetricsEndpointName)
             .WithEnvironment(context => SetListeners(resource, context.EnvironmentVariables))
             .WithHttpHealthCheck("/health/ready", endpointName: MetricsEndpointName)
             .WithUrlForEndpoint(SluiceResource.ConsoleEndpointName, static url => url.DisplayText = "Console")
+            .WithUrlForEndpoint(SluiceResource.RegistryEndpointName, static url => url.DisplayText = "Schema registry")
             .WithUrlForEndpoint(ControllerEndpointName, static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)
             .WithUrlForEndpoint(MetricsEndpointName, static url => (url.Url, url.DisplayText) = ($"{url.Url}/metrics", "Metrics"))
             .ExcludeFromManifest();
@@ -65,6 +67,7 @@ public static class SluiceResourceExtensions
         variables["KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS"] = controller;
         variables["KAFKA_SLUICE_HTTP_LISTENERS"] = ReferenceExpression.Create($"http://{Bind(MetricsEndpointName)}");
         variables["KAFKA_SLUICE_CONSOLE_LISTENERS"] = ReferenceExpression.Create($"http://{Bind(SluiceResource.ConsoleEndpointName)}");
+        variables["KAFKA_SLUICE_REGISTRY_LISTENERS"] = ReferenceExpression.Create($"http://{Bind(SluiceResource.RegistryEndpointName)}");
 
         ReferenceExpression Bind(string endpoint) =>
             ReferenceExpression.Create($"localhost:{resource.GetEndpoint(endpoint).Property(EndpointProperty.TargetPort)}");

@@ -110,6 +110,9 @@ public sealed class TestCluster : IAsyncDisposable
     public KafkaClient CreateClientFor(string user, Action<ClientConfig>? configure = null) =>
         NewClient(CreateClientConfig(user ?? throw new ArgumentNullException(nameof(user))), configure, Faults);
 
+    /// <summary>Creates a client for what stands beside the code under test. It may do everything, and meets no injected faults.</summary>
+    public KafkaClient CreateUndisturbedClient() => CreateOwnClient();
+
     /// <summary>Creates the settings for a client that the code under test creates: the addresses, TLS and the login.</summary>
     /// <param name="user">The user. Null means <c>admin</c> if the cluster has users.</param>
     public ClientConfig CreateClientConfig(string? user = null)

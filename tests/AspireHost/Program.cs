@@ -47,6 +47,7 @@ static async Task RunAsync(string? directory, int offset)
     Assert.Contains("greetings", await http.GetStringAsync(FindLink("Metrics")), StringComparison.Ordinal);
     string session = await http.GetStringAsync(new Uri(FindLink("Console"), "/api/v1/session"));
     Assert.Contains("\"readOnly\":true", session, StringComparison.Ordinal);
+    Assert.Equal("[]", await http.GetStringAsync(new Uri(FindLink("Schema registry"), "/subjects")));
     await app.StopAsync(patience.Token);
 
     Uri FindLink(string text) => new(broker.Snapshot.Urls.Single(url => url.DisplayProperties.DisplayName == text).Url);

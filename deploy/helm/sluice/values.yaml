@@ -57,6 +57,10 @@ logins:
   nodeUser: node
   superUsers: [admin]
 
+schemaRegistry:
+  # Each broker serves it on port 8081, behind the Service for bootstrap.servers. It has the TLS and the logins of the cluster.
+  enabled: false
+
 # A Service for each broker, for clients outside of Kubernetes.
 external:
   enabled: false

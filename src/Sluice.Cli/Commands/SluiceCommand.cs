@@ -40,6 +40,7 @@ internal static class SluiceCommand
         ("config", static _ => ConfigCommands.Create()),
         ("cluster", static _ => ClusterCommands.Create()),
         ("console", static _ => new ConsoleCommand()),
+        ("registry", static _ => new RegistryCommand()),
         ("user", static _ => UserCommands.Create()),
         ("acl", static _ => AclCommands.Create()),
         ("backup", static _ => BackupCommands.Create()),

@@ -35,6 +35,7 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
             OpenCloudStore = Machine.OpenCloudStore,
         };
         using var console = new ConsoleHost(settings, seams.Log);
+        using var registry = new RegistryHost(settings, seams.Log);
         INode node = INode.Open(settings, seams);
         OpenListeners.Report(settings.Listeners, node.Endpoints, seams.Log);
         using var ended = new ManualResetEventSlim();
@@ -67,8 +68,10 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
         using (HttpServer? http = HttpServer.TryStart(settings.HttpListeners, node.Telemetry, seams.Log, console, agents))
         {
             if (WaitHandle.WaitAny([ready.WaitHandle, ended.WaitHandle]) == 0) OnReady(http?.Addresses ?? []);
+            if (!stopping.IsSet && !ended.IsSet) registry.Start(node.Endpoints, output);
             if (!stopping.IsSet && !ended.IsSet) console.Start(node.Endpoints, output);
             WaitHandle.WaitAny([stopping.WaitHandle, ended.WaitHandle]);
+            registry.Dispose();
             console.Dispose();
             ended.Wait();
         }

@@ -16,6 +16,8 @@ namespace Sluice.Cli.Hosting;
 /// <summary>Chooses what depends on the operating system: disk, transport and limits. See docs/platforms.md.</summary>
 internal static class Machine
 {
+    public const int MaxRegistryConnections = 16384;
+
     private const string ReceiveBuffer = "socket.receive.buffer.bytes";
 
     /// <summary>Creates the disk that <c>sluice.log.disk</c> names.</summary>
@@ -47,6 +49,7 @@ internal static class Machine
         long limit = ProcessCalls.DescriptorLimit().Value;
         bool hasConsole = settings.Console.Listeners.Count > 0 && HasRoomForConsole(settings);
         int leastLimit = LeastLimit(settings, hasAgent) + (hasConsole ? ConsoleHost.Descriptors : 0);
+        if (RegistryConnections(settings) is > 0 and int connections) leastLimit += connections + RegistryHost.OtherDescriptors;
         return limit >= leastLimit ? DescriptorShares.Of(limit, leastLimit) : throw new CommandFailedException(string.Create(
             CultureInfo.InvariantCulture,
             $"This process may open only {limit} files and connections. A node needs at least {leastLimit}, and more with "
@@ -56,6 +59,15 @@ internal static class Machine
     /// <summary>False if the console would leave too few descriptors for the broker.</summary>
     public static bool HasRoomForConsole(BrokerSettings settings) =>
         !OperatingSystem.IsLinux() || ProcessCalls.DescriptorLimit().Value >= LeastLimit(settings) + (ConsoleHost.Descriptors * 3 / 2);
+
+    /// <summary>The schema registry gets a quarter of the descriptors that are to spare, or none if those are too few.</summary>
+    public static int RegistryConnections(BrokerSettings settings)
+    {
+        if (settings.Registry.Listeners.Count == 0) return 0;
+        if (!OperatingSystem.IsLinux()) return MaxRegistryConnections;
+        long share = (ProcessCalls.DescriptorLimit().Value - LeastLimit(settings) - (ConsoleHost.Descriptors * 3 / 2)) / 4;
+        return share < RegistryHost.OtherDescriptors ? 0 : (int)Math.Min(share, MaxRegistryConnections);
+    }
 
     private static int LeastLimit(BrokerSettings settings, bool hasAgent = false) => DescriptorShares.LeastLimit(
         loops: Math.Min(settings.Network.NetworkThreads, Environment.ProcessorCount),

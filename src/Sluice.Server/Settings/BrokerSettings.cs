@@ -38,6 +38,7 @@ public sealed class BrokerSettings
         UnstableFeatures = _reader.Boolean("unstable.feature.versions.enable");
         HttpListeners = ReadHttpListeners();
         Console = new ConsoleSettings(_reader, Listeners);
+        Registry = new RegistrySettings(_reader, Listeners);
         HasClientTelemetry = _reader.Boolean(OwnSettings.ClientTelemetry);
         Authorization = AuthorizerSettings.Read(_reader, properties);
         CheckPlaceholders();
@@ -94,6 +95,8 @@ public sealed class BrokerSettings
     public IReadOnlyList<ListenerEndpoint> HttpListeners { get; }
 
     public ConsoleSettings Console { get; }
+
+    public RegistrySettings Registry { get; }
 
     /// <summary><c>sluice.client.telemetry</c>.</summary>
     public bool HasClientTelemetry { get; }

@@ -11,19 +11,11 @@ public sealed class ConsoleSettings
 
     internal ConsoleSettings(SettingReader settings, ListenerSettings ofNode)
     {
-        var listeners = new List<ListenerEndpoint>();
-        foreach (string text in settings.List(ListenersName))
-        {
-            if (ParseListener(text) is { } listener) listeners.Add(listener);
-            else settings.Report(ListenersName, $"{ListenersName}: \"{text}\" must have the form http://host:port or https://host:port.");
-        }
-        Listeners = listeners;
+        Listeners = ReadListeners(settings, ListenersName);
         Password = settings.String(PasswordName);
         ReadOnly = settings.IsSet(ReadOnlyName) ? settings.Boolean(ReadOnlyName) : null;
         ClientFile = settings.String(ClientFileName) is { Length: > 0 } file ? file : null;
-        if (settings.String(BrokerListenerName) is not { Length: > 0 } name) return;
-        BrokerListener = ofNode.BrokerListeners.FirstOrDefault(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
-        if (BrokerListener is null) settings.Report(BrokerListenerName, $"{BrokerListenerName}: the broker has no listener \"{name}\".");
+        BrokerListener = ReadBrokerListener(settings, BrokerListenerName, ofNode);
     }
 
     /// <summary>Their names are HTTP or HTTPS. Without any, there is no console.</summary>
@@ -44,4 +36,23 @@ public sealed class ConsoleSettings
     public static ListenerEndpoint? ParseListener(string text) =>
         ListenerEndpoint.TryParse(text.TrimEnd('/'), out ListenerEndpoint listener)
         && listener is { Name: "HTTP" or "HTTPS", Port: >= 0 and <= 65535 } ? listener : null;
+
+    internal static List<ListenerEndpoint> ReadListeners(SettingReader settings, string setting)
+    {
+        var listeners = new List<ListenerEndpoint>();
+        foreach (string text in settings.List(setting))
+        {
+            if (ParseListener(text) is { } listener) listeners.Add(listener);
+            else settings.Report(setting, $"{setting}: \"{text}\" must have the form http://host:port or https://host:port.");
+        }
+        return listeners;
+    }
+
+    internal static ListenerEndpoint? ReadBrokerListener(SettingReader settings, string setting, ListenerSettings ofNode)
+    {
+        if (settings.String(setting) is not { Length: > 0 } name) return null;
+        ListenerEndpoint? found = ofNode.BrokerListeners.FirstOrDefault(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+        if (found is null) settings.Report(setting, $"{setting}: the broker has no listener \"{name}\".");
+        return found;
+    }
 }

@@ -12,6 +12,27 @@ public sealed record WebListener(string Host, int Port)
 
     public bool IsLoopback => IsLoopbackHost(Host);
 
+    /// <summary>The socket of <see cref="Open"/>, or null if the server opens one.</summary>
+    public Socket? Socket { get; private init; }
+
+    /// <summary>Opens the port before there is a server. Clients wait until one starts with the result.</summary>
+    /// <exception cref="IOException">The port cannot be opened.</exception>
+    public WebListener Open(bool sharesPort)
+    {
+        Socket? socket = null;
+        try
+        {
+            socket = ListeningSockets.Bind(new IPEndPoint(Resolve(), Port), sharesPort);
+            socket.Listen();
+            return this with { Port = ((IPEndPoint)socket.LocalEndPoint!).Port, Socket = socket };
+        }
+        catch (Exception failure) when (failure is SocketException or ArgumentException)
+        {
+            socket?.Dispose();
+            throw new IOException(failure.Message, failure);
+        }
+    }
+
     public override string ToString() =>
         $"{(Tls is null ? "http" : "https")}://{(Host.Length == 0 ? "0.0.0.0" : Host.Contains(':') ? $"[{Host}]" : Host)}:{Port}";
 

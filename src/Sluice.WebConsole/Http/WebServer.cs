@@ -74,5 +74,6 @@ public sealed class WebServer : IAsyncDisposable
     }
 
     private Socket Bind(IPEndPoint endPoint) =>
-        ListeningSockets.Bind(endPoint, sharesPort: endPoint.Port != 0 && _listeners.Count(one => one.Listener.Port == endPoint.Port) > 1);
+        _listeners.First(one => ReferenceEquals(one.Bound.EndPoint, endPoint)).Listener.Socket ?? ListeningSockets.Bind(
+            endPoint, sharesPort: endPoint.Port != 0 && _listeners.Count(one => one.Listener.Port == endPoint.Port) > 1);
 }

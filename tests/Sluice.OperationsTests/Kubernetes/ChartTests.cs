@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Sluice.Cli.Hosting.Kubernetes;
 using Sluice.Server.Settings;
 using Xunit;
@@ -39,6 +40,18 @@ public sealed class ChartTests
         Assert.Equal(release.Controllers, nodes.Count(static node => node.IsController));
         Assert.Empty(nodes.SelectMany(static node => node.Warnings));
         Assert.Equal("true", release.Settings["sluice.balance.enable"]);
+    }
+
+    [Fact]
+    public void One_value_lets_the_brokers_serve_a_schema_registry_that_clients_can_reach()
+    {
+        JsonNode[] all = Render($"{Everything},schemaRegistry.enabled=true");
+
+        Assert.Equal("https://:8081", ReleaseIn(all).Settings[RegistrySettings.ListenersName]);
+        Assert.Equal(
+            ["NetworkPolicy", "Service", "StatefulSet"],
+            all.Where(item => Regex.IsMatch(item.ToJsonString(), @"(port|containerPort)\W+8081"))
+                .Select(item => $"{item["kind"]}").Order(StringComparer.Ordinal));
     }
 
     [Fact]

@@ -31,6 +31,7 @@ public sealed class PublicApiTests
     [InlineData("Sluice.OpenTelemetry")]
     [InlineData("Sluice.Outbox")]
     [InlineData("Sluice.Testing")]
+    [InlineData("Sluice.Testing.Registry")]
     public void A_package_offers_what_its_file_says(string package)
     {
         Type[] types = [.. Assembly.Load(package).GetExportedTypes(), .. package == "Sluice.Client" ? ProtocolTypes : []];

@@ -38,6 +38,9 @@ labels:
   "sluice.stop.timeout.ms" (mul .Values.stop.timeoutSeconds 1000) }}
 {{- /* A broker that gave up waiting for the quorum would be restarted ever more slowly, and might never meet the others. */}}
 {{- $_ := set $settings "initial.broker.registration.timeout.ms" 86400000 }}
+{{- if ($.Values.schemaRegistry).enabled }}
+  {{- $_ := set $settings "sluice.registry.listeners" (empty .Values.tls.secretName | ternary "http://:8081" "https://:8081") }}
+{{- end }}
 {{- include "sluice.texts" (mergeOverwrite $settings .Values.settings) }}
 {{- end }}
 

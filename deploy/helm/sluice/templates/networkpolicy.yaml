@@ -14,7 +14,7 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "sluice.selector" . | nindent 14 }}
-    - ports: [{port: 9092}]
+    - ports: [{port: 9092}{{ if ($.Values.schemaRegistry).enabled }}, {port: 8081}{{ end }}]
       {{- with .Values.networkPolicy.clients }}
       from: {{ toJson . }}
       {{- end }}

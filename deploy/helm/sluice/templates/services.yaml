@@ -26,6 +26,9 @@ spec:
     app.kubernetes.io/component: broker
   ports:
     - {name: tcp-clients, port: 9092, targetPort: clients}
+    {{- if ($.Values.schemaRegistry).enabled }}
+    - {name: tcp-registry, port: 8081, targetPort: registry}
+    {{- end }}
 {{- $external := .Values.external }}
 {{- if $external.enabled }}
 {{- range $id := until (int .Values.brokers.replicas) }}

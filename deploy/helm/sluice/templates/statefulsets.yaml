@@ -72,6 +72,9 @@ spec:
             {{- if $isBroker }}
             - {name: internal, containerPort: 9091}
             - {name: clients, containerPort: 9092}
+            {{- if ($.Values.schemaRegistry).enabled }}
+            - {name: registry, containerPort: 8081}
+            {{- end }}
             {{- if $.Values.external.enabled }}
             - {name: external, containerPort: 9094}
             {{- end }}

@@ -23,6 +23,8 @@ internal sealed record ClusterNode(int Id, string Folder, int FirstPort)
     /// <summary>Each node has a console, so that one is left when a node is killed.</summary>
     public string ConsoleAddress => Id == 1 && FirstPort == UpSettings.DefaultPort ? ConsoleStart.UsualAddress : ConsoleStart.FreeAddress;
 
+    public string RegistryAddress => ConsoleAddress == ConsoleStart.UsualAddress ? RegistryServer.UsualAddress : ConsoleStart.FreeAddress;
+
     /// <summary>The settings file. With it, <c>sluice server</c> starts the node again.</summary>
     public string File => Path.Combine(Folder, "server.properties");
 
@@ -70,6 +72,7 @@ internal sealed record ClusterNode(int Id, string Folder, int FirstPort)
             "group.initial.rebalance.delay.ms=0",
             Line(OwnSettings.HttpListeners, $"http://localhost:{HttpPort}"),
             $"{ConsoleSettings.ListenersName}={ConsoleAddress}",
+            $"{RegistrySettings.ListenersName}={RegistryAddress}",
             .. overrides.Select(static one => $"{one.Name}={one.Value.Replace(@"\", @"\\", StringComparison.Ordinal)}"),
         ];
         Directory.CreateDirectory(Folder);

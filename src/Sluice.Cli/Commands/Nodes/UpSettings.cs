@@ -26,7 +26,7 @@ internal static class UpSettings
     ];
 
     /// <summary>What one node on a developer's machine needs.</summary>
-    /// <param name="hasOtherPort">With <c>--port</c>, the console leaves its usual port to a first node.</param>
+    /// <param name="hasOtherPort">With <c>--port</c>, the console and the registry leave their usual ports to a first node.</param>
     public static ServerProperties Defaults(bool hasOtherPort = false)
     {
         var properties = new ServerProperties();
@@ -38,6 +38,7 @@ internal static class UpSettings
         Set("group.consumer.assignment.interval.ms", "0"); // otherwise a consumer that is started again waits for a heartbeat
         Set(OwnSettings.HttpListeners, string.Create(CultureInfo.InvariantCulture, $"http://localhost:{DefaultHttpPort}"));
         Set(ConsoleSettings.ListenersName, hasOtherPort ? ConsoleStart.FreeAddress : ConsoleStart.UsualAddress);
+        Set(RegistrySettings.ListenersName, hasOtherPort ? ConsoleStart.FreeAddress : RegistryServer.UsualAddress);
         foreach (RawSetting setting in Listeners(DefaultPort, DefaultPort + 1, Assumed)) Set(setting.Name, setting.Value);
         return properties;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Snapshots;
+using Sluice.Registry;
 
 namespace Sluice.Cli.Engines.Backups;
 
@@ -89,6 +90,10 @@ internal sealed class ClusterCopy(IAdminClient admin, MetadataCopy metadata, Log
             committing.RemoveAll(one => !TransactionCut.IsUnchanged(one, now.GetValueOrDefault(one.ProducerId)));
         }
         Dictionary<TopicPartition, long> ends = await logs.ListOffsetsAsync(logs.All, OffsetSpec.Latest);
+
+        // The schemas end last. Otherwise a saved record could have an id that the restored registry gives to another schema.
+        foreach (LogCopy schemas in logs.All.Where(static log => log.Partition.Topic == RegistryOptions.DefaultTopic))
+            ends[schemas.Partition] = (await logs.ListOffsetsAsync([schemas], OffsetSpec.Latest))[schemas.Partition];
         DateTimeOffset time = DateTimeOffset.UtcNow;
         await logs.CopyAsync(ends);
         return (new TransactionCut(samples), time);

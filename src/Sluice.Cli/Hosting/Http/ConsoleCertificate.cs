@@ -15,12 +15,13 @@ internal sealed class ConsoleCertificate
     private readonly SecurityConfig _config;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
+    private readonly string _owner;
     private (TlsServerSettings Settings, TlsSources Sources) _loaded;
     private long _checked;
 
-    public ConsoleCertificate(Func<string, string?> find, TimeProvider time, ILogger log)
+    public ConsoleCertificate(Func<string, string?> find, TimeProvider time, ILogger log, string owner = "console")
     {
-        (_time, _log, _checked) = (time, log, time.GetTimestamp());
+        (_time, _log, _checked, _owner) = (time, log, time.GetTimestamp(), owner);
 
         // Browsers are not asked for certificates.
         _config = new SecurityConfig(name => TlsServerSettings.TrustSettingNames.Contains(name) ? null : find(name),
@@ -31,7 +32,7 @@ internal sealed class ConsoleCertificate
         }
         catch (SecurityConfigException e)
         {
-            throw new CommandFailedException($"The console cannot use https. {e.Message}");
+            throw new CommandFailedException($"The {owner} cannot use https. {e.Message}");
         }
     }
 
@@ -53,7 +54,7 @@ internal sealed class ConsoleCertificate
         }
         catch (Exception e) when (e is SecurityConfigException or UnauthorizedAccessException)
         {
-            ConsoleHostLog.CertificateKept(_log, e.Message);
+            ConsoleHostLog.CertificateKept(_log, _owner, e.Message);
         }
     }
 

@@ -11,6 +11,6 @@ internal static partial class ConsoleHostLog
     [LoggerMessage(9421, LogLevel.Warning, "In the settings of the console: {Warning}")]
     public static partial void SettingIgnored(ILogger log, string warning);
 
-    [LoggerMessage(9422, LogLevel.Warning, "The console keeps its old certificate. {Reason}")]
-    public static partial void CertificateKept(ILogger log, string reason);
+    [LoggerMessage(9422, LogLevel.Warning, "The {Owner} keeps its old certificate. {Reason}")]
+    public static partial void CertificateKept(ILogger log, string owner, string reason);
 }

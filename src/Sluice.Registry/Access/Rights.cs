@@ -1,0 +1,12 @@
+namespace Sluice.Registry.Access;
+
+/// <summary>What a client may do. Reading and writing follow the ACLs of the registry's topic.</summary>
+[Flags]
+internal enum Rights
+{
+    None = 0,
+    LogIn = 1,
+    Read = 2,
+    Write = 4,
+    All = LogIn | Read | Write,
+}

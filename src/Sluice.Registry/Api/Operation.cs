@@ -1,0 +1,52 @@
+using System.Text.Json;
+using Sluice.Registry.Rules;
+using Sluice.Schemas;
+
+namespace Sluice.Registry.Api;
+
+/// <summary>A request whose route is known. It can be decided on any state, any number of times.</summary>
+internal sealed class Operation(string method, Target target)
+{
+    private static readonly JsonDocumentOptions Shallow = new() { MaxDepth = 16 };
+
+    private readonly Func<Call, byte[]> _handler = Route.Find(method, target.Path);
+    private JsonElement _body;
+
+    public bool NeedsBody { get; } = method is "POST" or "PUT" && target.Path.Length > 0;
+
+    public void SetBody(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.IsEmpty) throw Refusals.NoBody();
+        try
+        {
+            _body = JsonElement.Parse(bytes, Shallow);
+
+            // Only decoding finds strings that are not Unicode.
+            for (var reader = new Utf8JsonReader(bytes); reader.Read();)
+            {
+                if (reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName) _ = reader.GetString();
+            }
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            throw Refusals.BadRequest($"The body is not valid JSON. {e.Message}");
+        }
+    }
+
+    /// <exception cref="RegistryException">The request is refused, and its change must be dropped.</exception>
+    public byte[] Decide(Change change, CancellationToken cancellation)
+    {
+        try
+        {
+            return _handler(new Call(target, _body, change, cancellation));
+        }
+        catch (SchemaException e)
+        {
+            throw Refusals.InvalidSchema(e.Message);
+        }
+        catch (JsonException e)
+        {
+            throw Refusals.BadRequest(e.Message);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Sluice.Registry;
+
+/// <summary>How a registry reaches its cluster, and who may use it.</summary>
+public sealed record RegistryOptions
+{
+    public const string DefaultTopic = "_schemas";
+
+    /// <summary>Creates the client that reads and writes the topic, when the first request comes. The registry disposes it.</summary>
+    public required Func<KafkaClient> Connect { get; init; }
+
+    public string Topic { get; init; } = DefaultTopic;
+
+    /// <summary>If this is set, clients must log in as users of the cluster.</summary>
+    public ClusterUsers? Users { get; init; }
+
+    /// <summary>The password of the user <c>admin</c>. It counts only without <see cref="Users"/>.</summary>
+    public string? Password { get; init; }
+
+    /// <summary>The only group in which a Confluent registry of this topic could be, or null for any group.</summary>
+    public string? ConfluentGroup { get; init; }
+
+    /// <summary>True if it listens only on loopback. Without a login, it then refuses public host names.</summary>
+    public bool IsLocal { get; init; }
+
+    public ILogger Log { get; init; } = NullLogger.Instance;
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    public bool HasLogin => Users is not null || !string.IsNullOrEmpty(Password);
+}

@@ -1,0 +1,149 @@
+using Sluice.Registry.Access;
+using Sluice.Registry.Api;
+using Sluice.Registry.Rules;
+using Sluice.Registry.State;
+using Sluice.Registry.Store;
+
+namespace Sluice.Registry;
+
+/// <summary>
+/// A schema registry with Confluent's API, without a web server. Any number of them can share a topic. It does nothing between requests:
+/// the first one connects, and the first change creates the topic.
+/// </summary>
+public sealed class RegistryService : IAsyncDisposable
+{
+    private static readonly TimeSpan KnownIdPatience = TimeSpan.FromSeconds(2);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly BodyBudget _bodies = new();
+
+    // Parsing must leave cores to a broker in the same process, and threads to look-ups.
+    private readonly SemaphoreSlim _deciding = new(Math.Max(2, Environment.ProcessorCount / 2));
+    private readonly RegistryOptions _options;
+    private readonly BasicLogins _logins;
+    private readonly SchemaTopic _topic;
+    private readonly LogReader _reader;
+    private readonly LogAppender _appender;
+    private readonly LogWriter _writer;
+    private readonly Task _writing;
+
+    public RegistryService(RegistryOptions options)
+    {
+        _options = options;
+        _logins = new BasicLogins(options);
+        _topic = new SchemaTopic(options, _stop.Token);
+        _reader = new LogReader(_topic, options);
+        _appender = new LogAppender(_topic, _reader, options);
+        _writer = new LogWriter(_appender, options.Time);
+        _writing = Task.Run(() => _writer.RunAsync(_stop.Token));
+    }
+
+    /// <summary>What was read last, or null before the first reading. It stays the same object until the topic changes.</summary>
+    public RegistryView? View => _reader.Position?.View;
+
+    /// <summary>Returns a view with all that any node has acknowledged before the call.</summary>
+    /// <exception cref="RegistryException">The topic can't be read.</exception>
+    public async Task<RegistryView> RefreshAsync(CancellationToken cancellationToken = default) =>
+        (await InTimeAsync(_reader.CatchUpAsync).WaitAsync(cancellationToken)).View;
+
+    /// <summary>Creates a handler with which an <see cref="HttpClient"/> needs no port. BasicLogins are checked as always.</summary>
+    public HttpMessageHandler CreateHandler() => new InProcessHandler(this);
+
+    /// <summary>Never throws: each failure becomes an error in Confluent's form.</summary>
+    public async ValueTask<RegistryResponse> RespondAsync(RegistryRequest request)
+    {
+        string type = HeaderRules.OwnType;
+        try
+        {
+            type = HeaderRules.ChooseResponseType(request.Header("Accept"));
+            HeaderRules.RefuseSites(request, _options);
+
+            // Tools make sure that this is the registry of their cluster before they send it a password.
+            var target = new Target(request.Target);
+            if (request.Method == "GET" && target.Path is ["v1", "metadata", "id"])
+                return new RegistryResponse(200, type, Bodies.Cluster(await _topic.FindClusterIdAsync()));
+
+            // Serializers ask for routes that don't exist, and go on after 404, but not after 403.
+            var operation = new Operation(request.Method, target);
+            await _logins.RequireAsync(request, Rights.Read);
+            if (View is not { } view || !SchemasApi.AsksForKnownSchema(target, view.State))
+                return new RegistryResponse(200, type, await ServeAsync(request, operation));
+            if (!_reader.IsFresh) await TryCatchUpAsync();
+            return new RegistryResponse(200, type, operation.Decide(new Change(View!.State), CancellationToken.None));
+        }
+        catch (Exception e)
+        {
+            if (e is not RegistryException && !_stop.IsCancellationRequested) RegistryLog.Failed(_options.Log, e);
+            RegistryException error = e as RegistryException ?? new RegistryException(500, "The registry has failed. Its log says why.");
+            return new RegistryResponse(error.Status, type, Bodies.Error(error));
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _topic.DisposeAsync().ConfigureAwait(false);
+        _logins.Dispose();
+    }
+
+    /// <summary>Consumers still get the schemas of their records while the topic has no leader.</summary>
+    private async Task TryCatchUpAsync()
+    {
+        using var patience = new CancellationTokenSource(KnownIdPatience, _options.Time);
+        await ((Task)_reader.CatchUpAsync(patience.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private Task<byte[]> ServeAsync(RegistryRequest request, Operation operation) => InTimeAsync(async deadline =>
+    {
+        if (!operation.NeedsBody) return await RunAsync(request, operation, deadline);
+        HeaderRules.RequireJson(request.Header("Content-Type"));
+        ReadOnlyMemory<byte> body = await _bodies.ReadAsync(request.Body, deadline);
+        try
+        {
+            operation.SetBody(body.Span);
+            return await RunAsync(request, operation, deadline);
+        }
+        finally
+        {
+            _bodies.Release(body.Length);
+        }
+    });
+
+    /// <summary>Only what would change something needs the permission for that, and the time of the writer.</summary>
+    private async Task<byte[]> RunAsync(RegistryRequest request, Operation operation, CancellationToken deadline)
+    {
+        RegistryState state = (await _reader.CatchUpAsync(deadline)).State;
+        var trial = new Change(state);
+        byte[] response;
+        await _deciding.WaitAsync(deadline);
+        try
+        {
+            response = operation.Decide(trial, deadline);
+        }
+        finally
+        {
+            _deciding.Release();
+        }
+        if (trial.Records.Count == 0) return response;
+
+        await _logins.RequireAsync(request, Rights.Write);
+        response = await _writer.WriteAsync(operation, deadline);
+        if (trial.RemovesVersions) await Task.Delay(LogReader.Lease * 1.2, _options.Time, CancellationToken.None);
+        return response;
+    }
+
+    private async Task<T> InTimeAsync<T>(Func<CancellationToken, Task<T>> work)
+    {
+        using var deadline = new CancellationTokenSource(RegistryLimits.RequestTime, _options.Time);
+        using CancellationTokenRegistration stopping = _stop.Token.Register(deadline.Cancel);
+        try
+        {
+            return await work(deadline.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            throw Refusals.TimedOut(_stop.IsCancellationRequested ? "The registry is stopping." : _reader.Problem ?? _appender.Problem);
+        }
+    }
+}

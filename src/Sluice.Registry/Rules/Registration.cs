@@ -1,0 +1,64 @@
+using Sluice.Registry.State;
+
+namespace Sluice.Registry.Rules;
+
+/// <summary>Decides which version and which id a schema gets.</summary>
+internal sealed class Registration(Change change, Candidate candidate)
+{
+    private RegistryState State => change.State;
+
+    private string Subject => candidate.Subject;
+
+    /// <summary>What is registered already is returned in every mode, because serializers register whenever they start.</summary>
+    public SchemaVersion Register(int? id, int? number)
+    {
+        IEnumerable<SchemaVersion> fitting =
+            State.VersionsOf(Subject).Where(version => version.Id == (id ?? version.Id) && version.Number == (number ?? version.Number));
+        if (candidate.FindAmong(fitting) is { } known) return known;
+
+        State.RequireWritable(Subject);
+        SchemaVersion added = (candidate.IsImport, id) switch
+        {
+            (true, { } imported) => Import(imported, number ?? NextNumber()),
+            (true, null) => throw Refusals.NotPermitted($"Subject {Subject} is not in read-write mode. An import needs an id."),
+            (false, null) => Add(number),
+            _ => throw Refusals.NotPermitted($"Subject {Subject} is not in import mode"),
+        };
+        bool isNewContext = added.Context != Subjects.DefaultContext && !State.HighestIds.ContainsKey(added.Context);
+        if (isNewContext) change.Add(LogRecord.OfContext(added.Context));
+        change.Add(LogRecord.Of(added));
+        foreach (SchemaVersion old in State.VersionsOf(Subject, withDeleted: true).Where(old => old.IsDeleted && old.Id == added.Id))
+        {
+            if (old.Number < added.Number && State.ReferrersOf(old).IsEmpty) change.Remove(RecordKey.Of(old));
+        }
+        return added;
+    }
+
+    private static int After(int highest, string what) =>
+        highest < int.MaxValue ? highest + 1 : throw Refusals.NotPermitted($"No {what} is left after {highest}. Use another context.");
+
+    private SchemaVersion Add(int? wanted)
+    {
+        int number = NextNumber();
+        if (number != (wanted ?? number)) throw Refusals.InvalidSchema($"The next version of '{Subject}' is {number}, not {wanted}.");
+        candidate.CheckAsNew();
+        if (Compatibility.Check(candidate, State.VersionsOf(Subject)) is [_, ..] reasons) throw Refusals.Incompatible(Subject, reasons);
+        SchemaVersion? same = candidate.FindInContext();
+        return Create(number, same?.Id ?? After(State.HighestIds.GetValueOrDefault(candidate.Context), "id"), same);
+    }
+
+    private SchemaVersion Import(int id, int number)
+    {
+        SchemaVersion? same = State.VersionsWithId(candidate.Context, id).FirstOrDefault();
+        if (same is not null && !candidate.Is(same)) throw Refusals.NotPermitted($"Overwrite new schema with id {id} is not permitted.");
+        if (State.Find(Subject, number, withDeleted: true) is { } taken && taken.Id != id)
+            throw Refusals.NotPermitted($"The {taken} has the id {taken.Id}. Delete it permanently before you import another schema.");
+        return Create(number, id, same);
+    }
+
+    private int NextNumber() => After(State.Find(Subject, SchemaVersion.Latest, withDeleted: true)?.Number ?? 0, "version");
+
+    /// <summary>A known id keeps its text to the letter, or readers would ignore the record.</summary>
+    private SchemaVersion Create(int number, int id, SchemaVersion? same) =>
+        new(Subject, number, id, same?.Body ?? candidate.Body, same?.Guid ?? candidate.Body.ComputeGuid(), 0, isDeleted: false);
+}

@@ -1,0 +1,92 @@
+using System.Collections.Immutable;
+using Versions = System.Collections.Immutable.ImmutableList<Sluice.Registry.State.SchemaVersion>;
+
+namespace Sluice.Registry.State;
+
+/// <summary>
+/// What the topic says up to some offset. It never changes, so readers need no lock, and a writer can try changes out. All lists are
+/// sorted by subject and version, and include soft-deleted versions.
+/// </summary>
+internal sealed record RegistryState
+{
+    public static readonly RegistryState Empty = new();
+
+    public ImmutableDictionary<string, Versions> BySubject { get; init; } = [];
+
+    /// <summary>Each context has its own ids, so a list can have different schemas.</summary>
+    public ImmutableDictionary<int, Versions> ById { get; init; } = [];
+
+    public ImmutableDictionary<Guid, Versions> ByGuid { get; init; } = [];
+
+    /// <summary>By <see cref="SchemaBody.HashWords"/>.</summary>
+    public ImmutableDictionary<int, Versions> ByWords { get; init; } = [];
+
+    /// <summary>By the key of the version that they refer to.</summary>
+    public ImmutableDictionary<RecordKey, Versions> Referrers { get; init; } = [];
+
+    /// <summary>For each context, the highest id that it has ever had.</summary>
+    public ImmutableDictionary<string, int> HighestIds { get; init; } = [];
+
+    public ImmutableDictionary<string, ScopeConfig> Configs { get; init; } = [];
+
+    public ImmutableDictionary<string, string> OwnModes { get; init; } = [];
+
+    /// <summary>Keys that another registry has written with other bytes. Each spelling needs its own tombstone.</summary>
+    public ImmutableDictionary<RecordKey, ImmutableHashSet<string>> Spellings { get; init; } = [];
+
+    /// <summary>Keys whose last record was ignored, because it gave an id another text. Compaction would make it the truth.</summary>
+    public ImmutableHashSet<RecordKey> Disputed { get; init; } = [];
+
+    public IEnumerable<SchemaVersion> VersionsOf(string subject, bool withDeleted = false)
+    {
+        Versions all = BySubject.GetValueOrDefault(subject, []);
+        return withDeleted ? all : all.Where(version => !version.IsDeleted);
+    }
+
+    public IEnumerable<SchemaVersion> VersionsIn(string scope) =>
+        BySubject.Where(subject => Subjects.IsIn(subject.Key, scope)).SelectMany(subject => subject.Value);
+
+    public IEnumerable<SchemaVersion> VersionsWithId(string context, int id) =>
+        ById.GetValueOrDefault(id, []).Where(version => version.Context == context);
+
+    public Versions ReferrersOf(SchemaVersion version) => Referrers.GetValueOrDefault(RecordKey.Of(version), []);
+
+    public SchemaVersion? Find(string subject, int number, bool withDeleted = false) => BySubject.GetValueOrDefault(subject)
+        ?.FindLast(version => (number == SchemaVersion.Latest || version.Number == number) && (withDeleted || !version.IsDeleted));
+
+    public SchemaVersion Get(string subject, int number, bool withDeleted = false) => Find(subject, number, withDeleted)
+        ?? throw (VersionsOf(subject, withDeleted).Any() ? Refusals.NoVersion(number) : Refusals.NoSubject(subject));
+
+    /// <summary>A subject without a context is sought in the default one, then in the others. At last, any subject will do.</summary>
+    public SchemaVersion? FindId(int id, string subject)
+    {
+        if (!ById.TryGetValue(id, out Versions? all)) return null;
+        (string context, string name) = Subjects.Split(subject);
+        SchemaVersion? found = name.Length == 0 ? null : all.FindLast(version => version.Subject == subject)
+            ?? all.Find(version => context == Subjects.DefaultContext && Subjects.Split(version.Subject).Name == name);
+        return found
+            ?? all.Find(version => version.Context == context && !version.IsDeleted)
+            ?? all.Find(version => version.Context == context);
+    }
+
+    public ScopeConfig ConfigOf(string scope) =>
+        ScopesAround(scope).Aggregate(ScopeConfig.Default, (config, around) => config.With(Configs.GetValueOrDefault(around)));
+
+    public string ModeOf(string scope) => ScopesAround(scope)
+        .Aggregate(Modes.ReadWrite, (mode, around) => mode == Modes.ReadOnlyOverride ? mode : OwnModes.GetValueOrDefault(around, mode));
+
+    public void RequireWritable(string scope)
+    {
+        if (ModeOf(scope) is Modes.ReadOnly or Modes.ReadOnlyOverride)
+            throw Refusals.NotPermitted($"{(scope.Length == 0 ? "The registry" : $"Subject {scope}")} is in read-only mode");
+    }
+
+    public RegistryState Apply(IEnumerable<LogRecord> records)
+    {
+        var builder = new StateBuilder(this);
+        foreach (LogRecord record in records) builder.Apply(record.Key, record.Value, timestampMs: 0);
+        return builder.Build();
+    }
+
+    private static string[] ScopesAround(string scope) => [Subjects.Global, Subjects.Qualify("", Subjects.ContextOf(scope)), scope];
+}

@@ -1,0 +1,47 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Sluice.Registry;
+using Sluice.Testing;
+
+namespace Sluice.RegistryTests;
+
+/// <summary>A registry whose requests meet the faults of its cluster, and never time out.</summary>
+internal sealed class RegistryNode(TestCluster cluster, string name = "registry", bool hasUsers = false) : IAsyncDisposable
+{
+    private readonly RegistryService _service = new(new RegistryOptions
+    {
+        Connect = () => cluster.CreateClient(config => (config.ClientId, config.RequestTimeoutMs) = (name, 600_000)),
+        Users = hasUsers ? new ClusterUsers(cluster.CreateClientConfig(), [SaslMechanism.Plain], cluster.CreateClientOptions()) : null,
+        IsLocal = true,
+        Time = new PatientClock(),
+    });
+
+    public Dictionary<string, string> Headers { get; } = [];
+
+    /// <summary>Returns a list, or one field of an object, or the code of the error.</summary>
+    public async Task<string> AskAsync(string request, string body = "", string field = "id")
+    {
+        RegistryResponse response = await _service.RespondAsync(new(request.Split(' ')[0], request.Split(' ')[1], Headers.GetValueOrDefault)
+        {
+            Body = new MemoryStream(Encoding.UTF8.GetBytes(body)),
+        });
+        JsonNode json = JsonNode.Parse(response.Body)!;
+        return (json is JsonObject ? $"{json[field] ?? json["error_code"]}" : json.ToJsonString()).Replace('"', '\'');
+    }
+
+    public Task<string> RegisterAsync(string subject) => AskAsync($"POST /subjects/{subject}/versions", Samples.Record(subject));
+
+    public RegistryNode As(string login)
+    {
+        Headers["Authorization"] = $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(login))}";
+        return this;
+    }
+
+    public ValueTask DisposeAsync() => _service.DisposeAsync();
+
+    private sealed class PatientClock : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, dueTime > TimeSpan.FromSeconds(1) ? TimeSpan.FromMinutes(10) : dueTime, period);
+    }
+}
