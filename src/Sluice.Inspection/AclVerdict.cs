@@ -7,7 +7,7 @@ namespace Sluice.Inspection;
 /// <param name="IsAllowed">True if an ACL allows it and none denies it.</param>
 /// <param name="Reason">The verdict as a sentence.</param>
 /// <param name="Deciding">The ACLs that deny it, or else those that allow it.</param>
-/// <param name="DependsOnHost">True if no address was named, and ACLs for certain addresses were left out.</param>
+/// <param name="DependsOnHost">True if no single address was named, and ACLs for some of the addresses were left out.</param>
 public sealed record AclVerdict(bool IsAllowed, string Reason, Acl[] Deciding, bool DependsOnHost)
 {
     public static async Task<AclVerdict> FindAsync(IAdminClient admin, Acl asked, CancellationToken cancellation = default)
@@ -30,7 +30,7 @@ public sealed record AclVerdict(bool IsAllowed, string Reason, Acl[] Deciding, b
             new AclFilter { ResourceType = asked.ResourceType, ResourceName = asked.ResourceName, PatternType = AclPatternType.Match },
             cancellation);
         Acl[] ofUser = [.. all.Where(acl => Covers(acl, asked))];
-        Acl[] applying = [.. ofUser.Where(acl => acl.Host == asked.Host || acl.Host == "*")];
+        Acl[] applying = [.. ofUser.Where(acl => AclNames.HostIncludes(acl.Host, asked.Host))];
         Acl[] denying = [.. applying.Where(static acl => acl.Permission == AclPermissionType.Deny)];
         string reason = denying.Length > 0 ? "An ACL denies it."
             : applying.Length > 0 ? "The ACLs allow it."
@@ -38,7 +38,7 @@ public sealed record AclVerdict(bool IsAllowed, string Reason, Acl[] Deciding, b
             : "The resource has no ACLs. So it is denied, unless the nodes have allow.everyone.if.no.acl.found=true.";
         return new AclVerdict(
             IsAllowed: denying.Length == 0 && applying.Length > 0, reason, denying.Length > 0 ? denying : applying,
-            DependsOnHost: asked.Host == "*" && ofUser.Any(static acl => acl.Host != "*"));
+            DependsOnHost: ofUser.Except(applying).Any(acl => AclNames.HostIncludes(asked.Host, acl.Host)));
     }
 
     private static bool Covers(Acl acl, Acl asked)

@@ -5,7 +5,8 @@ namespace Sluice.Metadata.Acls;
 
 /// <summary>
 /// The index of an image's ACLs: by resource, and by whom they are for. A check allocates nothing, and looks only at ACLs that apply to its
-/// user and its resource. Immutable. A change takes logarithmic time, and shares the rest with the index before.
+/// user and its resource. Immutable. A change takes logarithmic time, and shares the rest with the index before. A client is
+/// looked up once for each size of range that is in use, however many ranges there are.
 /// </summary>
 public sealed class AclRules
 {
@@ -23,6 +24,12 @@ public sealed class AclRules
     /// <summary>An estimate of the memory that a node needs for the ACLs.</summary>
     internal long HeldBytes { get; }
 
+    /// <summary>The number of ACLs whose host is a range.</summary>
+    public int RangeCount => Ranges.Sum(static ranges => ranges.Count);
+
+    /// <summary>How many ACLs there are for each <see cref="AclHost.RangeShape"/> that is in use.</summary>
+    private (int Shape, int Count)[] Ranges { get; init; } = [];
+
     /// <summary>Returns the ACLs that match a valid filter. Those with the same pattern follow one another.</summary>
     public IEnumerable<AclImage> Find(AclQuery filter) => FindCandidates(filter).Select(static one => one.Acl).Where(filter.Matches);
 
@@ -39,7 +46,10 @@ public sealed class AclRules
     internal AclRules Add(Uuid id, AclImage acl)
     {
         var grantee = Grantee.Of(acl.Principal, acl.Host);
-        return new(_all.Add(id, acl), _byGrantee.SetItem(grantee, SetOf(grantee).Add(id, acl)), HeldBytes + MetadataMemory.Of(acl));
+        return new(_all.Add(id, acl), _byGrantee.SetItem(grantee, SetOf(grantee).Add(id, acl)), HeldBytes + MetadataMemory.Of(acl))
+        {
+            Ranges = CountRanges(grantee.Host, 1),
+        };
     }
 
     internal AclRules Remove(Uuid id, AclImage acl)
@@ -47,23 +57,38 @@ public sealed class AclRules
         var grantee = Grantee.Of(acl.Principal, acl.Host);
         AclSet left = SetOf(grantee).Remove(id, acl);
         ImmutableSortedDictionary<Grantee, AclSet> sets = left.IsEmpty ? _byGrantee.Remove(grantee) : _byGrantee.SetItem(grantee, left);
-        return new(_all.Remove(id, acl), sets, HeldBytes - MetadataMemory.Of(acl));
+        return new(_all.Remove(id, acl), sets, HeldBytes - MetadataMemory.Of(acl)) { Ranges = CountRanges(grantee.Host, -1) };
     }
 
     /// <summary>True if any ACL applies to the resource, whoever it is for.</summary>
     internal bool Covers(AclResourceType type, string name) => _all.Covers(type, name);
 
     /// <inheritdoc cref="AclSet.Collect"/>
-    internal AclGrants Collect(KafkaPrincipal principal, AclHost host, AclResourceType type, string name, bool isPrefix = false) =>
-        SetOf(new(principal, AclHost.Any)).Collect(type, name, isPrefix)
-            .Union(SetOf(new(principal, host)).Collect(type, name, isPrefix))
-            .Union(SetOf(new(Everybody, AclHost.Any)).Collect(type, name, isPrefix))
-            .Union(SetOf(new(Everybody, host)).Collect(type, name, isPrefix));
+    internal AclGrants Collect(KafkaPrincipal principal, AclHost host, AclResourceType type, string name, bool isPrefix = false)
+    {
+        AclGrants grants = From(AclHost.Any).Union(From(host));
+        foreach ((int shape, _) in Ranges)
+        {
+            if (host.Widen(shape) is { } range) grants = grants.Union(From(range));
+        }
+        return grants;
+
+        AclGrants From(AclHost from) =>
+            SetOf(new(principal, from)).Collect(type, name, isPrefix).Union(SetOf(new(Everybody, from)).Collect(type, name, isPrefix));
+    }
 
     /// <summary>Returns all ACLs that are for this client.</summary>
     internal IEnumerable<AclImage> For(KafkaPrincipal principal, AclHost host) =>
-        new Grantee[] { new(principal, AclHost.Any), new(principal, host), new(Everybody, AclHost.Any), new(Everybody, host) }
-            .SelectMany(grantee => SetOf(grantee).All, static (_, one) => one.Acl);
+        Ranges.Select(ranges => host.Widen(ranges.Shape)).OfType<AclHost>().Concat([AclHost.Any, host])
+            .SelectMany(from => SetOf(new(principal, from)).All.Concat(SetOf(new(Everybody, from)).All), static (_, one) => one.Acl);
+
+    private (int Shape, int Count)[] CountRanges(AclHost host, int change)
+    {
+        if (host.RangeShape is not { } shape) return Ranges;
+        int count = Array.Find(Ranges, ranges => ranges.Shape == shape).Count + change;
+        (int, int)[] others = Array.FindAll(Ranges, ranges => ranges.Shape != shape);
+        return count == 0 ? others : [.. others, (shape, count)];
+    }
 
     private AclSet SetOf(Grantee grantee) => _byGrantee.TryGetValue(grantee, out AclSet? set) ? set : AclSet.Empty;
 

@@ -1,5 +1,6 @@
 using Sluice.Base;
 using Sluice.Metadata.Acls;
+using Sluice.Metadata.Features;
 using Sluice.Metadata.Images;
 using Sluice.Metadata.Records;
 using Sluice.Protocol.Errors;
@@ -10,7 +11,7 @@ namespace Sluice.Metadata.Controller;
 /// <summary>Decides on CreateAcls. The valid ACLs of a request take effect together. To create one that exists changes nothing.</summary>
 public static class AclCreation
 {
-    public static ControllerResult<CreateAclsResponse> Decide(SecurityImage image, CreateAclsRequest request, IRandomSource random)
+    public static ControllerResult<CreateAclsResponse> Decide(MetadataImage image, CreateAclsRequest request, IRandomSource random)
     {
         var response = new CreateAclsResponse();
         List<MetadataRecord> records = [];
@@ -20,9 +21,11 @@ public static class AclCreation
             var acl = new AclImage(
                 one.ResourceType, one.ResourceName, one.ResourcePatternType, one.Principal, one.Host, one.Operation, one.PermissionType);
             var exact = AclQuery.For(acl);
-            ApiError error = FindProblem(exact) is { } problem ? new(ErrorCode.InvalidRequest, problem) : ApiError.None;
+            ApiError error = FindProblem(exact) is { } problem
+                ? new(ErrorCode.InvalidRequest, problem)
+                : CheckHost(acl.Host, image.Features.MetadataVersion);
             response.Results.Add(ToWire(error));
-            if (error.IsFailure || !added.Add(acl) || image.Rules.Find(exact).Any()) continue;
+            if (error.IsFailure || !added.Add(acl) || image.Security.Rules.Find(exact).Any()) continue;
             if (records.Count == ControllerView.MaxRecordsPerOperation)
                 return new([], Refuse(request, new(ErrorCode.PolicyViolation, "Unable to perform excessively large batch operation.")));
             records.Add(SecurityRecords.Write(RandomIds.Next(random), acl));
@@ -36,6 +39,20 @@ public static class AclCreation
 
     private static CreateAclsResponseResult ToWire(ApiError error) =>
         new() { ErrorCode = (short)error.Code, ErrorMessage = error.Text ?? "" };
+
+    private static ApiError CheckHost(string host, short level)
+    {
+        if (host.Length == 0) return new(ErrorCode.InvalidRequest, "Host pattern cannot be null or empty");
+        if (!host.Contains('/', StringComparison.Ordinal)) return ApiError.None;
+        if (!MetadataVersions.HasAclRanges(level))
+        {
+            return new(ErrorCode.UnsupportedVersion,
+                $"CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher. {MetadataVersions.HowToRaise("4.4-IV1")}");
+        }
+        return AclRange.Parse(host, out _) is { } problem
+            ? new(ErrorCode.InvalidRequest, $"Invalid CIDR notation '{host}': {problem}")
+            : ApiError.None;
+    }
 
     private static string? FindProblem(AclQuery acl) => acl switch
     {

@@ -26,5 +26,6 @@ internal sealed class PublishedView(BrokerView initial)
             Quotas = before.Quotas.With(image, delta?.ChangedQuotas ?? []),
         };
         before.LimitedHosts.Follow(topicSettings.Layers, _current.Quotas);
+        before.Authorizer?.WarnOfOldRanges(image);
     }
 }

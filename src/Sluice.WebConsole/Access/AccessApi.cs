@@ -1,4 +1,3 @@
-using System.Net;
 using Sluice.Inspection;
 using Sluice.Metadata.Acls;
 
@@ -79,9 +78,8 @@ internal static class AccessApi
             throw new ProblemException(400, $"A resource of the type {acl.ResourceType} has no operation {acl.Operation}.");
         if (acl.ResourceName.EndsWith('*') && (acl.ResourceName.Length > 1 || acl.PatternType == AclPatternType.Prefixed))
             throw new ProblemException(400, "A * means all only if it is the exact name. Write a prefix without it.");
-        if (acl.Host == AclNames.Wildcard) return acl;
-        return IPAddress.TryParse(acl.Host, out IPAddress? address)
-            ? acl with { Host = AclNames.OfHost(address) }
-            : throw new ProblemException(400, $"\"{acl.Host}\" is not an IP address. In an ACL, host names and ranges match no client.");
+        return AclNames.FindHost(acl.Host) is { } host
+            ? acl with { Host = host }
+            : throw new ProblemException(400, $"\"{acl.Host}\" is not an IP address or a range like 10.0.0.0/8. Names match no client.");
     }
 }

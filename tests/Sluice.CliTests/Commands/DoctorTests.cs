@@ -29,6 +29,14 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    public void Of_old_ACLs_those_are_named_whose_range_gets_an_effect()
+    {
+        var acl = new Acl("User:a", AclOperation.Read, AclResourceType.Topic, "t");
+        Finding found = Assert.Single(OldAclRanges.Judge([acl, acl with { Host = "10.0.0.0/8" }, acl with { Host = "office/8" }]));
+        Assert.Contains("allow read for User:a on the topic \"t\" from 10.0.0.0/8", found.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_doctor_ends_although_nothing_answers()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);

@@ -30,6 +30,6 @@ internal static class AclEffects
 
     private static bool IsCheckable(Acl acl) => acl is { Permission: AclPermissionType.Allow, Operation: not AclOperation.All };
 
-    private static string Describe(Acl acl) => $"{AclText.Word(acl.Operation)} for {acl.Principal} on the {AclText.Word(acl.ResourceType)} "
+    public static string Describe(Acl acl) => $"{AclText.Word(acl.Operation)} for {acl.Principal} on the {AclText.Word(acl.ResourceType)} "
         + $"{(acl.PatternType == AclPatternType.Prefixed ? "prefix " : "")}\"{acl.ResourceName}\"";
 }

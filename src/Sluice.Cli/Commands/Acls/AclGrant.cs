@@ -24,6 +24,7 @@ internal sealed class AclGrant : FriendlyCommand
         [
             new("For a producer", $"sluice acl {Name} alice write --topic orders"),
             new("For a consumer", $"sluice acl {Name} bob read --topic orders --group billing"),
+            new("For the clients of one network", $"sluice acl {Name} alice write --topic orders --host 10.1.0.0/16"),
             new("For all topics whose names begin with \"shop.\"", $"sluice acl {Name} carol create delete --topic shop. --prefix"),
         ];
     }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Inspection;
 using Sluice.Metadata.Acls;
@@ -15,7 +14,7 @@ internal sealed class AclOptions
     private readonly Argument<string[]> _operations = new("OPERATION") { Description = $"One of {List(Known)}." };
     private readonly Option<bool> _cluster = new("--cluster") { Description = "The cluster itself." };
     private readonly Option<bool> _prefix = new("--prefix") { Description = "The names of the resources are beginnings of names." };
-    private readonly Option<string> _host = new("--host") { Description = "The address from which the user connects.", HelpName = "IP" };
+    private readonly Option<string> _host = new("--host") { Description = "The user's address, or a range: 10.0.0.0/8.", HelpName = "IP" };
     private readonly (AclResourceType Type, Option<string[]> Names)[] _named =
     [
         (AclResourceType.Topic, new("--topic", "-t") { Description = "A topic, or '*' for all.", HelpName = "TOPIC" }),
@@ -100,7 +99,6 @@ internal sealed class AclOptions
             : throw CommandFailedException.Usage($"There is no operation \"{word}\".\nThe operations are {List(Known)}.");
 
     /// <summary>Brokers compare hosts as texts, in which an IPv6 address has all its eight parts.</summary>
-    private static string? ToHost(string? text) => text is null or "*" ? text
-        : !IPAddress.TryParse(text, out IPAddress? address) ? throw CommandFailedException.Usage("--host takes one IP address, or '*'.")
-        : AclNames.OfHost(address);
+    private static string? ToHost(string? text) => text is null ? null
+        : AclNames.FindHost(text) ?? throw CommandFailedException.Usage("--host takes an IP address, a range such as 10.0.0.0/8, or '*'.");
 }

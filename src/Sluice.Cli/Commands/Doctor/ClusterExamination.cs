@@ -63,13 +63,13 @@ internal sealed class ClusterExamination(ClientProperties properties, ProbedPort
             : [listener];
     }
 
-    /// <summary>Finds nothing for administrators. In a cluster without an authorizer, everybody is one.</summary>
+    /// <summary>Finds only old ranges for administrators. In a cluster without an authorizer, everybody is one.</summary>
     private static async Task<Finding[]> CheckPermissionsAsync(IAdminClient admin, CancellationToken deadline)
     {
         try
         {
             return (await admin.ListAuthorizedClusterOperationsAsync(deadline)).Contains(AclOperation.Alter)
-                ? []
+                ? await OldAclRanges.FindAsync(admin, deadline)
                 : [SecurityFindings.JudgePermissions(await admin.DescribeAllTopicsAsync(deadline))];
         }
         catch (KafkaException e) when (e.Error.Code == ErrorCode.UnsupportedVersion)

@@ -15,7 +15,7 @@ internal sealed class CreateAclsHandler(MetadataDriver driver) : ControllerHandl
 
     protected override ControllerResult<CreateAclsResponse> Decide(ControllerTurn turn, CreateAclsRequest request, short version) =>
         turn.Access.IsChecked
-            ? AclCreation.Decide(turn.Controller.Image.Security, request, turn.Random)
+            ? AclCreation.Decide(turn.Controller.Image, request, turn.Random)
             : new([], AclCreation.Refuse(request, DescribeAclsHandler.NoAuthorizer));
 
     protected override CreateAclsResponse Refuse(CreateAclsRequest request, ErrorCode error) => AclCreation.Refuse(request, new(error));

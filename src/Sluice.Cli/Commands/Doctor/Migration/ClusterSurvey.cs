@@ -17,6 +17,7 @@ internal sealed class ClusterSurvey(IAdminClient admin, MigrationReport report)
             return;
         }
         MetadataFindings.JudgeFeatures(levels, report);
+        foreach (Finding range in await OldAclRanges.FindAsync(admin)) report.Add(range);
         foreach (ConfigTarget[] targets in (await ListTargetsAsync()).Chunk(TargetsPerRequest))
         {
             foreach (var result in await admin.DescribeConfigsAsync(targets))

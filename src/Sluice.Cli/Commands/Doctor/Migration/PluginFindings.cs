@@ -39,7 +39,7 @@ internal static class PluginFindings
         "principal.builder.class" => $"Use ssl.principal.mapping.rules or sasl.kerberos.principal.to.local.rules instead. {OrStay}",
         "create.topic.policy.class.name" or "alter.config.policy.class.name" => $"Remove it, and limit changes with ACLs. {OrStay}",
         "client.quota.callback.class" => $"Remove it, and set quotas with kafka-configs. {OrStay}",
-        "group.consumer.assignors" or "group.share.assignors" => $"Use Kafka's own assignors. {OrStay}",
+        "group.consumer.assignors" or "group.share.assignors" or "group.streams.assignors" => $"Use Kafka's own assignors. {OrStay}",
         _ when setting.Type != SettingType.Class => null,
         _ => $"{(setting.Name.StartsWith("sasl.", StringComparison.Ordinal) ? UseBuiltInLogins : "Remove it.")} {OrStay}",
     };

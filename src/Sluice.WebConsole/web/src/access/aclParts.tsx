@@ -49,7 +49,7 @@ export function SubjectFields({
     <>
       <div className="field-row">
         <TextField label="User" required {...bind("principal")} />
-        <TextField label="From IP address" placeholder="Anywhere" {...bind("host")} />
+        <TextField label="From IP address or range" placeholder="Anywhere, or 10.0.0.0/8" {...bind("host")} />
       </div>
       <div className="field-row">
         <Select label="Resource type" options={Object.keys(operations)} {...bind("type")} />
