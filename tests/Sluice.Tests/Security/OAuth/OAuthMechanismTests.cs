@@ -173,6 +173,20 @@ public sealed class OAuthMechanismTests
     public void No_request_can_change_where_keys_and_tokens_come_from(string name) =>
         Assert.False(ConfigChangeValidation.CanChange(name, ofOneBroker: true));
 
+    [Theory]
+    [InlineData("audience", "'aud':'others'")]
+    [InlineData("issuer", "'iss':'others'")]
+    public void What_is_not_expected_can_be_waived_or_required(string claim, string foreign)
+    {
+        (string none, string waiver) = ($"expected.{claim}=", $"allow.unverified.{claim}=");
+        string token = FakeProvider.Issue(claims: foreign);
+
+        Assert.NotNull(LogIn(Create(none, waiver + "true"), token));
+        Assert.Contains($"expected.{claim}", Assert.Single(_log.Lines));
+        AssertRefused(Create(waiver + "true"), token, $"expected.{claim}");
+        Assert.Contains($"expected.{claim}", Assert.Throws<SecurityConfigException>(() => Create(none, waiver + "false")).Message);
+    }
+
     private OAuthMechanism Create(params string[] settings)
     {
         var listeners = new OAuthListeners(_log);

@@ -14,6 +14,8 @@ internal sealed class JwtValidator
 {
     public const string IssuerSetting = "sasl.oauthbearer.expected.issuer";
     public const string AudienceSetting = "sasl.oauthbearer.expected.audience";
+    public const string AnyIssuerSetting = "sasl.oauthbearer.allow.unverified.issuer";
+    public const string AnyAudienceSetting = "sasl.oauthbearer.allow.unverified.audience";
 
     private const StringSplitOptions Items = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
 
@@ -27,6 +29,7 @@ internal sealed class JwtValidator
     private readonly double _skewMs;
     private readonly string? _issuer;
     private readonly string[] _audiences = [];
+    private readonly bool _takesAnyAudience;
     private readonly string[] _requiredScopes = [];
 
     /// <summary>Accepts tokens that one of the keys has signed.</summary>
@@ -37,6 +40,7 @@ internal sealed class JwtValidator
         _scopeClaim = settings.Text("sasl.oauthbearer.scope.claim.name") ?? "scope";
         _skewMs = settings.Number("sasl.oauthbearer.clock.skew.seconds", 30) * 1000;
         (_issuer, _audiences) = (settings.Text(IssuerSetting), settings.Text(AudienceSetting)?.Split(',', Items) ?? []);
+        _takesAnyAudience = _audiences.Length == 0 && settings.IsTrue(AnyAudienceSetting);
     }
 
     private JwtValidator(OAuthSettings settings)
@@ -80,7 +84,8 @@ internal sealed class JwtValidator
         if (keys.CheckSignature(token) is { } reason) throw Refuse(reason);
         if (_issuer is not null && token.Issuer != _issuer)
             throw Refuse($"The token is from {PeerText.Quote(token.Issuer)}, which is not {IssuerSetting}.");
-        // As in Kafka, a token that names an audience is not for a listener that expects none.
+        if (_takesAnyAudience) return;
+        // As in Kafka 4.3, a token that names an audience is not for a listener that expects none.
         if (_audiences.Length == 0 ? token.TryGetPayloadValue("aud", out object _) : !token.Audiences.Intersect(_audiences).Any())
             throw Refuse($"The token is for {PeerText.Quote(string.Join(',', token.Audiences))}, which is not in {AudienceSetting}.");
     }

@@ -22,9 +22,9 @@ internal sealed partial class OAuthListeners(ILogger log)
             "sasl.server.callback.handler.class", SignedHandler, "OAuthBearerUnsecuredValidatorCallbackHandler");
         if (settings.Text(SigningKeys.UrlSetting) is not null)
         {
+            CheckExpected(settings, JwtValidator.AudienceSetting, JwtValidator.AnyAudienceSetting);
+            CheckExpected(settings, JwtValidator.IssuerSetting, JwtValidator.AnyIssuerSetting);
             _keys.Add(new SigningKeys(settings, log));
-            if (settings.Text(JwtValidator.IssuerSetting) is null) LogUnchecked(log, JwtValidator.IssuerSetting);
-            if (settings.Text(JwtValidator.AudienceSetting) is null) LogUnchecked(log, JwtValidator.AudienceSetting);
             return new OAuthMechanism(new JwtValidator(settings, _keys[^1]));
         }
 
@@ -43,6 +43,15 @@ internal sealed partial class OAuthListeners(ILogger log)
     public void Start(Func<string, Lane> createLane)
     {
         for (int i = 0; i < _keys.Count; i++) _keys[i].RefreshOn(createLane($"oauth-keys-{i}"));
+    }
+
+    /// <summary>Kafka 4.4 also refuses if the waiver is not set at all. That would stop nodes whose files have worked so far.</summary>
+    private void CheckExpected(OAuthSettings settings, string expected, string waiver)
+    {
+        if (settings.Text(expected) is not null) return;
+        if (settings.Text(waiver) is not null && !settings.IsTrue(waiver))
+            throw new SecurityConfigException(expected, $"{expected} is missing, and {waiver} is false. Set the first, or allow that.");
+        LogUnchecked(log, expected);
     }
 
     [LoggerMessage(192, LogLevel.Warning, "A listener with OAUTHBEARER has no {Setting}. Set it, so that tokens for others are refused.")]
