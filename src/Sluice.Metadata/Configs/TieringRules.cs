@@ -26,6 +26,7 @@ internal static class TieringRules
         foreach (string limit in Limits)
         {
             if (CheckLocal(topic, limit, prefix: "") is { } tooLarge) yield return new(limit, tooLarge);
+            if (CheckLag(topic, limit, prefix: "") is { } tooLate) yield return new(LagOf(limit), tooLate);
             long local = topic.Long($"local.{limit}");
             if (topic.Boolean(StopCopying) && local != SameAsTotal && local != topic.Long(limit))
                 yield return new(limit, $"With {StopCopying}=true, new records stay on the brokers. Set local.{limit} to -2 or {limit}.");
@@ -42,8 +43,9 @@ internal static class TieringRules
     public static string? CheckDefaults(BrokerConfigLayers after, IEnumerable<string> changed)
     {
         var defaults = new TopicOrGroupConfig(SettingScope.Topic, new Dictionary<string, string>(), after);
-        return Limits.Where(limit => changed.Contains($"log.{limit}") || changed.Contains($"log.local.{limit}"))
-            .Select(limit => CheckLocal(defaults, limit, prefix: "log.")).FirstOrDefault(static problem => problem is not null);
+        return Limits.Where(limit => changed.Intersect([$"log.{limit}", $"log.local.{limit}", $"log.{LagOf(limit)}"]).Any())
+            .Select(limit => CheckLocal(defaults, limit, prefix: "log.") ?? CheckLag(defaults, limit, prefix: "log."))
+            .FirstOrDefault(static problem => problem is not null);
     }
 
     private static string? CheckLocal(TypedSettings topic, string limit, string prefix)
@@ -52,5 +54,15 @@ internal static class TieringRules
         return total < 0 || (local != Unlimited && local <= total) ? null : string.Create(
             CultureInfo.InvariantCulture,
             $"Invalid value {local} for configuration {prefix}local.{limit}: it would keep more than {prefix}{limit}, which is {total}");
+    }
+
+    private static string LagOf(string limit) => limit.Replace("retention", "remote.copy.lag", StringComparison.Ordinal);
+
+    private static string? CheckLag(TypedSettings topic, string limit, string prefix)
+    {
+        (long lag, long local) = (topic.Long(LagOf(limit)), topic.Long($"local.{limit}"));
+        if (local == SameAsTotal) local = topic.Long(limit);
+        return local < 0 || lag <= local ? null : $"Invalid value {lag} for configuration {prefix}{LagOf(limit)}: "
+            + $"Value must not exceed {prefix}local.{limit} (effective value: {local})";
     }
 }

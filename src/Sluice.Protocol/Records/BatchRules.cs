@@ -20,6 +20,9 @@ public readonly record struct BatchRules
     /// <summary><c>max.message.bytes</c>: the limit for the size of the whole batch, as it is stored.</summary>
     public int MaxMessageBytes { get; init; } = 1_048_588;
 
+    /// <summary><c>max.decompressed.message.bytes</c>: the limit for each record of a compressed batch, without its size field.</summary>
+    public int MaxDecompressedRecordBytes { get; init; } = int.MaxValue;
+
     /// <summary><c>message.timestamp.type</c></summary>
     public TimestampType TimestampType { get; init; }
 

@@ -43,6 +43,8 @@ public static class BatchValidator
             if (!Codecs.IsReadableByJava(header.Codec, payload))
                 return BatchVerdict.Refuse(ErrorCode.CorruptMessage, "The batch is compressed in a way that Java consumers cannot read.");
             payload = scratch.Written;
+            if (HasRecordAbove(rules.MaxDecompressedRecordBytes, payload))
+                return BatchVerdict.Refuse(ErrorCode.InvalidRecord, "A record is larger than the topic's max.decompressed.message.bytes.");
         }
         bool isStoredCompressed = (rules.TargetCodec ?? header.Codec) != CompressionType.None;
         if (isStoredCompressed && !rules.LeavesRoomForCompaction(payload.Length, Math.Min(header.RecordCount, payload.Length)))
@@ -63,6 +65,18 @@ public static class BatchValidator
         if (header.Codec == CompressionType.Zstd && produceVersion < 7)
             return BatchVerdict.Refuse(ErrorCode.UnsupportedCompressionType, "Produce requests before version 7 may not use zstd.");
         return default;
+    }
+
+    /// <summary>Reads sizes only while the rest is above the limit, so with the default it reads nothing.</summary>
+    private static bool HasRecordAbove(int limit, ReadOnlySpan<byte> payload)
+    {
+        int at = 0;
+        while (payload.Length - at > limit && RecordNumbers.TryReadInt32(payload, ref at, out int size) && size > 0)
+        {
+            if (size > limit) return true;
+            at += size;
+        }
+        return false;
     }
 
     private static BatchVerdict CheckRecords(in RecordBatchHeader header, ReadOnlySpan<byte> payload, in BatchRules rules)

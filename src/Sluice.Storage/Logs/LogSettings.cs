@@ -51,6 +51,15 @@ public sealed record LogSettings
     /// <summary>local.retention.ms; negative if only <see cref="RetentionMs"/> counts.</summary>
     public long LocalRetentionMs { get; init; } = -2;
 
+    /// <summary>remote.copy.lag.ms; −1 for the local retention.</summary>
+    public long RemoteCopyLagMs { get; init; }
+
+    /// <summary>remote.copy.lag.bytes; −1 for the local retention.</summary>
+    public long RemoteCopyLagBytes { get; init; } = -1;
+
+    /// <summary>max.decompressed.message.bytes. It is only for what producers send, so that stored records stay usable.</summary>
+    public int MaxDecompressedRecordBytes { get; init; } = int.MaxValue - 8;
+
     /// <summary>delete.retention.ms</summary>
     public long DeleteRetentionMs { get; init; } = 86_400_000;
 

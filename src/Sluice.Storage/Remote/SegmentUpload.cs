@@ -50,7 +50,7 @@ internal sealed class SegmentUpload
     }
 
     /// <summary>Returns the offsets that are to be copied next, or null if none are ready. Under the lock.</summary>
-    public static (long From, long End)? FindRange(LogState state, RemoteChain chain)
+    public static (long From, long End)? FindRange(LogState state, RemoteChain chain, long nowMs)
     {
         if (!MayCopy(state, chain)) return null;
         long from = Math.Max(chain.CopiedEnd, state.LogStartOffset);
@@ -59,7 +59,7 @@ internal sealed class SegmentUpload
         // After an unclean election, only the beginning of the last remote segment may count. A new replica needs the producers at the
         // offset where it goes on, and gets them from a segment without records.
         if (from < local) return chain.ReadableEnd >= local ? (local, local) : null;
-        return FindRestOfSegment(state, from);
+        return FindRestOfSegment(state, from) is { } rest && CopyLag.IsOver(state, from, nowMs) ? rest : null;
     }
 
     /// <summary>Returns offsets that this replica has on its disk, and the store only in damaged segments. Under the lock.</summary>
@@ -69,10 +69,10 @@ internal sealed class SegmentUpload
             : null;
 
     /// <summary>Returns null if there is nothing to copy.</summary>
-    public static SegmentUpload? Begin(RemoteLog log, RemoteChain chain, bool isRepair)
+    public static SegmentUpload? Begin(RemoteLog log, RemoteChain chain, bool isRepair, long nowMs)
     {
         using var held = log.State.Lock.EnterScope();
-        if ((isRepair ? FindRepair(log.State, chain) : FindRange(log.State, chain)) is not var (from, end)) return null;
+        if ((isRepair ? FindRepair(log.State, chain) : FindRange(log.State, chain, nowMs)) is not var (from, end)) return null;
         var upload = new SegmentUpload(log, from, end);
         return new LogReader(log.State).TryCollectAborted(from, end, upload._aborted) ? upload : null;
     }

@@ -36,6 +36,9 @@ public sealed class TieringSteps(RemoteLog log)
     private bool _mustListAll;
     private int _waitedRounds;
 
+    /// <summary>The time by which <see cref="CopyLag"/> measures the age of segments. It is set between rounds.</summary>
+    public long NowMs { get; set; }
+
     /// <summary>True if <see cref="CompareCopies"/> has confirmed copies of segments that local retention wants to delete.</summary>
     public bool CanDeleteLocal => _comparedEnd > 0;
 
@@ -51,7 +54,7 @@ public sealed class TieringSteps(RemoteLog log)
         get
         {
             using var held = _state.Lock.EnterScope();
-            return _listed is null || SegmentUpload.FindRange(_state, _listed) is not null;
+            return _listed is null || SegmentUpload.FindRange(_state, _listed, NowMs) is not null;
         }
     }
 
@@ -62,7 +65,7 @@ public sealed class TieringSteps(RemoteLog log)
         if (_listed is not { } chain || chain.LogVersion != _state.Version || chain.StartOffset != _state.LogStartOffset) return true;
         if (log.WantedLocalStart > _state.LocalStartOffset || chain.ReadableEnd < _state.LocalStartOffset) return true;
         if (SegmentUpload.FindRepair(_state, chain) is not null) return true;
-        return isLeader && (SegmentUpload.FindRange(_state, chain) is not null || FindDeletable(chain).Any());
+        return isLeader && (SegmentUpload.FindRange(_state, chain, NowMs) is not null || FindDeletable(chain).Any());
     }
 
     /// <summary>Begins a round with a listing of all objects. A new leader must do so.</summary>
@@ -173,7 +176,7 @@ public sealed class TieringSteps(RemoteLog log)
         pending.DeleteFailed();
         if (!pending.IsWrittenBy(author))
         {
-            if (SegmentUpload.Begin(log, _listed!, author.IsRepair) is not { } upload || !mayCopy(upload.SegmentBytes)) return null;
+            if (SegmentUpload.Begin(log, _listed!, author.IsRepair, NowMs) is not { } upload || !mayCopy(upload.SegmentBytes)) return null;
 
             // The trailer has no epochs below this log start, so no later leader may begin its log before it.
             MarkStart(upload.LogStartOffset, author.IsRepair ? author with { LeaderEpoch = upload.LatestEpoch } : author);

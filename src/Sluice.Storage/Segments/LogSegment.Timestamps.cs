@@ -12,6 +12,10 @@ internal sealed partial class LogSegment
         return (_maxTimestampMs, _offsetOfMaxTimestamp);
     }
 
+    /// <summary>The largest timestamp, for those who must not use the disk. Null if there is none, or it was not read yet.</summary>
+    public long? LoadedLargestTimestampMs =>
+        _timestampsLoaded && Math.Max(_maxTimestampMs, _missedTimestampMs) is >= 0 and var largestMs ? largestMs : null;
+
     /// <summary>
     /// Returns the time that matters for retention: the largest timestamp, or the time of the last change if no record has one.
     /// </summary>

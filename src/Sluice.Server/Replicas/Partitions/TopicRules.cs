@@ -18,6 +18,7 @@ internal sealed class TopicRules(LogSettings log)
     private static BatchRules RulesOf(LogSettings log, CompressionType? codec) => new()
     {
         MaxMessageBytes = log.MaxMessageBytes,
+        MaxDecompressedRecordBytes = log.MaxDecompressedRecordBytes,
         TimestampType = log.IsLogAppendTime ? TimestampType.LogAppendTime : TimestampType.CreateTime,
         TimestampBeforeMaxMs = log.TimestampBeforeMaxMs,
         TimestampAfterMaxMs = log.TimestampAfterMaxMs,

@@ -29,7 +29,7 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
     public Instant CopiedAt { get; private set; }
 
     /// <summary>Returns true if a round is due. Then <see cref="Run"/> and <see cref="End"/> must follow.</summary>
-    public bool TryBegin(Instant now, long intervalMs, bool mayLead)
+    public bool TryBegin(Instant now, long nowMs, long intervalMs, bool mayLead)
     {
         if (_isBusy || partition.IsRetired || partition.Role == PartitionRole.Offline) return false;
         int epoch = mayLead ? partition.LeaderEpoch : -1;
@@ -37,6 +37,7 @@ internal sealed class TieredReplica(TieredStorage tiering, Partition partition, 
         bool isUrgent = _goesOn || isNewLeader || (_isThrottled && tiering.CopyQuota.TryTake(0));
         if (!isUrgent && now < _dueAt) return false;
         _dueAt = now.PlusMs(intervalMs);
+        Steps.NowMs = nowMs;
         _listsAll = isNewLeader || ListingPause.IsOver(now.MsSince(_listedAllAt), intervalMs, Steps.ObjectCount);
 
         // A follower needs no copy until local retention is due, so it looks for new ones only now and then.

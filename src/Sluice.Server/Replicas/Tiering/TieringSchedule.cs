@@ -60,7 +60,7 @@ internal sealed class TieringSchedule(TieredStorage tiering, Housekeeping housek
 
     private void TryBegin(TieredReplica replica)
     {
-        if (_isStopped || !replica.TryBegin(Lane.Now, _intervalMs, hasSession(Lane.Now))) return;
+        if (_isStopped || !replica.TryBegin(Lane.Now, Lane.NowMs, _intervalMs, hasSession(Lane.Now))) return;
         tiering.Copiers.Run(() =>
         {
             bool canDeleteLocal = replica.Run();

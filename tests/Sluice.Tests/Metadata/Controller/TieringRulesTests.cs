@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Sluice.Tests.Metadata.ControllerRules;
 
-/// <summary>Apache Kafka 4.3.1 accepts and refuses the same. A name without a value is removed.</summary>
+/// <summary>Apache Kafka accepts and refuses the same. A name without a value is removed.</summary>
 public sealed class TieringRulesTests
 {
     private readonly ControllerHarness _harness =
@@ -19,6 +19,10 @@ public sealed class TieringRulesTests
     [InlineData("retention.ms=-1 local.retention.ms=6", true)]
     [InlineData("local.retention.ms=999999999999", false)]
     [InlineData("retention.bytes=5 local.retention.bytes=-1", false)]
+    [InlineData("local.retention.ms=5 remote.copy.lag.ms=5", true)]
+    [InlineData("local.retention.ms=5 remote.copy.lag.ms=6", false)]
+    [InlineData("retention.bytes=5 remote.copy.lag.bytes=6", false)]
+    [InlineData("remote.copy.lag.bytes=6", true)]
     [InlineData("remote.log.copy.disable=true", true)]
     [InlineData("remote.log.copy.disable=true local.retention.bytes=6", false)]
     [InlineData("remote.log.copy.disable=true local.retention.ms=6 retention.ms=6", true)]
@@ -35,6 +39,7 @@ public sealed class TieringRulesTests
     [InlineData("log.local.retention.ms=7000", true)]
     [InlineData("log.local.retention.ms=-1", false)]
     [InlineData("log.local.retention.bytes=7 log.retention.bytes=6", false)]
+    [InlineData("log.remote.copy.lag.ms=9999999999", false)]
     public void Brokers_keep_no_more_on_their_disks_than_in_total(string changes, bool isAccepted) =>
         Assert.Equal(isAccepted ? ErrorCode.None : ErrorCode.InvalidRequest, Alter(new(ConfigResourceType.Broker, ""), changes));
 
