@@ -109,7 +109,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
         short highestVersion = short.MaxValue)
         where TResponse : IMessage, new()
     {
-        BrokerConnection connection = await connections.GetAsync(broker.Address, cancellationToken).Stay();
+        BrokerConnection connection = await metadata.ConnectAsync(connections, broker.Address, cancellationToken).Stay();
         return await SendAsync<TResponse>(connection, key, request, highestVersion, cancellationToken).Stay();
     }
 
@@ -117,7 +117,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     public async Task<(ResponseFrame Frame, short Version)> SendForFrameAsync(
         BrokerNode broker, ApiKey key, IMessage request, short highestVersion, CancellationToken cancellationToken)
     {
-        BrokerConnection connection = await connections.GetAsync(broker.Address, cancellationToken).Stay();
+        BrokerConnection connection = await metadata.ConnectAsync(connections, broker.Address, cancellationToken).Stay();
         short version = connection.Versions.Choose(key, highestVersion, connection.Address);
         var frame = new RequestFrame(key, version, runtime.Settings.ClientId);
         request.Write(frame.Writer, version);
@@ -221,6 +221,7 @@ internal sealed class AdminRequests(ClientRuntime runtime, ClusterMetadata metad
     private MetadataResponse Remember(MetadataResponse response)
     {
         MetadataReader.RemoveUseless(response);
+        runtime.Nodes.Learn(response);
         _known = new ClusterView
         {
             Brokers = response.Brokers.ToFrozenDictionary(static one => one.NodeId, static one => new BrokerAddress(one.Host, one.Port)),

@@ -27,6 +27,14 @@ public class ClientConfig : Config
     /// <remarks><c>bootstrap.controllers</c></remarks>
     public string? BootstrapControllers { get => ReadText(); set => Write(value); }
 
+    /// <summary>How long a new client tries to resolve its bootstrap servers. With 0, each call tries until its time is over.</summary>
+    /// <remarks><c>bootstrap.resolve.timeout.ms</c>, by default 0</remarks>
+    public long? BootstrapResolveTimeoutMs { get => Read<long>(); set => Write(value); }
+
+    /// <summary>Whether a new connection checks that it has reached the expected node of the same cluster.</summary>
+    /// <remarks><c>metadata.cluster.check.enable</c>, by default true</remarks>
+    public bool? MetadataClusterCheckEnable { get => Read<bool>(); set => Write(value); }
+
     /// <summary>The name of the client in logs, metrics and quotas of the brokers.</summary>
     /// <remarks><c>client.id</c>, by default sluice</remarks>
     public string? ClientId { get => ReadText(); set => Write(value); }
@@ -170,6 +178,8 @@ public class ClientConfig : Config
         {
             BootstrapServers = controllers.Count > 0 ? controllers : Values.Addresses("bootstrap.servers"),
             UsesControllers = controllers.Count > 0,
+            ResolveTimeout = Values.Duration("bootstrap.resolve.timeout.ms"),
+            ChecksCluster = Values.Flag("metadata.cluster.check.enable"),
             ClientId = Values.Text("client.id")!,
             ClientRack = Values.Text("client.rack") ?? "",
             RequestTimeout = Durations.Min(Values.Duration("request.timeout.ms"), apiTimeout),

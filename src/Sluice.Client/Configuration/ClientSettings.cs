@@ -11,6 +11,12 @@ internal record ClientSettings
     /// <summary>True if the client talks to controllers instead of brokers (KIP-919).</summary>
     public bool UsesControllers { get; init; }
 
+    /// <summary><c>bootstrap.resolve.timeout.ms</c>; zero for no limit.</summary>
+    public TimeSpan ResolveTimeout { get; init; }
+
+    /// <summary><c>metadata.cluster.check.enable</c></summary>
+    public bool ChecksCluster { get; init; } = true;
+
     /// <summary><c>client.id</c></summary>
     public string ClientId { get; init; } = "sluice";
 

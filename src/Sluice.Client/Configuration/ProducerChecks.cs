@@ -15,6 +15,8 @@ internal static class ProducerChecks
         CheckSizes(values, problems);
         CheckDeliveryTimeout(values, problems);
         CheckLevel(values, problems);
+        if (values.Flag("partitioner.rack.aware") && string.IsNullOrWhiteSpace(values.Text("client.rack")))
+            problems.AddError("SLU6110", "partitioner.rack.aware", "partitioner.rack.aware=true needs a rack.", "Set client.rack.");
     }
 
     /// <summary>True if brokers can refuse duplicates. Without it, <c>enable.idempotence</c> is off unless the user set it.</summary>

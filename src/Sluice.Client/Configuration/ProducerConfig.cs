@@ -79,6 +79,10 @@ public class ProducerConfig : ClientConfig
     /// <remarks><c>partitioner.adaptive.partitioning.enable</c>, by default true</remarks>
     public bool? PartitionerAdaptivePartitioningEnable { get => Read<bool>(); set => Write(value); }
 
+    /// <summary>Whether records without a key prefer partitions whose leader is in client.rack.</summary>
+    /// <remarks><c>partitioner.rack.aware</c>, by default false</remarks>
+    public bool? PartitionerRackAware { get => Read<bool>(); set => Write(value); }
+
     /// <summary>The name under which a producer continues its transactions after a restart.</summary>
     /// <remarks><c>transactional.id</c></remarks>
     public string? TransactionalId { get => ReadText(); set => Write(value); }
@@ -111,6 +115,7 @@ public class ProducerConfig : ClientConfig
             Retries = Values.Int("retries"),
             Partitioner = Values.Choice<Partitioner>("partitioner"),
             AvoidsSlowPartitions = Values.Flag("partitioner.adaptive.partitioning.enable"),
+            PrefersOwnRack = Values.Flag("partitioner.rack.aware"),
             DeliveryTimeout = Values.DurationOfAtLeast("delivery.timeout.ms", attempt),
             TransactionalId = TransactionalId,
             TransactionTimeoutMs = Values.Int("transaction.timeout.ms"),

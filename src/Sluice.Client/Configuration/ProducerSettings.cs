@@ -44,6 +44,9 @@ internal sealed record ProducerSettings : ClientSettings
     /// <summary><c>partitioner.adaptive.partitioning.enable</c></summary>
     public bool AvoidsSlowPartitions { get; init; } = true;
 
+    /// <summary><c>partitioner.rack.aware</c></summary>
+    public bool PrefersOwnRack { get; init; }
+
     /// <summary>See <see cref="ProducerOptions{TKey, TValue}.StickyTime"/>.</summary>
     public TimeSpan? StickyTime { get; init; }
 

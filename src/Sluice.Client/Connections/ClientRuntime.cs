@@ -27,6 +27,10 @@ internal sealed record ClientRuntime(ClientSettings Settings, TimeProvider Time,
     /// <summary>The meter and the activity source to which the client reports.</summary>
     public ClientTelemetry Telemetry { get; init; } = ClientTelemetry.Shared;
 
+    public ExpectedNodes Nodes { get; } = new();
+
+    public BootstrapNames BootstrapNames { get; } = new();
+
     public TracingOptions Tracing { get; init; } = new();
 
     public ClientSecurity Security { get; init; } = ClientSecurity.None;

@@ -10,6 +10,7 @@ namespace Sluice.Connections;
 internal sealed class ConnectionOpener(ClientRuntime runtime)
 {
     private const short NewestVersion = short.MaxValue;
+    private const short ClusterCheckVersion = 5;
 
     /// <summary>
     /// Some brokers refuse a certificate only by closing the connection after the handshake. One that stops does the same, but not so often
@@ -30,7 +31,8 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
     {
         var address = new BrokerAddress(host, port);
         if (!address.IsPossible) throw new ArgumentException("The host or the port is not valid.");
-        var opener = new ConnectionOpener(runtime with { Settings = runtime.Settings with { BootstrapServers = [address] } });
+        var settings = runtime.Settings with { BootstrapServers = [address], ChecksCluster = false };
+        var opener = new ConnectionOpener(runtime with { Settings = settings });
         return opener.CheckAsync(address, cancellationToken);
     }
 
@@ -146,7 +148,11 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
         ApiVersionsResponse response = await AskAsync(connection, NewestVersion, cancellationToken).Stay();
         // An older broker responds in version 0 and says which versions it has.
         if (response.ErrorCode == (short)ErrorCode.UnsupportedVersion)
-            response = await AskAsync(connection, 0, cancellationToken).Stay();
+        {
+            short highest = response.ApiKeys.Find(static api => api.ApiKey == (short)ApiKey.ApiVersions)?.MaxVersion ?? 0;
+            response = await AskAsync(connection, highest, cancellationToken).Stay();
+        }
+        if (response.ErrorCode == (short)ErrorCode.RebootstrapRequired) throw ClientErrors.Misrouted(connection.Address);
         if (response.ErrorCode != 0) throw ClientErrors.Refused(connection.Address, ApiKey.ApiVersions, (ErrorCode)response.ErrorCode);
         return new BrokerVersions(response.ApiKeys);
     }
@@ -155,6 +161,8 @@ internal sealed class ConnectionOpener(ClientRuntime runtime)
     {
         short version = connection.Versions.Choose(ApiKey.ApiVersions, highest, connection.Address);
         ApiVersionsRequest request = CreateVersionsRequest();
+        if (version >= ClusterCheckVersion && runtime.Settings.ChecksCluster && runtime.Nodes.Find(connection.Address) is { } expected)
+            (request.ClusterId, request.NodeId) = expected;
         var frame = new RequestFrame(ApiKey.ApiVersions, version, runtime.Settings.ClientId);
         request.Write(frame.Writer, version);
         Task<ResponseFrame> response = await connection.SendAsync(

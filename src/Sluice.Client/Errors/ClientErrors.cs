@@ -6,6 +6,8 @@ namespace Sluice;
 /// <summary>The errors of connections and metadata. Their identifiers never change and are never used again.</summary>
 internal static class ClientErrors
 {
+    public const string MisroutedId = "SLU1015";
+
     public static KafkaException CannotConnect(BrokerAddress address, Exception cause) => new(
         new Error(ErrorCode.NetworkException, "SLU1001", $"Cannot connect to {address}: {Describe(cause)}", IsRetriable: true), cause);
 
@@ -69,6 +71,20 @@ internal static class ClientErrors
             + $"{(ofQuorum ? "bootstrap.controllers" : "bootstrap.servers")} right? {string.Join(' ', attempts.Values)}",
         IsRetriable: true))
     { Attempts = attempts };
+
+    /// <summary>It has the code of a failed connection, because callers must do the same: ask where the broker is, and try again.</summary>
+    public static KafkaException Misrouted(BrokerAddress address) => new(new Error(
+        ErrorCode.NetworkException,
+        MisroutedId,
+        $"{address} leads to another node or cluster than the one that has advertised it. If this lasts, check advertised.listeners, "
+            + "DNS and load balancers.",
+        IsRetriable: true));
+
+    public static KafkaException Unresolved(IEnumerable<string> reasons) => new(new Error(
+        ErrorCode.NetworkException,
+        "SLU1016",
+        $"No name in bootstrap.servers was resolved within bootstrap.resolve.timeout.ms. Check them and DNS. {string.Join(' ', reasons)}",
+        IsRetriable: false));
 
     public static KafkaException UnknownBroker(int nodeId) => new(
         new Error(ErrorCode.BrokerNotAvailable, "SLU1012", $"The cluster has no broker {nodeId} now.", IsRetriable: true));

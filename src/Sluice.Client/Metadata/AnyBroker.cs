@@ -18,14 +18,19 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
     {
         var failures = new Dictionary<string, string>();
         KafkaException? refusal = null;
-        foreach (BrokerAddress address in Choose(view).Concat(runtime.BootstrapServers).Distinct())
+        List<BrokerAddress> misrouted = [];
+        foreach (BrokerAddress address in ListAddresses(view, misrouted, wasReached: () => refusal is not null))
         {
             try
             {
-                return await RequestAsync(address, request, cancellationToken).Stay();
+                TResponse response = await RequestAsync(address, request, cancellationToken).Stay();
+                runtime.BootstrapNames.OnAttempt(failure: null);
+                return response;
             }
             catch (KafkaException failure) when (failure.IsRetriable)
             {
+                runtime.BootstrapNames.OnAttempt(failure);
+                if (failure.Error.Id == ClientErrors.MisroutedId) misrouted.Add(address);
                 failures[address.ToString()] = failure.Error.Reason;
                 if (LoginErrors.IsProviderOutage(failure.Error))
                     refusal ??= new BrokerUnreachableException(failure.Error) { Attempts = failures };
@@ -40,6 +45,8 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
                 refusal = failure;
             }
         }
+        if (refusal is null && runtime.BootstrapNames.AreOverdue(runtime.Settings.ResolveTimeout, runtime.Uptime))
+            throw ClientErrors.Unresolved(failures.Values);
         throw refusal ?? ClientErrors.Unreachable(failures, runtime.Settings.UsesControllers);
     }
 
@@ -57,6 +64,18 @@ internal sealed class AnyBroker(ClientRuntime runtime, BrokerConnections connect
         {
             connection = await connections.GetAsync(address, cancellationToken).Stay();
             return await request(connection, cancellationToken).Stay();
+        }
+    }
+
+    /// <summary>If no node of the known cluster has responded, the client begins again with whatever its settings lead to now.</summary>
+    private IEnumerable<BrokerAddress> ListAddresses(ClusterView view, List<BrokerAddress> misrouted, Func<bool> wasReached)
+    {
+        foreach (BrokerAddress address in Choose(view).Concat(runtime.BootstrapServers).Distinct()) yield return address;
+        if (wasReached()) yield break;
+        foreach (BrokerAddress address in runtime.BootstrapServers.Where(misrouted.Contains))
+        {
+            runtime.Nodes.Forget(address);
+            yield return address;
         }
     }
 

@@ -136,6 +136,20 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
     /// <summary>Asks for the leaders of topics again, without anybody who waits for it.</summary>
     public void RefreshInBackground(params IEnumerable<string> topics) => _ = RefreshAsync(topics);
 
+    /// <summary>Connects to an address that is not from the view, such as a coordinator's. It may belong to a node that is new.</summary>
+    public async ValueTask<BrokerConnection> ConnectAsync(BrokerConnections own, BrokerAddress address, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await own.GetAsync(address, cancellationToken).Stay();
+        }
+        catch (KafkaException failure) when (failure.Error.Id == ClientErrors.MisroutedId)
+        {
+            RefreshInBackground();
+            throw;
+        }
+    }
+
     /// <summary>Asks for the topics again if what is known is older than <c>metadata.max.age.ms</c>. Loops call this often.</summary>
     /// <param name="lastCall">
     /// When the loop last asked for its topics, as a timestamp of the clock. The last response alone doesn't tell how old they are: it may
@@ -162,6 +176,7 @@ internal sealed class ClusterMetadata(ClientRuntime runtime, BrokerConnections c
         };
         MetadataResponse response = await new AnyBroker(runtime, connections).RequestAsync(_view, SendAsync, cancellationToken).Stay();
         MetadataReader.RemoveUseless(response);
+        runtime.Nodes.Learn(response);
         return response;
 
         Task<MetadataResponse> SendAsync(BrokerConnection connection, CancellationToken token) =>

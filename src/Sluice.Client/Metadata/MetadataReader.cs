@@ -36,10 +36,11 @@ internal static class MetadataReader
     public static ClusterView Read(ClusterView known, MetadataResponse response, IReadOnlySet<string> wanted)
     {
         var topics = new Dictionary<string, TopicView>(known.Topics, StringComparer.Ordinal);
+        var racks = response.Brokers.ToDictionary(static broker => broker.NodeId, static broker => broker.Rack);
         foreach (MetadataResponseTopic topic in response.Topics)
         {
             if (topic.Name is not null && wanted.Contains(topic.Name))
-                topics[topic.Name] = Read(topic, known.Topics.GetValueOrDefault(topic.Name));
+                topics[topic.Name] = Read(topic, known.Topics.GetValueOrDefault(topic.Name)) with { Racks = racks };
         }
         return new ClusterView
         {

@@ -6,4 +6,8 @@ namespace Sluice.Metadata;
 /// <param name="Error">Why there are no partitions, or no error.</param>
 /// <param name="Partitions">The partitions, in the order of their numbers.</param>
 /// <param name="IsInternal">True for topics that Kafka itself uses.</param>
-internal sealed record TopicView(string Name, Uuid Id, ErrorCode Error, IReadOnlyList<PartitionView> Partitions, bool IsInternal = false);
+internal sealed record TopicView(string Name, Uuid Id, ErrorCode Error, IReadOnlyList<PartitionView> Partitions, bool IsInternal = false)
+{
+    /// <summary>The racks of the brokers by their ids, from the same response as the leaders.</summary>
+    public IReadOnlyDictionary<int, string?>? Racks { get; init; }
+}

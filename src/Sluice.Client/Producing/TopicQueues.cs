@@ -10,6 +10,7 @@ internal sealed class TopicQueues
     private readonly BufferMemory _memory;
     private readonly Lock _updating = new();
     private volatile PartitionQueue[] _partitions = [];
+    private volatile int[] _near = []; // the partitions whose leader is in the rack that the producer prefers
     private volatile int _sticky;
     private uint _turns;
     private TimeSpan _stickySince;
@@ -46,6 +47,7 @@ internal sealed class TopicQueues
         lock (_updating)
         {
             bool isOther = topic.Id != Topic.Id;
+            bool isNews = !ReferenceEquals(topic, Topic) || _partitions.Length == 0;
             Topic = topic;
             if (isOther) Array.ForEach(_partitions, static one => one.OnNewTopic());
             int added = topic.Partitions.Count - _partitions.Length;
@@ -58,8 +60,10 @@ internal sealed class TopicQueues
                         .Select(index => new PartitionQueue(topic.Name, index, _settings, _memory)),
                 ];
             }
+            if (_settings.PrefersOwnRack && isNews) _near = FindNear(topic);
             int sticky = _sticky; // other threads can change it
-            if (added > 0 || sticky >= topic.Partitions.Count || topic.Partitions[sticky].LeaderId < 0) ChangeSticky(sticky);
+            bool isFar = _near.Length > 0 && Array.BinarySearch(_near, sticky) < 0;
+            if (added > 0 || isFar || sticky >= topic.Partitions.Count || topic.Partitions[sticky].LeaderId < 0) ChangeSticky(sticky);
         }
     }
 
@@ -104,11 +108,18 @@ internal sealed class TopicQueues
         return -1;
     }
 
+    private int[] FindNear(TopicView topic) =>
+    [
+        .. Enumerable.Range(0, topic.Partitions.Count)
+            .Where(index => topic.Racks?.GetValueOrDefault(topic.Partitions[index].LeaderId) == _settings.ClientRack),
+    ];
+
     private int FindRandom(int except)
     {
         IReadOnlyList<PartitionView> partitions = Topic.Partitions;
         int count = Math.Min(_partitions.Length, partitions.Count);
 #pragma warning disable CA5394 // Nobody gains anything by guessing it.
+        if (_near is [_, ..] near) return near[Random.Shared.Next(near.Length)];
         int first = Random.Shared.Next(count);
 #pragma warning restore CA5394
         int found = first;

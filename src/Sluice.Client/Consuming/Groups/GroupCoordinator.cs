@@ -51,7 +51,7 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
         TResponse response;
         try
         {
-            BrokerConnection connection = await connections.GetAsync(located.Address, cancellationToken).Stay();
+            BrokerConnection connection = await metadata.ConnectAsync(connections, located.Address, cancellationToken).Stay();
             short version = connection.Versions.Choose(request.Key, request.HighestVersion, located.Address);
             response = await connection.RequestAsync<TResponse>(
                 request.Key,
@@ -80,7 +80,7 @@ internal sealed class GroupCoordinator(ClientRuntime runtime, ClusterMetadata me
             Located located = _located ?? await FindAsync(token).Stay();
             try
             {
-                return (await _connections.GetAsync(located.Address, token).Stay()).Versions;
+                return (await metadata.ConnectAsync(_connections, located.Address, token).Stay()).Versions;
             }
             catch (KafkaException)
             {
