@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text;
+using Sluice.Base;
 using Sluice.Cli.Engines.Measuring;
 using Sluice.Cli.Tools.Performance;
 using Xunit;
@@ -9,6 +10,15 @@ namespace Sluice.CliTests.Measuring;
 /// <summary>The arithmetic behind the numbers that the transcripts mask.</summary>
 public sealed class MeasuringTests
 {
+    [Fact]
+    public void The_same_seed_gives_the_same_letters()
+    {
+        Assert.Equal(Take(1), Take(1));
+        Assert.NotEqual(Take(1), Take(2));
+
+        static byte[] Take(ulong seed) => new RandomLetters(new Prng(seed)).Take(50).ToArray();
+    }
+
     [Fact]
     public void Percentiles_are_at_most_a_thousandth_too_low()
     {

@@ -27,7 +27,7 @@ internal sealed class Benchmarks(KafkaClient sending, KafkaClient reading, strin
 
     public async Task<BenchResult> ProduceAsync()
     {
-        await using var producer = sending.CreateProducer<Null, ReadOnlyMemory<byte>>();
+        await using var producer = sending.CreateProducer<byte[]?, ReadOnlyMemory<byte>>();
         using CancellationTokenSource end = StartTimer();
         var measurement = new Measurement(TimeSpan.Zero);
         Error? failure = null;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Sluice.Cli.Engines.Measuring;
 
-/// <summary>Sends records without keys, as fast as possible or at a rate, and measures how long each takes until it is confirmed.</summary>
+/// <summary>Sends records, as fast as possible or at a rate, and measures how long each takes until it is confirmed.</summary>
 /// <param name="topic">The topic.</param>
 /// <param name="makeValue">Returns the value of the record with this number. It needs to be valid only until the next call.</param>
 internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>> makeValue)
@@ -11,10 +11,13 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
     private static readonly TimeSpan Resolution = TimeSpan.FromMicroseconds(50);
 
     private readonly Stopwatch _clock = new();
-    private ITransaction<Null, ReadOnlyMemory<byte>>? _transaction;
+    private ITransaction<byte[]?, ReadOnlyMemory<byte>>? _transaction;
     private TimeSpan _commitAt;
 
     public long Count { get; init; } = long.MaxValue;
+
+    /// <summary>Does for keys what <c>makeValue</c> does for values. Without it, records have no keys.</summary>
+    public Func<long, byte[]>? MakeKey { get; init; }
 
     /// <summary>How many of the first records are marked as <see cref="Delivery.IsWarmup"/>.</summary>
     public long WarmupCount { get; init; }
@@ -35,7 +38,7 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
     public TimeSpan Elapsed => _clock.Elapsed;
 
     /// <summary>Sends until the count is reached or it is told to stop, and then waits for the outcome of all records.</summary>
-    public async Task RunAsync(IProducer<Null, ReadOnlyMemory<byte>> producer, CancellationToken stop)
+    public async Task RunAsync(IProducer<byte[]?, ReadOnlyMemory<byte>> producer, CancellationToken stop)
     {
         if (TransactionDuration is not null) await BeginTransactionAsync(producer, stop); // finding the coordinator is not measured
         _clock.Start();
@@ -52,7 +55,7 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
         _clock.Stop();
     }
 
-    private async Task SendAsync(IProducer<Null, ReadOnlyMemory<byte>> producer, CancellationToken stop)
+    private async Task SendAsync(IProducer<byte[]?, ReadOnlyMemory<byte>> producer, CancellationToken stop)
     {
         var pacer = new Pacer(RecordsPerSecond);
         DeliveryHandler report = Report;
@@ -60,6 +63,7 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
         for (long number = 0; number < Count && !stop.IsCancellationRequested; number++)
         {
             if (TransactionDuration is not null && _transaction is null) await BeginTransactionAsync(producer, stop);
+            byte[]? key = MakeKey?.Invoke(number);
             ReadOnlyMemory<byte> value = makeValue(number);
             TimeSpan now = _clock.Elapsed;
             if (pacer.Take(now) is { Ticks: > 0 } wait)
@@ -71,13 +75,13 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
             departure.AddBytes(value.Length);
             if (_transaction is not null)
             {
-                await _transaction.EnqueueAsync(new(topic, null, value), report, departure, stop);
+                await _transaction.EnqueueAsync(new(topic, key, value), report, departure, stop);
                 if (now >= _commitAt) await CommitAsync();
                 continue;
             }
             try
             {
-                await producer.EnqueueAsync(new(topic, null, value), report, departure, stop);
+                await producer.EnqueueAsync(new(topic, key, value), report, departure, stop);
             }
             catch (KafkaException refusal)
             {
@@ -87,7 +91,7 @@ internal sealed class ProduceLoop(string topic, Func<long, ReadOnlyMemory<byte>>
         }
     }
 
-    private async Task BeginTransactionAsync(IProducer<Null, ReadOnlyMemory<byte>> producer, CancellationToken stop)
+    private async Task BeginTransactionAsync(IProducer<byte[]?, ReadOnlyMemory<byte>> producer, CancellationToken stop)
     {
         _transaction = await producer.BeginTransactionAsync(stop);
         _commitAt = _clock.Elapsed + TransactionDuration!.Value;

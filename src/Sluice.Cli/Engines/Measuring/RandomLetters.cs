@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
+using Sluice.Base;
 
 namespace Sluice.Cli.Engines.Measuring;
 
@@ -7,7 +8,8 @@ namespace Sluice.Cli.Engines.Measuring;
 /// Makes random capital letters, many at a time. None is used twice, because a codec would find the repetition, and compression would look
 /// better than it is.
 /// </summary>
-internal sealed class RandomLetters
+/// <param name="seeded">Makes the same letters in each run. Null for others each time.</param>
+internal sealed class RandomLetters(Prng? seeded = null)
 {
     private const int BlockBytes = 16 * 1024;
     private const ushort Letters = 26;
@@ -28,7 +30,8 @@ internal sealed class RandomLetters
     {
         if (count > _block.Length) _block = new byte[int.CreateSaturating((((long)count / BlockBytes) + 1) * BlockBytes)];
         _used = 0;
-        Random.Shared.NextBytes(_block);
+        if (seeded is null) Random.Shared.NextBytes(_block);
+        else foreach (ref ulong word in MemoryMarshal.Cast<byte, ulong>(_block.AsSpan())) word = seeded.Next();
 
         // The high byte of a random byte times 26 is a number from 0 to 25. Each lane holds two bytes.
         foreach (ref Vector<ushort> pairs in MemoryMarshal.Cast<byte, Vector<ushort>>(_block.AsSpan()))

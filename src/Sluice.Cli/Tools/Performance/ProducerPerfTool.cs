@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using Sluice.Base;
 using Sluice.Cli.Engines.Measuring;
 using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Java;
@@ -33,6 +34,8 @@ internal static class ProducerPerfTool
             new("payload-file", "FILE", "Each value is a random line of this text file."),
             new("payload-monotonic", "The values are the numbers 0, 1, 2 and so on."),
             new("payload-delimiter", "REGEX", "What stands between the values of --payload-file.") { Default = @"\n" },
+            .. PerfKeys.Flags,
+            new("random-seed", "NUMBER", "Runs with the same seed have the same random keys and values.") { Default = "0" },
             new("warmup-records", "COUNT", "Adds a summary that leaves out so many of the first records.") { Default = "0" },
             new("reporting-interval", "MS", "The time between two lines of progress.") { Default = "5000" },
             MetricsTable.Flag,
@@ -55,20 +58,23 @@ internal static class ProducerPerfTool
     {
         double rate = arguments.Number<double>("throughput")!.Value;
         if (FindMistake(arguments) is { } mistake) throw new ToolUsageException(mistake);
+        var random = new Prng(unchecked((ulong)arguments.Number<long>("random-seed")!.Value));
+        Func<long, byte[]>? keys = PerfKeys.Choose(arguments, random);
         string? file = arguments.Value("payload-file");
         byte[][]? payloads = file is null ? null : PayloadFile.Read(file, arguments.Value("payload-delimiter")!, terminal);
         ClientProperties properties = ReadProperties(arguments, terminal);
         await using KafkaClient kafka = ToolClient.Create<ProducerConfig>(properties, terminal);
-        await using IProducer<Null, ReadOnlyMemory<byte>> producer = kafka.CreateProducer<Null, ReadOnlyMemory<byte>>();
+        await using IProducer<byte[]?, ReadOnlyMemory<byte>> producer = kafka.CreateProducer<byte[]?, ReadOnlyMemory<byte>>();
 
         long warmup = arguments.Number<long>("warmup-records")!.Value;
         if (warmup > 0)
             terminal.Out.WriteLine($"Warmup first {warmup} records. Steady state results will print after the complete test summary.");
         if (payloads is []) return terminal.Fail($"{file} has no values. It must be a text in UTF-8.");
         var report = new ProducerPerfReport(arguments.Milliseconds("reporting-interval"), warmup > 0, terminal.Out);
-        var loop = new ProduceLoop(arguments.Value("topic")!, ChooseValues(arguments.Number<int>("record-size"), payloads))
+        var loop = new ProduceLoop(arguments.Value("topic")!, ChooseValues(arguments.Number<int>("record-size"), payloads, random))
         {
             Count = arguments.Number<long>("num-records")!.Value,
+            MakeKey = keys,
             WarmupCount = warmup,
             RecordsPerSecond = rate,
             TransactionDuration =
@@ -121,10 +127,10 @@ internal static class ProducerPerfTool
             : throw new CommandFailedException("No broker is named. Add --bootstrap-server HOST:PORT.");
     }
 
-    private static Func<long, ReadOnlyMemory<byte>> ChooseValues(int? size, byte[][]? payloads)
+    private static Func<long, ReadOnlyMemory<byte>> ChooseValues(int? size, byte[][]? payloads, Prng random)
     {
-        if (payloads is not null) return _ => payloads[Random.Shared.Next(payloads.Length)];
-        var letters = new RandomLetters();
+        if (payloads is not null) return _ => payloads[random.NextInt(payloads.Length)];
+        var letters = new RandomLetters(random);
         if (size is { } bytes) return _ => letters.Take(bytes);
         byte[] digits = new byte[MaxDigits];
         return number => Utf8Formatter.TryFormat(number, digits, out int length) ? digits.AsMemory(0, length) : default;

@@ -29,6 +29,7 @@ internal static class VerifiableConsumerTool
             new("session-timeout", "MS", "How long the group waits for a silent member, with the classic protocol."),
             new("reset-policy", "POLICY", "Where to begin without a committed offset: earliest, latest or none.") { Default = "earliest" },
             new("enable-autocommit", "Commits in the background and without events, instead of after each batch."),
+            new("close-timeout", "MS", "How long the last commit and leaving the group may take.") { Default = "30000" },
             new("verbose", "Prints an event for each record."),
         ],
         Examples = ["kafka-verifiable-consumer --bootstrap-server localhost:9092 --topic numbers --group-id check --max-messages 1000"],
@@ -37,6 +38,7 @@ internal static class VerifiableConsumerTool
 
     private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
     {
+        int closeTimeoutMs = Math.Max(0, arguments.Number<int>("close-timeout")!.Value);
         using var events = new EventLog(terminal.RawOut);
         var reader = new VerifiedReader(new ConsumerEvents(events), terminal)
         {
@@ -53,10 +55,23 @@ internal static class VerifiableConsumerTool
         // Kafka's tool prints this event whenever its process is about to end, so without a signal it is the last one.
         bool isRequested = stop.IsCancellationRequested;
         if (isRequested) events.Write("shutdown_requested");
-        await consumer.DisposeAsync();
+        await CloseAsync(consumer, closeTimeoutMs, terminal);
         events.Write("shutdown_complete");
         if (!isRequested) events.Write("shutdown_requested");
         return ExitCode.Ok;
+    }
+
+    private static async Task CloseAsync(IConsumer<byte[]?, byte[]?> consumer, int timeoutMs, Output output)
+    {
+        using var limit = new CancellationTokenSource(timeoutMs);
+        try
+        {
+            await consumer.CloseAsync(limit.Token);
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        {
+            output.Error.WriteLine("The consumer has not left its group within --close-timeout. It is removed when its session ends.");
+        }
     }
 
     private static ClientProperties ReadSettings(ToolArguments arguments, Output output)
