@@ -179,6 +179,9 @@ internal sealed class AdminClient : IAdminClient
     public Task<GroupDescription> DescribeGroupAsync(string group, CancellationToken cancellationToken) =>
         _groups.DescribeGroupAsync(group, cancellationToken);
 
+    public Task<TopologyDescription?> DescribeTopologyAsync(string group, CancellationToken cancellationToken) =>
+        _groups.DescribeTopologyAsync(group, cancellationToken);
+
     public Task<IReadOnlyList<AdminResult<string, GroupDescription>>> DescribeGroupsAsync(
         IEnumerable<string> groups, CancellationToken cancellationToken) => _groups.DescribeGroupsAsync(groups, cancellationToken);
 

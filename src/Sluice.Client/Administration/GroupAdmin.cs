@@ -25,6 +25,9 @@ internal sealed class GroupAdmin(AdminCalls calls, AdminRequests requests)
     public Task<IReadOnlyList<AdminResult<string, GroupDescription>>> DescribeGroupsAsync(
         IEnumerable<string> groups, CancellationToken cancellationToken) => calls.RunForEachAsync(groups, DescribeAsync, cancellationToken);
 
+    public Task<TopologyDescription?> DescribeTopologyAsync(string group, CancellationToken cancellationToken) =>
+        calls.RunAsync(token => TopologyReader.ReadAsync(requests, group, token), cancellationToken);
+
     public Task DeleteGroupAsync(string group, CancellationToken cancellationToken)
     {
         var missing = new MissingResponses();

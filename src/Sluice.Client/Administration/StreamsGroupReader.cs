@@ -16,6 +16,7 @@ internal static class StreamsGroupReader
             group.GroupId, GroupKind.Streams, state, coordinator, [.. group.Members.Select(member => Read(member, sources))])
         {
             ProtocolType = "streams",
+            Assignor = group.AssignorName ?? "",
             Epoch = group.GroupEpoch,
             AssignmentEpoch = group.AssignmentEpoch,
             Topology = group.Topology is null ? null : new StreamsTopology(group.Topology.Epoch, parts),

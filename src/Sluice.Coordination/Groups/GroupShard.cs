@@ -57,6 +57,12 @@ public sealed class GroupShard : CoordinatorShard
     /// <summary>The account for all groups, members and committed offsets of the node (<see cref="GroupMemory"/>).</summary>
     public MemoryAccount Memory { get; init; } = MemoryAccount.Fixed();
 
+    /// <summary>Limits the part of <see cref="Memory"/> that the descriptions of topologies of all shards take.</summary>
+    public MemoryAccount DescriptionMemory { get; init; } = MemoryAccount.Fixed();
+
+    /// <summary>Counts for the metrics, on the lane of the shard.</summary>
+    public Action<DescriptionEvent> OnDescription { get; init; } = static _ => { };
+
     /// <summary>
     /// The memory for the offsets of open transactions, which the shards of a lane share. It is separate from <see cref="Memory"/>, so
     /// that these offsets can't block other commits, and a transaction can replace offsets while groups get no more memory.
@@ -146,5 +152,9 @@ public sealed class GroupShard : CoordinatorShard
     public override IEnumerable<PendingRequest> TakeWaiting() => _groups.Values.SelectMany(static group => group.TakeWaiting());
 
     /// <inheritdoc/>
-    public override void OnClosed() => Offsets.Pending.CountIn(null);
+    public override void OnClosed()
+    {
+        Offsets.Pending.CountIn(null);
+        Streams.Descriptions.OnClosed();
+    }
 }

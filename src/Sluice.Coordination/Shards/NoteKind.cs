@@ -15,6 +15,9 @@ public enum NoteKind
     /// <summary>The group keeps its assignment, because there is no memory for a larger one.</summary>
     AssignmentPostponed,
 
+    /// <summary>The description of the group's topology is not kept.</summary>
+    DescriptionRefused,
+
     /// <summary>A transaction was aborted, because its time was over.</summary>
     TransactionTimedOut,
 

@@ -6,14 +6,17 @@ namespace Sluice.Coordination.Streams;
 /// </summary>
 internal sealed class StickyAssignor
 {
+    public const string Name = "sticky";
+
     private readonly Member[] _members;
     private readonly ILookup<AssignedTask, Member> _before;
+    private readonly ILookup<TaskId, Host> _onDisk; // the newest state comes first
     private readonly SortedSet<Host> _hosts = new(Comparer<Host>.Create(static (left, right) => left.Rank.CompareTo(right.Rank)));
     private int _share; // of each member
     private int _extras; // how many more members may get one task more than their share
 
-    /// <summary>Takes at least one member, each with the id of its process and its last target.</summary>
-    public StickyAssignor(IEnumerable<(string Process, TaskSet Target)> members)
+    /// <summary>Takes at least one member, each with the id of its process and its last target, and their offsets in that order.</summary>
+    public StickyAssignor(IEnumerable<(string Process, TaskSet Target)> members, IEnumerable<TaskOffsets>? offsets = null)
     {
         Dictionary<string, Host> hosts = new(StringComparer.Ordinal);
         _members = [.. members.Select((member, index) =>
@@ -22,6 +25,9 @@ internal sealed class StickyAssignor
         _hosts.UnionWith(hosts.Values);
         _before = _members.SelectMany(static member => member.Before, static (member, task) => (member, task))
             .ToLookup(static pair => pair.task, static pair => pair.member);
+        _onDisk = _members.Zip(offsets ?? []).SelectMany(static pair => pair.Second.Reached, static (pair, task) => (pair.First.Host, task))
+            .OrderByDescending(static state => state.task.Offset)
+            .ToLookup(static state => new TaskId(state.task.SubtopologyId, state.task.Partition), static state => state.Host);
     }
 
     /// <summary>Returns the target of each member. The tasks are sorted, and there are more processes than standbys.</summary>
@@ -41,6 +47,7 @@ internal sealed class StickyAssignor
         List<int> open = [.. Enumerable.Range(0, tasks.Count).OrderBy(index => tasks[index].Partition)];
         open.RemoveAll(index => TryKeep(tasks[index], role, role));
         open.RemoveAll(index => TryKeep(tasks[index], role, role == TaskRole.Active ? TaskRole.Standby : TaskRole.Active));
+        open.RemoveAll(index => TryReuseState(tasks[index], role));
         foreach (TaskId task in open.Order().Select(index => tasks[index]))
         {
             Member idlest = _hosts.First(host => !host.Tasks.Contains(task)).Members.Min!;
@@ -55,6 +62,14 @@ internal sealed class StickyAssignor
         if (!HasRoom(member) && role != earlierRole) member = member.Host.Members.Min!;
         if (!HasRoom(member)) return false;
         Give(member, task, role);
+        return true;
+    }
+
+    /// <summary>After a restart, only the offsets that a process reports tell that it still has the state of a task.</summary>
+    private bool TryReuseState(TaskId task, TaskRole role)
+    {
+        if (_onDisk[task].FirstOrDefault(host => !host.Tasks.Contains(task) && HasRoom(host.Members.Min!)) is not { } found) return false;
+        Give(found.Members.Min!, task, role);
         return true;
     }
 

@@ -35,7 +35,7 @@ internal sealed class StreamsGroup(string id) : Group(id)
     /// <summary>Until then the group waits for more members. This and the next four properties are not in the log.</summary>
     public Instant? DelayedUntil { get; set; }
 
-    /// <summary>What all members are told after one has asked them to shut down, until the group is empty.</summary>
+    /// <summary>What all members are told after one has asked them to shut down, until all have stopped.</summary>
     public string? ShutdownReason { get; set; }
 
     /// <summary>Stands for which endpoint has which partitions. Null if that has changed since a member was last told.</summary>
@@ -48,6 +48,9 @@ internal sealed class StreamsGroup(string id) : Group(id)
     /// the memory is used up.
     /// </summary>
     public int ReservedTasks { get; private set; }
+
+    /// <summary>True if no thread of the application runs.</summary>
+    public bool IsStopped => Members.Values.All(static member => member.IsAway);
 
     public override GroupType Type => GroupType.Streams;
 
@@ -98,7 +101,7 @@ internal sealed class StreamsGroup(string id) : Group(id)
         ShardTimers.Cancel(member.SessionTimer);
         ShardTimers.Cancel(member.RebalanceTimer);
         EndpointEpoch = null;
-        if (IsEmpty) ShutdownReason = null;
+        if (IsStopped) ShutdownReason = null;
     }
 
     public void SetReservedTasks(GroupShard shard, int tasks)
@@ -138,6 +141,7 @@ internal sealed class StreamsGroup(string id) : Group(id)
     internal override void OnRemoved(GroupShard shard)
     {
         SetReservedTasks(shard, 0);
+        shard.Streams.Descriptions.Remove(Id);
         shard.HeldBytes -= StreamsMemory.Of(Topology) + Members.Values.Sum(StreamsMemory.Of);
     }
 

@@ -11,6 +11,7 @@ internal static class StreamsGroupDescription
         GroupState = group.StateName,
         GroupEpoch = group.Epoch.Number,
         AssignmentEpoch = group.AssignmentEpoch,
+        AssignorName = StickyAssignor.Name,
         Topology = group.Topology is not { } topology ? null : new StreamsGroupDescribeResponseTopology
         {
             Epoch = topology.Epoch,
@@ -52,9 +53,22 @@ internal static class StreamsGroupDescription
         ProcessId = member.Metadata.ProcessId,
         UserEndpoint = member.Metadata.UserEndpoint is { } at ? new() { Host = at.Host, Port = at.Port } : null,
         ClientTags = member.Metadata.ClientTags.ConvertAll(static tag => Pair(tag.Key, tag.Value)),
+        TaskOffsets = Of(member.Offsets.Reached),
+        TaskEndOffsets = Of(member.Offsets.Ends),
         Assignment = Of(member.Current.Assigned),
         TargetAssignment = Of(member.Target ?? TaskSet.Empty),
     };
+
+    private static List<StreamsGroupDescribeResponseTaskOffset> Of(List<StreamsGroupHeartbeatRequestTaskOffset> tasks) =>
+    [
+        .. tasks.OrderBy(static task => task.SubtopologyId, StringComparer.Ordinal).ThenBy(static task => task.Partition)
+            .Select(static task => new StreamsGroupDescribeResponseTaskOffset
+            {
+                SubtopologyId = task.SubtopologyId,
+                Partition = task.Partition,
+                Offset = task.Offset,
+            }),
+    ];
 
     private static StreamsGroupDescribeResponseAssignment Of(TaskSet tasks)
     {

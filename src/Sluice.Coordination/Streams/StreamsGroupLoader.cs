@@ -37,9 +37,7 @@ internal static class StreamsGroupLoader
         switch (record.Key)
         {
             case StreamsGroupMetadataKey when record.Value is StreamsGroupMetadataValue value:
-                string? text = value.LastAssignmentConfigs?.Find(static config => config.Key == StreamsRecords.StandbySetting)?.Value;
-                int standbys = int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : 0;
-                group.Epoch = new GroupEpoch(value.Epoch, value.MetadataHash, value.ValidatedTopologyEpoch, standbys);
+                group.Epoch = Read(value);
                 group.EpochSinceMs = record.WrittenMs;
                 group.EndpointEpoch = null; // the topics may have other partitions
                 break;
@@ -70,7 +68,9 @@ internal static class StreamsGroupLoader
         long before = StreamsMemory.Of(member);
         switch (key)
         {
-            case StreamsGroupMemberMetadataKey when value is StreamsGroupMemberMetadataValue metadata: member.Metadata = metadata; break;
+            case StreamsGroupMemberMetadataKey when value is StreamsGroupMemberMetadataValue metadata:
+                (member.Metadata, group.EndpointEpoch) = (metadata, null);
+                break;
             case StreamsGroupMemberMetadataKey: group.Remove(shard, member); return;
             case StreamsGroupTargetAssignmentMemberKey:
                 member.Target = value is StreamsGroupTargetAssignmentMemberValue target
@@ -85,6 +85,18 @@ internal static class StreamsGroupLoader
                 break;
         }
         shard.HeldBytes += StreamsMemory.Of(member) - before;
+    }
+
+    private static GroupEpoch Read(StreamsGroupMetadataValue value)
+    {
+        int standbys = int.TryParse(Find(StreamsRecords.StandbySetting), CultureInfo.InvariantCulture, out int number) ? number : 0;
+        return new GroupEpoch(value.Epoch, value.MetadataHash, value.ValidatedTopologyEpoch, standbys)
+        {
+            RackTags = Find(StreamsRecords.RackTagsSetting) ?? "",
+            PluginEpochs = (value.StoredDescriptionTopologyEpoch, value.FailedDescriptionTopologyEpoch),
+        };
+
+        string? Find(string setting) => value.LastAssignmentConfigs?.Find(config => config.Key == setting)?.Value;
     }
 
     private static MemberTasks Read(StreamsGroupCurrentMemberAssignmentValue value)

@@ -8,6 +8,8 @@ namespace Sluice.Coordination.Streams;
 /// <summary>The rules of streams groups (KIP-1071), to whose members the coordinator assigns the tasks of a topology.</summary>
 public sealed class StreamsGroups(GroupShard shard)
 {
+    public TopologyDescriptions Descriptions { get; } = new(shard);
+
     /// <summary>Lets a member join, stay in or leave its group.</summary>
     public void Heartbeat(PendingRequest<StreamsHeartbeatResult> to, StreamsGroupHeartbeatRequest request, Decision decision)
     {
@@ -41,6 +43,7 @@ public sealed class StreamsGroups(GroupShard shard)
         var records = new StreamsRecords(group.Id, decision);
         records.DeleteMember(memberId);
         records.WriteEpoch(group.Epoch with { Number = group.Epoch.Number + 1 });
+        if (group.MemberCount == 1) records.WriteAssignmentEpoch(group.Epoch.Number + 1); // nothing is left to assign
         decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, memberId, reason));
         if (group.MemberCount > 1) decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, memberId, "was removed"));
         int reserved = group.MemberCount > 1 ? group.ReservedTasks + (member.Target?.Count ?? 0) : 0;
@@ -84,15 +87,29 @@ public sealed class StreamsGroups(GroupShard shard)
         if (found is null && request.MemberEpoch > 0)
             return new ApiError(ErrorCode.GroupIdNotFound, $"Streams group {request.GroupId} not found.");
         if (group is null) return GroupAdministration.NotFound(request.GroupId, found, "streams");
+        if (StaticStreamsMembers.Identify(group, request, out StreamsMember? member) is { } refusal) return refusal;
 
         // Only a damaged log has members without a topology. They bring it when they join again.
-        if (!isJoining && (!group.Members.ContainsKey(request.MemberId) || group.Topology is null))
+        if (!isJoining && (member is null || group.Topology is null))
             return new ApiError(ErrorCode.UnknownMemberId, $"Member {request.MemberId} is not a member of group {group.Id}.");
-        if (request.MemberEpoch >= 0) return new StreamsHeartbeat(shard, group, to, request, decision).Decide();
+        if (request.MemberEpoch >= 0) return new StreamsHeartbeat(shard, group, member, to, request, decision).Decide();
         NoteShutdown(group, request);
-        Remove(group, request.MemberId, RemovalReasons.Left, decision);
+        if (request.MemberEpoch == MemberAssignment.StaticLeaveEpoch) KeepPlace(group, member!, decision);
+        else Remove(group, request.MemberId, RemovalReasons.Left, decision);
         var response = new StreamsGroupHeartbeatResponse { MemberId = request.MemberId, MemberEpoch = request.MemberEpoch, Status = [] };
         decision.Respond(to, new StreamsHeartbeatResult(response, []));
         return null;
+    }
+
+    /// <summary>A static member keeps its tasks for the rest of its session, except those that it had to give up anyway.</summary>
+    private static void KeepPlace(StreamsGroup group, StreamsMember member, Decision decision)
+    {
+        MemberTasks kept = member.Current with { Epoch = MemberAssignment.StaticLeaveEpoch, Revoked = TaskSet.Empty };
+        new StreamsRecords(group.Id, decision).WriteCurrent(member.Id, kept);
+        decision.Then(() =>
+        {
+            ShardTimers.Cancel(member.RebalanceTimer);
+            if (group.IsStopped) group.ShutdownReason = null;
+        });
     }
 }

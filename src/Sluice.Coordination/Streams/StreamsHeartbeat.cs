@@ -7,11 +7,12 @@ namespace Sluice.Coordination.Streams;
 
 /// <summary>
 /// Decides on one heartbeat of a member that joins or stays: its records, the group epoch, the target assignment, and the member's own
-/// step towards it. The response is made when the records were applied.
+/// step towards it. The response is made when the records were applied. The known member has another id than the request if
+/// it is a static one that comes back.
 /// </summary>
 internal sealed class StreamsHeartbeat(
-    GroupShard shard, StreamsGroup group, PendingRequest<StreamsHeartbeatResult> to, StreamsGroupHeartbeatRequest request,
-    Decision decision)
+    GroupShard shard, StreamsGroup group, StreamsMember? known, PendingRequest<StreamsHeartbeatResult> to,
+    StreamsGroupHeartbeatRequest request, Decision decision)
 {
     /// <summary>Other groups wait while an assignment is computed, so a group with very many tasks gets one less often.</summary>
     private const int TasksPerMs = 20;
@@ -20,11 +21,13 @@ internal sealed class StreamsHeartbeat(
 
     private readonly StreamsSettings _settings = decision.Cluster.SettingsOf(group.Id).Streams;
     private readonly StreamsRecords _records = new(group.Id, decision);
-    private readonly StreamsMember? _member = group.Members.GetValueOrDefault(request.MemberId);
-    private readonly MemberTasks _before = group.Members.GetValueOrDefault(request.MemberId)?.Current ?? MemberTasks.None;
+    private readonly StreamsMember? _member = known;
+    private readonly MemberTasks _before = known?.Current ?? MemberTasks.None;
     private readonly TaskSet? _owned = StreamsRequests.ReadOwned(request);
+    private readonly TaskOffsets _offsets = (known is { IsAway: false } ? known.Offsets : TaskOffsets.None).After(request, shard);
     private readonly Topology _topology = group.Topology ?? StreamsRequests.ReadTopology(request.Topology!);
     private readonly bool _isFirstMember = group.IsEmpty;
+    private readonly bool _startsApplication = request.MemberEpoch == 0 && group.IsStopped;
     private readonly List<StreamsGroupHeartbeatResponseStatus> _statuses = [];
 
     private StreamsGroupMemberMetadataValue Metadata => field ??= StreamsRequests.ReadMember(request, to, _member?.Metadata);
@@ -36,7 +39,8 @@ internal sealed class StreamsHeartbeat(
     {
         if ((CheckRoom() ?? CheckEpoch() ?? CheckTopology() ?? CheckOwned()) is { } error) return error;
         if (shard.TryFind(group.Id, out Group? other) && other != group) other.WriteDeletion(decision);
-        if (Metadata != _member?.Metadata) _records.WriteMember(request.MemberId, Metadata);
+        if (_member is not null && _member.Id != request.MemberId) TakePlaceOf(_member);
+        else if (Metadata != _member?.Metadata) _records.WriteMember(request.MemberId, Metadata);
         if (group.Topology is null) _records.WriteTopology(_topology);
         if (Metadata.TopologyEpoch < _topology.Epoch)
         {
@@ -48,6 +52,14 @@ internal sealed class StreamsHeartbeat(
         else Step(group.AssignmentEpoch, _member?.Target ?? TaskSet.Empty);
         decision.Then(() => OnApplied(shard.Streams.Find(group.Id)!));
         return null;
+    }
+
+    /// <summary>The member's own step follows, and writes what it has.</summary>
+    private void TakePlaceOf(StreamsMember away)
+    {
+        _records.DeleteMember(away.Id);
+        _records.WriteMember(request.MemberId, Metadata);
+        if (away.Target is { } target) _records.WriteTarget(request.MemberId, target);
     }
 
     private ApiError? CheckRoom()
@@ -65,7 +77,8 @@ internal sealed class StreamsHeartbeat(
     {
         int epoch = request.MemberEpoch;
         if (epoch == 0 || epoch == _before.Epoch) return null;
-        if (epoch == _before.PreviousEpoch && _owned?.All(_before.Assigned.Contains) == true) return null; // a response was lost
+        bool hasLostResponse = epoch == _before.PreviousEpoch && _owned?.All(_before.Assigned.Contains) == true;
+        if (hasLostResponse && !_member!.IsAway) return null;
         return new ApiError(
             ErrorCode.FencedMemberEpoch,
             $"The streams group member has a {(epoch > _before.Epoch ? "greater" : "smaller")} member epoch ({epoch}) than the one "
@@ -86,7 +99,8 @@ internal sealed class StreamsHeartbeat(
     private ApiError? CheckOwned()
     {
         if (_owned is null || !Layout.IsReady) return null;
-        foreach ((string id, int partition) in _owned.Where(task => _before.EpochOf(task) is null).Select(static task => task.Id))
+        IEnumerable<TaskId> unassigned = _owned.Where(task => _before.EpochOf(task) is null).Select(static task => task.Id);
+        foreach ((string id, int partition) in unassigned.Concat(StreamsRequests.ReadWarmups(request)))
         {
             bool exists = Layout.TaskCounts.TryGetValue(id, out int count);
             if (partition >= 0 && partition < count) continue;
@@ -99,12 +113,18 @@ internal sealed class StreamsHeartbeat(
 
     private int UpdateEpoch()
     {
-        var now = new GroupEpoch(group.Epoch.Number, Layout.MetadataHash, Layout.IsReady ? _topology.Epoch : -1, _settings.StandbyReplicas);
-        bool isSameMember = Metadata == _member?.Metadata;
+        GroupEpoch now = group.Epoch with
+        {
+            MetadataHash = Layout.MetadataHash,
+            ValidatedTopologyEpoch = Layout.IsReady ? _topology.Epoch : -1,
+            StandbyReplicas = _settings.StandbyReplicas,
+            RackTags = _settings.RackTags,
+        };
+        bool isSameMember = Metadata == _member?.Metadata || StaticStreamsMembers.KeepsAssignment(_member?.Metadata, Metadata);
         if (isSameMember && now == group.Epoch) return now.Number;
         _records.WriteEpoch(now with { Number = now.Number + 1 });
         decision.Note(isSameMember
-            ? new ShardNote(NoteKind.Rebalance, group.Id, Reason: "its topics or its number of standbys have changed")
+            ? new ShardNote(NoteKind.Rebalance, group.Id, Reason: "its topics or its settings for standbys have changed")
             : new ShardNote(NoteKind.Rebalance, group.Id, request.MemberId, _member is null ? "has joined" : "has changed"));
         return now.Number + 1;
     }
@@ -124,10 +144,11 @@ internal sealed class StreamsHeartbeat(
     /// <summary>Writes a target assignment, and returns this member's part. Returns null if there is no memory for more tasks.</summary>
     private TaskSet? TryAssign(int epoch)
     {
-        List<(string Id, string Process, TaskSet? Target)> members =
+        List<(string Id, string Process, TaskSet? Target, TaskOffsets Offsets)> members =
         [
-            .. group.Members.Values.Where(one => one != _member).Select(static one => (one.Id, one.Metadata.ProcessId, one.Target)),
-            (request.MemberId, Metadata.ProcessId, _member?.Target),
+            .. group.Members.Values.Where(one => one != _member)
+                .Select(static one => (one.Id, one.Metadata.ProcessId, one.Target, one.Offsets)),
+            (request.MemberId, Metadata.ProcessId, _member?.Target, _offsets),
         ];
         members.Sort(static (left, right) => string.CompareOrdinal(left.Id, right.Id));
         List<TaskId> tasks = [.. _topology.Subtopologies.SelectMany(TasksOf)];
@@ -139,13 +160,14 @@ internal sealed class StreamsHeartbeat(
             decision.Note(new ShardNote(NoteKind.AssignmentPostponed, group.Id));
             return null;
         }
-        TaskSet[] targets =
-            new StickyAssignor(members.Select(static one => (one.Process, one.Target ?? TaskSet.Empty))).Assign(tasks, stateful, standbys);
+        var assignor = new StickyAssignor(
+            members.Select(static one => (one.Process, one.Target ?? TaskSet.Empty)), members.Select(static one => one.Offsets));
+        TaskSet[] targets = assignor.Assign(tasks, stateful, standbys);
         for (int i = 0; i < targets.Length; i++)
         {
             if (members[i].Target?.HasSameTasks(targets[i]) != true) _records.WriteTarget(members[i].Id, targets[i]);
         }
-        _records.WriteAssignmentEpoch(epoch);
+        _records.WriteAssignmentEpoch(epoch, decision.NowMs);
         return targets[members.FindIndex(one => one.Id == request.MemberId)];
     }
 
@@ -155,23 +177,32 @@ internal sealed class StreamsHeartbeat(
     private void Step(int epoch, TaskSet target)
     {
         if (_before.HasReached(epoch)) return;
-        MemberTasks next = _before.StepTowards(epoch, target, _owned, task => group.IsFree(task, request.MemberId, Metadata.ProcessId));
+        string holder = _member?.Id ?? request.MemberId;
+        MemberTasks from = _member is { IsAway: true } ? _before with { Epoch = 0 } : _before;
+        MemberTasks next = from.StepTowards(epoch, target, _owned, task => group.IsFree(task, holder, Metadata.ProcessId));
         if (next != _before) _records.WriteCurrent(request.MemberId, next);
     }
 
     private void OnApplied(StreamsGroup applied)
     {
         StreamsMember member = applied.Members[request.MemberId];
+        shard.HeldBytes += _offsets.HeldBytes - member.Offsets.HeldBytes;
+        member.Offsets = _offsets;
+        if (_startsApplication) shard.Streams.Descriptions.OnApplicationStarted(group.Id);
         if (_isFirstMember) applied.DelayedUntil = decision.Now.PlusMs(_settings.InitialRebalanceDelayMs);
         shard.Streams.RestartTimers(member, _settings, hasNewStep: member.Current != _before, decision);
         StreamsGroups.NoteShutdown(applied, request);
         if (Layout.Problem is { } problem) Report(problem.Status, problem.Detail);
         if (applied.ShutdownReason is { } reason) Report(StreamsStatus.ShutdownApplication, reason);
+        ReportMissingTags();
         var response = new StreamsGroupHeartbeatResponse
         {
             MemberId = member.Id,
             MemberEpoch = member.Current.Epoch,
             HeartbeatIntervalMs = _settings.HeartbeatIntervalMs,
+            TaskOffsetIntervalMs = _settings.TaskOffsetIntervalMs,
+            AcceptableRecoveryLag64 = _settings.AcceptableRecoveryLag,
+            TopologyDescriptionRequired = AsksForDescription(),
             Status = _statuses,
             EndpointInformationEpoch = applied.EndpointEpoch ??= UserEndpoints.CreateEpoch(applied),
         };
@@ -198,6 +229,19 @@ internal sealed class StreamsHeartbeat(
     /// </summary>
     private bool HasMissedAssignment(StreamsMember member) => member.DisagreesSince is { } since
         && (request.MemberEpoch != _before.Epoch || decision.Now.MsSince(since) >= _settings.HeartbeatIntervalMs);
+
+    private bool AsksForDescription() => to.Version >= 1 && _settings.MaxDescriptionBytes > 0 && Metadata.TopologyEpoch == _topology.Epoch
+        && shard.Streams.Descriptions.TryAsk(group.Id, decision.Now);
+
+    /// <summary>Clients of version 0 don't know this status.</summary>
+    private void ReportMissingTags()
+    {
+        if (to.Version < 1 || _settings.RackTags.Length == 0) return;
+        string missing = string.Join(", ", _settings.RackTags.Split(',').Except(Metadata.ClientTags.Select(static tag => tag.Key)));
+        if (missing.Length == 0) return;
+        Report(StreamsStatus.MissingClientTags, $"Missing required client tags for rack-aware standby assignment: [{missing}]. "
+            + "Configure them via 'client.tag.<tagKey>' in your Streams config.");
+    }
 
     private void Report(StreamsStatus status, string detail) => _statuses.Add(new() { StatusCode = (sbyte)status, StatusDetail = detail });
 }

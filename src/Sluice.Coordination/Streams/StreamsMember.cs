@@ -21,6 +21,11 @@ internal sealed class StreamsMember(string id, Action<string, Decision> remove)
     /// <summary>What the member should have, or null if no target assignment was computed since it joined.</summary>
     public TaskSet? Target { get; set; }
 
+    /// <summary>True for a static member that has stopped, and whose tasks wait for it until its session ends.</summary>
+    public bool IsAway => Current.Epoch == MemberAssignment.StaticLeaveEpoch;
+
+    public TaskOffsets Offsets { get; set; } = TaskOffsets.None;
+
     /// <summary>Since when the member says that it has other tasks than it was told, or null if it doesn't.</summary>
     public Instant? DisagreesSince { get; set; }
 

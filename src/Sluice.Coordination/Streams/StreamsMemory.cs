@@ -14,12 +14,12 @@ internal static class StreamsMemory
     private const long BytesOfPair = 40;
 
     /// <summary>The tasks of a target count as if the member had them already, so that it needs no more memory to get them.</summary>
-    public static long Of(StreamsMember member) => GroupMemory.Of(member.Id) + Of(member.Metadata)
+    public static long Of(StreamsMember member) => GroupMemory.Of(member.Id) + Of(member.Metadata) + member.Offsets.HeldBytes
         + (BytesOfTask * Math.Max(member.Target?.Count ?? 0, member.Current.Assigned.Count + member.Current.Revoked.Count));
 
     public static long Of(StreamsGroupMemberMetadataValue member) => BytesOfMember + GroupMemory.Of(member.RackId)
         + GroupMemory.Of(member.ClientId) + GroupMemory.Of(member.ProcessId) + GroupMemory.Of(member.UserEndpoint?.Host)
-        + member.ClientTags.Sum(static tag => Of(tag.Key, tag.Value));
+        + GroupMemory.Of(member.InstanceId) + member.ClientTags.Sum(static tag => Of(tag.Key, tag.Value));
 
     public static long Of(Topology? topology) => topology is null ? 0
         : topology.Subtopologies.Sum(static part => BytesOfTopologyEntry * (1 + part.CopartitionGroups.Count))

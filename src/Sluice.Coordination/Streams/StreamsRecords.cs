@@ -9,6 +9,7 @@ namespace Sluice.Coordination.Streams;
 internal readonly struct StreamsRecords(string group, Decision decision)
 {
     public const string StandbySetting = "num.standby.replicas";
+    public const string RackTagsSetting = "rack.aware.assignment.tags";
 
     /// <summary>The states of members are counted from this number, and not from 0 as in consumer groups.</summary>
     public const int FirstState = 1;
@@ -27,14 +28,18 @@ internal readonly struct StreamsRecords(string group, Decision decision)
             Epoch = value.Number,
             MetadataHash = value.MetadataHash,
             ValidatedTopologyEpoch = value.ValidatedTopologyEpoch,
-            LastAssignmentConfigs = [new() { Key = StandbySetting, Value = value.StandbyReplicas.ToString(CultureInfo.InvariantCulture) }],
+            LastAssignmentConfigs = value.RackTags.Length == 0
+                ? [new() { Key = StandbySetting, Value = StandbysOf(value) }]
+                : [new() { Key = StandbySetting, Value = StandbysOf(value) }, new() { Key = RackTagsSetting, Value = value.RackTags }],
+            StoredDescriptionTopologyEpoch = value.PluginEpochs.Stored,
+            FailedDescriptionTopologyEpoch = value.PluginEpochs.Failed,
         });
 
-    public void WriteAssignmentEpoch(int? epoch) => Write(
+    public void WriteAssignmentEpoch(int? epoch, long computedAtMs = 0) => Write(
         StreamsGroupTargetAssignmentMetadataKey.RecordType,
         new StreamsGroupTargetAssignmentMetadataKey { GroupId = group },
         epoch is not { } value ? null
-            : new StreamsGroupTargetAssignmentMetadataValue { AssignmentEpoch = value, AssignmentTimestamp = decision.NowMs });
+            : new StreamsGroupTargetAssignmentMetadataValue { AssignmentEpoch = value, AssignmentTimestamp = computedAtMs });
 
     public void WriteTarget(string member, TaskSet? target) => Write(
         StreamsGroupTargetAssignmentMemberKey.RecordType,
@@ -73,6 +78,8 @@ internal readonly struct StreamsRecords(string group, Decision decision)
         WriteEpoch(null);
         WriteTopology(null);
     }
+
+    private static string StandbysOf(GroupEpoch epoch) => epoch.StandbyReplicas.ToString(CultureInfo.InvariantCulture);
 
     private static List<StreamsGroupTargetAssignmentMemberValueTaskIds> ToTarget(TaskSet tasks, TaskRole role) =>
         tasks.Write(role, static (id, partitions, _) =>

@@ -16,16 +16,17 @@ internal static class StreamsRequests
         {
             return before;
         }
+        var keptEndpoint = request.MemberEpoch == 0 ? null : before?.UserEndpoint;
         var member = new StreamsGroupMemberMetadataValue
         {
-            InstanceId = null,
+            InstanceId = request.InstanceId ?? before?.InstanceId,
             RackId = request.RackId ?? before?.RackId,
             ClientId = sender.ClientId,
             ClientHost = sender.ClientHost,
             RebalanceTimeoutMs = request.RebalanceTimeoutMs != -1 ? request.RebalanceTimeoutMs : before?.RebalanceTimeoutMs ?? -1,
             TopologyEpoch = request.Topology?.Epoch ?? before?.TopologyEpoch ?? -1,
             ProcessId = request.ProcessId ?? before?.ProcessId ?? "",
-            UserEndpoint = request.UserEndpoint is { } at ? new() { Host = at.Host, Port = at.Port } : before?.UserEndpoint,
+            UserEndpoint = request.UserEndpoint is { } at ? new() { Host = at.Host, Port = at.Port } : keptEndpoint,
             ClientTags = request.ClientTags is not { } tags ? before?.ClientTags ?? [] :
             [
                 .. tags.DistinctBy(static tag => tag.Key).OrderBy(static tag => tag.Key, StringComparer.Ordinal)
@@ -39,6 +40,10 @@ internal static class StreamsRequests
     public static TaskSet? ReadOwned(StreamsGroupHeartbeatRequest request) => request is { ActiveTasks: { } active, StandbyTasks: { } rest }
         ? TaskSet.Read(active, rest, static ids => (ids.SubtopologyId, ids.Partitions, null))
         : null;
+
+    /// <summary>No assignor hands out warm-up tasks, so those that a member reports are only checked.</summary>
+    public static IEnumerable<TaskId> ReadWarmups(StreamsGroupHeartbeatRequest request) =>
+        from ids in request.WarmupTasks ?? [] from partition in ids.Partitions select new TaskId(ids.SubtopologyId, partition);
 
     public static Topology ReadTopology(StreamsGroupHeartbeatRequestTopology topology) => new(new StreamsGroupTopologyValue
     {

@@ -20,4 +20,16 @@ public sealed record StreamsSettings
 
     /// <summary><c>streams.num.standby.replicas</c>: how many other processes keep a copy of a task's state.</summary>
     public int StandbyReplicas { get; init; }
+
+    /// <summary><c>streams.rack.aware.assignment.tags</c>, with commas between them: the client tags that members should have.</summary>
+    public string RackTags { get; init; } = "";
+
+    /// <summary><c>streams.task.offset.interval.ms</c>: how often members report how far the states of their tasks are.</summary>
+    public int TaskOffsetIntervalMs { get; init; } = 60_000;
+
+    /// <summary><c>streams.acceptable.recovery.lag</c>, which members are told.</summary>
+    public long AcceptableRecoveryLag { get; init; } = 10_000;
+
+    /// <summary><c>sluice.group.streams.topology.description.max.bytes</c>; 0 turns descriptions off.</summary>
+    public int MaxDescriptionBytes { get; init; } = 4 << 20;
 }

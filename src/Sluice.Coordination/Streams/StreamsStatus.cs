@@ -9,4 +9,5 @@ public enum StreamsStatus : sbyte
     MissingInternalTopics = 3,
     ShutdownApplication = 4,
     AssignmentDelayed = 5,
+    MissingClientTags = 6,
 }

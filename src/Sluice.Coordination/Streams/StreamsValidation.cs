@@ -13,6 +13,7 @@ public static class StreamsValidation
     private const int MaxTopologyEntries = 20_000;
     private const int MaxSubtopologyIdLength = 100;
     private const int MaxClientTags = 100;
+    private const string ImpossibleTasks = "The member reports tasks that no topology can have.";
 
     public static ApiError? Check(StreamsGroupHeartbeatRequest request)
     {
@@ -22,37 +23,43 @@ public static class StreamsValidation
             : null;
     }
 
-    /// <summary>The protocol has fields for these features, but Kafka 4.3 refuses them, too.</summary>
-    private static string? FindUnsupported(StreamsGroupHeartbeatRequest request) => request switch
+    /// <summary>The protocol has a field for this feature, but Kafka refuses it, too.</summary>
+    private static string? FindUnsupported(StreamsGroupHeartbeatRequest request) =>
+        request.Topology?.Subtopologies.Exists(static part => part.SourceTopicRegex.Count > 0) == true
+            ? "Regular expressions for source topics are not supported yet."
+            : null;
+
+    private static string? FindInvalid(List<StreamsGroupHeartbeatRequestTaskOffset>? offsets)
     {
-        { InstanceId: not null } => "Static membership is not yet supported.",
-        { TaskOffsets: not null } => "TaskOffsets are not supported yet.",
-        { TaskEndOffsets: not null } => "TaskEndOffsets are not supported yet.",
-        { WarmupTasks.Count: > 0 } => "WarmupTasks are not supported yet.",
-        { Topology.Subtopologies: var parts } when parts.Exists(static part => part.SourceTopicRegex.Count > 0) =>
-            "Regular expressions for source topics are not supported yet.",
-        _ => null,
-    };
+        if (offsets is null) return null;
+        if (offsets.Count > TopologyLayout.MaxTasks || offsets.Exists(static task => task.SubtopologyId.Length > MaxSubtopologyIdLength))
+            return ImpossibleTasks;
+        HashSet<TaskId> seen = [];
+        return offsets.Find(task => !seen.Add(new TaskId(task.SubtopologyId, task.Partition))) is { } twice
+            ? $"Task offsets contain a duplicate entry for subtopology {twice.SubtopologyId} and partition {twice.Partition}."
+            : null;
+    }
 
     private static string? FindInvalid(StreamsGroupHeartbeatRequest request) => request switch
     {
         _ when HeartbeatValidation.IsBlank(request.MemberId) => "MemberId can't be empty.",
         _ when HeartbeatValidation.IsBlank(request.GroupId) => "GroupId can't be empty.",
+        _ when HeartbeatValidation.IsBlank(request.InstanceId) => "InstanceId can't be empty.",
         _ when HeartbeatValidation.IsBlank(request.RackId) => "RackId can't be empty.",
         { MemberEpoch: 0, RebalanceTimeoutMs: -1 } => "RebalanceTimeoutMs must be provided in first request.",
         { MemberEpoch: 0, ActiveTasks: not [] } => "ActiveTasks must be empty when (re-)joining.",
         { MemberEpoch: 0, StandbyTasks: not [] } => "StandbyTasks must be empty when (re-)joining.",
         { MemberEpoch: 0, WarmupTasks: not [] } => "WarmupTasks must be empty when (re-)joining.",
         { MemberEpoch: 0, Topology: null } => "Topology must be non-null when (re-)joining.",
-        { MemberEpoch: MemberAssignment.StaticLeaveEpoch } => "InstanceId can't be null.",
+        { MemberEpoch: MemberAssignment.StaticLeaveEpoch, InstanceId: null } => "InstanceId can't be null.",
         { MemberEpoch: < MemberAssignment.StaticLeaveEpoch } =>
             $"MemberEpoch is {request.MemberEpoch}, but must be greater than or equal to -2.",
         _ when (request.ActiveTasks, request.StandbyTasks, request.WarmupTasks) is not ((null, null, null) or ({ }, { }, { })) =>
             "If one task-type is non-null, all must be non-null.",
         { MemberEpoch: not 0, Topology: not null } => "Topology can only be provided when (re-)joining.",
         { ClientTags.Count: > MaxClientTags } => $"A member can have at most {MaxClientTags} client tags.",
-        _ when IsTooLarge(request.ActiveTasks) || IsTooLarge(request.StandbyTasks) => "The member reports tasks that no topology can have.",
-        _ => null,
+        _ when IsTooLarge(request.ActiveTasks) || IsTooLarge(request.StandbyTasks) || IsTooLarge(request.WarmupTasks) => ImpossibleTasks,
+        _ => FindInvalid(request.TaskOffsets) ?? FindInvalid(request.TaskEndOffsets),
     };
 
     private static bool IsTooLarge(List<StreamsGroupHeartbeatRequestTaskIds>? tasks) => tasks is not null

@@ -5,8 +5,9 @@ internal static class BuiltInClasses
 {
     private const string Package = "org.apache.kafka.common.security.";
 
-    public static bool Contains(string setting, string name) =>
-        name.StartsWith(Package, StringComparison.Ordinal) && Of(setting).Contains(name[Package.Length..]);
+    public static bool Contains(string setting, string name) => setting == "group.streams.topology.description.plugin.class"
+        ? name == "org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin"
+        : name.StartsWith(Package, StringComparison.Ordinal) && Of(setting).Contains(name[Package.Length..]);
 
     private static string[] Of(string setting) => setting switch
     {

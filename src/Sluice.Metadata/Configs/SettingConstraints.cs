@@ -46,6 +46,7 @@ public static class SettingConstraints
             SettingScope.Topic => TieringRules.CheckTopic(settings),
             SettingScope.Group when settings.String(LetterTopic)?.StartsWith("__", StringComparison.Ordinal) == true =>
                 [new(LetterTopic, $"{LetterTopic}: DLQ topic name must not start with '__'")],
+            SettingScope.Group => CheckStreamsAssignor(settings),
             _ => [],
         };
         foreach (SettingConflict conflict in others) yield return conflict;
@@ -115,5 +116,13 @@ public static class SettingConstraints
         if (foreign.Length > 0)
             yield return new("cordoned.log.dirs",
                 $"cordoned.log.dirs names directories that are not in log.dirs: {string.Join(", ", foreign)}");
+    }
+
+    /// <summary>A broker can't register another assignor, because that would be a Java class.</summary>
+    private static IEnumerable<SettingConflict> CheckStreamsAssignor(TypedSettings group)
+    {
+        const string name = "streams.assignor.name";
+        if (group.FindSet(name)?.Text is { } assignor and not "sticky")
+            yield return new(name, $"{name} '{assignor}' is not a registered task assignor. Registered assignors are: [sticky].");
     }
 }

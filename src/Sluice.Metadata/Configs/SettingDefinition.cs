@@ -83,6 +83,8 @@ public sealed record SettingDefinition
     {
         if (items.Length == 0 && Rule.NeedsItems) return $"Configuration '{Name}' must not be empty.";
         if (items.Contains("")) return $"Configuration '{Name}' values must not be empty.";
+        if (Name.EndsWith(".rack.aware.assignment.tags", StringComparison.Ordinal) && items.Distinct().Count() < items.Length)
+            return $"{Name} must not contain duplicate tag keys.";
         return Rule.CheckItems(items, out string refused) is { } reason ? Invalid(refused, reason) : null;
     }
 

@@ -44,7 +44,7 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
             ShareSessionTimeoutMs = config.IntWithinLimits("share.session.timeout.ms"),
             ShareHeartbeatIntervalMs = config.IntWithinLimits("share.heartbeat.interval.ms"),
             ShareAssignmentIntervalMs = config.IntWithinLimits("share.assignment.interval.ms"),
-            Streams = ReadStreams(settings.Streams, config.IntWithinLimits),
+            Streams = ReadStreams(config),
             ConsumerSessionTimeoutMs = config.IntWithinLimits("consumer.session.timeout.ms"),
             ConsumerHeartbeatIntervalMs = config.IntWithinLimits("consumer.heartbeat.interval.ms"),
             ConsumerAssignmentIntervalMs = config.IntWithinLimits("consumer.assignment.interval.ms"),
@@ -68,14 +68,18 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
             .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal),
     ];
 
-    /// <summary>Reads the settings that a streams group can have of its own.</summary>
-    private static StreamsSettings ReadStreams(StreamsSettings others, Func<string, int> read) => others with
+    private static StreamsSettings ReadStreams(TopicOrGroupConfig config) => new()
     {
-        SessionTimeoutMs = read("streams.session.timeout.ms"),
-        HeartbeatIntervalMs = read("streams.heartbeat.interval.ms"),
-        AssignmentIntervalMs = read("streams.assignment.interval.ms"),
-        InitialRebalanceDelayMs = read("streams.initial.rebalance.delay.ms"),
-        StandbyReplicas = read("streams.num.standby.replicas"),
+        MaxSize = config.Int("group.streams.max.size"),
+        MaxDescriptionBytes = config.Int(OwnSettings.TopologyDescriptionBytes),
+        SessionTimeoutMs = config.IntWithinLimits("streams.session.timeout.ms"),
+        HeartbeatIntervalMs = config.IntWithinLimits("streams.heartbeat.interval.ms"),
+        AssignmentIntervalMs = config.IntWithinLimits("streams.assignment.interval.ms"),
+        InitialRebalanceDelayMs = config.IntWithinLimits("streams.initial.rebalance.delay.ms"),
+        StandbyReplicas = config.IntWithinLimits("streams.num.standby.replicas"),
+        TaskOffsetIntervalMs = config.IntWithinLimits("streams.task.offset.interval.ms"),
+        AcceptableRecoveryLag = config.Long("streams.acceptable.recovery.lag"),
+        RackTags = string.Join(',', config.List("streams.rack.aware.assignment.tags")),
     };
 
     private TransactionSettings ReadTransactions()
@@ -118,7 +122,7 @@ internal sealed class ClusterView(BrokerView view) : IClusterView
             OffsetMetadataMaxBytes = layers.Int("offset.metadata.max.bytes"),
             OffsetsRetentionMs = layers.Long("offsets.retention.minutes") * 60_000,
             OffsetsRetentionCheckIntervalMs = layers.Long("offsets.retention.check.interval.ms"),
-            Streams = ReadStreams(new() { MaxSize = layers.Int("group.streams.max.size") }, name => layers.Int("group." + name)),
+            Streams = ReadStreams(new TopicOrGroupConfig(SettingScope.Group, new Dictionary<string, string>(), layers)),
         };
     }
 }

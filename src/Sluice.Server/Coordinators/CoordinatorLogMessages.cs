@@ -38,6 +38,9 @@ internal static partial class CoordinatorLogMessages
         + "members subscribe to more than two million topics together, and not all to the same: divide the group.")]
     public static partial void AssignmentPostponed(this ILogger log, string group);
 
+    [LoggerMessage(129, LogLevel.Warning, "Group {Group} goes on, but the description of its topology is not kept, because {Reason}.")]
+    public static partial void DescriptionRefused(this ILogger log, string group, string reason);
+
     [LoggerMessage(135, LogLevel.Information, "{Count} lines about {Partition} were left out, because there were too many.")]
     public static partial void NotesLeftOut(this ILogger log, long count, TopicPartition partition);
 

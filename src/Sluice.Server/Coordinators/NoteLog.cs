@@ -24,7 +24,7 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
 
     public void Write(in ShardNote note, Instant now)
     {
-        if (note.Kind is NoteKind.AssignmentPostponed or NoteKind.TransactionRefused) Warn(in note, now);
+        if (note.Kind is NoteKind.AssignmentPostponed or NoteKind.TransactionRefused or NoteKind.DescriptionRefused) Warn(in note, now);
         else if (log.IsEnabled(LogLevel.Information)) Inform(in note, now);
     }
 
@@ -36,6 +36,7 @@ internal sealed class NoteLog(ILogger log, TopicPartition partition)
         string quoted = LogMessageText.Quote(note.Group);
         string user = LogMessageText.Quote(note.Member ?? "");
         if (note.Kind == NoteKind.TransactionRefused) log.TransactionRefused(quoted, user);
+        else if (note.Kind == NoteKind.DescriptionRefused) log.DescriptionRefused(quoted, note.Reason);
         else log.AssignmentPostponed(quoted);
     }
 

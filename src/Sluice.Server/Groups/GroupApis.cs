@@ -22,5 +22,6 @@ internal static class GroupApis
         new ConsumerGroupDescribeHandler(groups),
         new StreamsGroupHeartbeatHandler(groups, creation),
         new StreamsGroupDescribeHandler(groups),
+        new StreamsGroupTopologyDescriptionUpdateHandler(groups),
     ];
 }

@@ -15,6 +15,7 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
     : Coordinator<GroupShard>(InternalTopics.Offsets, CoordinatorRecordCodec.Groups, ErrorCode.GroupAuthorizationFailed, lanes, services)
 {
     private readonly MemoryAccount _pendingOffsets = services.Memory.PendingOffsets;
+    private readonly MemoryAccount _descriptions = MemoryAccount.Fixed(services.Memory.Groups.LimitBytes() / 8);
     private Dictionary<ProcessorLoop, FairShare> _pendingMemory = [];
     private TopicsImage? _topics;
     private AclRules? _acls; // they decide which topics a regular expression finds
@@ -69,6 +70,8 @@ internal sealed class GroupCoordinator(CoordinatorLanes lanes, CoordinatorServic
     protected override GroupShard CreateShard(ShardHost<GroupShard> host, LoopShards shards) => new()
     {
         Memory = ShardMemory,
+        DescriptionMemory = _descriptions,
+        OnDescription = what => shards.Loop.Counters.Descriptions[(int)what]++,
         PendingMemory = _pendingMemory[shards.Loop],
         ChangeShareStates = change => ChangeShareStates!(change, host, shards.Loop),
     };

@@ -23,27 +23,40 @@ internal sealed class StreamsGroupDescribeHandler(GroupCoordinator coordinator) 
         Access access = view.AccessOf(context);
         coordinator.SubmitAll<string, StreamsGroupDescribeResponseGroup>(
             context, [.. request.GroupIds.Distinct(StringComparer.Ordinal)], id => coordinator.PartitionOf(id, view.Image),
-            (id, onDescribed) => new ShardCall<GroupShard, StreamsGroupDescribeResponseGroup>(
-                context,
-                (shard, to, decision) => decision.Respond(to, shard.Streams.Describe(id, to.AllowsTopic, decision)),
-                error => Refuse(id, error),
-                group =>
-                {
-                    bool isWanted = request.IncludeAuthorizedOperations && group.ErrorCode == 0;
-                    if (isWanted) group.AuthorizedOperations = access.OperationsOn(AclResourceType.Group, id);
-                    onDescribed(group);
-                })
-            {
-                IsDenied = !access.AllowsGroup(id),
-                Mistake = GroupRequests.CheckId(id),
-                AllowsTopic = access.IsChecked ? access.AllowsTopic : null,
-                BytesOf = static group => group.Members.Sum(BytesOf) + (group.Topology?.Subtopologies?.Sum(BytesOf) ?? 0),
-            },
+            (id, onDescribed) => CreateCall(context, access, request, id, onDescribed),
             groups => context.Respond(new StreamsGroupDescribeResponse { Groups = [.. groups] }));
     }
 
     protected override StreamsGroupDescribeResponse Refuse(StreamsGroupDescribeRequest request, ErrorCode error) =>
         new() { Groups = [.. request.GroupIds.Distinct(StringComparer.Ordinal).Select(id => Refuse(id, error))] };
+
+    private static ShardCall<GroupShard, StreamsGroupDescribeResponseGroup> CreateCall(
+        RequestContext context, Access access, StreamsGroupDescribeRequest request, string id,
+        Action<StreamsGroupDescribeResponseGroup> onDescribed)
+    {
+        long descriptionBytes = 0;
+        return new(
+            context,
+            (shard, to, decision) =>
+            {
+                StreamsGroupDescribeResponseGroup group = shard.Streams.Describe(id, to.AllowsTopic, decision);
+                if (request.IncludeTopologyDescription && group.ErrorCode == 0) descriptionBytes = shard.Streams.Descriptions.AddTo(group);
+                decision.Respond(to, group);
+            },
+            error => Refuse(id, error),
+            group =>
+            {
+                bool isWanted = request.IncludeAuthorizedOperations && group.ErrorCode == 0;
+                if (isWanted) group.AuthorizedOperations = access.OperationsOn(AclResourceType.Group, id);
+                onDescribed(group);
+            })
+        {
+            IsDenied = !access.AllowsGroup(id),
+            Mistake = GroupRequests.CheckId(id),
+            AllowsTopic = access.IsChecked ? access.AllowsTopic : null,
+            BytesOf = group => descriptionBytes + group.Members.Sum(BytesOf) + (group.Topology?.Subtopologies?.Sum(BytesOf) ?? 0),
+        };
+    }
 
     private static StreamsGroupDescribeResponseGroup Refuse(string id, ErrorCode error) => new() { GroupId = id, ErrorCode = (short)error };
 
@@ -52,7 +65,8 @@ internal sealed class StreamsGroupDescribeHandler(GroupCoordinator coordinator) 
             + part.StateChangelogTopics.Concat(part.RepartitionSourceTopics).Sum(static topic => 1 + topic.TopicConfigs.Count));
 
     private static long BytesOf(StreamsGroupDescribeResponseMember member) =>
-        (BytesOfEntry * (1 + member.ClientTags.Count)) + BytesOf(member.Assignment) + BytesOf(member.TargetAssignment);
+        (BytesOfEntry * (1 + member.ClientTags.Count + member.TaskOffsets.Count + member.TaskEndOffsets.Count))
+        + BytesOf(member.Assignment) + BytesOf(member.TargetAssignment);
 
     private static long BytesOf(StreamsGroupDescribeResponseAssignment tasks) => BytesOfEntry
         + tasks.ActiveTasks.Concat(tasks.StandbyTasks).Sum(static ids => BytesOfEntry + (sizeof(int) * (long)ids.Partitions.Count));

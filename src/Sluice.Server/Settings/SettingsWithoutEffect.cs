@@ -31,6 +31,8 @@ public static class SettingsWithoutEffect
             "The state of a partition that could not be initialized is tried again with a later heartbeat."),
         (["share.coordinator.cold.partition.snapshot.interval.ms"],
             "Each round of `share.coordinator.state.topic.prune.interval.ms` writes a snapshot of every state."),
+        (["group.streams.assignors"], "As in Kafka, `sticky` is the only assignor of streams groups. Other names are refused."),
+        (["group.streams.num.warmup.replicas"], "The assignor moves a task at once, and hands out no warm-up tasks."),
         (["transaction.two.phase.commit.enable"], "Kafka has not finished two-phase commit, and Sluice refuses it."),
         (["log.preallocate"], "Space for the next records is always reserved, in steps that grow with the file."),
         (["log.flush.start.offset.checkpoint.interval.ms"],

@@ -5,9 +5,12 @@ using Sluice.WebConsole.Watching;
 namespace Sluice.WebConsole.Groups;
 
 /// <summary>The JSON of groups.</summary>
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, RespectRequiredConstructorParameters = true)]
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, RespectRequiredConstructorParameters = true,
+    Converters = [typeof(JsonStringEnumConverter<TopologyNodeKind>)])]
 [JsonSerializable(typeof(WatchedPage<GroupRow>))]
 [JsonSerializable(typeof(GroupPage))]
+[JsonSerializable(typeof(TopologyPage))]
 [JsonSerializable(typeof(LagHistory))]
 [JsonSerializable(typeof(ResetPlan))]
 internal sealed partial class GroupsJson : JsonSerializerContext;

@@ -57,7 +57,30 @@ internal sealed class RawMember(AdminCalls calls, AdminRequests requests, string
         };
         (request.GroupId, request.MemberId, request.MemberEpoch) = (group, Id, epoch);
         var response = await SendAsync<StreamsGroupHeartbeatResponse>(ApiKey.StreamsGroupHeartbeat, request, static one => one.ErrorCode);
+        if (response.TopologyDescriptionRequired && group == "counter") await DescribeTopologyAsync();
         return (response.MemberEpoch, response.ActiveTasks?.Count > 0);
+    }
+
+    private async Task DescribeTopologyAsync()
+    {
+        var request = new StreamsGroupTopologyDescriptionUpdateRequest { GroupId = group, MemberId = Id };
+        request.TopologyDescription.Subtopologies.Add(new()
+        {
+            SubtopologyId = "0",
+            Nodes =
+            [
+                new() { Name = "read", NodeType = 1, SourceTopics = [topic], Successors = ["write", "route"] },
+                new() { Name = "write", NodeType = 3, SinkTopic = $"{group}-repartition" },
+                new() { Name = "route", NodeType = 3 },
+            ],
+        });
+        request.TopologyDescription.GlobalStores.Add(new()
+        {
+            Source = new() { Name = "watch", NodeType = 1, SourceTopics = ["prices"], Successors = ["keep"] },
+            Processor = new() { Name = "keep", NodeType = 2, Stores = ["latest"] },
+        });
+        await SendAsync<StreamsGroupTopologyDescriptionUpdateResponse>(
+            ApiKey.StreamsGroupTopologyDescriptionUpdate, request, static response => response.ErrorCode);
     }
 
     private Task<TResponse> SendAsync<TResponse>(ApiKey key, IMessage request, Func<TResponse, short> errorOf)

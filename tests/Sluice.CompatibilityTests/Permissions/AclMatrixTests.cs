@@ -23,6 +23,7 @@ public sealed class AclMatrixTests
         "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1", "transaction.state.log.num.partitions=1",
         "transaction.max.timeout.ms=86400000", "share.coordinator.state.topic.num.partitions=1",
         "share.coordinator.state.topic.replication.factor=1", "share.coordinator.state.topic.min.isr=1",
+        "group.streams.topology.description.plugin.class=org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin",
         // Nothing may expire on a slow machine.
         "log.initial.task.delay.ms=86400000", "producer.id.expiration.check.interval.ms=86400000", "broker.session.timeout.ms=3600000",
         "controller.quorum.fetch.timeout.ms=600000", "controller.quorum.request.timeout.ms=600000",

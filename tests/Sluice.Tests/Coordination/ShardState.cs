@@ -42,6 +42,7 @@ internal static class ShardState
 
         // Members of classic groups say more than the log has, and the log doesn't say what is reserved.
         long bytes = shard.HeldBytes - shard.Groups.OfType<ConsumerGroup>().Sum(static group => group.ReservedBytes);
+        bytes -= shard.DescriptionMemory.UsedBytes; // members send descriptions again
         bytes -= shard.Groups.OfType<StreamsGroup>().Sum(static group => group.ReservedTasks * StreamsMemory.BytesOfTask);
         if (!shard.Groups.OfType<ClassicGroup>().Any()) text.AppendLine($"{bytes} bytes");
         return text.ToString();

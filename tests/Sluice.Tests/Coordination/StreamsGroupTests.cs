@@ -29,7 +29,7 @@ public sealed class StreamsGroupTests
         _a.Leave();
         _fixture.Advance(_fixture.Cluster.Settings.OffsetsRetentionCheckIntervalMs);
 
-        Assert.Equal("19 23 17 21 20 22 -22 -21 -19 17 -20 -17 -23", _fixture.RecordsSince(0));
+        Assert.Equal("19 23 17 21 20 22 -22 -21 -19 17 20 -20 -17 -23", _fixture.RecordsSince(0));
     }
 
     [Fact]

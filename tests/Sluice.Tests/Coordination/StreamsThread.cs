@@ -4,7 +4,7 @@ using Sluice.Protocol.Messages;
 namespace Sluice.Tests.Coordination;
 
 /// <summary>A member of the streams group "group". Like Kafka Streams, it reports its tasks only after a change or a failure.</summary>
-internal sealed class StreamsThread(GroupFixture fixture, string id, string? process = null)
+internal sealed class StreamsThread(GroupFixture fixture, string id, string? process = null, string? instance = null)
 {
     private TaskSet _assigned = TaskSet.Empty;
     private TaskSet? _reported;
@@ -76,9 +76,10 @@ internal sealed class StreamsThread(GroupFixture fixture, string id, string? pro
         (request.MemberEpoch, request.EndpointInformationEpoch) = (Epoch, _endpointEpoch);
         if (_reported?.HasSameTasks(Owned) != true)
             (request.ActiveTasks, request.StandbyTasks, request.WarmupTasks) = (List(TaskRole.Active), List(TaskRole.Standby), []);
+        request.InstanceId = instance;
         change?.Invoke(request);
         GroupFixture.Call<StreamsHeartbeatResult> call =
-            fixture.Send<StreamsHeartbeatResult>((shard, to, decision) => shard.Streams.Heartbeat(to, request, decision));
+            fixture.Send<StreamsHeartbeatResult>((shard, to, decision) => shard.Streams.Heartbeat(to, request, decision), version: 1);
         _reported = null;
         if (!isResponseLost && call.RefusedWith == ErrorCode.None) OnResponse(call.Response);
         return this;

@@ -114,7 +114,7 @@ public sealed class StreamsTopologyTests
             static request => request.MemberId = " ",
             static request => request.StandbyTasks = null,
             static request => request.MemberEpoch = 1,
-            static request => request.InstanceId = "static",
+            static request => request.InstanceId = " ",
             static request => request.Topology!.Subtopologies[0].SourceTopicRegex = [".*"],
         ],
         spoil => Assert.Equal(ErrorCode.InvalidRequest, _thread.Beat(spoil).Error));

@@ -20,7 +20,13 @@ internal static class GroupActions
         try
         {
             await using KafkaClient client = CreateClient(request, terminal);
-            await ActAsync(action, new GroupQueries(client.Admin, terminal, kind), request, terminal);
+            var queries = new GroupQueries(client.Admin, terminal, kind);
+            if (request.Has("topology"))
+            {
+                string[] groups = await ChooseGroupsAsync(queries, request);
+                return await new StreamsGroupReports(queries, request, terminal).DescribeTopologiesAsync(groups);
+            }
+            await ActAsync(action, queries, request, terminal);
             return ExitCode.Ok;
         }
         catch (Exception e) when (e is CommandFailedException or JavaException)
@@ -52,10 +58,12 @@ internal static class GroupActions
             _ => new ResetAction(queries, request, scenario, terminal).RunAsync(await FindGroupsAsync()),
         });
 
-        async Task<string[]> FindGroupsAsync() => request.Has("all-groups")
-            ? [.. (await queries.ListAsync([], [], isWrapped: true)).Select(static group => group.Id)]
-            : [.. request.Groups.Distinct()];
+        Task<string[]> FindGroupsAsync() => ChooseGroupsAsync(queries, request);
     }
+
+    private static async Task<string[]> ChooseGroupsAsync(GroupQueries queries, GroupArguments request) => request.Has("all-groups")
+        ? [.. (await queries.ListAsync([], [], isWrapped: true)).Select(static group => group.Id)]
+        : [.. request.Groups.Distinct()];
 
     private static KafkaClient CreateClient(GroupArguments request, Output output)
     {

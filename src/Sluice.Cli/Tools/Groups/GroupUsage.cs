@@ -11,7 +11,7 @@ internal sealed class GroupUsage(ToolArguments arguments, GroupKind kind, Output
     /// <exception cref="ToolUsageException">The flags don't go together.</exception>
     public string FindAction()
     {
-        AllowOnlyWith(["members", "verbose", "offsets"], "describe");
+        AllowOnlyWith(["members", "verbose", "offsets", "topology"], "describe");
         AllowOnlyWith(["state"], "describe", "list");
         AllowOnlyWith(["type"], "list");
         if (!Has("validate-regex")) arguments.Require("bootstrap-server");
@@ -48,9 +48,9 @@ internal sealed class GroupUsage(ToolArguments arguments, GroupKind kind, Output
     private void CheckDescribe()
     {
         RequireAny("describe", "group", "all-groups");
-        string[] views = ["members", "offsets", "state"];
+        string[] views = SelectKnown(["members", "offsets", "state", "topology"]);
         if (views.Count(Has) > 1)
-            throw new ToolUsageException("Option [describe] takes at most one of these options: [members], [offsets], [state]");
+            throw new ToolUsageException($"Option [describe] takes at most one of these options: [{string.Join("], [", views)}]");
         if (arguments.Value("state") is not null) throw new ToolUsageException("Option [describe] does not take a value for [state]");
     }
 

@@ -30,6 +30,24 @@ internal sealed class StreamsGroupReports(GroupQueries queries, GroupArguments r
         }
     }
 
+    /// <summary>Returns the exit code, which says whether all groups had a description.</summary>
+    public async Task<int> DescribeTopologiesAsync(string[] names)
+    {
+        int code = ExitCode.Ok;
+        foreach (string name in names)
+        {
+            await queries.RequireAsync([name]);
+            if (await queries.Admin.DescribeTopologyAsync(name) is { } topology)
+            {
+                TopologyText.Write(topology, output.Out);
+                continue;
+            }
+            GroupActions.WriteError(output, $"No topology description is stored for streams group '{name}'.");
+            code = ExitCode.Failed;
+        }
+        return code;
+    }
+
     /// <summary>Shows the partitions of the active tasks. In one without a committed offset, all records count as lag.</summary>
     private async Task<string> FormatOffsetsAsync(GroupDescription group)
     {
@@ -59,6 +77,7 @@ internal sealed class StreamsGroupReports(GroupQueries queries, GroupArguments r
         [group],
         new("GROUP", 15, static one => one.Id) { Grows = true },
         new("COORDINATOR (ID)", 25, one => $"{coordinator} ({one.CoordinatorId})") { Grows = true },
+        new("ASSIGNOR", 15, static one => one.Assignor) { Grows = true },
         new("STATE", 25, static one => one.State),
         new("GROUP-EPOCH", 15, static one => one.Epoch) { IsShown = IsVerbose },
         new("TARGET-ASSIGNMENT-EPOCH", 25, static one => one.AssignmentEpoch) { IsShown = IsVerbose },

@@ -10,6 +10,7 @@ internal static class StreamsGroupsTool
         Flags =
         [
             .. GroupFlags.DescribeActions("streams groups"),
+            new("topology", "With --describe: shows the sources, processors and sinks of the application."),
             new("input-topic", "NAME[:0,1]", "A topic, or some of its partitions, whose offsets are reset or deleted. May be repeated."),
             new("all-input-topics", "Resets or deletes the offsets of all input topics of the topology."),
             new("delete-internal-topic", "NAME", "With --execute: deletes this topic too. May be repeated."),

@@ -17,6 +17,13 @@ public interface IGroupAdmin
     Task<IReadOnlyList<AdminResult<string, GroupDescription>>> DescribeGroupsAsync(
         IEnumerable<string> groups, CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Returns the sources, processors and sinks of a streams group, or null if its coordinator has none. The cluster and the application
+    /// need Kafka 4.4.
+    /// </summary>
+    Task<TopologyDescription?> DescribeTopologyAsync(string group, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(DescribeTopologyAsync)}.");
+
     /// <summary>Deletes a group with its offsets. It must not have members.</summary>
     Task DeleteGroupAsync(string group, CancellationToken cancellationToken = default);
 

@@ -1,4 +1,5 @@
 using Sluice.Coordination.Groups;
+using Sluice.Coordination.Streams;
 using Sluice.Protocol;
 using Sluice.Server.Runtime;
 
@@ -42,6 +43,9 @@ internal sealed class LoopCounters
 
     /// <summary>The number of rebalances for each <see cref="GroupType"/>.</summary>
     public long[] Rebalances { get; } = new long[Enum.GetValues<GroupType>().Length];
+
+    /// <summary>What has happened to the descriptions of topologies, by <see cref="DescriptionEvent"/>.</summary>
+    public long[] Descriptions { get; } = new long[Enum.GetValues<DescriptionEvent>().Length];
 
     /// <summary>The listeners from which the loop has had connections.</summary>
     public IReadOnlyList<ListenerCounters> Listeners => Volatile.Read(ref _listeners);

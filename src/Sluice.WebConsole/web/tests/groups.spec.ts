@@ -1,5 +1,5 @@
 import { expect, tabTo, test } from "./harness";
-import { joinStreamsGroup } from "./streamsMember";
+import { describeTopology, joinStreamsGroup } from "./streamsMember";
 
 const group = "billing/eu";
 
@@ -92,7 +92,7 @@ test("a share group shows its members and start offsets, and is set up, reset an
   await expect(page).toHaveURL("/groups");
 });
 
-test("a streams group shows its members and tasks", async ({ page, node, inspect }) => {
+test("a streams group shows its members, tasks and topology", async ({ page, node, inspect }) => {
   const rows = (name: string) => page.getByRole("table", { name }).locator("tbody tr");
   await node.api("POST", "topics", { name: "clicks", partitions: 2 });
   await node.api("PUT", "settings?group=counter", { name: "streams.initial.rebalance.delay.ms", value: "0" });
@@ -104,4 +104,13 @@ test("a streams group shows its members and tasks", async ({ page, node, inspect
     expect(await rows("Members").allTextContents()).toEqual(["thread-1appprocess-1127.0.0.1app.example:802–"]);
   }).toPass();
   await inspect("streams-group");
+
+  const steps = page.getByRole("list", { name: "Subtopology 0" }).getByRole("listitem");
+  await page.getByRole("link", { name: "Topology" }).click();
+  await expect(steps).toHaveText([/Topic clicks/, /processors/]);
+  await joinStreamsGroup(node, "counter", "clicks");
+  await describeTopology(node, "counter", "clicks");
+  await page.reload();
+  await expect(steps).toHaveText([/read.*Topic clicks.*Sends to count, write/, /count.*Store counts/, /write.*Topic totals/]);
+  await inspect("streams-topology");
 });

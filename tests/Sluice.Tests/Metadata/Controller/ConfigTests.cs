@@ -31,6 +31,10 @@ public sealed class ConfigTests
     [InlineData(4, "", "min.insync.replicas", 1, null, 40, "Cluster-level min.insync.replicas cannot be removed while ELR is enabled.")]
     [InlineData(32, "g", "consumer.session.timeout.ms", 0, "1", 40,
         "consumer.session.timeout.ms must be greater than or equal to group.consumer.min.session.timeout.ms, but they are 1 and 45000")]
+    [InlineData(32, "g", "streams.assignor.name", 0, "x", 40,
+        "streams.assignor.name 'x' is not a registered task assignor. Registered assignors are: [sticky].")]
+    [InlineData(32, "g", "streams.rack.aware.assignment.tags", 0, "a, a", 40,
+        "streams.rack.aware.assignment.tags must not contain duplicate tag keys.")]
     [InlineData(32, "g", "streams.num.standby.replicas", 0, "3", 40,
         "streams.num.standby.replicas must be less than or equal to group.streams.max.standby.replicas, but they are 3 and 2")]
     [InlineData(32, "g", "nope", 0, "1", 40, "Unknown group config name: nope")]

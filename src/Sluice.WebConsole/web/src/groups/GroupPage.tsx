@@ -5,6 +5,7 @@ import { Button, Chart, FormDialog, Freshness, Link, Loaded, Notice, Page, Secti
 import { commandOf, formatSeconds, StateBadge } from "./columns";
 import { ResetDialog } from "./ResetDialog";
 import { Members, Partitions, Tasks } from "./tables";
+import { Topology } from "./Topology";
 import type { GroupDetails, GroupRow, LagHistory } from "./types";
 
 export function GroupPage() {
@@ -18,6 +19,7 @@ function Group({ name }: { name: string }) {
   const [tab] = useParam("tab");
   const tabs = [
     { id: "", label: "Overview", to: groupPath(name) },
+    ...(details.data?.group.kind === "Streams" ? [{ id: "topology", label: "Topology", to: `${groupPath(name)}&tab=topology` }] : []),
     { id: "settings", label: "Settings", to: `${groupPath(name)}&tab=settings` },
   ];
   const close = () => setDialog(undefined);
@@ -46,6 +48,8 @@ function Group({ name }: { name: string }) {
             {data.group.kind !== "Classic" && <Tabs label="Parts of the group" current={tab} tabs={tabs} />}
             {tab === "settings" ? (
               <Settings target={{ group: name }} prefix={`${data.group.kind.toLowerCase()}.`} />
+            ) : tab === "topology" ? (
+              <Topology name={name} />
             ) : (
               <>
                 <Figures {...data} />

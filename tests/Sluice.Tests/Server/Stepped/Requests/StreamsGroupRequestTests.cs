@@ -8,6 +8,8 @@ namespace Sluice.Tests.Server.Stepped.Requests;
 /// <summary>What a whole node adds to streams groups: internal topics and settings.</summary>
 public sealed class StreamsGroupRequestTests
 {
+    private const string KafkasPlugin = "org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin";
+
     private readonly StreamsGroupHeartbeatRequest _join = StreamsThread.JoinRequest("member", "process");
     private SteppedNode _node = null!;
 
@@ -69,6 +71,41 @@ public sealed class StreamsGroupRequestTests
         Assert.Equal(ErrorCode.UnsupportedVersion, (ErrorCode)Describe(client).ErrorCode);
     }
 
+    [Theory]
+    [InlineData("group.streams.topology.description.plugin.class", KafkasPlugin, true)]
+    [InlineData("sluice.group.streams.topology.description.max.bytes", "0", false)]
+    public void Descriptions_are_kept_also_under_the_name_of_Kafkas_class_unless_they_are_off(string setting, string value, bool isOn)
+    {
+        SteppedClient client = Connect((setting, value));
+        Assert.Equal(isOn, Join(client).TopologyDescriptionRequired);
+
+        var response = client.Call<StreamsGroupTopologyDescriptionUpdateResponse>(
+            ApiKey.StreamsGroupTopologyDescriptionUpdate, 0,
+            new StreamsGroupTopologyDescriptionUpdateRequest { GroupId = "group", MemberId = "member" });
+
+        Assert.Equal(isOn ? ErrorCode.None : ErrorCode.UnsupportedVersion, (ErrorCode)response.ErrorCode);
+        Assert.Equal(isOn ? 3 : 1, Describe(client).TopologyDescriptionStatus);
+        Assert.Equal(
+            isOn ? 1 : 0, _node.Metrics()["kafka_server_group_coordinator_metrics_streams_group_topology_description_set_success_count"]);
+    }
+
+    [Fact]
+    [TakesEffect("streams.task.offset.interval.ms", "streams.acceptable.recovery.lag", "streams.rack.aware.assignment.tags")]
+    public void Members_are_told_the_settings_of_their_group_and_the_tags_that_they_lack()
+    {
+        SteppedClient client = Connect();
+        _join.ClientTags = [new() { Key = "zone", Value = "a" }];
+        Join(client);
+
+        client.AlterGroup("group", ("streams.task.offset.interval.ms", "20000"), ("streams.acceptable.recovery.lag", "7"),
+            ("streams.rack.aware.assignment.tags", "row,zone,hall"));
+
+        StreamsGroupHeartbeatResponse response = Join(client);
+        Assert.Equal((20_000, 7), (response.TaskOffsetIntervalMs, response.AcceptableRecoveryLag64));
+        Assert.Contains("[row, hall]", Assert.Single(response.Status!).StatusDetail, StringComparison.Ordinal);
+        Assert.Empty(client.Call<StreamsGroupHeartbeatResponse>(ApiKey.StreamsGroupHeartbeat, 0, _join).Status!);
+    }
+
     private SteppedClient Connect(params (string, string)[] settings)
     {
         _node = SteppedNode.Running(options: SteppedOptions.With(
@@ -83,11 +120,12 @@ public sealed class StreamsGroupRequestTests
     }
 
     private static StreamsGroupDescribeResponseGroup Describe(SteppedClient client) => client.Call<StreamsGroupDescribeResponse>(
-        ApiKey.StreamsGroupDescribe, 0, new StreamsGroupDescribeRequest { GroupIds = ["group"] }).Groups[0];
+        ApiKey.StreamsGroupDescribe, 1,
+        new StreamsGroupDescribeRequest { GroupIds = ["group"], IncludeTopologyDescription = true }).Groups[0];
 
     private StreamsGroupHeartbeatResponse Join(SteppedClient client)
     {
-        var response = client.Call<StreamsGroupHeartbeatResponse>(ApiKey.StreamsGroupHeartbeat, 0, _join);
+        var response = client.Call<StreamsGroupHeartbeatResponse>(ApiKey.StreamsGroupHeartbeat, 1, _join);
         client.Settle();
         return response;
     }
