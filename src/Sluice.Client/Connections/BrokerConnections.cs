@@ -87,9 +87,10 @@ internal sealed class BrokerConnections(ClientRuntime runtime) : IAsyncDisposabl
         }
         catch (KafkaException failure)
         {
+            bool isNewlyMisrouted = failure.Error.Id == ClientErrors.MisroutedId && slot.Failure?.Error.Id != failure.Error.Id;
             slot.OnAttempt(runtime.Time.GetTimestamp(), failure);
             // Callers repeat their requests in silence, some for minutes. So the reason is logged, but more and more rarely.
-            if (!BitOperations.IsPow2(slot.Failures)) throw;
+            if (!BitOperations.IsPow2(slot.Failures) && !isNewlyMisrouted) throw;
             _log.ConnectingFailed(failure.Message, slot.Failures);
             runtime.OnConnectingFailed?.Invoke(failure.Error);
             throw;
