@@ -10,9 +10,6 @@ namespace Sluice.Server.Replicas.Repair;
 /// </summary>
 internal sealed class ScrubRound
 {
-    /// <summary>A request that needs the core may have to wait for a whole step.</summary>
-    private const int StepBytes = 128 << 10;
-
     private readonly Queue<(TopicPartition Name, long SizeBytes)> _waiting = []; // the first one is being read
     private readonly Queue<Partition> _suspects = [];
     private long _waitingBytes;
@@ -53,7 +50,7 @@ internal sealed class ScrubRound
         IsDone: _waiting.Count == 0 && _suspects.Count == 0);
 
     /// <summary>Does a little, and returns the number of bytes that it has read.</summary>
-    public long Step(HostedTopics topics)
+    public long Step(HostedTopics topics, int stepBytes)
     {
         if (!_waiting.TryPeek(out var first))
         {
@@ -64,7 +61,7 @@ internal sealed class ScrubRound
         if (_partition is { Role: not PartitionRole.Offline, Log: { } log } && _offset < _endOffset
             && (_check ??= log.BeginCheck(_offset, file => _reader = new SparingReader(file.File))) is { } check)
         {
-            return Read(_partition, check);
+            return Read(_partition, check, stepBytes);
         }
         EndReplica();
         return 0;
@@ -84,12 +81,12 @@ internal sealed class ScrubRound
         _partition?.UseLog(ref _endOffset, static (log, _, ref end) => end = log.LogEndOffset);
     }
 
-    private long Read(Partition partition, SegmentCheck check)
+    private long Read(Partition partition, SegmentCheck check, int stepBytes)
     {
         // The space of a segment that retention has deleted is not free while its file is open.
         long startOffset = 0, before = check.BytesRead;
         partition.UseLog(ref startOffset, static (log, _, ref start) => start = log.LocalStartOffset);
-        bool hasEnded = check.EndOffset <= startOffset || check.Step(StepBytes);
+        bool hasEnded = check.EndOffset <= startOffset || check.Step(stepBytes);
         long read = check.BytesRead - before;
         (_doneBytes, _partitionBytes) = (_doneBytes + read, _partitionBytes + read);
         if (!hasEnded) return read;

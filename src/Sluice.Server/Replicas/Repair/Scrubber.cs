@@ -172,7 +172,8 @@ internal sealed class Scrubber
 
     private ScrubProgress Step(ScrubRound round, double bytesPerSecond)
     {
-        long read = round.Step(Topics);
+        // A request that needs the core may wait for a whole step. But pauses last whole milliseconds, so high rates need larger steps.
+        long read = round.Step(Topics, (int)Math.Clamp(bytesPerSecond / 256, 2 * MinStepBytes, 4 << 20));
         Interlocked.Add(ref _readBytes, read);
         _pauseEnd = new Instant(_lane.Now.Nanoseconds + (long)(1e9 * Math.Max(read, MinStepBytes) / bytesPerSecond));
         _lane.Arm(_timer, _pauseEnd);
