@@ -46,6 +46,8 @@ internal readonly ref struct BatchSearch(LogSegment segment, IFileSource file, S
 
             damagedAt = shrunkAt;
             if (shrunkAt >= 0 && batch.BaseOffset > offset) return false;
+            damagedAt = batch.Position;
+            if (batch.BaseOffset <= offset && HasGrown(scan, next, isEntry)) return false;
             (found, damagedAt) = (batch, -1);
             return true;
         }
@@ -54,6 +56,17 @@ internal readonly ref struct BatchSearch(LogSegment segment, IFileSource file, S
         bool isAtEnd = scan.Position == to && (start == from || start < to);
         damagedAt = isAtEnd ? shrunkAt : LeadsPastEntry(start, scan.Position) ?? scan.Position;
         return false;
+    }
+
+    /// <summary>
+    /// True if damage has given the current batch the offsets of a later one: it follows a gap, in which the next batch goes on. A reader
+    /// could not tell, and a follower would store the records twice.
+    /// </summary>
+    private bool HasGrown(BatchScan scan, long next, bool isEntry)
+    {
+        BatchEntry batch = scan.Current;
+        bool followsGap = batch.BaseOffset > next && (!isEntry || segment.Offsets.PositionFor(batch.BaseOffset - 1) == batch.Position);
+        return followsGap && scan.MoveNext() && scan.Current.BaseOffset >= next && scan.Current.BaseOffset <= batch.LastOffset;
     }
 
     /// <summary>

@@ -109,6 +109,20 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public void A_fresh_batch_that_got_the_offset_of_a_later_one_is_not_served_in_its_place()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(10);
+        Flip(cluster.Leader(), 5, position: 7, bit: 1);
+
+        Assert.DoesNotContain((7L, "value 5"), Batches.Read(cluster.Leader().Connect().Fetch(Topic, 0, 7).Records));
+
+        cluster.WaitFor(() => cluster.CountLines("Found damage") > 0);
+        cluster.WaitUntilSound();
+        DamageScenes.AssertEqual(cluster);
+    }
+
+    [Fact]
     public void An_epoch_that_begins_behind_the_last_flushed_batch_does_not_keep_that_from_being_repaired()
     {
         var cluster = new DamagedCluster();
