@@ -8,7 +8,9 @@ trap 'exit 130' INT
 
 done_before=/bitnami/kafka/.user_scripts_initialized
 if [[ ! -e $done_before ]] && compgen -G '/docker-entrypoint-initdb.d/*.sh' >/dev/null; then
-  /opt/kafka/bin/sluice image show /opt/bitnami/kafka/config/server.properties
+  # What a script has edited after setup.sh stays.
+  settings=/opt/bitnami/kafka/config/server.properties
+  [[ -e $settings.shown ]] || /opt/kafka/bin/sluice image show $settings
   for script in /docker-entrypoint-initdb.d/*.sh; do
     if [[ -x $script ]]; then "$script"; else . "$script"; fi || { echo "$script has failed, so the node doesn't start." >&2; exit 1; }
   done

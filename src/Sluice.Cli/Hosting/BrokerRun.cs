@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Sluice.Cli.Engines.Membership;
+using Sluice.Cli.Hosting.Images;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Server.Settings;
 using Sluice.Storage.Logs;
@@ -30,6 +31,8 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
     /// </summary>
     public bool SignalIsExitCode { get; init; }
 
+    private int StoppedCode => SignalIsExitCode && signals.Signal != 0 ? ExitCode.Signalled + signals.Signal : ExitCode.Ok;
+
     /// <summary>Runs the node until it has stopped.</summary>
     /// <returns>The exit code of the process.</returns>
     public int Run(BrokerSettings settings)
@@ -38,14 +41,16 @@ internal sealed class BrokerRun(StopSignals signals, LogLevel logLevel, Output o
         var host = new BrokerHost(signals, lines, logLevel);
         if (!host.Run(settings, broker => Announce(broker, settings, lines))) return ExitCode.Failed;
         lines.Print($"  node {settings.NodeId} stopped");
-        return SignalIsExitCode && signals.Signal != 0 ? ExitCode.Signalled + signals.Signal : ExitCode.Ok;
+        return StoppedCode;
     }
 
     /// <summary>Loads the settings of a file and runs the node until it has stopped.</summary>
     /// <returns>The exit code of the process.</returns>
     public int Run(string file, IEnumerable<string> overrides, FirstStart start = FirstStart.Refuse)
     {
-        BrokerSettings settings = SettingsLoader.LoadFile(file, overrides, output);
+        (BrokerSettings settings, ImagePlan? plan) = SettingsLoader.LoadWithPlan(file, overrides, output);
+        using IDisposable? claim = OnlyBroker.Require(plan, settings.Disk.AllDirs, output, signals);
+        if (claim is not null && signals.Signal != 0) return StoppedCode;
         if (NodeFolder.Around(file) is { } folder)
         {
             if (start == FirstStart.NewCluster && folder.MayFound && settings.Quorum.FoundingNeedsAll)

@@ -16,15 +16,19 @@ internal static class SettingsLoader
     /// <param name="path">The file.</param>
     /// <param name="overrides">The values of <c>--override</c>, each <c>key=value</c>.</param>
     /// <param name="output">Receives the warnings.</param>
-    public static BrokerSettings LoadFile(string path, IEnumerable<string> overrides, Output output)
+    public static BrokerSettings LoadFile(string path, IEnumerable<string> overrides, Output output) =>
+        LoadWithPlan(path, overrides, output).Settings;
+
+    /// <summary>Like <see cref="LoadFile"/>. There is a plan if the file stands for the settings of a container.</summary>
+    public static (BrokerSettings Settings, ImagePlan? Plan) LoadWithPlan(string path, IEnumerable<string> overrides, Output output)
     {
         IEnumerable<RawSetting> flags = ParseOverrides(overrides);
-        if (ImageFiles.IsMarked(path)) return Load(ImageTranslation.Translate(new LocalContainer(), flags), output);
-        byte[] content = ReadFile(path);
-        if (!ImageFiles.IsCopy(content)) return Load(Parse(path, content), flags, output);
+        byte[]? content = ImageFiles.IsMarked(path) ? null : ReadFile(path);
+        if (content is not null && !ImageFiles.IsCopy(content)) return (Load(Parse(path, content), flags, output), null);
         var container = new LocalContainer();
-        var copy = new EditedFile(container, Path.GetFullPath(path), content);
-        return Load(ImageTranslation.Translate(container, copy.ReadChanges().Concat(flags)), output);
+        EditedFile? copy = content is null ? null : new(container, Path.GetFullPath(path), content);
+        ImagePlan plan = ImageTranslation.Translate(container, flags, copy);
+        return (Load(plan, output), plan);
     }
 
     /// <summary>Loads the settings of a container. Throws if they cannot be used.</summary>

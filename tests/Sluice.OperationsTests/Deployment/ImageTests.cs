@@ -71,6 +71,7 @@ public sealed class ImageTests
     [Theory]
     [InlineData("docker-compose.yml", "services", 0, "ZooKeeper is no longer needed")]
     [InlineData(Examples, "course-with-several-brokers", 1, "For a cluster, set KAFKA_PROCESS_ROLES")]
+    [InlineData(Examples, "second-broker-by-tool", 1, "delete /opt/kafka/.second-broker")]
     [InlineData(Examples, "forgotten-roles", 1, "process.roles")]
     public void A_container_that_starts_no_node_says_why(string file, string section, int exitCode, string text)
     {

@@ -1,4 +1,5 @@
-using Sluice.Cli.Commands.Images;
+using Sluice.Cli.Hosting.Images;
+using Sluice.Cli.Support;
 using Xunit;
 
 namespace Sluice.OperationsTests.Deployment;
@@ -39,6 +40,26 @@ public sealed class ZooKeeperClaimTests : IDisposable
         using ZooKeeperClaim claim = Claim(":,a:b", SluiceProgram.Patience);
         Assert.False(await claim.HasRival);
         Assert.StartsWith("ZooKeeper can't be asked", await WaitForWarningAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Only_a_refusal_for_another_Sluice_is_kept_and_it_names_its_file()
+    {
+        using var files = new TemporaryDirectory();
+        File.WriteAllText(files["meta.properties"], "");
+        var guard = new OnlyBroker(files["refused"], TimeSpan.Zero, SluiceProgram.Patience);
+        IDisposable Start(string path) =>
+            guard.Claim(new("", _zooKeeper.Address + path, "X"), [files.Path], static _ => { }, new TaskCompletionSource().Task);
+        string Refusal(string path) => Assert.Throws<CommandFailedException>(() => Start(path)).Message;
+
+        Assert.Contains("stop it, and then start this one again", Refusal("/kafka"), StringComparison.Ordinal);
+        using IDisposable first = Start("");
+        Assert.Contains($"delete {files["refused"]}", Refusal(""), StringComparison.Ordinal);
+        Assert.Contains($"delete {files["refused"]}", Refusal("/free"), StringComparison.Ordinal);
+
+        Directory.CreateDirectory(files["orders-0"]);
+        File.WriteAllText(files["orders-0/00000000000000000000.log"], "");
+        using IDisposable withData = Start("");
     }
 
     public void Dispose() => _zooKeeper.Dispose();

@@ -235,3 +235,9 @@ own-scripts:
         sed -i s/LATER/2/ /etc/kafka/kafka.properties
         KAFKA_NODE_ID=5 KAFKA_LOG_DIRS=/data kafka-storage.sh format --standalone -t own -c /opt/kafka/config/server.properties
         exec /opt/kafka/start
+
+second-broker-by-tool:
+  kafka:
+    environment:
+      KAFKA_ZOOKEEPER_CONNECT: localhost:2181
+    command: [bash, -ec, "touch /opt/kafka/.second-broker; exec kafka-server-start /etc/kafka/kafka.properties"]

@@ -14,11 +14,12 @@ internal static class ImageTranslation
 
     /// <param name="container">The variables, files and volumes.</param>
     /// <param name="flags">The values of <c>--override</c>, which win over all.</param>
+    /// <param name="copy">The file that a tool was given, if a script has made it from a marked one.</param>
     /// <exception cref="SettingsException">The node must not start.</exception>
-    public static ImagePlan Translate(IContainer container, IEnumerable<RawSetting> flags)
+    public static ImagePlan Translate(IContainer container, IEnumerable<RawSetting> flags, EditedFile? copy = null)
     {
         var draft = new ImageDraft(container);
-        ImageVariables.Apply(draft, [.. flags]);
+        ImageVariables.Apply(draft, flags, copy);
         Dictionary<string, string> controllerLogin = [];
         bool isSingle = SingleNode.IsMeant(draft);
         string? objection = isSingle ? SeveralBrokers.FindObjection(draft) : null;
@@ -53,14 +54,16 @@ internal static class ImageTranslation
 
     private static void CompleteQuorumNode(ImageDraft draft)
     {
-        if (draft.HasEditedQuorum || (draft.IsForBitnami && !draft.HasFinalFile))
+        bool hasBitnamisDefaults = draft.IsForBitnami && !draft.HasFinalFile;
+        bool hasRolesOfSample = draft.HasEditedQuorum && draft["process.roles"] is null;
+        if (draft.HasEditedQuorum || hasBitnamisDefaults)
         {
             draft.SetDefault("process.roles", "broker,controller");
             draft.SetDefault(Controllers, "CONTROLLER");
             if (draft["broker.id"] is null) draft.SetDefault("node.id", "1");
             if (draft.List("process.roles").Length == 2) draft.SetDefault(Opened, "PLAINTEXT://:9092,CONTROLLER://:9093");
-            draft.UseSingleReplicas();
         }
+        if (hasBitnamisDefaults) draft.UseSingleReplicas();
         if (IsAlone(draft) && (draft["offsets.topic.replication.factor"] ?? draft["default.replication.factor"]) is null)
         {
             draft.UseSingleReplicas();
@@ -68,6 +71,9 @@ internal static class ImageTranslation
                 + "groups would wait for ever. If more brokers are to join, set KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR.");
         }
         Complete(draft);
+
+        // The sample's single replicas are for a node that is alone. A real cluster must not inherit them.
+        if (hasRolesOfSample && draft[Voters] is null && IsOnlyController(draft)) draft.UseSingleReplicas();
     }
 
     /// <summary>All nodes of a cluster name the same voters, and localhost leads no other container to this one.</summary>

@@ -30,7 +30,7 @@ internal static partial class ImageVariables
     /// <summary>Kafka's scripts or Java itself add these to the options of the JVM.</summary>
     private static readonly string[] MoreJavaOptions = ["KAFKA_JVM_PERFORMANCE_OPTS", "EXTRA_ARGS", "JAVA_TOOL_OPTIONS", "KAFKA_HEAP_OPTS"];
 
-    public static void Apply(ImageDraft draft, RawSetting[] flags)
+    public static void Apply(ImageDraft draft, IEnumerable<RawSetting> flags, EditedFile? copy)
     {
         // Kubernetes and Docker's links describe other containers in variables that begin with their names.
         foreach ((string name, string value) in draft.Container.Variables)
@@ -41,12 +41,12 @@ internal static partial class ImageVariables
         foreach (ImageConventions image in ImageConventions.All) Resolve(draft, image);
 
         (string? path, RawSetting[] mounted, List<EditedFile> marked) = ImageFiles.Read(draft.Container);
+        if (copy is not null) marked.Add(copy);
         List<RawSetting> variables = ToSettings(draft);
         HashSet<string> removed = [.. marked.SelectMany(static file => file.Removed)];
         variables.RemoveAll(setting => removed.Contains(setting.Name));
         RawSetting[] added = [.. marked.SelectMany(static file => file.ReadChanges())];
-        draft.HasEditedQuorum =
-            added.Concat(flags).Any(static setting => EditedFile.Meetings.Contains(setting.Name) && setting.Origin.StartsWith('/'));
+        draft.HasEditedQuorum = marked.Exists(static file => file.HasEditedQuorum);
         draft.HasFinalFile = path == ImageFiles.OfBitnami;
         draft.IsForBitnami = SignsOfBitnami.Any(draft.Container.Variables.ContainsKey);
         if (draft.HasFinalFile && variables.RemoveAll(static one => !IsOwn(one)) > 0)
@@ -55,6 +55,8 @@ internal static partial class ImageVariables
             .Select(static match => new RawSetting(match.Groups[1].Value, match.Groups[2].Value, "KAFKA_EXTRA_FLAGS"));
         foreach (RawSetting setting in mounted.Concat(variables).Concat(added).Concat(extra).Concat(flags))
             draft.Settings[setting.Name] = setting;
+        RawSetting? byChance = marked.Select(static file => file.MeetingByChance).LastOrDefault(static one => one is not null);
+        if (byChance is not null && EditedFile.Meetings.All(name => draft[name] is null)) draft.Settings[byChance.Name] = byChance;
 
         // Files that serve several nodes leave these empty for some of them.
         foreach (string name in ShortNameWins.Where(name => draft[name] is null)) draft.Take(name);

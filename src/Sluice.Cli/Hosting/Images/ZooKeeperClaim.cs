@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Sluice.Cli.Commands.Images;
+namespace Sluice.Cli.Hosting.Images;
 
 /// <summary>
 /// Brokers that were to meet in ZooKeeper may have equal settings, so only ZooKeeper can tell that there are several. Each tries to hold
@@ -41,6 +41,9 @@ internal sealed class ZooKeeperClaim : IDisposable
 
     /// <summary>True if another broker uses this ZooKeeper. False if none does, or if ZooKeeper doesn't tell.</summary>
     public Task<bool> HasRival => _hasRival.Task;
+
+    /// <summary>True if the rival is a broker of Kafka. It is set before <see cref="HasRival"/> completes.</summary>
+    public bool IsRivalKafka { get; private set; }
 
     /// <summary>Gives the entry up, so that the next container needn't wait. A ZooKeeper that hangs doesn't hold up the stop.</summary>
     public void Dispose()
@@ -95,9 +98,11 @@ internal sealed class ZooKeeperClaim : IDisposable
     {
         if (_isNew) await RestAsync(2 * Pause);
         var clock = Stopwatch.StartNew();
-        while (await session.HasChildrenAsync($"{_root}/brokers/ids", _stop.Token)
-            || !await session.TryCreateAsync($"/sluice-broker{Uri.EscapeDataString(_root)}", _stop.Token))
+        while (true)
         {
+            bool isKafka = await session.HasChildrenAsync($"{_root}/brokers/ids", _stop.Token);
+            if (!isKafka && await session.TryCreateAsync($"/sluice-broker{Uri.EscapeDataString(_root)}", _stop.Token)) break;
+            if (!HasRival.IsCompleted) IsRivalKafka = isKafka;
             if (clock.Elapsed >= _patience)
             {
                 Warn("Another broker uses the same ZooKeeper, but is not in one cluster with this one.");

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Sluice.Cli.Commands.Images;
+namespace Sluice.Cli.Hosting.Images;
 
 /// <summary>
 /// The few requests of ZooKeeper's protocol that <see cref="ZooKeeperClaim"/> needs. Numbers are big-endian, and frames, texts and lists
