@@ -26,7 +26,7 @@ internal static class RefusedTransactions
         var response = new TxnOffsetCommitResponse();
         foreach (var topic in request.ReadBody<TxnOffsetCommitRequest>().Topics)
         {
-            response.Topics.Add(new() { Name = topic.Name });
+            response.Topics.Add(new() { Name = topic.Name, TopicId = topic.TopicId });
             foreach (var partition in topic.Partitions)
                 response.Topics[^1].Partitions.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = error });
         }

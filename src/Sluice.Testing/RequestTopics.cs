@@ -19,7 +19,7 @@ internal static class RequestTopics
         [ApiKey.AddPartitionsToTxn] = static request =>
             request.ReadBody<AddPartitionsToTxnRequest>().V3AndBelowTopics.Select(static topic => (topic.Name, Uuid.Zero)),
         [ApiKey.TxnOffsetCommit] = static request =>
-            request.ReadBody<TxnOffsetCommitRequest>().Topics.Select(static topic => (topic.Name, Uuid.Zero)),
+            request.ReadBody<TxnOffsetCommitRequest>().Topics.Select(static topic => (topic.Name, topic.TopicId)),
         [ApiKey.CreateTopics] = static request =>
             request.ReadBody<CreateTopicsRequest>().Topics.Select(static topic => (topic.Name, Uuid.Zero)),
     };

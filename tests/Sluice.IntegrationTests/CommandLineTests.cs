@@ -16,8 +16,8 @@ public sealed class CommandLineTests : IDisposable
     {
         ProgramResult result = SluiceProgram.Run("version");
         Assert.Equal(0, result.ExitCode);
-        Assert.Matches(@"^sluice \d+\.\d+\.\d+ \(Kafka 4\.3\.1\)\n$", result.Out);
-        Assert.Equal("4.3.1\n", SluiceProgram.Run("kafka-server-start", "--version").Out);
+        Assert.Matches(@"^sluice \d+\.\d+\.\d+ \(Kafka 4\.4\.0\)\n$", result.Out);
+        Assert.Equal("4.4.0\n", SluiceProgram.Run("kafka-server-start", "--version").Out);
     }
 
     [Fact]

@@ -19,10 +19,10 @@ public sealed class StorageToolTests : IDisposable
         Assert.True(first is { ExitCode: 0, Error: "" }, first.ToString());
         string[] lines = first.Out.TrimEnd().Split('\n');
         Assert.StartsWith("Bootstrap metadata: BootstrapMetadata(records=[ApiMessageAndVersion(FeatureLevelRecord(name='metadata.version', "
-            + "featureLevel=30) at version 0), ", lines[0], StringComparison.Ordinal);
-        Assert.EndsWith("], metadataVersionLevel=30, source=format command)", lines[0], StringComparison.Ordinal);
-        Assert.Equal($"Formatting data directory {_directory["b"]} with metadata.version 4.3-IV0.", lines[1]);
-        Assert.Equal($"Formatting dynamic metadata voter directory {_directory["a"]} with metadata.version 4.3-IV0.", lines[2]);
+            + "featureLevel=33) at version 0), ", lines[0], StringComparison.Ordinal);
+        Assert.EndsWith("], metadataVersionLevel=33, source=format command)", lines[0], StringComparison.Ordinal);
+        Assert.Equal($"Formatting data directory {_directory["b"]} with metadata.version 4.4-IV2.", lines[1]);
+        Assert.Equal($"Formatting dynamic metadata voter directory {_directory["a"]} with metadata.version 4.4-IV2.", lines[2]);
         Assert.Equal(411, new FileInfo(Path.Combine(_directory["a"], "bootstrap.checkpoint")).Length);
         Assert.Equal(411, new FileInfo(Path.Combine(_directory["b"], "bootstrap.checkpoint")).Length);
         Assert.Equal(241, new FileInfo(
@@ -106,8 +106,8 @@ public sealed class StorageToolTests : IDisposable
     }
 
     [Theory]
-    [InlineData("version-mapping", "metadata.version=30 (4.3-IV0)\nkraft.version=1\ntransaction.version=2\ngroup.version=1\n"
-        + "eligible.leader.replicas.version=1\nshare.version=1\nstreams.version=1\n")]
+    [InlineData("version-mapping", "metadata.version=33 (4.4-IV2)\nkraft.version=1\ntransaction.version=2\ngroup.version=1\n"
+        + "eligible.leader.replicas.version=1\nshare.version=2\nstreams.version=1\n")]
     [InlineData("version-mapping -r 3.9-IV0", "metadata.version=21 (3.9-IV0)\nkraft.version=1\ntransaction.version=0\ngroup.version=0\n"
         + "eligible.leader.replicas.version=0\nshare.version=0\nstreams.version=0\n")]
     [InlineData("feature-dependencies -f transaction.version=2 -f group.version=1",

@@ -37,6 +37,11 @@ public static class ApacheKafka
         }
     }
 
+    /// <summary>The release without its last number, such as 4.4, which is also assumed if there is no download.</summary>
+    public static string Release => Missing is null
+        ? Version.Parse(Path.GetFileNameWithoutExtension(Directory.GetFiles(Libraries, "kafka-raft-*.jar")[0]).Split('-')[2]).ToString(2)
+        : "4.4";
+
     /// <summary>Skips the test if Apache Kafka can't run.</summary>
     public static void Require() => Assert.SkipWhen(Missing is not null, Missing ?? "");
 

@@ -4,7 +4,7 @@ namespace Sluice.Cli.Support;
 internal static class Versions
 {
     /// <summary>The release of Kafka whose protocol, files and tools Sluice has.</summary>
-    public const string Kafka = "4.3.1";
+    public const string Kafka = "4.4.0";
 
     public static string Sluice => typeof(Versions).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
 }

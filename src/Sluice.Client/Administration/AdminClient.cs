@@ -241,6 +241,9 @@ internal sealed class AdminClient : IAdminClient
     public Task UnregisterBrokerAsync(int broker, CancellationToken cancellationToken) =>
         _cluster.UnregisterBrokerAsync(broker, cancellationToken);
 
+    public Task UnregisterControllerAsync(int controller, CancellationToken cancellationToken) =>
+        _cluster.UnregisterControllerAsync(controller, cancellationToken);
+
     public Task<ClusterFeatures> DescribeFeaturesAsync(CancellationToken cancellationToken) =>
         _cluster.DescribeFeaturesAsync(node: null, cancellationToken);
 

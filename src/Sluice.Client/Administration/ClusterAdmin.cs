@@ -44,6 +44,23 @@ internal sealed class ClusterAdmin(AdminCalls calls, AdminRequests requests)
             cancellationToken);
     }
 
+    public Task UnregisterControllerAsync(int controller, CancellationToken cancellationToken)
+    {
+        var request = new UnregisterControllerRequest { ControllerId = controller };
+        var missing = new MissingResponses();
+        return calls.RunAsync(
+            async token =>
+            {
+                var response = await requests.SendToControllerAsync<UnregisterControllerResponse>(
+                    ApiKey.UnregisterController, _ => missing.OnSending(request), token).Stay();
+                missing.OnResponse();
+                short code = missing.IgnoreIfRepeated(response.ErrorCode, ErrorCode.ControllerIdNotRegistered);
+                AdminErrors.OfController($"unregister controller {controller}", code, response.ErrorMessage).ThrowIfAny();
+                return true;
+            },
+            cancellationToken);
+    }
+
     public Task<ClusterFeatures> DescribeFeaturesAsync(int? node, CancellationToken cancellationToken) => calls.RunAsync(
         async token => ReadFeatures(await AskForVersionsAsync(node, "describe the features", token).Stay()),
         cancellationToken);

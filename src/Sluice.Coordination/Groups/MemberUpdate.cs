@@ -1,3 +1,4 @@
+using Sluice.Coordination.Assignors;
 using Sluice.Coordination.Shards;
 using Sluice.Protocol.Messages;
 
@@ -102,7 +103,7 @@ internal sealed class MemberUpdate
         // The topics of a new expression are not known yet. The epoch grows when they are.
         bool isResolved =
             expression.Length == 0 || (subscriptions.SubscribersOf(expression) > 0 && subscriptions.Resolved.ContainsKey(expression));
-        bool isNewEpoch = hasNewNames || (hasNewExpression && isResolved);
+        bool isNewEpoch = hasNewNames || (hasNewExpression && isResolved) || ChangesAssignor(decision);
         int epoch = Group.Epoch;
         if (isNewEpoch || Group.CheckedChange != ClusterChange)
         {
@@ -117,6 +118,16 @@ internal sealed class MemberUpdate
                 : new ShardNote(NoteKind.Rebalance, Group.Id, Reason: "its topics have changed"));
         }
         return (epoch, hasNewNames || hasNewExpression);
+    }
+
+    /// <summary>True if the member now prefers another assignor, and that decides which one the group uses.</summary>
+    private bool ChangesAssignor(Decision decision)
+    {
+        if (MetadataBefore is not { } before || before.ServerAssignor == Metadata.ServerAssignor) return false;
+        IReadOnlyList<string> configured = decision.Cluster.SettingsOf(Group.Id).ConsumerAssignors;
+        string?[] others = [.. from member in Group.Members where member != (Member ?? Replaced) select member.Metadata.ServerAssignor];
+        return PartitionAssignors.Choose(others.Append(before.ServerAssignor), configured)
+            != PartitionAssignors.Choose(others.Append(Metadata.ServerAssignor), configured);
     }
 
     private (int Epoch, PartitionSet Target) UpdateTarget(int epoch, Decision decision)

@@ -71,8 +71,7 @@ internal sealed class OffsetCommit(
             return group.AdmitCommit(committer, decision);
         }
         if (committer.Generation < 0) return ErrorCode.None; // applying the offset creates the group
-        return committer is { IsTransactional: false, Version: >= FirstVersionWithGroupIdNotFound }
-            ? ErrorCode.GroupIdNotFound
-            : ErrorCode.IllegalGeneration;
+        short firstVersion = committer.IsTransactional ? TransactionalCommits.FirstVersionWithIds : FirstVersionWithGroupIdNotFound;
+        return committer.Version >= firstVersion ? ErrorCode.GroupIdNotFound : ErrorCode.IllegalGeneration;
     }
 }

@@ -7,10 +7,14 @@ namespace Sluice.Coordination.Offsets;
 /// <summary>Decides on TxnOffsetCommit (KIP-447). The offsets are pending until a marker ends their transaction.</summary>
 public static class TransactionalCommits
 {
+    /// <summary>From this version on, requests have the ids of topics, and the caller adds the names that it knows.</summary>
+    public const short FirstVersionWithIds = 6;
+
     /// <summary>Writes the offsets. The caller has made sure that the shard's partition is part of the transaction.</summary>
     public static void Commit(
         GroupShard shard, PendingRequest<TxnOffsetCommitResponse> to, TxnOffsetCommitRequest request, string user, Decision decision)
     {
+        bool hasIds = to.Version >= FirstVersionWithIds;
         decision.Producer = new ProducerIdentity(request.ProducerId, request.ProducerEpoch);
         var committer = new Committer(request.MemberId, request.GroupInstanceId, request.GenerationId, to.Version, IsTransactional: true);
         var commit = new OffsetCommit(shard, request.GroupId, committer, expireTimestampMs: -1, decision)
@@ -18,37 +22,42 @@ public static class TransactionalCommits
             LacksPendingMemory = !HasRoom(shard, request, user),
         };
         decision.Then(() => shard.Offsets.Pending.SetUser(request.ProducerId, user));
-        foreach (TxnOffsetCommitRequestTopic topic in request.Topics.Where(topic => to.AllowsTopic?.Invoke(topic.Name) != false))
+        foreach (TxnOffsetCommitRequestTopic topic in request.Topics)
         {
-            TopicInfo? info = decision.Cluster.FindTopic(topic.Name);
+            if (Find(topic) is not { } info || to.AllowsTopic?.Invoke(info.Name) == false) continue;
             foreach (TxnOffsetCommitRequestPartition partition in topic.Partitions)
                 commit.Check(info, partition.PartitionIndex, partition.CommittedMetadata);
         }
         decision.Respond(to, Respond(request, topic =>
         {
-            if (to.AllowsTopic?.Invoke(topic) == false) return static _ => ErrorCode.TopicAuthorizationFailed;
-            TopicInfo? info = decision.Cluster.FindTopic(topic);
+            TopicInfo? info = Find(topic);
+            if (hasIds && info is null) return static _ => ErrorCode.UnknownTopicId;
+            if (to.AllowsTopic?.Invoke(topic.Name) == false) return static _ => ErrorCode.TopicAuthorizationFailed;
             return at => commit.Write(info, at.PartitionIndex, at.CommittedOffset, at.CommittedLeaderEpoch, at.CommittedMetadata) switch
             {
-                ErrorCode.StaleMemberEpoch => ErrorCode.IllegalGeneration, // producers know only this one
+                ErrorCode.StaleMemberEpoch when !hasIds => ErrorCode.IllegalGeneration, // older producers know only this one
                 var error => error,
             };
         }));
+
+        // Another topic may have got the name since the caller has looked it up.
+        TopicInfo? Find(TxnOffsetCommitRequestTopic topic) =>
+            decision.Cluster.FindTopic(topic.Name) is { } info && (!hasIds || info.Id == topic.TopicId) ? info : null;
     }
 
     /// <summary>
-    /// Creates a response. <paramref name="ofTopic"/> gets the name of a topic, and returns what decides on its partitions.
+    /// Creates a response. <paramref name="ofTopic"/> gets a topic, and returns what decides on its partitions.
     /// </summary>
     public static TxnOffsetCommitResponse Respond(
-        TxnOffsetCommitRequest request, Func<string, Func<TxnOffsetCommitRequestPartition, ErrorCode>> ofTopic)
+        TxnOffsetCommitRequest request, Func<TxnOffsetCommitRequestTopic, Func<TxnOffsetCommitRequestPartition, ErrorCode>> ofTopic)
     {
         var response = new TxnOffsetCommitResponse();
         foreach (TxnOffsetCommitRequestTopic topic in request.Topics)
         {
-            Func<TxnOffsetCommitRequestPartition, ErrorCode> errorOf = ofTopic(topic.Name);
+            Func<TxnOffsetCommitRequestPartition, ErrorCode> errorOf = ofTopic(topic);
             List<TxnOffsetCommitResponsePartition> partitions = topic.Partitions.ConvertAll(
                 one => new TxnOffsetCommitResponsePartition { PartitionIndex = one.PartitionIndex, ErrorCode = (short)errorOf(one) });
-            response.Topics.Add(new() { Name = topic.Name, Partitions = partitions });
+            response.Topics.Add(new() { Name = topic.Name, TopicId = topic.TopicId, Partitions = partitions });
         }
         return response;
     }

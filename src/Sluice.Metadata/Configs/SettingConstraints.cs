@@ -61,13 +61,25 @@ public static class SettingConstraints
         string name = settings.IsSet(order.Larger) ? order.Larger : order.Smaller;
         // A limit that brokers set for groups is not the subject: who changes a group cannot change it.
         bool isLimit = SettingCatalog.Instance.Find(order.Scope, order.Larger) is null;
-        return new(name, isLimit
+        string message = isLimit
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"{order.Smaller} must be less than or equal to {order.Larger}, but they are {smaller} and {larger}")
             : string.Create(
                 CultureInfo.InvariantCulture,
-                $"{order.Larger} must be {relation} {order.Smaller}, but they are {larger} and {smaller}"));
+                $"{order.Larger} must be {relation} {order.Smaller}, but they are {larger} and {smaller}");
+        bool isOfGroupLimit = order is { Scope: SettingScope.Group, MayBeEqual: true };
+        return new(name, isOfGroupLimit ? $"{message}. {DescribeLimits(isLimit ? order.Smaller : order.Larger, settings)}." : message);
+    }
+
+    /// <summary>Kafka 4.3 names the limit of a group's setting, and 4.4 gives the numbers. Scripts look for either.</summary>
+    private static string DescribeLimits(string name, TypedSettings settings)
+    {
+        SettingOrder[] limits = Array.FindAll(Orders, static order => order is { Scope: SettingScope.Group, MayBeEqual: true });
+        string? min = Array.Find(limits, order => order.Larger == name) is { } lower ? settings.String(lower.Smaller) : null;
+        string? max = Array.Find(limits, order => order.Smaller == name) is { } upper ? settings.String(upper.Larger) : null;
+        if (min is null) return $"{name} must be less than or equal to {max}";
+        return max is null ? $"{name} must be greater than or equal to {min}" : $"{name} must be in the range {min} to {max} inclusive";
     }
 
     private static IEnumerable<SettingOrder> GroupOrders()

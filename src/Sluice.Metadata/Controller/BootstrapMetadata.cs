@@ -34,7 +34,8 @@ public static class BootstrapMetadata
     /// </summary>
     internal static List<MetadataRecord> ForEmptyLog(ControllerView view, IReadOnlyList<MetadataRecord> checkpoint)
     {
-        List<MetadataRecord> inner = checkpoint.Count > 0 ? [.. checkpoint] : Records(MetadataVersions.Latest);
+        // An earlier release may have formatted a directory that has no such records, and must still be able to open it.
+        List<MetadataRecord> inner = checkpoint.Count > 0 ? [.. checkpoint] : Records(MetadataVersions.Previous);
         short version = 0;
         bool elr = false;
         foreach (MetadataRecord record in inner)

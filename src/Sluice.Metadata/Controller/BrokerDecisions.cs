@@ -53,6 +53,9 @@ public sealed class BrokerDecisions
     public ControllerResult<ControllerRegistrationResponse> RegisterController(ControllerRegistrationRequest request) =>
         BrokerRegistrations.RegisterController(_controller.View, request);
 
+    public ControllerResult<UnregisterControllerResponse> UnregisterController(UnregisterControllerRequest request) =>
+        BrokerRegistrations.UnregisterController(_controller.View, request.ControllerId);
+
     public ControllerResult<AllocateProducerIdsResponse> AllocateProducerIds(AllocateProducerIdsRequest request) =>
         ProducerIdBlocks.Decide(_controller.View, request);
 

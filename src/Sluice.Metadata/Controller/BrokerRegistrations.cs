@@ -8,7 +8,7 @@ using Sluice.Protocol.Messages;
 
 namespace Sluice.Metadata.Controller;
 
-/// <summary>Decides on BrokerRegistration, UnregisterBroker and ControllerRegistration.</summary>
+/// <summary>Decides on BrokerRegistration, UnregisterBroker, ControllerRegistration and UnregisterController.</summary>
 internal static class BrokerRegistrations
 {
     /// <summary>
@@ -110,6 +110,22 @@ internal static class BrokerRegistrations
                 f => f.Name, f => new VersionRange(f.MinSupportedVersion, f.MaxSupportedVersion), StringComparer.Ordinal),
         };
         return new([ClusterRecords.Write(controller)], new ControllerRegistrationResponse());
+    }
+
+    /// <summary>Removes the registration of a controller. That doesn't take it out of the quorum.</summary>
+    public static ControllerResult<UnregisterControllerResponse> UnregisterController(ControllerView view, int id)
+    {
+        if (id == view.Settings.NodeId) return Refuse(ErrorCode.InvalidRequest, "Controller cannot unregister itself while it is active.");
+        if (!MetadataVersions.HasControllerUnregistration(view.MetadataVersion))
+            return Refuse(ErrorCode.UnsupportedVersion,
+                $"The current MetadataVersion is too old to support controller unregistration. {MetadataVersions.HowToRaise("4.4-IV2")}");
+        if (!view.Image.Cluster.Controllers.ContainsKey(id))
+            return Refuse(ErrorCode.ControllerIdNotRegistered,
+                string.Create(System.Globalization.CultureInfo.InvariantCulture, $"Controller ID {id} is not currently registered."));
+        return new([MetadataRecord.V0(new UnregisterControllerRecord { ControllerId = id })], new UnregisterControllerResponse());
+
+        static ControllerResult<UnregisterControllerResponse> Refuse(ErrorCode error, string message) =>
+            new([], new UnregisterControllerResponse { ErrorCode = (short)error, ErrorMessage = message });
     }
 
     private static ApiError Check(

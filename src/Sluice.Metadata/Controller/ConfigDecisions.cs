@@ -22,7 +22,11 @@ public sealed class ConfigDecisions
     public ControllerResult<AlterClientQuotasResponse> AlterQuotas(AlterClientQuotasRequest request) =>
         QuotaChanges.Decide(_controller.View, request);
 
-    /// <summary>Decides on UpdateFeatures. <paramref name="kraftVersion"/> is the level in force in the quorum.</summary>
-    public ControllerResult<UpdateFeaturesResponse> UpdateFeatures(UpdateFeaturesRequest request, short version, short kraftVersion) =>
-        FeatureUpdates.Decide(_controller.View, request, version, kraftVersion);
+    /// <summary>
+    /// Decides on UpdateFeatures. <paramref name="kraftVersion"/> is the level in force in the quorum, and <paramref name="hasLeft"/>
+    /// tells the controllers that are no longer part of it.
+    /// </summary>
+    public ControllerResult<UpdateFeaturesResponse> UpdateFeatures(
+        UpdateFeaturesRequest request, short version, short kraftVersion, Func<int, bool>? hasLeft = null) =>
+        FeatureUpdates.Decide(_controller.View, request, version, kraftVersion, hasLeft);
 }

@@ -19,7 +19,7 @@ internal static class FeatureUpdates
     private const sbyte UnsafeDowngrade = 3;
 
     public static ControllerResult<UpdateFeaturesResponse> Decide(
-        ControllerView view, UpdateFeaturesRequest request, short version, short kraftVersion)
+        ControllerView view, UpdateFeaturesRequest request, short version, short kraftVersion, Func<int, bool>? hasLeft)
     {
         List<MetadataRecord> records = [];
         short? raised = null;
@@ -32,7 +32,7 @@ internal static class FeatureUpdates
         foreach (var update in Enumerable.Reverse(request.FeatureUpdates).DistinctBy(static update => update.Feature).Reverse())
         {
             sbyte kind = version == 0 ? Upgrade : update.UpgradeType; // Kafka's controller ignores AllowDowngrade of version 0
-            if (Check(view, update, kind, kraftVersion, metadataVersion) is { } reason) return Refuse(reason);
+            if (Check(view, update, kind, kraftVersion, metadataVersion, hasLeft) is { } reason) return Refuse(reason);
             if (update.Feature == FeatureCatalog.KRaftVersion)
                 raised = update.MaxVersionLevel > kraftVersion ? update.MaxVersionLevel : null;
             else if (view.Image.Features.Level(update.Feature) != update.MaxVersionLevel)
@@ -51,7 +51,8 @@ internal static class FeatureUpdates
     }
 
     private static string? Check(
-        ControllerView view, UpdateFeaturesRequestFeatureUpdate update, sbyte kind, short kraftVersion, short finalMetadataVersion)
+        ControllerView view, UpdateFeaturesRequestFeatureUpdate update, sbyte kind, short kraftVersion, short finalMetadataVersion,
+        Func<int, bool>? hasLeft)
     {
         (string name, short level) = (update.Feature, update.MaxVersionLevel);
         short now = name == FeatureCatalog.KRaftVersion ? kraftVersion : view.Image.Features.Level(name);
@@ -59,7 +60,7 @@ internal static class FeatureUpdates
             return Invalid(name, level, "The controller does not support the given upgrade type.");
         if (level < 0) return Invalid(name, level, "A feature version cannot be less than 0.");
         if (CheckLocal(view, name, level) is { } local) return Invalid(name, level, local);
-        if (level != 0 && CheckOthers(view, name, level) is { } other) return Invalid(name, level, other);
+        if (level != 0 && CheckOthers(view, name, level, hasLeft) is { } other) return Invalid(name, level, other);
         if (level < now && name == FeatureCatalog.KRaftVersion) return Invalid(name, level, "Can't downgrade the version of this feature.");
         if (level < now && kind == Upgrade)
             return Invalid(
@@ -84,12 +85,14 @@ internal static class FeatureUpdates
             CultureInfo.InvariantCulture, $"Local controller {view.Settings.NodeId} only supports versions {range}");
     }
 
-    private static string? CheckOthers(ControllerView view, string name, short level)
+    private static string? CheckOthers(ControllerView view, string name, short level, Func<int, bool>? hasLeft)
     {
         foreach (BrokerImage broker in view.Image.Cluster.Brokers.Values)
             if (Refusal("Broker", broker.Id, broker.Features.GetValueOrDefault(name), level) is { } refused) return refused;
+        // A controller that has left must not keep the cluster from the very level at which it could be unregistered.
+        bool canUnregister = MetadataVersions.HasControllerUnregistration(view.MetadataVersion);
         foreach (ControllerImage controller in view.Image.Cluster.Controllers.Values)
-            if (controller.Id != view.Settings.NodeId
+            if (controller.Id != view.Settings.NodeId && (canUnregister || hasLeft?.Invoke(controller.Id) != true)
                 && Refusal("Controller", controller.Id, controller.Features.GetValueOrDefault(name), level) is { } refused) return refused;
         return null;
     }

@@ -9,8 +9,9 @@ internal static class ManualAssignments
 {
     /// <summary>
     /// Returns why these replicas are refused, if they are. <paramref name="replicationFactor"/> is that of the partitions before, if any.
+    /// A cordoned broker may keep a replica that is among the <paramref name="existing"/> ones, so that the others can still be moved.
     /// </summary>
-    public static ApiError Check(ControllerView view, IReadOnlyList<int> replicas, int? replicationFactor)
+    public static ApiError Check(ControllerView view, IReadOnlyList<int> replicas, int? replicationFactor, IReadOnlyList<int> existing)
     {
         if (replicas.Count == 0) return Refused("The manual partition assignment includes an empty replica list.");
         foreach (int broker in replicas.Order())
@@ -18,8 +19,11 @@ internal static class ManualAssignments
             if (broker < 0) return Refused($"The manual partition assignment includes an invalid broker id.");
             if (replicas.Count(other => other == broker) > 1)
                 return Refused($"The manual partition assignment includes the broker {Text(broker)} more than once.");
-            if (view.Image.Cluster.Broker(broker) is null)
+            if (view.Image.Cluster.Broker(broker) is not { } registered)
                 return Refused($"The manual partition assignment includes broker {Text(broker)}, but no such broker is registered.");
+            if (registered.AllDirectoriesCordoned && !existing.Contains(broker))
+                return Refused(
+                    $"The manual partition assignment includes broker {Text(broker)}, but all its log directories are cordoned.");
         }
         return replicationFactor is { } wanted && wanted != replicas.Count
             ? Refused(
@@ -33,7 +37,7 @@ internal static class ManualAssignments
         ControllerView view, int partition, IReadOnlyList<int> replicas, int? replicationFactor, out PartitionImage? created)
     {
         created = null;
-        ApiError error = Check(view, replicas, replicationFactor);
+        ApiError error = Check(view, replicas, replicationFactor, existing: []);
         return error.IsFailure ? error : NewPartition.TryCreate(view, partition, replicas, out created);
     }
 

@@ -17,11 +17,15 @@ internal static class PartitionCreation
         var response = new CreatePartitionsResponse { Results = [] };
         List<MetadataRecord> records = [];
         Dictionary<string, int> names = Duplicates.Count(request.Topics.Select(topic => topic.Name));
+        // To place them takes time, in which nothing else is decided.
+        long total = request.Topics.Where(topic => names[topic.Name] == 1).Sum(topic => CountAdded(view, topic));
         foreach (CreatePartitionsRequestTopic topic in request.Topics)
         {
             if (names[topic.Name] > 1) continue;
             List<MetadataRecord> added = [];
-            ApiError error = Add(view, topic, ControllerView.MaxRecordsPerOperation - records.Count, random, added);
+            ApiError error = total > ControllerView.MaxRecordsPerOperation
+                ? new(ErrorCode.PolicyViolation, "Excessively large number of additional partitions per request.")
+                : Add(view, topic, random, added);
             if (!error.IsFailure && quota?.Invoke(added.Count) == false) error = new(ErrorCode.ThrottlingQuotaExceeded);
             if (!error.IsFailure) records.AddRange(added);
             string? text = error.Code == ErrorCode.UnknownTopicOrPartition ? null : error.Text;
@@ -58,8 +62,10 @@ internal static class PartitionCreation
         return ApiError.None;
     }
 
-    private static ApiError Add(
-        ControllerView view, CreatePartitionsRequestTopic request, int most, IRandomSource random, List<MetadataRecord> into)
+    private static long CountAdded(ControllerView view, CreatePartitionsRequestTopic request) =>
+        view.Image.Topics.Find(request.Name) is { } topic ? Math.Max(0, (long)request.Count - topic.Partitions.Length) : 0;
+
+    private static ApiError Add(ControllerView view, CreatePartitionsRequestTopic request, IRandomSource random, List<MetadataRecord> into)
     {
         if (view.Image.Topics.Find(request.Name) is not { } topic) return new(ErrorCode.UnknownTopicOrPartition);
         int before = topic.Partitions.Length;
@@ -83,9 +89,6 @@ internal static class PartitionCreation
                 CultureInfo.InvariantCulture,
                 $"Attempted to add {added} additional partition(s), but only {given.Count} assignment(s) were specified."));
 
-        // To place them takes time, in which nothing else is decided.
-        if (added > most && added <= ControllerView.MaxRecordsPerOperation)
-            return new(ErrorCode.PolicyViolation, "Unable to perform excessively large batch operation.");
         List<PartitionImage> partitions = [];
         int replicationFactor = topic.Partitions[0].Replicas.Length;
         ApiError error = request.Assignments is null

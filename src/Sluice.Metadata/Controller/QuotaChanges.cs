@@ -78,7 +78,8 @@ internal static class QuotaChanges
         SettingDefinition? definition =
             SettingCatalog.Instance.Find(isIp ? SettingScope.QuotaIp : SettingScope.QuotaUserClient, op.Key);
         if (definition is null) return $"Invalid configuration key {op.Key}";
-        if (!(op.Value > 0)) return $"Quota {op.Key} must be greater than 0";
+        if (!double.IsFinite(op.Value)) return $"Quota {op.Key} must be a finite number";
+        if (op.Value <= 0) return $"Quota {op.Key} must be greater than 0";
         if (definition.Type == SettingType.Double) return null;
         double max = definition.Type == SettingType.Int ? int.MaxValue : long.MaxValue;
         if (op.Value > max) return $"Quota {op.Key} must be no more than {max}";

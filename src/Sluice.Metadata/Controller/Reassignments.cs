@@ -112,7 +112,7 @@ internal static class Reassignments
     private static ApiError Change(
         ControllerView view, PartitionImage partition, List<int> target, bool mayChangeFactor, PartitionChange change)
     {
-        if (ManualAssignments.Check(view, target, null) is { IsFailure: true } refused) return refused;
+        if (ManualAssignments.Check(view, target, null, partition.Replicas) is { IsFailure: true } refused) return refused;
         ImmutableArray<int> original = Original(partition);
         if (!mayChangeFactor && target.Count != original.Length)
             return new(ErrorCode.InvalidReplicationFactor, string.Create(

@@ -9,6 +9,9 @@ public static class MetadataVersions
     /// <summary>The oldest level a 4.x node runs with.</summary>
     public const short Minimum = 7;
 
+    /// <summary>The newest level that Kafka 4.3 and Sluice 0.2 can run with.</summary>
+    public const short Previous = 30;
+
     /// <summary>The newest level that 4.4.0 has released for production.</summary>
     public const short Latest = 33;
 

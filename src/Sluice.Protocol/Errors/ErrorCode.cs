@@ -1,7 +1,7 @@
 namespace Sluice;
 
 /// <summary>
-/// The error codes of Apache Kafka 4.3.1. Clients treat codes that they don't know as <see cref="UnknownServerError"/>.
+/// The error codes of Apache Kafka 4.4.0. Clients treat codes that they don't know as <see cref="UnknownServerError"/>.
 /// <see cref="ErrorCodeExtensions"/> has the name and the message of each.
 /// </summary>
 public enum ErrorCode : short

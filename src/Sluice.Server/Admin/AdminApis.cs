@@ -36,5 +36,6 @@ internal static class AdminApis
         new UpdateFeaturesHandler(metadata),
         new DescribeClusterHandler(() => metadata.LeaderId),
         new UnregisterBrokerHandler(metadata),
+        new UnregisterControllerHandler(metadata),
     ];
 }

@@ -23,10 +23,11 @@ internal static class GroupMetrics
             static reading => Count(reading, GroupType.Classic, state: null)),
         .. ClassicStates.Select(static state => MetricDefinition.Gauge(Classic + "NumGroups" + state, $"Groups in the state {state}.",
             reading => Count(reading, GroupType.Classic, state))),
-        MetricDefinition.Gauge(Classic + "NumOffsets", "Committed offsets.",
-            static reading => reading.Groups.Sum(static group => group.Offsets?.Length ?? 0)),
+        MetricDefinition.Gauge(Classic + "NumOffsets", "Committed offsets.", static reading => CountOffsets(reading)),
+        MetricDefinition.Gauge(Coordinator + "offset-count", "Committed offsets.", static reading => CountOffsets(reading)),
         MetricDefinition.Gauge(Coordinator + "group-count", "Groups by the protocol of their members.", ["protocol"], static reading =>
             Enum.GetValues<GroupType>().Select(type => new Sample(Count(reading, type, state: null), type.ToString().ToLowerInvariant()))),
+        ByState("classic-group-count", "Groups of the classic protocol.", GroupType.Classic, ClassicStates),
         ByState("share-group-count", "Share groups (KIP-932).", GroupType.Share, ShareStates),
         ByState("consumer-group-count", "Groups of the consumer protocol (KIP-848).", GroupType.Consumer, ConsumerStates),
         ByState("streams-group-count", "Streams groups (KIP-1071).", GroupType.Streams, StreamsStates),
@@ -50,6 +51,8 @@ internal static class GroupMetrics
 
     private static MetricDefinition ByState(string name, string help, GroupType type, string[] states) => MetricDefinition.Gauge(
         Coordinator + name, help, ["state"], reading => states.Select(state => new Sample(Count(reading, type, state), state)));
+
+    private static int CountOffsets(MetricsReading reading) => reading.Groups.Sum(static group => group.Offsets?.Length ?? 0);
 
     private static int Count(MetricsReading reading, GroupType type, string? state) =>
         reading.Groups.Count(group => group.Type == type && (state is null || group.State == state));

@@ -5,7 +5,7 @@ namespace Sluice.Server.Quorum;
 
 /// <summary>
 /// The file <c>bootstrap.checkpoint</c> in the metadata directory. The format tool writes the first records of a cluster there, in the
-/// format of a <see cref="SnapshotFile"/>. Kafka 4.4 and later may write them to the snapshot 0-0 instead.
+/// format of a <see cref="SnapshotFile"/>. Kafka 4.4 writes them to the snapshot 0-0 instead.
 /// </summary>
 public static class BootstrapFile
 {
@@ -13,7 +13,7 @@ public static class BootstrapFile
     public const string Name = "bootstrap.checkpoint";
 
     /// <summary>
-    /// Reads the records. Returns an empty list if there is no file; the controller then begins with the defaults of this release.
+    /// Reads the records. Returns an empty list if there is no file; the controller then begins with the levels of Kafka 4.3.
     /// </summary>
     internal static IReadOnlyList<MetadataRecord> Read(LogDirectory directory)
     {

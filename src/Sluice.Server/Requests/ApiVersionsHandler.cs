@@ -37,7 +37,17 @@ internal sealed class ApiVersionsHandler(Func<ApiTable> table, Func<short> kraft
         request.Read(ref body, context.ApiVersion);
         bool valid = context.ApiVersion < 3 || (IsValidName(request.ClientSoftwareName) && IsValidName(request.ClientSoftwareVersion));
         if (valid && context.ApiVersion >= 3) NoteSoftware(context, view, request.ClientSoftwareName, request.ClientSoftwareVersion);
-        context.Respond(valid ? Describe(context, view) : new ApiVersionsResponse { ErrorCode = (short)ErrorCode.InvalidRequest });
+        ErrorCode error = valid ? CheckExpectedNode(context, view, request) : ErrorCode.InvalidRequest;
+        context.Respond(error == ErrorCode.None ? Describe(context, view) : new ApiVersionsResponse { ErrorCode = (short)error });
+    }
+
+    /// <summary>A client may say whom it means to reach, because another node can have got the address. Only brokers compare.</summary>
+    private static ErrorCode CheckExpectedNode(RequestContext context, BrokerView view, ApiVersionsRequest request)
+    {
+        bool namesCluster = request.ClusterId is not null;
+        if (namesCluster != (request.NodeId != -1)) return ErrorCode.InvalidRequest;
+        if (!namesCluster || context.Listener.Kind == ListenerKind.Controller) return ErrorCode.None;
+        return request.ClusterId == view.ClusterId && request.NodeId == view.NodeId ? ErrorCode.None : ErrorCode.RebootstrapRequired;
     }
 
     private static void NoteSoftware(RequestContext context, BrokerView view, string name, string version)

@@ -25,6 +25,11 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
 
     protected override void Handle(RequestContext context, BrokerView view, TxnOffsetCommitRequest request)
     {
+        if (context.ApiVersion >= TransactionalCommits.FirstVersionWithIds)
+        {
+            // Permissions and stored offsets go by names.
+            foreach (TxnOffsetCommitRequestTopic topic in request.Topics) topic.Name = view.Image.Topics.Find(topic.TopicId)?.Name ?? "";
+        }
         Access access = view.AccessOf(context);
         if (!access.AllowsTransaction(request.TransactionalId))
             context.Respond(Refuse(request, ErrorCode.TransactionalIdAuthorizationFailed));
@@ -48,6 +53,7 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
         GroupCoordinator groups = coordinator.Node.Groups;
         Access access = view.AccessOf(context);
         short version = context.ApiVersion;
+        bool hasIds = version >= TransactionalCommits.FirstVersionWithIds;
         var producer = new ProducerIdentity(request.ProducerId, request.ProducerEpoch);
         int? shardIndex = groups.PartitionOf(request.GroupId, view.Image);
         view.Topics.FindPartition(InternalTopics.Offsets, shardIndex ?? -1, out Partition? partition);
@@ -96,8 +102,9 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
         // Partitions that are denied or unknown get their own error instead.
         TxnOffsetCommitResponse RefuseValid(ErrorCode error) => TransactionalCommits.Respond(request, topic =>
         {
-            if (!access.AllowsTopic(topic)) return static _ => ErrorCode.TopicAuthorizationFailed;
-            int count = view.Image.Topics.Find(topic)?.Partitions.Length ?? 0;
+            if (hasIds && topic.Name.Length == 0) return static _ => ErrorCode.UnknownTopicId;
+            if (!access.AllowsTopic(topic.Name)) return static _ => ErrorCode.TopicAuthorizationFailed;
+            int count = view.Image.Topics.Find(topic.Name)?.Partitions.Length ?? 0;
             return one => (uint)one.PartitionIndex >= count ? ErrorCode.UnknownTopicOrPartition
                 : error == ErrorCode.CoordinatorLoadInProgress && version < FirstVersionWithLoading ? ErrorCode.CoordinatorNotAvailable
                 : error;

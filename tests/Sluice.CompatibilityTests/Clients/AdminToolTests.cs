@@ -3,7 +3,7 @@ using Xunit;
 namespace Sluice.CompatibilityTests.Clients;
 
 /// <summary>
-/// The tools of Apache Kafka print the same for Sluice as for Apache Kafka 4.3.1, and end with the same exit code. There is one test per
+/// The tools of Apache Kafka print the same for Sluice as for Apache Kafka 4.4.0, and end with the same exit code. There is one test per
 /// tool, because each call starts a JVM.
 /// </summary>
 [Trait("Category", "Slow")]
@@ -72,8 +72,9 @@ public sealed class AdminToolTests(ClientNode clients) : IClassFixture<ClientNod
         Assert.Contains("LeaderId:               1\n", quorum, StringComparison.Ordinal);
         Assert.Contains($"\"endpoints\": [\"CONTROLLER://127.0.0.1:{_node.ControllerPort}\"]", quorum, StringComparison.Ordinal);
         string features = ApacheTool.Succeed("kafka-features", "--bootstrap-server", _node.Bootstrap, "describe");
+        string newest = ApacheKafka.Release == "4.3" ? "UNKNOWN 33" : @"4\.4-IV2";
         Assert.Matches(
-            @"metadata\.version\s+SupportedMinVersion: 3\.3-IV3\s+SupportedMaxVersion: 4\.3-IV0\s+FinalizedVersionLevel: 4\.3-IV0",
+            $@"metadata\.version\s+SupportedMinVersion: 3\.3-IV3\s+SupportedMaxVersion: {newest}\s+FinalizedVersionLevel: {newest}",
             features);
         Assert.Matches(@"kraft\.version\s+SupportedMinVersion: 0\s+SupportedMaxVersion: 1\s+FinalizedVersionLevel: 1", features);
         Assert.Equal(

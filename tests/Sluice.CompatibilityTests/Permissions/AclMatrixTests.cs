@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Sluice.CompatibilityTests.Permissions;
 
-/// <summary>Each user of the matrix gets from Sluice what it got from Apache Kafka 4.3.1. <c>./campaign acls</c> records that.</summary>
+/// <summary>Each user of the matrix gets from Sluice what it got from Apache Kafka 4.4.0. <c>./campaign acls</c> records that.</summary>
 [Trait("Category", "Slow")]
 public sealed class AclMatrixTests
 {

@@ -14,7 +14,6 @@ internal static class OwnResponses
         ["Produce: lz4 bit and plain data"] = "as with gzip",
         ["Produce: zstd bit and plain data"] = "as with gzip",
         ["Metadata: neither name nor id"] = "42 says what is wrong; Kafka fails with an unknown error",
-        ["CreatePartitions: twenty thousand partitions"] = "44 with a text, as CreateTopics has it; Kafka fails with an unknown error",
         ["IncrementalAlterConfigs: alter: broker '1' log.cleaner.threads=0"] = "Kafka's text is that of a division by zero",
         ["OffsetForLeaderEpoch: epoch 9"] = LaterEpoch,
         ["OffsetForLeaderEpoch: {ReplicaId: -1, Topics: [{Topic: 'edge-a', Partitions: [{CurrentLeaderEpoch: -7, LeaderEpoch: 0}, "

@@ -4,7 +4,7 @@ using Xunit;
 namespace Sluice.CompatibilityTests.Responses;
 
 /// <summary>
-/// Every served API at every version, with good and bad inputs: Sluice responds field by field like Apache Kafka 4.3.1, whose responses
+/// Every served API at every version, with good and bad inputs: Sluice responds field by field like Apache Kafka 4.4.0, whose responses
 /// are in the folder <c>Recorded</c>. To record them again, start a fresh Apache Kafka of one node and run these tests with
 /// <c>SLUICE_RECORD_RESPONSES=host:port,controllerPort,FOLDER</c>.
 /// </summary>

@@ -61,7 +61,9 @@ public sealed class CrashTests : IDisposable
                 "replica.high.watermark.checkpoint.interval.ms=300",
                 "log.flush.offset.checkpoint.interval.ms=300", "num.partitions=1", .. more,
             ]);
-        SluiceProgram.Succeed(SluiceProgram.Path, "kafka-storage", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qk", "-c", file, "--standalone");
+        SluiceProgram.Succeed(
+            SluiceProgram.Path, "kafka-storage", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qk", "-c", file, "--standalone",
+            "--release-version", ApacheKafka.Release);
         return ["kafka-server-start", file];
     }
 

@@ -9,8 +9,13 @@ internal sealed class MetadataChanges(SecuredCluster cluster)
     private const string Version = "metadata.version";
 
     private int _steps;
+    private short _level;
+    private short _highestLevel;
 
     private IAdminClient Admin => cluster.Admin;
+
+    /// <summary>Must be called while only Kafka runs. A level that only Sluice has would close the way back.</summary>
+    public async Task ReadLevelsAsync() => (_level, _, _highestLevel) = (await Admin.DescribeFeaturesAsync()).Features[Version];
 
     public async Task MakeAsync()
     {
@@ -21,8 +26,8 @@ internal sealed class MetadataChanges(SecuredCluster cluster)
         await Admin.CreateAclAsync(new($"User:{name}", AclOperation.All, AclResourceType.Topic, name));
         await Admin.AlterClientQuotasAsync(new(User: name), new Dictionary<string, double?> { ["producer_byte_rate"] = 1e6 });
         await Admin.AlterConfigAsync(ConfigTarget.AllBrokers, [ConfigChange.Set("log.retention.ms", $"{_steps}000000000")]);
-        if ((await Admin.DescribeFeaturesAsync()).Features[Version] is var level && level.Current < level.Highest)
-            await Admin.UpdateFeaturesAsync(new Dictionary<string, short> { [Version] = (short)(level.Current + 1) });
+        Expect((await Admin.DescribeFeaturesAsync()).Features[Version].Current <= _level, "the level has risen by itself");
+        if (_level < _highestLevel) await Admin.UpdateFeaturesAsync(new Dictionary<string, short> { [Version] = ++_level });
         await cluster.WaitForMetadataAsync();
 
         // A broker that has fetched the new user refuses its login until it has applied the record too.

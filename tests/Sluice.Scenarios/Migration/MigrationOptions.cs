@@ -10,7 +10,7 @@ internal sealed record MigrationOptions
 
     public string? Layout { get; init; }
 
-    public string Release { get; init; } = "4.3";
+    public string Release { get; init; } = ApacheKafka.Release;
 
     public string Program { get; init; } = SluiceProgram.Path;
 

@@ -21,6 +21,7 @@ internal sealed class MigrationRun(MigrationOptions options, SecuredCluster clus
     public async Task<IReadOnlyList<string>> PlayAsync()
     {
         await cluster.StartSecuredAsync();
+        await _changes.ReadLevelsAsync();
         await applications.StartAsync();
         Console.Write(RunWithCluster("doctor", "migrate", cluster.Brokers[0].SettingsFile));
         await applications.MeasurePausesAsync();

@@ -233,6 +233,19 @@ public sealed class ConsumerGroupTests
         Assert.Equal("range", Describe().AssignorName);
     }
 
+    [Theory]
+    [InlineData("range", 1)]
+    [InlineData("uniform", 0)]
+    public void A_static_member_that_returns_with_an_assignor_raises_the_epoch_if_the_group_had_another(string assignor, int rise)
+    {
+        Consumer("a", "i").Join("foo").Leave(-2);
+        int epoch = Describe().GroupEpoch;
+
+        Consumer("b", "i").Join(new ConsumerGroupHeartbeatRequest { SubscribedTopicNames = ["foo"], ServerAssignor = assignor });
+
+        Assert.Equal(epoch + rise, Describe().GroupEpoch);
+    }
+
     [Fact]
     public void A_failed_write_changes_nothing()
     {
@@ -262,7 +275,8 @@ public sealed class ConsumerGroupTests
         Assert.Empty(Describe().Members);
     }
 
-    private TestConsumer Consumer(string memberId) => new(_fixture, "group", memberId);
+    private TestConsumer Consumer(string memberId, string? instanceId = null) =>
+        new(_fixture, "group", memberId) { InstanceId = instanceId };
 
     private ConsumerGroupDescribeResponseGroup Describe()
     {

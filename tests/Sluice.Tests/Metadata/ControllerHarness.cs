@@ -57,7 +57,7 @@ internal sealed class ControllerHarness
         Listeners = [new() { Name = "PLAINTEXT", Host = "localhost", Port = 9092 }],
         Features =
         [
-            new() { Name = "metadata.version", MinSupportedVersion = 7, MaxSupportedVersion = 30 },
+            new() { Name = "metadata.version", MinSupportedVersion = 7, MaxSupportedVersion = 33 },
             new() { Name = "group.version", MaxSupportedVersion = 1 },
             new() { Name = "share.version", MaxSupportedVersion = 2 },
             new() { Name = "streams.version", MaxSupportedVersion = 1 },

@@ -54,6 +54,7 @@ internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId
             await admin.UnregisterBrokerAsync(nodeId, stop);
             reporter.Say($"Unregistered broker {nodeId}.");
         }
+        await UnregisterControllerAsync(stop);
         using IDisposable waiting = reporter.WaitFor($"the cluster to confirm that node {nodeId} is gone");
         await Task.Delay(node.IsRunning ? ReturnMs : SpreadMs, stop);
         if (!(await RollCall.ReadAsync(admin, nodeId, stop)).IsMember) return;
@@ -61,6 +62,20 @@ internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId
         {
             Code = ExitCode.PartlyDone,
         };
+    }
+
+    /// <summary>Brokers don't tell which controllers are registered, so this is tried for every node.</summary>
+    private async Task UnregisterControllerAsync(CancellationToken stop)
+    {
+        try
+        {
+            await admin.UnregisterControllerAsync(nodeId, stop);
+            reporter.Say($"Unregistered controller {nodeId}.");
+        }
+        catch (KafkaException e) when (e.Error.Code is ErrorCode.ControllerIdNotRegistered or ErrorCode.UnsupportedVersion)
+        {
+            // It is no controller, or the cluster's level keeps all such registrations.
+        }
     }
 
     private async Task<NodeFacts> EmptyAsync(NodeFacts node, long bytesPerSecond, CancellationToken stop)

@@ -10,6 +10,17 @@ internal static class ProcessMetrics
 {
     private static readonly double Started = ReadStartTime();
 
+    private static readonly (string Name, string Help)[] IoCounters =
+    [
+        ("read_bytes", "Bytes that the process has read from disks."),
+        ("write_bytes", "Bytes that the process has written to disks."),
+        ("rchar", "Bytes that the process has read, also from the page cache."),
+        ("wchar", "Bytes that the process has written, also those that are only in the page cache."),
+        ("syscr", "System calls that read."),
+        ("syscw", "System calls that write."),
+        ("cancelled_write_bytes", "Written bytes that were deleted before they reached a disk."),
+    ];
+
     public static void Write(PrometheusText text)
     {
         text.Add("process_start_time_seconds", "When the process started, in seconds since 1970.", Started);
@@ -24,13 +35,13 @@ internal static class ProcessMetrics
         WriteCollector(text);
     }
 
-    /// <summary>Kafka has these two among its own metrics.</summary>
+    /// <summary>Kafka has these among its own metrics.</summary>
     private static void WriteDiskBytes(PrometheusText text)
     {
         string[] lines = ReadIoCounters();
-        foreach ((string name, string verb) in new[] { ("read_bytes", "read from"), ("write_bytes", "written to") })
+        foreach ((string name, string help) in IoCounters)
         {
-            text.Begin("kafka_server_kafkaserver_linux_disk_" + name, $"Bytes that the process has {verb} disks.", isCounter: true);
+            text.Begin("kafka_server_kafkaserver_linux_disk_" + name, help, isCounter: true);
             string? line = lines.FirstOrDefault(line => line.StartsWith(name + ':', StringComparison.Ordinal));
             if (long.TryParse(line?[(name.Length + 1)..], CultureInfo.InvariantCulture, out long bytes)) text.Add(bytes);
         }

@@ -19,12 +19,19 @@ internal static class ApiVersionsTool
         Run = RunAsync,
     };
 
-    /// <summary>Returns a line for each API that the broker serves, or that a client of Kafka 4.3.1 would expect of it.</summary>
+    /// <summary>Returns a line for each API that the broker serves, or that a client of Kafka 4.4.0 would expect of it.</summary>
     public static IEnumerable<string> FormatApis(IReadOnlyList<ApiVersionRange> served) =>
         from key in MessageCatalog.Apis.Where(static api => !IsOnlyForControllers(api.Key)).Select(static api => (short)api.Key)
             .Union(served.Select(static range => range.Key))
         orderby key
         select FormatApi(key, served.FirstOrDefault(range => range.Key == key));
+
+    /// <summary>Prints the APIs of the nodes that are not fenced.</summary>
+    public static async Task PrintAsync(IAdminClient admin, IEnumerable<BrokerDescription> nodes, TextWriter output)
+    {
+        IEnumerable<Task<string>> reports = nodes.Where(static node => !node.IsFenced).Select(node => AskAsync(admin, node));
+        foreach (string report in await Task.WhenAll(reports)) output.WriteLine(report);
+    }
 
     private static async Task<int> RunAsync(ToolArguments arguments, Terminal terminal)
     {
@@ -42,9 +49,7 @@ internal static class ApiVersionsTool
             return terminal.Fail($"Request METADATA failed on brokers [{arguments.Value(ToolClient.BootstrapServer.Name)}]\n{e.Message}");
         }
         ClusterDescription cluster = await kafka.Admin.DescribeClusterAsync();
-        IEnumerable<Task<string>> reports =
-            cluster.Brokers.Where(static broker => !broker.IsFenced).InHashOrder(HashOf).Select(broker => AskAsync(kafka.Admin, broker));
-        foreach (string report in await Task.WhenAll(reports)) terminal.Out.WriteLine(report);
+        await PrintAsync(kafka.Admin, cluster.Brokers.Where(static broker => !broker.IsFenced).InHashOrder(HashOf), terminal.Out);
         return ExitCode.Ok;
     }
 

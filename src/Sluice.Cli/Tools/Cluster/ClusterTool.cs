@@ -13,11 +13,11 @@ internal static class ClusterTool
 
     private static readonly RenamedFlag Config = new(ToolClient.CommandConfig with { Letter = 'c' }, "config", RenameWording.Cluster);
 
-    private static readonly ToolFlag Id = new("id", "ID", "The broker.") { Letter = 'i', IsRequired = true };
+    private static readonly ToolFlag Id = new("id", "ID", "The node.") { Letter = 'i', IsRequired = true };
 
     private static readonly ToolFlag IncludeFenced = new("include-fenced-brokers", "Also lists registered brokers that are not in use.");
 
-    public static ToolDefinition Describe() => new("kafka-cluster", "Shows the id and the nodes of a cluster, and removes brokers.")
+    public static ToolDefinition Describe() => new("kafka-cluster", "Shows the id and the nodes of a cluster, and removes nodes.")
     {
         Notation = ToolNotation.Argparse,
         Examples =
@@ -29,8 +29,10 @@ internal static class ClusterTool
         Commands =
         [
             DescribeCommand("cluster-id", "Prints the id of the cluster.", PrintIdAsync),
-            DescribeCommand("unregister", "Removes a stopped broker that will not come back.", UnregisterAsync, Id),
+            DescribeCommand("unregister", "Removes a stopped broker that will not come back.", UnregisterBrokerAsync, Id),
+            DescribeCommand("unregister-controller", "Removes a controller that has left the quorum.", UnregisterControllerAsync, Id),
             DescribeCommand("list-endpoints", "Lists the brokers or the controllers.", ListEndpointsAsync, IncludeFenced),
+            DescribeCommand("api-versions", "Lists the versions of the APIs of the brokers or the controllers.", ListApisAsync),
         ],
     };
 
@@ -53,18 +55,33 @@ internal static class ClusterTool
         return ExitCode.Ok;
     }
 
-    private static async Task<int> UnregisterAsync(ToolArguments arguments, Terminal terminal)
+    private static async Task<int> ListApisAsync(ToolArguments arguments, Terminal terminal)
+    {
+        await using KafkaClient kafka = CreateClient(arguments, terminal);
+        await ApiVersionsTool.PrintAsync(kafka.Admin, (await kafka.Admin.DescribeClusterAsync()).Brokers, terminal.Out);
+        return ExitCode.Ok;
+    }
+
+    private static Task<int> UnregisterBrokerAsync(ToolArguments arguments, Terminal terminal) =>
+        UnregisterAsync(arguments, terminal, "Broker", static (admin, id) => admin.UnregisterBrokerAsync(id));
+
+    private static Task<int> UnregisterControllerAsync(ToolArguments arguments, Terminal terminal) =>
+        UnregisterAsync(arguments, terminal, "Controller", static (admin, id) => admin.UnregisterControllerAsync(id));
+
+    private static async Task<int> UnregisterAsync(
+        ToolArguments arguments, Terminal terminal, string role, Func<IAdminClient, int, Task> unregister)
     {
         int id = arguments.Number<int>(Id.Name)!.Value;
         await using KafkaClient kafka = CreateClient(arguments, terminal);
         try
         {
-            await kafka.Admin.UnregisterBrokerAsync(id);
-            terminal.Out.WriteLine($"Broker {id} is no longer registered.");
+            await unregister(kafka.Admin, id);
+            terminal.Out.WriteLine($"{role} {id} is no longer registered.");
         }
         catch (KafkaException e) when (e.Error.Code == ErrorCode.UnsupportedVersion)
         {
-            terminal.Out.WriteLine("The target cluster does not support the broker unregistration API.");
+            if (e.Error.BrokerMessage is { } reason) terminal.Warn(reason);
+            terminal.Out.WriteLine($"The target cluster does not support the {role.ToLowerInvariant()} unregistration API.");
         }
         catch (KafkaException e) when (e.Error.BrokerMessage is not null)
         {

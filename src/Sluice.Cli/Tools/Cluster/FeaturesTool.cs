@@ -7,7 +7,7 @@ namespace Sluice.Cli.Tools.Cluster;
 internal static class FeaturesTool
 {
     private static readonly ToolFlag Node = new("node-id", "ID", "The broker or controller to ask. Without it, any one is asked.");
-    private static readonly ToolFlag Release = new("release-version", "RELEASE", "The levels of all features in a release, such as 4.3.");
+    private static readonly ToolFlag Release = new("release-version", "RELEASE", "The levels of all features in a release, such as 4.4.");
     private static readonly ToolFlag OldRelease = new("metadata", "RELEASE", "Deprecated. Only the metadata.version of a release.");
     private static readonly ToolFlag Feature = new("feature", "NAME=LEVEL", "The level of a feature. May be repeated.");
     private static readonly ToolFlag Unsafe = new("unsafe", "Allows the change even if metadata is lost by it.");
@@ -22,7 +22,7 @@ internal static class FeaturesTool
         Examples =
         [
             "kafka-features --bootstrap-server localhost:9092 describe",
-            "kafka-features --bootstrap-server localhost:9092 upgrade --release-version 4.3 --dry-run",
+            "kafka-features --bootstrap-server localhost:9092 upgrade --release-version 4.4 --dry-run",
             "kafka-features version-mapping --release-version 4.0",
         ],
         Commands =

@@ -13,6 +13,7 @@ internal static class QuorumTool
     private static readonly ToolFlag Replication = new("replication", "Shows how far each node has read the metadata.");
     private static readonly ToolFlag HumanReadable = new("human-readable", "With --replication, shows how long ago the times were.");
     private static readonly ToolFlag DryRun = new("dry-run", "Only prints what would be done.");
+    private static readonly ToolFlag Unregister = new("unregister", "Also removes the registration of the controller.");
     private static readonly ToolFlag Id = new("controller-id", "ID", "The node.id of the controller.") { Letter = 'i', IsRequired = true };
 
     private static readonly ToolFlag DirectoryId =
@@ -36,7 +37,7 @@ internal static class QuorumTool
             {
                 Flags = [DryRun], Run = AddAsync,
             },
-            new("remove-controller", "Removes a voter.") { Flags = [Id, DirectoryId, DryRun], Run = RemoveAsync },
+            new("remove-controller", "Removes a voter.") { Flags = [Id, DirectoryId, DryRun, Unregister], Run = RemoveAsync },
         ],
     };
 
@@ -84,8 +85,30 @@ internal static class QuorumTool
         Uuid directoryId = JavaUuid.Parse(arguments.Value(DirectoryId.Name)!);
         await using KafkaClient kafka = ToolClient.Create(arguments, terminal);
         bool isDryRun = arguments.Has(DryRun.Name);
-        if (!isDryRun) await kafka.Admin.RemoveVoterAsync(id, directoryId);
-        terminal.Out.WriteLine($"{(isDryRun ? "DRY RUN of removing " : "Removed ")} KRaft controller {id} with directory id {directoryId}");
+        bool unregisters = arguments.Has(Unregister.Name);
+        try
+        {
+            if (!isDryRun) await kafka.Admin.RemoveVoterAsync(id, directoryId);
+        }
+        catch (KafkaException e) when (unregisters && e.Error.Code is ErrorCode.UnsupportedVersion or ErrorCode.VoterNotFound)
+        {
+            return terminal.Fail(ExplainFailure("remove KRaft voter", id, e.Error));
+        }
+        terminal.Out.WriteLine($"{(isDryRun ? "DRY RUN of removing" : "Removed")} KRaft controller {id} with directory id {directoryId}");
+        if (!unregisters) return ExitCode.Ok;
+        try
+        {
+            if (!isDryRun) await kafka.Admin.UnregisterControllerAsync(id);
+        }
+        catch (KafkaException e)
+        {
+            return terminal.Fail(ExplainFailure("unregister controller", id, e.Error));
+        }
+        terminal.Out.WriteLine($"{(isDryRun ? "DRY RUN of unregistering" : "Unregistered")} KRaft controller {id}");
         return ExitCode.Ok;
     }
+
+    private static string ExplainFailure(string action, int id, Error error) =>
+        $"Failed to {action} {id}: {JavaErrorNames.MessageOf(error).TrimEnd('.')}. "
+        + $"To unregister the controller from the cluster, run `kafka-cluster.sh unregister-controller --id {id}`.";
 }

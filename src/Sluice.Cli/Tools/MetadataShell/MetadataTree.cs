@@ -10,7 +10,7 @@ namespace Sluice.Cli.Tools.MetadataShell;
 internal static class MetadataTree
 {
     /// <summary>The commit of the release that <see cref="Versions.Kafka"/> names.</summary>
-    private const string KafkaCommit = "26b251a451ce941d";
+    private const string KafkaCommit = "1156b2752aaa28ea";
 
     public static ShellNode Build(MetadataImage image) => Folder(
         "/",

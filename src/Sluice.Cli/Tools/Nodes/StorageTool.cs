@@ -11,7 +11,7 @@ using Sluice.Storage.Logs;
 namespace Sluice.Cli.Tools.Nodes;
 
 /// <summary>
-/// <c>kafka-storage</c>, with the flags, output and exit codes of Kafka 4.3.1: format, info, random-uuid, version-mapping and
+/// <c>kafka-storage</c>, with the flags, output and exit codes of Kafka 4.4.0: format, info, random-uuid, version-mapping and
 /// feature-dependencies.
 /// </summary>
 internal static class StorageTool

@@ -12,6 +12,11 @@ public interface IClusterAdmin
     /// <summary>Removes a broker that will not come back from the metadata of the cluster. Stop it first. It needs Kafka 2.8.</summary>
     Task UnregisterBrokerAsync(int broker, CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Removes a controller that has left the quorum from the metadata of the cluster. It needs <c>metadata.version</c> 4.4-IV2.
+    /// </summary>
+    Task UnregisterControllerAsync(int controller, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
     /// <summary>Returns the features, such as <c>metadata.version</c>, with the levels that the cluster uses and could use.</summary>
     Task<ClusterFeatures> DescribeFeaturesAsync(CancellationToken cancellationToken = default);
 

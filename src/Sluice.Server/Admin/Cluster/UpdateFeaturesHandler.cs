@@ -15,7 +15,11 @@ internal sealed class UpdateFeaturesHandler(MetadataDriver driver)
 
     protected override ControllerResult<UpdateFeaturesResponse> Decide(ControllerTurn turn, UpdateFeaturesRequest request, short version)
     {
-        ControllerResult<UpdateFeaturesResponse> result = turn.Controller.Configs.UpdateFeatures(request, version, turn.KRaftVersion);
+        // An observer that is a broker is judged by that registration.
+        HashSet<int> observers = [.. (turn.DescribeQuorum()?.Observers ?? []).Select(static observer => observer.Key.Id)];
+        observers.ExceptWith(turn.Controller.Image.Cluster.Brokers.Keys);
+        ControllerResult<UpdateFeaturesResponse> result = turn.Controller.Configs.UpdateFeatures(
+            request, version, turn.KRaftVersion, hasLeft: id => turn.Voters.Find(id) is null && !observers.Contains(id));
         return result.KRaftVersion is not { } raised || turn.CanRaiseKRaftVersion(raised) ? result : new([], new()
         {
             ErrorCode = (short)ErrorCode.InvalidUpdateVersion,

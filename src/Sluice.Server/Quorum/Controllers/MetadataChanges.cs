@@ -53,6 +53,7 @@ internal static class MetadataChanges
         RemoveDelegationTokenRecord token => $"The delegation token {Quote(token.TokenId)} was removed.",
         ConfigRecord setting => Describe(setting),
         ClientQuotaRecord quota => Describe(quota),
+        UnregisterControllerRecord controller => $"Controller {controller.ControllerId} was unregistered.",
         FeatureLevelRecord feature => $"The feature {Quote(feature.Name)} was set to level {feature.FeatureLevel}.",
         _ => null,
     };

@@ -48,8 +48,13 @@ internal sealed class ControllerLifecycle
         MetadataDriver metadata, BrokerSettings settings, Uuid incarnationId, IReadOnlyDictionary<string, IPEndPoint> bound, ILogger log) =>
         metadata.Lane.Post(new ControllerLifecycle(metadata, new(settings, incarnationId, bound), settings.NodeId, log).Check);
 
+    /// <summary>A voter or a broker is still part of the cluster, and registers again. Others stay out until their next start.</summary>
+    private bool IsMember =>
+        _metadata.Node.Membership.Voters.Find(_nodeId) is not null || _metadata.Image.Cluster.Broker(_nodeId) is not null;
+
     private void Check(Lane lane)
     {
+        bool isUnregistered = _wasRegistered && !_metadata.Image.Cluster.Controllers.ContainsKey(_nodeId);
         if (_metadata.Image.Features.MetadataVersion < 0)
         {
             CheckLater(lane, FirstCheckMs);
@@ -57,6 +62,11 @@ internal sealed class ControllerLifecycle
         else if (!_registration.MustRegisterController(_metadata.Image))
         {
             _wasRegistered = _metadata.Image.Cluster.Controllers.ContainsKey(_nodeId);
+            CheckLater(lane, CheckMs);
+        }
+        else if (isUnregistered)
+        {
+            if (IsMember) _wasRegistered = false;
             CheckLater(lane, CheckMs);
         }
         else if (!_metadata.TrySubmit(new Request(this)))

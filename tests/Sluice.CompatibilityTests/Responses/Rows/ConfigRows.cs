@@ -146,7 +146,7 @@ internal static class ConfigRows
         yield return Feature("an unknown feature", "nosuch.version", 1, 1);
         yield return Feature("downgrade without saying so", "metadata.version", 29, 1);
         yield return Feature("metadata.version below what there is", "metadata.version", 1, 2);
-        yield return Feature("upgrade to the same level", "metadata.version", 30, 1);
+        yield return Feature("upgrade to the same level", "metadata.version", 33, 1);
         yield return Feature("upgrade type 7", "metadata.version", 30, 7);
         yield return Feature("share.version off", "share.version", 0, 2);
         yield return Feature("a negative level", "share.version", -1, 2);
@@ -155,7 +155,7 @@ internal static class ConfigRows
         yield return Feature("kraft.version 1", "kraft.version", 1, 1);
         yield return new RequestRow("one feature twice", ApiKey.UpdateFeatures, (_, version) =>
         {
-            UpdateFeaturesRequest request = Update(version, "share.version", 1, 1);
+            UpdateFeaturesRequest request = Update(version, "share.version", 2, 1);
             request.FeatureUpdates.Add(request.FeatureUpdates[0]);
             return request;
         })

@@ -8,6 +8,14 @@ namespace Sluice.Tests.Protocol.Messages;
 /// <summary>Compares a message with the JSON of a golden vector. Fields that are not in the JSON must have their defaults.</summary>
 internal static class GoldenJson
 {
+    /// <summary>Kafka has renamed fields that keep their released names here.</summary>
+    private static readonly Dictionary<string, string> OwnNames = new()
+    {
+        ["GenerationIdOrMemberEpoch"] = "GenerationId",
+        ["AcceptableRecoveryLagLegacy"] = "AcceptableRecoveryLag",
+        ["AcceptableRecoveryLag"] = "AcceptableRecoveryLag64",
+    };
+
     /// <summary>Returns the first difference as a path and two values, or null if there is none.</summary>
     public static string? Difference(object message, JsonElement json)
     {
@@ -16,6 +24,7 @@ internal static class GoldenJson
         foreach (JsonProperty field in json.EnumerateObject())
         {
             string name = char.ToUpperInvariant(field.Name[0]) + field.Name[1..];
+            if (OwnNames.TryGetValue(name, out string? own) && message.GetType().GetProperty(own) is not null) name = own;
             seen.Add(name);
             PropertyInfo? property = message.GetType().GetProperty(name);
             if (property is null) return $"{name}: no such property";

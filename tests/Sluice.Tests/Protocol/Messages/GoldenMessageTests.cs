@@ -5,11 +5,11 @@ using Xunit;
 
 namespace Sluice.Tests.Protocol.Messages;
 
-/// <summary>Compares every version of every schema with bytes that Apache Kafka 4.3.1 produced.</summary>
+/// <summary>Compares every version of every schema with bytes that Apache Kafka 4.4.0 produced.</summary>
 public sealed class GoldenMessageTests
 {
     [Fact]
-    public void There_are_2184_golden_messages() => Assert.Equal(2184, GoldenVector.All.Count);
+    public void There_are_2229_golden_messages() => Assert.Equal(2229, GoldenVector.All.Count);
 
     [Fact]
     public void Every_golden_message_can_be_decoded_and_encoded()

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Sluice.Tests.Server.Cluster;
 
-/// <summary><c>cordoned.log.dirs</c> (KIP-1066), as in Apache Kafka 4.3.1. Node 1 is a controller, and node 2 the only broker.</summary>
+/// <summary><c>cordoned.log.dirs</c> (KIP-1066), as in Apache Kafka 4.4.0. Node 1 is a controller, and node 2 the only broker.</summary>
 public sealed class CordonTests
 {
     private const string Cordoned = "cordoned.log.dirs";
@@ -38,6 +38,23 @@ public sealed class CordonTests
 
         Assert.Equal(ErrorCode.None, Create(client));
         Assert.Equal([false, false], Describe(client));
+    }
+
+    [Fact]
+    public void An_assignment_by_hand_may_keep_a_replica_on_a_cordoned_broker_but_not_add_one()
+    {
+        SteppedClient client = Run().Members[1].Connect();
+        client.CreateTopic("t");
+        client.AlterBroker(2, (Cordoned, "*"));
+        var more = new CreatePartitionsRequest { TimeoutMs = 1_000 };
+        more.Topics.Add(new() { Name = "t", Count = 2, Assignments = [new() { BrokerIds = [2] }] });
+        var same = new AlterPartitionReassignmentsRequest { Topics = [new() { Name = "t", Partitions = [new() { Replicas = [2] }] }] };
+
+        var added = client.Call<CreatePartitionsResponse>(ApiKey.CreatePartitions, 3, more);
+        var kept = client.Call<AlterPartitionReassignmentsResponse>(ApiKey.AlterPartitionReassignments, 0, same);
+
+        Assert.Equal(ErrorCode.InvalidReplicaAssignment, (ErrorCode)added.Results[0].ErrorCode);
+        Assert.Equal(ErrorCode.None, (ErrorCode)kept.Responses[0].Partitions[0].ErrorCode);
     }
 
     [Fact]

@@ -193,7 +193,7 @@ public sealed class RegistrationTests
         node.Stop();
         node.Start();
         node.Connect().CreateTopic("t");
-        Assert.Equal(enabled ? "4.4-IV0" : "4.3-IV0", MetadataVersions.Name(node.Node!.View.Image.Features.MetadataVersion));
+        Assert.Equal(enabled ? "4.5-IV0" : "4.4-IV2", MetadataVersions.Name(node.Node!.View.Image.Features.MetadataVersion));
         Assert.Empty(node.Log.Errors);
     }
 

@@ -132,7 +132,7 @@ internal sealed class DirectorySurvey(BrokerSettings settings, MigrationReport r
         catch (MetadataFaultException e)
         {
             report.Add(Finding.Problem(
-                check, $"Sluice cannot read the metadata: {e.Message}", $"Move to Kafka 4.3 first. {MigrationReport.OrMirror}"));
+                check, $"Sluice cannot read the metadata: {e.Message}", $"Move to Kafka 4.3 or 4.4 first. {MigrationReport.OrMirror}"));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CommandFailedException or CheckpointFormatException)
         {

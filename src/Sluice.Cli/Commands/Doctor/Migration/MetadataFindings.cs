@@ -10,7 +10,7 @@ internal static class MetadataFindings
 {
     public static readonly Finding ZooKeeper = Finding.Problem(
         MigrationReport.Version, "The cluster still uses ZooKeeper, so no node of Sluice can join it.",
-        $"Complete the migration to KRaft with Kafka 3.9, and upgrade to 4.3. {MigrationReport.OrMirror}");
+        $"Complete the migration to KRaft with Kafka 3.9, and upgrade to 4.3 or 4.4. {MigrationReport.OrMirror}");
 
     private const string MoveToFile = "Write it into server.properties, restart Kafka, and then delete it with kafka-configs.";
 
@@ -34,8 +34,8 @@ internal static class MetadataFindings
             else if (name == FeaturesImage.MetadataVersionName)
             {
                 string message = $"Sluice supports the cluster's {name}, {MetadataVersions.Name(level)}.";
-                const string remedy = "Mixed clusters are tested only with Kafka 4.3. If the nodes run an older release, upgrade it first.";
-                if (level == supported.Max) report.Pass(MigrationReport.Version, message);
+                const string remedy = "Mixed clusters are tested only with Kafka 4.3 and 4.4. Upgrade an older release first.";
+                if (level >= MetadataVersions.Previous) report.Pass(MigrationReport.Version, message);
                 else report.Add(Finding.Warning(MigrationReport.Version, message, remedy));
             }
         }

@@ -64,6 +64,37 @@ public sealed class TransactionRequestTests
     }
 
     [Fact]
+    public void Offsets_can_name_their_topic_by_its_id()
+    {
+        TxnOffsetCommitRequest request = _producer.CommitOffset("g", "t", 7);
+        Assert.Equal(ErrorCode.UnknownTopicId, _client.Ask(request, version: 6));
+        request.Topics[0].TopicId = _node.Node!.View.Image.Topics.Find("t")!.Id;
+
+        Assert.Equal(ErrorCode.None, _client.Ask(request, version: 6));
+        _client.Ask(_producer.End(true));
+        Restart();
+
+        Assert.Equal((ErrorCode.None, 7), FetchStableOffset());
+    }
+
+    [Theory]
+    [InlineData(5, ErrorCode.IllegalGeneration, ErrorCode.IllegalGeneration)]
+    [InlineData(6, ErrorCode.GroupIdNotFound, ErrorCode.StaleMemberEpoch)]
+    public void Only_newer_producers_learn_why_their_generation_is_wrong(short version, ErrorCode withoutGroup, ErrorCode withGroup)
+    {
+        TxnOffsetCommitRequest request = _producer.CommitOffset("g", "t", 7, generation: 9);
+        (request.MemberId, request.Topics[0].TopicId) = ("m", _node.Node!.View.Image.Topics.Find("t")!.Id);
+        Assert.Equal(withoutGroup, _client.Ask(request, version));
+
+        _client.Call<ConsumerGroupHeartbeatResponse>(ApiKey.ConsumerGroupHeartbeat, 1, new ConsumerGroupHeartbeatRequest
+        {
+            GroupId = "g", MemberId = "m", RebalanceTimeoutMs = 60_000, SubscribedTopicNames = ["t"], TopicPartitions = [],
+        });
+
+        Assert.Equal(withGroup, _client.Ask(request, version));
+    }
+
+    [Fact]
     public void A_request_does_not_overtake_one_that_waits_for_the_coordinator()
     {
         ProduceRequest[] requests =
