@@ -8,7 +8,9 @@ tools=org.apache.kafka.tools
 case ${tool#kafka-} in
   server-start) main=kafka.Kafka ;;
   storage) main=kafka.tools.StorageTool ;;
-  configs) main=kafka.admin.ConfigCommand ;;
+  configs)
+    main=$tools.ConfigCommand
+    if compgen -G "${KAFKA_HOME:-}/libs/kafka-tools-4.3.*" >/dev/null; then main=kafka.admin.ConfigCommand; fi ;;
   metadata-shell) main=org.apache.kafka.shell.MetadataShell ;;
   acls) main=$tools.AclCommand ;;
   broker-api-versions) main=$tools.BrokerApiVersionsCommand ;;

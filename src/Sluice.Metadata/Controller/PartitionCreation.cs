@@ -63,7 +63,10 @@ internal static class PartitionCreation
     }
 
     private static long CountAdded(ControllerView view, CreatePartitionsRequestTopic request) =>
-        view.Image.Topics.Find(request.Name) is { } topic ? Math.Max(0, (long)request.Count - topic.Partitions.Length) : 0;
+        view.Image.Topics.Find(request.Name) is { } topic && request.Count > topic.Partitions.Length
+        && TopicNames.FitsFolder(topic.Name, request.Count - 1)
+            ? request.Count - topic.Partitions.Length
+            : 0;
 
     private static ApiError Add(ControllerView view, CreatePartitionsRequestTopic request, IRandomSource random, List<MetadataRecord> into)
     {

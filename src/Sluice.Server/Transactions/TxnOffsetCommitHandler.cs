@@ -48,6 +48,10 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
         _ => Verification.IsFinal(write.Error) ? write.Error : ErrorCode.CoordinatorLoadInProgress,
     };
 
+    private static bool HasValidPartition(TxnOffsetCommitRequestTopic topic, BrokerView view, Access access) =>
+        view.Image.Topics.Find(topic.Name) is { } found && access.Quietly.AllowsTopic(topic.Name)
+        && topic.Partitions.Exists(one => (uint)one.PartitionIndex < found.Partitions.Length);
+
     private void Commit(RequestContext context, BrokerView view, TxnOffsetCommitRequest request)
     {
         GroupCoordinator groups = coordinator.Node.Groups;
@@ -58,7 +62,7 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
         int? shardIndex = groups.PartitionOf(request.GroupId, view.Image);
         view.Topics.FindPartition(InternalTopics.Offsets, shardIndex ?? -1, out Partition? partition);
         long bytes = context.Frame.Length > GroupCoordinator.LargeBytes ? context.HeldBytes : 0;
-        ErrorCode refusal = !request.Topics.Exists(HasValidPartition) ? ErrorCode.UnknownTopicOrPartition
+        ErrorCode refusal = !request.Topics.Exists(topic => HasValidPartition(topic, view, access)) ? ErrorCode.UnknownTopicOrPartition
             : request.GroupId.Length == 0 ? ErrorCode.InvalidGroupId
             : shardIndex is null ? ErrorCode.CoordinatorNotAvailable
             : partition is not { Role: PartitionRole.Leader } ? ErrorCode.NotCoordinator
@@ -94,10 +98,6 @@ internal sealed class TxnOffsetCommitHandler(TransactionCoordinator coordinator)
             if (write.IsAllowed) TransactionalCommits.Commit(shard, to, request, user, decision);
             else decision.Respond(to, RefuseValid(ErrorCode.CoordinatorLoadInProgress));
         }
-
-        bool HasValidPartition(TxnOffsetCommitRequestTopic topic) =>
-            view.Image.Topics.Find(topic.Name) is { } found && access.Quietly.AllowsTopic(topic.Name)
-            && topic.Partitions.Exists(one => (uint)one.PartitionIndex < found.Partitions.Length);
 
         // Partitions that are denied or unknown get their own error instead.
         TxnOffsetCommitResponse RefuseValid(ErrorCode error) => TransactionalCommits.Respond(request, topic =>

@@ -46,7 +46,7 @@ public sealed class ConfigDescriberTests
     public void Every_listed_topic_setting_is_described()
     {
         List<ConfigEntry> entries = ConfigDescriber.Topic("t", Layers([]), null);
-        Assert.Equal(33, entries.Count);
+        Assert.Equal(37, entries.Count);
         Assert.All(entries, entry => Assert.False(entry.IsReadOnly));
         Assert.Empty(Topic(Layers([]), "segment.ms").Synonyms);
         Assert.Equal("604800000", Topic(Layers([]), "segment.ms").Value);
@@ -58,7 +58,7 @@ public sealed class ConfigDescriberTests
         BrokerConfigLayers layers =
             Layers([("1", "later.key", "1")], ("nosuch.key", "1"), ("node.id", "1"), ("ssl.key.password", "secret"));
         Dictionary<string, ConfigEntry> entries = ConfigDescriber.Broker(layers, null).ToDictionary(entry => entry.Name);
-        Assert.Equal(340 + 2, entries.Count);
+        Assert.Equal(350 + 2, entries.Count);
         ConfigEntry unknown = entries["nosuch.key"];
         Assert.Equal((null, SettingType.Unknown, true, true), (unknown.Value, unknown.Type, unknown.IsReadOnly, unknown.IsSensitive));
         Assert.Equal([new ConfigSynonym("later.key", null, ConfigSource.DynamicBroker)], entries["later.key"].Synonyms);
@@ -76,7 +76,7 @@ public sealed class ConfigDescriberTests
     public void An_unknown_group_has_the_default_settings()
     {
         List<ConfigEntry> entries = ConfigDescriber.Group("g", Layers([], ("group.consumer.session.timeout.ms", "50000")), null);
-        Assert.Equal(17, entries.Count);
+        Assert.Equal(21, entries.Count);
         ConfigEntry session = entries.Single(entry => entry.Name == "consumer.session.timeout.ms");
         Assert.Equal(("50000", ConfigSource.StaticBroker), (session.Value, session.Source));
         ConfigEntry reset = entries.Single(entry => entry.Name == "share.auto.offset.reset");

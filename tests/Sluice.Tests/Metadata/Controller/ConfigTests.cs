@@ -30,13 +30,15 @@ public sealed class ConfigTests
     [InlineData(4, "1", "min.insync.replicas", 0, "1", 40, "Broker-level min.insync.replicas cannot be altered while ELR is enabled.")]
     [InlineData(4, "", "min.insync.replicas", 1, null, 40, "Cluster-level min.insync.replicas cannot be removed while ELR is enabled.")]
     [InlineData(32, "g", "consumer.session.timeout.ms", 0, "1", 40,
-        "consumer.session.timeout.ms must be greater than or equal to group.consumer.min.session.timeout.ms, but they are 1 and 45000")]
+        "consumer.session.timeout.ms must be greater than or equal to group.consumer.min.session.timeout.ms, but they are 1 and 45000. "
+        + "consumer.session.timeout.ms must be in the range 45000 to 60000 inclusive.")]
     [InlineData(32, "g", "streams.assignor.name", 0, "x", 40,
         "streams.assignor.name 'x' is not a registered task assignor. Registered assignors are: [sticky].")]
     [InlineData(32, "g", "streams.rack.aware.assignment.tags", 0, "a, a", 40,
         "streams.rack.aware.assignment.tags must not contain duplicate tag keys.")]
     [InlineData(32, "g", "streams.num.standby.replicas", 0, "3", 40,
-        "streams.num.standby.replicas must be less than or equal to group.streams.max.standby.replicas, but they are 3 and 2")]
+        "streams.num.standby.replicas must be less than or equal to group.streams.max.standby.replicas, but they are 3 and 2. "
+        + "streams.num.standby.replicas must be less than or equal to 2.")]
     [InlineData(32, "g", "nope", 0, "1", 40, "Unknown group config name: nope")]
     [InlineData(32, "", "share.isolation.level", 0, "read_committed", 42, "Default group resources are not allowed.")]
     [InlineData(16, "m", "interval.ms", 0, "5", 42, "Invalid value 5 for configuration interval.ms: Value must be at least 100")]
@@ -195,7 +197,7 @@ public sealed class ConfigTests
 
     [Theory]
     [InlineData("metadata.version", 99, 1,
-        "Invalid update version 99 for feature metadata.version. Local controller 1 only supports versions 7-30")]
+        "Invalid update version 99 for feature metadata.version. Local controller 1 only supports versions 7-33")]
     [InlineData("metadata.version", 29, 2,
         "Unsupported metadata.version downgrade from 30 to 29. Refusing to perform the requested downgrade because it might delete "
         + "metadata information.")]

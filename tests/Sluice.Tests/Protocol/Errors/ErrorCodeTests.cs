@@ -5,12 +5,12 @@ namespace Sluice.Tests.Protocol.Errors;
 public sealed class ErrorCodeTests
 {
     [Fact]
-    public void Every_error_code_of_kafka_4_3_1_has_a_message()
+    public void Every_error_code_of_kafka_4_4_0_has_a_message()
     {
         ErrorCode[] codes = Enum.GetValues<ErrorCode>();
-        Assert.Equal(135, codes.Length);
+        Assert.Equal(138, codes.Length);
         Assert.Equal(-1, (int)codes.Min());
-        Assert.Equal(133, (int)codes.Max());
+        Assert.Equal(136, (int)codes.Max());
         Assert.All(codes, code => Assert.Equal(code == ErrorCode.None, code.Message().Length == 0));
     }
 
@@ -21,7 +21,7 @@ public sealed class ErrorCodeTests
     [Fact]
     public void Unknown_codes_count_as_unknown_server_errors()
     {
-        Assert.Equal("UNKNOWN_SERVER_ERROR", ((ErrorCode)134).KafkaName());
+        Assert.Equal("UNKNOWN_SERVER_ERROR", ((ErrorCode)137).KafkaName());
         Assert.Equal(ErrorCode.UnknownServerError.Message(), ((ErrorCode)(-2)).Message());
     }
 }

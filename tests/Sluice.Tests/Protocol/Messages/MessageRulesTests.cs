@@ -118,9 +118,9 @@ public sealed class MessageRulesTests
             () => Read(new BrokerHeartbeatRequest(), "00000001" + Zeros(16) + "0000" + "01000201" + "00", 1));
 
     [Fact]
-    public void The_catalog_has_the_apis_of_kafka_4_3_1()
+    public void The_catalog_has_the_apis_of_kafka_4_4_0()
     {
-        Assert.Equal(89, MessageCatalog.Apis.Count);
+        Assert.Equal(91, MessageCatalog.Apis.Count);
         Assert.True(MessageCatalog.TryGet(ApiKey.InitProducerId, out ApiInfo? info));
         Assert.Equal((0, 5, 2), (info.LowestVersion, info.HighestVersion, info.FirstFlexibleVersion));
         Assert.False(MessageCatalog.TryGet((ApiKey)4, out _));

@@ -69,7 +69,7 @@ internal static class HeaderInputs
         Assert.NotNull(result);
         Assert.Equal(ErrorCode.UnsupportedVersion, (ErrorCode)result.ErrorCode);
         ApiVersionsResponseApiKey only = Assert.Single(result.ApiKeys);
-        Assert.Equal((18, 0, 4), (only.ApiKey, only.MinVersion, only.MaxVersion));
+        Assert.Equal((18, 0, 5), (only.ApiKey, only.MinVersion, only.MaxVersion));
         bench.ExpectResponse();
     }
 

@@ -31,9 +31,9 @@ public sealed class LogDirRequestTests
         CreateTopicsResponse result = _client.Call<CreateTopicsResponse>(ApiKey.CreateTopics, 7, request);
         Assert.Equal(ErrorCode.InvalidReplicationFactor, (ErrorCode)Assert.Single(result.Topics).ErrorCode);
 
-        // Operators may still name it, for example to reorder the replicas that it has.
         request.Topics[0] = new() { Name = "t", NumPartitions = -1, ReplicationFactor = -1, Assignments = [new() { BrokerIds = [1] }] };
-        Assert.Equal(0, _client.Call<CreateTopicsResponse>(ApiKey.CreateTopics, 7, request).Topics[0].ErrorCode);
+        result = _client.Call<CreateTopicsResponse>(ApiKey.CreateTopics, 7, request);
+        Assert.Equal(ErrorCode.InvalidReplicaAssignment, (ErrorCode)result.Topics[0].ErrorCode);
     }
 
     /// <summary>As Apache Kafka 4.3.1 responds. It looks at the directory before the partition.</summary>
