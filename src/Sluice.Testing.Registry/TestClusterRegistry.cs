@@ -13,7 +13,7 @@ public static class TestClusterRegistry
     {
         ArgumentNullException.ThrowIfNull(cluster);
         ClientConfig config = cluster.CreateClientConfig();
-        return new TestRegistry(new RegistryOptions
+        return new TestRegistry(cluster, new RegistryOptions
         {
             Connect = cluster.CreateUndisturbedClient,
             Users = config is { SaslUsername: not null, SaslMechanism: { } mechanism }

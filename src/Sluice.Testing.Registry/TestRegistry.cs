@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Sluice.Registry;
+using Sluice.Registry.Validation;
 
 namespace Sluice.Testing;
 
@@ -11,11 +12,13 @@ public sealed class TestRegistry : IAsyncDisposable
 
     private readonly HttpListener _listener = Listen();
     private readonly RegistryService _service;
+    private readonly IDisposable _validation;
 
-    internal TestRegistry(RegistryOptions options)
+    internal TestRegistry(TestCluster cluster, RegistryOptions options)
     {
         Url = _listener.Prefixes.Single().TrimEnd('/');
         _service = new RegistryService(options);
+        _validation = cluster.AddSchemaLookup(new TopicLookup(() => Task.FromResult(_service)));
         _ = Task.Run(AcceptAsync);
     }
 
@@ -28,6 +31,7 @@ public sealed class TestRegistry : IAsyncDisposable
     /// <summary>Closes the port. The schemas stay in the cluster.</summary>
     public ValueTask DisposeAsync()
     {
+        _validation.Dispose();
         _listener.Close();
         return _service.DisposeAsync();
     }

@@ -119,6 +119,7 @@ public sealed class TestBroker
         var seams = new NodeSeams(Disk.Memory, _cluster.Network.Memory.Host(Host), process, new SystemRandom(), _loggers)
         {
             LoopLimit = 1,
+            Schemas = _cluster.Schemas,
             MemoryBytes = MemoryBytes,
         };
         _process = process;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Sluice.Base.Transports;
+using Sluice.Protocol.Validation;
 
 namespace Sluice.Testing;
 
@@ -40,6 +41,7 @@ public sealed class TestCluster : IAsyncDisposable
         Network = new TestNetwork(this);
         ControllerIds = [.. Enumerable.Range(1, options.Brokers < Controllers ? 1 : Controllers)];
         Thread = new ClusterThread(_clock, Carry, EndAll);
+        Schemas = new TestSchemas(Thread);
         Brokers = [.. Enumerable.Range(1, options.Brokers).Select(id => new TestBroker(this, id))];
         _tls = options.UseTls ? new TlsGateway(Brokers.Select(broker => AddressOf(broker.Id).Host), _clock) : null;
         _client = new Lazy<KafkaClient>(CreateOwnClient);
@@ -73,6 +75,8 @@ public sealed class TestCluster : IAsyncDisposable
     internal TestClusterOptions Options { get; }
 
     internal TestUsers Users { get; }
+
+    internal TestSchemas Schemas { get; }
 
     internal ClusterThread Thread { get; }
 
@@ -112,6 +116,9 @@ public sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Creates a client for what stands beside the code under test. It may do everything, and meets no injected faults.</summary>
     public KafkaClient CreateUndisturbedClient() => CreateOwnClient();
+
+    /// <summary>Lets topics that demand a schema ask here, until the result is disposed. <c>StartSchemaRegistry</c> calls it.</summary>
+    public IDisposable AddSchemaLookup(ISchemaLookup lookup) => Schemas.Add(lookup ?? throw new ArgumentNullException(nameof(lookup)));
 
     /// <summary>Creates the settings for a client that the code under test creates: the addresses, TLS and the login.</summary>
     /// <param name="user">The user. Null means <c>admin</c> if the cluster has users.</param>

@@ -16,6 +16,8 @@ internal sealed class RegistryNode(TestCluster cluster, string name = "registry"
         Time = new PatientClock(),
     });
 
+    public RegistryService Service => _service;
+
     public Dictionary<string, string> Headers { get; } = [];
 
     /// <summary>Returns a list, or one field of an object, or the code of the error.</summary>

@@ -124,6 +124,7 @@ internal sealed class SteppedNode : ISteppedHost
             LoopLimit = _options.Loops,
             MemoryBytes = _options.MemoryBytes,
             Heap = _options.Heap,
+            Schemas = _options.Schemas,
             Descriptors = new DescriptorShares(_options.LogFiles, Connections: int.MaxValue),
         };
         Node = Node.Open(Settings, seams);

@@ -1,3 +1,4 @@
+using Sluice.Protocol.Validation;
 using Sluice.Server.Runtime;
 using Sluice.Storage.Disks.Memory;
 
@@ -13,6 +14,8 @@ internal sealed record SteppedOptions
     /// The release whose metadata.version the directories are formatted with; null for the newest. An older one has a static quorum.
     /// </summary>
     public string? Release { get; init; }
+
+    public ISchemaLookup? Schemas { get; init; }
 
     /// <summary>The number of processor loops.</summary>
     public int Loops { get; init; } = 2;

@@ -36,7 +36,11 @@ internal sealed record ClosedLoopCell(string Name, bool IsFetch, int Bytes, int 
     /// <summary>True if the requests go to the <see cref="SecureListener"/>.</summary>
     public bool HasTls { get; init; }
 
-    public override bool Includes(ServerKind kind) => kind != ServerKind.Floor || !(IsFlushed || HasTls);
+    /// <summary>True if the topic demands a schema. It needs <see cref="RecordBytes"/>.</summary>
+    public bool HasSchema { get; init; }
+
+    public override bool Includes(ServerKind kind) =>
+        HasSchema ? kind == ServerKind.Sluice : kind != ServerKind.Floor || !(IsFlushed || HasTls);
 
     public override string Mode => IsFlushed ? FlushMode : HasTls ? "tls" : base.Mode;
 

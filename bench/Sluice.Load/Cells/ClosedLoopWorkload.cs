@@ -29,7 +29,7 @@ internal sealed class ClosedLoopWorkload : IWorkload
         _place = place;
         long nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         _batch = cell.RecordBytes is { } recordBytes
-            ? Requests.BatchOfRecords(cell.Bytes / recordBytes, recordBytes, nowMs)
+            ? Requests.BatchOfRecords(cell.Bytes / recordBytes, recordBytes, nowMs, cell.HasSchema ? DemandedSchema.Id : [])
             : Requests.Batch(cell.IsFetch ? StoredBatchBytes : cell.Bytes, nowMs);
         _fetchFrames = cell.IsCold ? cell.Requests / cell.Connections : (int)Math.Clamp(RingBytes / cell.Bytes, 1, MostFetchFrames);
         // Kafka opens its listeners one after the other. When it has created a topic, all are open.
@@ -98,6 +98,11 @@ internal sealed class ClosedLoopWorkload : IWorkload
     {
         _topic?.Dispose();
         _topic = new Topic(_server, _place, _cell.Partitions);
+        if (_cell.HasSchema)
+        {
+            using var admin = new AdminConnection(_server.Endpoint);
+            admin.DemandSchema(_topic.Name, _batch);
+        }
         int used = Math.Min(_cell.Partitions, _cell.Connections);
         // The topic begins with a small batch, so that the others don't begin at the beginning of a memory page.
         for (int i = 0; i < used && _cell.IsFetch; i++) _topic.Fill(i, _batch, (_fetchFrames + 1) * (_cell.Bytes / StoredBatchBytes));

@@ -12,6 +12,7 @@ internal static class Matrix
         new ClosedLoopCell("produce-16k-8", false, 16 << 10, 8, 5, 48 << 10),
         new ClosedLoopCell("produce-1m", false, 1_000_000, 4, 2, 800),
         new ClosedLoopCell("produce-100b", false, 150 * 100, 8, 5, 32 << 10) { Title = "150 records of 100 bytes", RecordBytes = 100 },
+        new ClosedLoopCell("schema-100b", false, 150 * 100, 8, 5, 32 << 10) { RecordBytes = 100, HasSchema = true },
         new ClosedLoopCell("paced-16k", false, 16 << 10, 8, 5, 12_000) { Title = "16 KiB at 8,000/s", Rate = 8_000 },
         .. KcatCell.All,
         new ClosedLoopCell("sustained-1m", false, 1_000_000, 4, 2, 4_300)

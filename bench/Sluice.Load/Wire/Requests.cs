@@ -41,11 +41,12 @@ internal static class Requests
     }
 
     /// <summary>A batch of so many records with random values.</summary>
-    public static byte[] BatchOfRecords(int count, int recordBytes, long nowMs)
+    public static byte[] BatchOfRecords(int count, int recordBytes, long nowMs, ReadOnlySpan<byte> prefix = default)
     {
         using var builder = new RecordBatchBuilder(new RecordBatchSettings());
         byte[] values = new byte[count * recordBytes];
         new Random(1).NextBytes(values);
+        for (int i = 0; i < count; i++) prefix.CopyTo(values.AsSpan(i * recordBytes));
         foreach (byte[] value in values.Chunk(recordBytes)) builder.AppendSpans(nowMs, default, value);
         return builder.Build();
     }

@@ -36,7 +36,7 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
         };
         using var console = new ConsoleHost(settings, seams.Log);
         using var registry = new RegistryHost(settings, seams.Log);
-        INode node = INode.Open(settings, seams);
+        INode node = INode.Open(settings, seams with { Schemas = registry.Schemas });
         OpenListeners.Report(settings.Listeners, node.Endpoints, seams.Log);
         using var ended = new ManualResetEventSlim();
         bool failed = false;

@@ -1,4 +1,5 @@
 using Sluice.Protocol.Compression;
+using Sluice.Protocol.Validation;
 
 namespace Sluice.Protocol.Records;
 
@@ -34,6 +35,9 @@ public readonly record struct BatchRules
 
     /// <summary>Every record needs a key, because the topic is compacted.</summary>
     public bool RequiresKeys { get; init; }
+
+    /// <summary>Judges the schemas of the records, if the topic demands any.</summary>
+    public SchemaCheck? Schemas { get; init; }
 
     /// <summary>The current time.</summary>
     public long NowMs { get; init; }

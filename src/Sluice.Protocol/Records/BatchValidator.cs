@@ -8,6 +8,8 @@ namespace Sluice.Protocol.Records;
 /// </summary>
 public static class BatchValidator
 {
+    public const string MissingKey = "A record of a compacted topic needs a key.";
+
     private const int MaxRecordErrors = 1000;
     private const string TooLargeWhenDecompressed = "The batch is too large when decompressed.";
 
@@ -99,12 +101,13 @@ public static class BatchValidator
             long timestamp = reader.CreateTimestamp;
             maxTimestamp = Math.Max(maxTimestamp, timestamp);
             if (rules.RequiresKeys && reader.KeyIsNull)
-                AddProblem(ref problems, index, "A record of a compacted topic needs a key.");
+                AddProblem(ref problems, index, MissingKey);
             else if ((timestamp < earliest || timestamp > latest) && timestamp != RecordBatchHeader.NoTimestamp)
             {
                 anyTimestampProblem = true;
                 AddProblem(ref problems, index, "The timestamp of the record is out of range.");
             }
+            else if (rules.Schemas?.Check(in reader) is { } refusal) AddProblem(ref problems, index, refusal);
         }
         if (!reader.IsAtEnd)
             return BatchVerdict.Refuse(ErrorCode.InvalidRecord, "The batch does not contain as many records as its header says.");

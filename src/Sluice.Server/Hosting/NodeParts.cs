@@ -77,6 +77,8 @@ internal sealed class NodeParts
     /// <summary>What request handlers know about the node.</summary>
     public PublishedView View { get; }
 
+    public NodeSeams Seams => _seams;
+
     public NodeSecurity Security { get; }
 
     public PartitionServices Partitions { get; }

@@ -32,7 +32,7 @@ internal static class ServedApis
             .. ReplicaApis.All(parts, directories, pool),
             .. TelemetryApis.All(telemetry, pool),
             .. ShareApis.All(parts.Groups, parts.ShareStates, parts.Sharing),
-            new ProduceHandler(view, pool, parts.Transactions),
+            new ProduceHandler(view, pool, parts.Transactions, parts.Seams),
             new FetchHandler(view, sessions),
             new ListOffsetsHandler(pool),
             new MetadataHandler(parts.TopicCreation),

@@ -2,6 +2,8 @@ using Sluice.Base.Buffers;
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Records;
+using Sluice.Protocol.Validation;
+using Sluice.Server.Produce.Schemas;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Requests;
 using Sluice.Server.Runtime;
@@ -72,7 +74,7 @@ internal static class BatchPreparer
         for (; operation.CheckedSlots < operation.Slots.Length; operation.CheckedSlots++)
         {
             ref ProducePartition slot = ref operation.Slots[operation.CheckedSlots];
-            if (slot.Error != ErrorCode.None) continue;
+            if (slot.Error != ErrorCode.None || (operation.Schemas?.Wait is not null && !slot.AwaitsSchemas)) continue;
             if (workLimit <= 0) return false;
             long? work = TryCheck(operation, ref slot, nowMs, scratch, finishesBatch ? long.MaxValue : workLimit, scratch.OwnBytes);
             if (work is null && !finishesBatch) return false;
@@ -105,10 +107,12 @@ internal static class BatchPreparer
     {
         Partition partition = slot.Partition!;
         Span<byte> bytes = operation.Context.Frame.Span.Slice(slot.RecordsStart, slot.RecordsLength);
+        RequestSchemas? schemas = BeginSchemas(operation, partition, nowMs);
         BatchRules rules = partition.Rules.Batches with
         {
             MaxMessageBytes = Math.Min(partition.Rules.Batches.MaxMessageBytes, partition.Directory?.MaxBatchBytes ?? int.MaxValue),
             NowMs = nowMs,
+            Schemas = schemas,
             ProduceVersion = operation.Context.ApiVersion,
             MaxPlainBytes = partition.Directory?.MaxBatchBytes ?? scratch.OwnBytes,
             CallerDecompressionLimit = (int)Math.Min(workLimit, maxBytes),
@@ -120,6 +124,11 @@ internal static class BatchPreparer
         // A codec that fails does not say how far it has come, so the room that it has asked for counts.
         long work = slot.Header.Codec == CompressionType.None ? 0 : (long)bytes.Length + scratch.Plain.Length;
         if (!check.IsAccepted && work > 0) work += scratch.Plain.Free.Length;
+        if (check.IsAccepted && schemas?.Unknown is { } unknown)
+        {
+            schemas.Postpone(ref slot, unknown);
+            return work;
+        }
         if (check.IsAccepted && check.NeedsRecompression)
         {
             long plainBytes = Math.Max(scratch.Plain.Length, bytes.Length);
@@ -139,7 +148,16 @@ internal static class BatchPreparer
         // then.
         if (check.NeedsNewTimestamp) RecordBatchEdit.SetTimestamp(bytes, check.TimestampType, check.MaxTimestamp);
         if (!RecordBatchHeader.TryRead(bytes, out slot.Header)) slot.Refuse(ErrorCode.CorruptMessage);
+        slot.AwaitsSchemas = false;
         return work;
+    }
+
+    private static RequestSchemas? BeginSchemas(ProduceOperation operation, Partition partition, long nowMs)
+    {
+        var topic = partition.Rules.Log;
+        if (topic is { KeySubjects: SubjectStrategy.None, ValueSubjects: SubjectStrategy.None }) return null;
+        operation.Schemas ??= new RequestSchemas(operation.AllowedSchemas!);
+        return operation.Schemas.BeginBatch(partition.Name.Topic, topic.KeySubjects, topic.ValueSubjects, nowMs);
     }
 
     /// <summary>The new batch is in a buffer of the loop, so that it counts against the node's memory budget.</summary>
@@ -162,6 +180,10 @@ internal static class BatchPreparer
             slot.LogStartOffset = partition.LogStartOffset;
         if (check.Error != ErrorCode.InvalidRecord || check.RecordErrors is not { } problems) return;
         string text = $"Compacted topic cannot accept message without key in topic partition {partition.Name}";
-        slot.RecordErrors = [.. problems.Select(problem => new RecordProblem(problem.BatchIndex, text))];
+        slot.RecordErrors = [.. problems.Select(problem => IsMissingKey(problem) ? problem with { Message = text } : problem)];
+        // Many clients show only the message of the batch, so that names the schema too.
+        slot.ErrorMessage = problems.FirstOrDefault(problem => !IsMissingKey(problem)).Message ?? slot.ErrorMessage;
+
+        static bool IsMissingKey(RecordProblem problem) => problem.Message == BatchValidator.MissingKey;
     }
 }

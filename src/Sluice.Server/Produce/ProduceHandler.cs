@@ -4,6 +4,7 @@ using Sluice.Protocol;
 using Sluice.Protocol.Records;
 using Sluice.Protocol.Wire;
 using Sluice.Server.Network;
+using Sluice.Server.Produce.Schemas;
 using Sluice.Server.Replicas;
 using Sluice.Server.Requests;
 using Sluice.Server.Runtime;
@@ -15,8 +16,10 @@ namespace Sluice.Server.Produce;
 /// 0 Produce (KIP-98, KIP-516, KIP-951): checks the batch of each partition and stages it on the loop, which writes all batches of a step
 /// together. What is refused is decided in <see cref="ProduceRefusals"/> and <see cref="BatchPreparer"/>.
 /// </summary>
-internal sealed class ProduceHandler(PublishedView published, BlockingPool pool, TransactionCoordinator transactions) : RequestHandler
+internal sealed class ProduceHandler(PublishedView published, BlockingPool pool, TransactionCoordinator transactions, NodeSeams seams)
+    : RequestHandler
 {
+    private readonly AllowedSchemas _schemas = new(seams);
     private readonly MemoryAccount _producers = transactions.Services.Memory.Producers;
     private readonly MemoryAccount _unconfirmed = transactions.Services.Memory.UnconfirmedBatches;
     private readonly ProducerIdQuota? _producerIds = ProducerIdQuota.Create(published.Current.Settings);
@@ -27,6 +30,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
     {
         ProduceOperation operation = loop.Produces.Rent();
         operation.Begin(context, published);
+        operation.AllowedSchemas = _schemas;
         try
         {
             ProduceRequestParser.Parse(ref body, context.ApiVersion, operation);
@@ -69,8 +73,19 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
 
     private void OnChecked(ProduceOperation operation, LoopState loop)
     {
-        if (operation.IsTransactional) VerifyAndStage(operation, loop);
+        if (operation.Schemas is { HasQuestions: true } schemas) AskRegistry(operation, schemas, loop);
+        else if (operation.IsTransactional) VerifyAndStage(operation, loop);
         else StageAll(operation, loop);
+    }
+
+    private void AskRegistry(ProduceOperation operation, RequestSchemas schemas, LoopState loop)
+    {
+        schemas.Wait ??= new SchemaWait(operation.Context, schemas, _schemas, () =>
+        {
+            operation.CheckedSlots = 0;
+            pool.Run(new PooledCheck(this, operation, loop, pool, operation.Context.Loop.Lane.NowMs));
+        });
+        schemas.Wait.BeginRound();
     }
 
     /// <summary>This is a method of its own, so that other requests don't allocate its closure.</summary>

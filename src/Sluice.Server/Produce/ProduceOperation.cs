@@ -3,6 +3,7 @@ using Sluice.Protocol.Errors;
 using Sluice.Protocol.Wire;
 using Sluice.Server.Network;
 using Sluice.Server.Network.Authorization;
+using Sluice.Server.Produce.Schemas;
 using Sluice.Server.Replicas;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Requests;
@@ -46,6 +47,11 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
 
     /// <summary>How many of the <see cref="Slots"/> <see cref="BatchPreparer"/> is done with.</summary>
     public int CheckedSlots { get; set; }
+
+    public AllowedSchemas? AllowedSchemas { get; set; }
+
+    /// <summary>Null until the operation has served a topic that demands a schema.</summary>
+    public RequestSchemas? Schemas { get; set; }
 
     /// <summary>The partitions of the request.</summary>
     public Span<ProducePartition> Slots => _slots.AsSpan(0, _slotCount);
@@ -276,6 +282,7 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
         _slotCount = 0;
         _staged = 0;
         CheckedSlots = 0;
+        Schemas?.EndRequest();
         _context = null;
         pool.Return(this);
     }

@@ -38,6 +38,9 @@ internal struct ProducePartition
     /// <summary>True if the producer's batch before this one was refused, or is still in progress.</summary>
     public bool FollowsUnconfirmed;
 
+    /// <summary>True if the batch must be checked again when the schema registry has answered.</summary>
+    public bool AwaitsSchemas;
+
     /// <summary>The offset of the first record, or −1 if there is an error.</summary>
     public long BaseOffset;
 

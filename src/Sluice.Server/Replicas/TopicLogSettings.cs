@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Sluice.Metadata.Configs;
 using Sluice.Metadata.Controller;
 using Sluice.Metadata.Images;
+using Sluice.Protocol.Validation;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Storage.Logs;
 
@@ -71,6 +72,8 @@ internal sealed class TopicLogSettings(BrokerConfigLayers layers)
             GzipLevel = config.Int("compression.gzip.level"),
             Lz4Level = config.Int("compression.lz4.level"),
             ZstdLevel = config.Int("compression.zstd.level"),
+            KeySubjects = SubjectsOf(config, "confluent.key.schema.validation", "confluent.key.subject.name.strategy"),
+            ValueSubjects = SubjectsOf(config, "confluent.value.schema.validation", "confluent.value.subject.name.strategy"),
             MinInSyncReplicas = config.Int("min.insync.replicas"),
             IsLeaderThrottled = ThrottledHere(config.String("leader.replication.throttled.replicas")),
             IsFollowerThrottled = ThrottledHere(config.String("follower.replication.throttled.replicas")),
@@ -88,6 +91,17 @@ internal sealed class TopicLogSettings(BrokerConfigLayers layers)
 
     /// <summary>Returns the settings after the changes in <paramref name="image"/>.</summary>
     public TopicLogSettings With(MetadataImage image) => new(layers.With(image.Configs));
+
+    private static SubjectStrategy SubjectsOf(TopicOrGroupConfig config, string validation, string strategy)
+    {
+        if (!config.Boolean(validation)) return SubjectStrategy.None;
+        return config.String(strategy)!.Split('.')[^1] switch
+        {
+            "RecordNameStrategy" => SubjectStrategy.RecordName,
+            "TopicRecordNameStrategy" => SubjectStrategy.TopicRecordName,
+            _ => SubjectStrategy.TopicName,
+        };
+    }
 
     /// <summary>Reads a list of throttled replicas: <c>*</c>, or each as <c>partition:broker</c>.</summary>
     private Predicate<int>? ThrottledHere(string? replicas)

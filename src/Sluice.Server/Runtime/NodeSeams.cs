@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Sluice.Base;
 using Sluice.Base.Lanes;
 using Sluice.Base.Transports;
+using Sluice.Protocol.Validation;
 using Sluice.Security;
 using Sluice.Security.OAuth;
 using Sluice.Storage.Disks;
@@ -36,6 +37,9 @@ public sealed record NodeSeams(IDisk Disk, ITransport Transport, IScheduler Sche
 
     /// <summary>Opens a store of tiered storage that is not a folder. The server itself has no libraries for clouds.</summary>
     public Func<StoreAddress, IRemoteStore>? OpenCloudStore { get; init; }
+
+    /// <summary>The way to the schema registry. Only topics that demand a schema use it.</summary>
+    public ISchemaLookup? Schemas { get; init; }
 
     /// <summary>What <c>KAFKA_OPTS</c> says.</summary>
     public JavaOptions Java { get; init; } = JavaOptions.None;

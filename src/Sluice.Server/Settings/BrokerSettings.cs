@@ -126,6 +126,8 @@ public sealed class BrokerSettings
 
     public int Int(string name) => _reader.Int(name);
 
+    public string? String(string name) => _reader.String(name);
+
     public long Long(string name) => _reader.Long(name);
 
     private void ThrowIfForZooKeeper()

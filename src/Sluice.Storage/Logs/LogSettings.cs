@@ -1,3 +1,5 @@
+using Sluice.Protocol.Validation;
+
 namespace Sluice.Storage.Logs;
 
 /// <summary>
@@ -26,6 +28,12 @@ public sealed record LogSettings
 
     /// <summary>index.interval.bytes</summary>
     public int IndexIntervalBytes { get; init; } = 4096;
+
+    /// <summary>confluent.key.subject.name.strategy, if confluent.key.schema.validation is on</summary>
+    public SubjectStrategy KeySubjects { get; init; }
+
+    /// <summary>confluent.value.subject.name.strategy, if confluent.value.schema.validation is on</summary>
+    public SubjectStrategy ValueSubjects { get; init; }
 
     /// <summary>max.message.bytes</summary>
     public int MaxMessageBytes { get; init; } = 1_048_588;

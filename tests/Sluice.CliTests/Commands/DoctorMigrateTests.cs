@@ -44,6 +44,7 @@ public sealed class DoctorMigrateTests : IDisposable
     [Theory]
     [InlineData(ConfigResourceType.Topic, "remote.storage.enable", "true", "problem tiering")]
     [InlineData(ConfigResourceType.Topic, "message.format.version", "2.8", "warning dynamic")]
+    [InlineData(ConfigResourceType.Topic, "confluent.value.schema.validation", "true", "warning dynamic")]
     [InlineData(ConfigResourceType.Broker, "listeners", "NEW://:9095", "problem dynamic")]
     [InlineData(ConfigResourceType.Broker, "num.network.threads", "6", "warning dynamic")]
     [InlineData(ConfigResourceType.Broker, "listener.name.a.ssl.key.password", "${file:/a:b}", "problem dynamic")]

@@ -82,7 +82,7 @@ public abstract class MirrorPair : IAsyncLifetime
         Assert.Single(await Admin(cluster).ListGroupOffsetsAsync(group, null, Token)).Offset;
 
     protected static async Task<string?> GetAsync(TestCluster cluster, string topic, string name) =>
-        (await Admin(cluster).DescribeConfigAsync(ConfigTarget.Topic(topic), Token))[name].Value;
+        (await Admin(cluster).DescribeConfigAsync(ConfigTarget.Topic(topic), Token)).GetValueOrDefault(name)?.Value;
 
     protected static async Task SetAsync(TestCluster cluster, string topic, params ConfigChange[] changes)
     {

@@ -39,7 +39,9 @@ internal sealed class ConfigDocs : FriendlyCommand
 
     /// <summary>Sluice's own settings are internal only so that clients see the same list as with Kafka.</summary>
     public static IEnumerable<SettingDefinition> ListDocumented(SettingScope scope) => SettingCatalog.Instance.All(scope)
-        .Where(static one => !one.IsInternal || one.Name.StartsWith(OwnSettings.Prefix, StringComparison.Ordinal));
+        .Where(static one => !one.IsInternal || one.Name.StartsWith(OwnSettings.Prefix, StringComparison.Ordinal) || IsOfConfluent(one));
+
+    public static bool IsOfConfluent(SettingDefinition setting) => setting.Name.StartsWith("confluent.", StringComparison.Ordinal);
 
     protected override Task<int> RunAsync(CommandRun run)
     {

@@ -36,7 +36,8 @@ internal static class SettingInput
         : SettingCatalog.Instance.Find(ToScope(target), name);
 
     public static IEnumerable<string> ListNames(SettingScope scope) =>
-        SettingCatalog.Instance.All(scope).Where(static one => !one.IsInternal).Select(static one => one.Name);
+        SettingCatalog.Instance.All(scope).Where(static one => !one.IsInternal || ConfigDocs.IsOfConfluent(one))
+            .Select(static one => one.Name);
 
     private static SettingScope ToScope(ConfigTarget target) => target.Type switch
     {

@@ -196,7 +196,7 @@ internal sealed class MirrorSide(KafkaClient client, string name)
             ErrorCode.InvalidRequiredAcks => "The copy began on Sluice, but the leader is now another kind of broker. Move it back.",
             ErrorCode.UnsupportedForMessageFormat => "Set the topic's message.format.version there to 0.11.0 or later.",
             ErrorCode.InvalidRecord or ErrorCode.InvalidTimestamp or ErrorCode.CorruptMessage =>
-                "Compare the topic's cleanup.policy and message.timestamp.* with its records.",
+                "Compare the topic's cleanup.policy and message.timestamp.* with its records. It must not demand a schema yet.",
             _ => null,
         };
         string text = $"{partition} on the {name}: {error.Message()}";

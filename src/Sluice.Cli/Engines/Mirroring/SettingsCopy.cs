@@ -55,7 +55,11 @@ internal sealed class SettingsCopy(MirrorContext context)
            select ConfigChange.Set(one.Key, one.Value.Value!),
     ];
 
-    private static bool IsLocal(string name) => Local.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
+    private static bool IsLocal(string name) =>
+        Local.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)) || IsAboutSchemas(name);
+
+    /// <summary>With these, the target would refuse records from before the rule, and those that overtake their schema.</summary>
+    private static bool IsAboutSchemas(string name) => name.Split('.') is ["confluent", "key" or "value", ..];
 
     private static string Read(Settings settings, string name) => settings.GetValueOrDefault(name)?.Value ?? "";
 
@@ -116,6 +120,8 @@ internal sealed class SettingsCopy(MirrorContext context)
     {
         foreach ((string name, ConfigValue setting) in source)
         {
+            if (IsAboutSchemas(name) && setting.Origin == ConfigOrigin.Topic && setting.Value != Read(target, name))
+                context.Report.Warn($"{name} of {topic} is left out, so that all records can be copied. Set it when the producers move.");
             if (setting.Value is not { } value || IsLocal(name)) continue;
             bool isSet = setting.Origin == ConfigOrigin.Topic;
             if (!target.TryGetValue(name, out ConfigValue? there))

@@ -25,6 +25,7 @@ internal sealed partial class RegistryHost : IDisposable
     public RegistryHost(BrokerSettings settings, ILogger log)
     {
         (_settings, _log) = (settings, log);
+        Schemas = new SchemasOfNode(settings, log);
         if (settings.Registry.Listeners.Count == 0) return;
         _node = new RegistryOfNode(settings);
         OpenPorts(_node);
@@ -35,7 +36,22 @@ internal sealed partial class RegistryHost : IDisposable
     /// <summary>Null before the start, and on a node without a registry.</summary>
     public RegistryService? Service => _server?.Service;
 
+    /// <summary>Every broker has this, also one without a registry of its own.</summary>
+    public SchemasOfNode Schemas { get; }
+
     public void Start(IReadOnlyDictionary<string, IPEndPoint> bound, NodeOutput output)
+    {
+        Serve(bound, output);
+        Schemas.Start(bound, this);
+    }
+
+    public void Dispose()
+    {
+        Schemas.Dispose();
+        Close();
+    }
+
+    private void Serve(IReadOnlyDictionary<string, IPEndPoint> bound, NodeOutput output)
     {
         if (_listeners.Count == 0) return;
         try
@@ -47,11 +63,11 @@ internal sealed partial class RegistryHost : IDisposable
         catch (Exception e) when (e is IOException or CommandFailedException or ConfigException)
         {
             NotAvailable(_log, LogLevel.Warning, e.Message);
-            Dispose();
+            Close();
         }
     }
 
-    public void Dispose()
+    private void Close()
     {
         Interlocked.Exchange(ref _server, null)?.DisposeAsync().AsTask().GetAwaiter().GetResult();
         foreach (WebListener listener in _listeners) listener.Socket!.Dispose();

@@ -19,6 +19,10 @@ internal static class MetadataFindings
         "Set remote.log.copy.disable=true, with -2 for local.retention.ms and .bytes. When the remote records have expired, set "
         + $"remote.storage.enable=false and remote.log.delete.on.disable=true. {MigrationReport.OrMirror}");
 
+    private static readonly Finding DemandsSchemas = Finding.Warning(
+        MigrationReport.DynamicSettings, "Topics demand a schema. Brokers of Sluice check that, but those of Apache Kafka don't.",
+        "If the schemas are not in this cluster's topic _schemas, give each broker confluent.schema.registry.url.");
+
     public static void JudgeFeatures(IEnumerable<KeyValuePair<string, short>> levels, MigrationReport report)
     {
         foreach ((string name, short level) in levels)
@@ -49,7 +53,7 @@ internal static class MetadataFindings
             (Finding? finding, string kind) = owner.Type switch
             {
                 ConfigResourceType.Broker => (JudgeBrokerSetting(name, value), "broker"),
-                ConfigResourceType.Topic => (IsTiered(name, value) ? Tiered : Judge(SettingScope.Topic, name, value), "topic"),
+                ConfigResourceType.Topic => (JudgeTopicSetting(name, value), "topic"),
                 ConfigResourceType.Group => (Judge(SettingScope.Group, name, value), "group"),
                 _ => (Judge(SettingScope.ClientMetrics, name, value), "subscription"),
             };
@@ -59,7 +63,12 @@ internal static class MetadataFindings
         report.Pass(MigrationReport.Tiering, "No topic uses tiered storage.");
     }
 
-    private static bool IsTiered(string name, string? value) => name == "remote.storage.enable" && bool.TryParse(value, out bool on) && on;
+    private static Finding? JudgeTopicSetting(string name, string? value) => (name, bool.TryParse(value, out bool isOn) && isOn) switch
+    {
+        ("remote.storage.enable", true) => Tiered,
+        ("confluent.key.schema.validation" or "confluent.value.schema.validation", true) => DemandsSchemas,
+        _ => Judge(SettingScope.Topic, name, value),
+    };
 
     private static Finding? JudgeBrokerSetting(string name, string? value)
     {

@@ -1,0 +1,93 @@
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using Sluice.Protocol.Records;
+
+namespace Sluice.Protocol.Validation;
+
+/// <summary>
+/// Finds the schemas of the records while <see cref="BatchValidator"/> reads them. A batch has few schemas, so most records cost only a
+/// comparison with one that has passed.
+/// </summary>
+public abstract class SchemaCheck
+{
+    private const int Places = 16;
+
+    private Passed _keys;
+    private Passed _values;
+
+    /// <summary>Returns why the record is refused, or null. Null keys and values need no schema.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal string? Check(in RecordReader record)
+    {
+        if (_keys.IsChecked && !record.KeyIsNull)
+        {
+            ReadOnlySpan<byte> key = record.HeaderCount == 0 ? record.Key : FindFrame(record.Headers, "__key_schema_id"u8, record.Key);
+            if (!_keys.Has(key) && CheckNew(ref _keys, isKey: true, key) is { } refusal) return refusal;
+        }
+        if (!_values.IsChecked || record.ValueIsNull) return null;
+        ReadOnlySpan<byte> value = record.HeaderCount == 0 ? record.Value : FindFrame(record.Headers, "__value_schema_id"u8, record.Value);
+        return _values.Has(value) ? null : CheckNew(ref _values, isKey: false, value);
+    }
+
+    /// <summary>Forgets what has passed in the batch before.</summary>
+    protected void BeginBatch(bool checksKeys, bool checksValues)
+    {
+        _keys.Reset(checksKeys);
+        _values.Reset(checksValues);
+    }
+
+    /// <summary>Returns why a key or a value with this schema, or without any, is refused. Otherwise it returns null.</summary>
+    protected abstract string? Judge(bool isKey, SchemaId? id);
+
+    /// <summary>As for deserializers, the last header counts, and the data only without one.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ReadOnlySpan<byte> FindFrame(RecordHeaderReader headers, ReadOnlySpan<byte> name, ReadOnlySpan<byte> data)
+    {
+        ReadOnlySpan<byte> frame = data;
+        while (headers.Read())
+        {
+            if (headers.Key.SequenceEqual(name)) frame = headers.ValueIsNull ? data : headers.Value;
+        }
+        return frame;
+    }
+
+    private string? CheckNew(ref Passed passed, bool isKey, ReadOnlySpan<byte> frame)
+    {
+        SchemaId? id = SchemaId.Read(frame);
+        string? refusal = Judge(isKey, id);
+        if (refusal is null && id is not null) passed.Add(frame);
+        return refusal;
+    }
+
+    /// <summary>The frames that have passed, each at the place that its fifth byte chooses.</summary>
+    private struct Passed
+    {
+        private InlineArray16<int> _numbers;
+        private InlineArray16<UInt128> _guids;
+        private int _hasNumber;
+        private int _hasGuid;
+
+        public bool IsChecked { get; private set; }
+
+        public void Reset(bool isChecked) => (IsChecked, _hasNumber, _hasGuid) = (isChecked, 0, 0);
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public readonly bool Has(ReadOnlySpan<byte> frame)
+        {
+            if (frame.Length <= sizeof(int)) return false;
+            int place = frame[4] & (Places - 1);
+            if (frame[0] == 0)
+                return (_hasNumber & (1 << place)) != 0 && _numbers[place] == BinaryPrimitives.ReadInt32LittleEndian(frame[1..]);
+            return frame[0] == 1 && frame.Length > 16
+                && (_hasGuid & (1 << place)) != 0 && _guids[place] == BinaryPrimitives.ReadUInt128LittleEndian(frame[1..]);
+        }
+
+        public void Add(ReadOnlySpan<byte> frame)
+        {
+            int place = frame[4] & (Places - 1);
+            if (frame[0] == 0) _numbers[place] = BinaryPrimitives.ReadInt32LittleEndian(frame[1..]);
+            else _guids[place] = BinaryPrimitives.ReadUInt128LittleEndian(frame[1..]);
+            (frame[0] == 0 ? ref _hasNumber : ref _hasGuid) |= 1 << place;
+        }
+    }
+}
