@@ -52,7 +52,8 @@ internal sealed class ProtobufSchema : ParsedSchema
     {
         try
         {
-            new ProtobufDecoder(_symbols, json, payload.Length).WriteMessage(MessageAt(messagePath), [new(payload.ToArray())], depth: 0);
+            List<WireValue> parts = [new(payload.ToArray())];
+            new ProtobufDecoder(_symbols, json, payload.Length).WriteMessage(MessageAt(messagePath, parts), parts, depth: 0);
         }
         catch (InvalidOperationException) when (json.CurrentDepth >= json.Options.MaxDepth)
         {
@@ -64,7 +65,7 @@ internal sealed class ProtobufSchema : ParsedSchema
     {
         try
         {
-            payload.Write(new ProtobufEncoder(_symbols).EncodeMessage(MessageAt(messagePath), value, depth: 0).Bytes.Span);
+            payload.Write(new ProtobufEncoder(_symbols).EncodeMessage(MessageAt(messagePath, []), value, depth: 0).Bytes.Span);
         }
         catch (Exception invalid) when (invalid is InvalidOperationException or FormatException)
         {
@@ -86,18 +87,24 @@ internal sealed class ProtobufSchema : ParsedSchema
 
     private ProtoOptions NewOptions() => new(_symbols, new ProtoLimits());
 
-    private ProtoMessage MessageAt(ReadOnlySpan<int> path)
+    /// <summary>Some serializers don't count the entries of maps. If that gives another message, the payload decides.</summary>
+    private ProtoMessage MessageAt(ReadOnlySpan<int> path, List<WireValue> payload)
     {
         if (path.IsEmpty) path = (int[])[0];
+        ProtoMessage? usual = Follow(path, countsMaps: true);
+        ProtoMessage? other = Follow(path, countsMaps: false);
+        if (usual is not null && other is not null && usual != other && CountUnknown(other) < CountUnknown(usual)) return other;
+        return usual ?? other
+            ?? throw new SchemaException($"The schema has no message at the indexes [{string.Join(", ", path.ToArray().Take(20))}].");
+
+        int CountUnknown(ProtoMessage message) => new MessageValues(message, payload, _symbols, depth: 0).Unknown.Count;
+    }
+
+    private ProtoMessage? Follow(ReadOnlySpan<int> path, bool countsMaps)
+    {
         // A file that only passes another one on stands for that.
-        ProtoScope scope = _file is { Messages: [], Imported: [(var passedOn, true)] } ? passedOn : _file;
-        foreach (int index in path)
-        {
-            ProtoMessage? message = scope.Messages.ElementAtOrDefault(index);
-            // No record is the entry of a map, so this writer has counted only the messages that the text shows.
-            if (message is { IsMapEntry: true }) message = scope.Messages.Where(other => !other.IsMapEntry).ElementAtOrDefault(index);
-            scope = message ?? throw new SchemaException($"The schema has no message at the index {index} of '{scope.FullName}'.");
-        }
-        return (ProtoMessage)scope;
+        ProtoScope? scope = _file is { Messages: [], Imported: [(var passedOn, true)] } ? passedOn : _file;
+        foreach (int index in path) scope = scope?.Messages.Where(message => countsMaps || !message.IsMapEntry).ElementAtOrDefault(index);
+        return scope is ProtoMessage { IsMapEntry: false } found ? found : null;
     }
 }

@@ -104,6 +104,17 @@ public sealed class ProtobufValueTests
         Assert.Contains(message, Assert.Throws<SchemaException>(() => schema.FromJson(json.Replace('\'', '"'))).Message);
     }
 
+    [Theory]
+    [InlineData(0, "0801", "b")]
+    [InlineData(1, "0801", "b")]
+    [InlineData(1, "1001", "c")]
+    [InlineData(2, "1001", "c")]
+    public void A_nested_message_is_found_whether_or_not_its_writer_has_counted_maps(int index, string hex, string field)
+    {
+        ParsedSchema schema = With("map<bool, bool> m = 1; message B { int32 b = 1; } message C { int32 c = 2; }");
+        Assert.Equal($"{{\"{field}\":1}}", schema.ToJson(Convert.FromHexString(hex), 0, index));
+    }
+
     [Fact]
     public void A_required_field_must_be_given() => Assert.Contains(
         "required field 'id'",
