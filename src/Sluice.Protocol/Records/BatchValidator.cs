@@ -96,8 +96,11 @@ public static class BatchValidator
         {
             if (reader.OffsetDelta != index)
                 return BatchVerdict.Refuse(ErrorCode.InvalidRecord, "The offsets of the records are not consecutive.");
-            if (reader.HeaderBytes.Length > 0 && !reader.Headers.IsWellFormed())
-                return BatchVerdict.Refuse(ErrorCode.InvalidRecord, "The headers of a record are malformed.");
+            string? wrongSchema = null;
+            bool hasValidHeaders = rules.Schemas is { } schemas
+                ? schemas.TryCheck(in reader, out wrongSchema)
+                : reader.HeaderBytes.IsEmpty || reader.Headers.IsWellFormed();
+            if (!hasValidHeaders) return BatchVerdict.Refuse(ErrorCode.InvalidRecord, "The headers of a record are malformed.");
             long timestamp = reader.CreateTimestamp;
             maxTimestamp = Math.Max(maxTimestamp, timestamp);
             if (rules.RequiresKeys && reader.KeyIsNull)
@@ -107,7 +110,7 @@ public static class BatchValidator
                 anyTimestampProblem = true;
                 AddProblem(ref problems, index, "The timestamp of the record is out of range.");
             }
-            else if (rules.Schemas?.Check(in reader) is { } refusal) AddProblem(ref problems, index, refusal);
+            else if (wrongSchema is not null) AddProblem(ref problems, index, wrongSchema);
         }
         if (!reader.IsAtEnd)
             return BatchVerdict.Refuse(ErrorCode.InvalidRecord, "The batch does not contain as many records as its header says.");

@@ -15,18 +15,15 @@ public abstract class SchemaCheck
     private Passed _keys;
     private Passed _values;
 
-    /// <summary>Returns why the record is refused, or null. Null keys and values need no schema.</summary>
+    /// <summary>Returns false if the headers are malformed, so that the caller need not read them too.</summary>
+    /// <param name="record">Its null keys and values need no schema.</param>
+    /// <param name="refusal">Why the record is refused, or null.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal string? Check(in RecordReader record)
+    internal bool TryCheck(in RecordReader record, out string? refusal)
     {
-        if (_keys.IsChecked && !record.KeyIsNull)
-        {
-            ReadOnlySpan<byte> key = record.HeaderCount == 0 ? record.Key : FindFrame(record.Headers, "__key_schema_id"u8, record.Key);
-            if (!_keys.Has(key) && CheckNew(ref _keys, isKey: true, key) is { } refusal) return refusal;
-        }
-        if (!_values.IsChecked || record.ValueIsNull) return null;
-        ReadOnlySpan<byte> value = record.HeaderCount == 0 ? record.Value : FindFrame(record.Headers, "__value_schema_id"u8, record.Value);
-        return _values.Has(value) ? null : CheckNew(ref _values, isKey: false, value);
+        if (record.HeaderBytes.Length > 0) return TryCheckWithHeaders(in record, out refusal);
+        refusal = Check(in record, record.Key, record.Value);
+        return true;
     }
 
     /// <summary>Forgets what has passed in the batch before.</summary>
@@ -40,15 +37,25 @@ public abstract class SchemaCheck
     protected abstract string? Judge(bool isKey, SchemaId? id);
 
     /// <summary>As for deserializers, the last header counts, and the data only without one.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static ReadOnlySpan<byte> FindFrame(RecordHeaderReader headers, ReadOnlySpan<byte> name, ReadOnlySpan<byte> data)
+    private bool TryCheckWithHeaders(in RecordReader record, out string? refusal)
     {
-        ReadOnlySpan<byte> frame = data;
-        while (headers.Read())
+        ReadOnlySpan<byte> key = record.Key;
+        ReadOnlySpan<byte> value = record.Value;
+        RecordHeaderReader headers = record.Headers;
+        for (int left = record.HeaderCount; left > 0 && headers.Read(); left--)
         {
-            if (headers.Key.SequenceEqual(name)) frame = headers.ValueIsNull ? data : headers.Value;
+            if (headers.Key.SequenceEqual("__value_schema_id"u8)) value = headers.ValueIsNull ? record.Value : headers.Value;
+            else if (headers.Key.SequenceEqual("__key_schema_id"u8)) key = headers.ValueIsNull ? record.Key : headers.Value;
         }
-        return frame;
+        refusal = Check(in record, key, value);
+        return headers.IsWellFormed();
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private string? Check(in RecordReader record, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (_keys.IsChecked && !record.KeyIsNull && !_keys.Has(key) && CheckNew(ref _keys, isKey: true, key) is { } refusal) return refusal;
+        return _values.IsChecked && !record.ValueIsNull && !_values.Has(value) ? CheckNew(ref _values, isKey: false, value) : null;
     }
 
     private string? CheckNew(ref Passed passed, bool isKey, ReadOnlySpan<byte> frame)
