@@ -15,7 +15,8 @@ public sealed record RegistrySchema(string Text, SchemaFormat Format)
     public IReadOnlyList<RegistrySchema> Referenced { get; init; } = [];
 
     /// <summary>True if the registry shall normalize the schema before it stores or looks for it.</summary>
-    internal bool Normalize { get; init; }
+    public bool Normalize { get; init; }
 
-    internal bool NeedsEncryption { get; init; }
+    /// <summary>True if a rule in the registry says that records of this schema must be encrypted.</summary>
+    public bool NeedsEncryption { get; internal init; }
 }

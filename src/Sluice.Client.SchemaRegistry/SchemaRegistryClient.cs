@@ -21,7 +21,11 @@ public sealed class SchemaRegistryClient : IDisposable
         ArgumentNullException.ThrowIfNull(url);
         _http = new RegistryHttp(url, options ?? new SchemaRegistryOptions());
         _schemas = new(key => LoadSchemaAsync(key.Id, key.Subject));
+        Subjects = new SubjectAdmin(_http);
     }
+
+    /// <summary>Lists, checks and deletes subjects and their versions.</summary>
+    public SubjectAdmin Subjects { get; }
 
     /// <summary>Makes a schema the latest version of a subject, unless the subject has it already. Returns its ID.</summary>
     /// <exception cref="SchemaRegistryException">The schema isn't compatible with earlier ones, or something else failed.</exception>
@@ -60,6 +64,20 @@ public sealed class SchemaRegistryClient : IDisposable
     /// <summary>Returns the schema with an ID in the default context if the client remembers it. Doesn't ask the registry.</summary>
     public bool TryGetSchema(int id, [NotNullWhen(true)] out RegistrySchema? schema) =>
         _schemas.TryGet((new WriterSchemaId(id), null), out schema);
+
+    /// <summary>
+    /// Returns the schema that a record names, as it was registered, with its <see cref="RegistrySchema.Referenced"/> schemas in any
+    /// format. It asks the registry each time.
+    /// </summary>
+    /// <exception cref="SchemaRegistryException">There is no such schema, or something else failed.</exception>
+    public async Task<RegistrySchema> GetWithReferencesAsync(
+        WriterSchemaId id, string? subject = null, CancellationToken cancellationToken = default)
+    {
+        (RegistryRequest request, SchemaMessage response) =
+            await AskByIdAsync(id, id.Guid is null ? subject : null, cancellationToken).ConfigureAwait(false);
+        return await new AvroReferences(_http, cancellationToken) { FollowsAllFormats = true }
+            .FollowAsync(response.ToSchema(), response.Subject ?? request.Subject).ConfigureAwait(false);
+    }
 
     /// <summary>Makes any other call of the registry's API, with the same login and repetitions. Returns the response's body.</summary>
     /// <param name="method">The method. The call must be harmless if it is repeated.</param>
@@ -107,11 +125,12 @@ public sealed class SchemaRegistryClient : IDisposable
     internal Task<RegistrySchema> CompleteAsync(SchemaMessage response, string? subject) =>
         new AvroReferences(_http, CancellationToken.None).FollowAsync(response.ToSchema(), response.Subject ?? subject);
 
-    private static string PathOf(string subject) => $"subjects/{Uri.EscapeDataString(subject)}";
+    internal static string PathOf(string subject) => $"subjects/{Uri.EscapeDataString(subject)}";
 
     private static string QueryOf(RegistrySchema schema) => schema.Normalize ? "?normalize=true" : "";
 
-    private async Task<RegistrySchema> LoadSchemaAsync(WriterSchemaId id, string? subject)
+    private async Task<(RegistryRequest Request, SchemaMessage Response)> AskByIdAsync(
+        WriterSchemaId id, string? subject, CancellationToken cancellationToken)
     {
         string path = id.Guid is null ? $"schemas/ids/{id}" : $"schemas/guids/{id}";
         if (subject is not null) path += $"?subject={Uri.EscapeDataString(subject)}";
@@ -120,21 +139,25 @@ public sealed class SchemaRegistryClient : IDisposable
             Subject = subject,
             AdviceIfMissing = "The record was probably written with another schema registry.",
         };
-        SchemaMessage response;
         try
         {
-            response = await _http.SendAsync(request, CancellationToken.None).ConfigureAwait(false);
+            return (request, await _http.SendAsync(request, cancellationToken).ConfigureAwait(false));
         }
         catch (SchemaRegistryException failure) when (
             subject is not null && !AvroReferences.HasContext(subject) && failure.RegistryCode is 40401 or 40403)
         {
             // Some registries look only among the versions of the subject, but records are also copied from other topics.
-            return await LoadSchemaAsync(id, subject: null).ConfigureAwait(false);
+            return await AskByIdAsync(id, subject: null, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private async Task<RegistrySchema> LoadSchemaAsync(WriterSchemaId id, string? subject)
+    {
+        (RegistryRequest request, SchemaMessage response) = await AskByIdAsync(id, subject, CancellationToken.None).ConfigureAwait(false);
         if (response.ToSchema() is not { Format: SchemaFormat.Avro, References.Count: > 0 }) return response.ToSchema();
-        request = request with { Path = $"{path}{(subject is null ? '?' : '&')}format=resolved", IsOptional = true };
+        request = request with { Path = $"{request.Path}{(request.Subject is null ? '?' : '&')}format=resolved", IsOptional = true };
         return await TryResolveAsync(request, response).ConfigureAwait(false)
-            ?? await CompleteAsync(response, subject).ConfigureAwait(false);
+            ?? await CompleteAsync(response, request.Subject).ConfigureAwait(false);
     }
 
     /// <summary>Lets the registry put the schemas that one uses into its text. Returns null if it refuses or ignores that.</summary>

@@ -4,6 +4,7 @@ using Sluice.WebConsole.Groups;
 using Sluice.WebConsole.Messages;
 using Sluice.WebConsole.Overview;
 using Sluice.WebConsole.Quorum;
+using Sluice.WebConsole.Schemas;
 using Sluice.WebConsole.Settings;
 using Sluice.WebConsole.Topics;
 using Sluice.WebConsole.Transactions;
@@ -18,6 +19,7 @@ internal static class Areas
         OverviewApi.Map(routes);
         TopicsApi.Map(routes);
         MessagesApi.Map(routes);
+        SchemasApi.Map(routes);
         GroupsApi.Map(routes);
         BrokersApi.Map(routes);
         BalanceApi.Map(routes);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Sluice.Inspection.Schemas;
 using Sluice.WebConsole.Sessions;
 using Sluice.WebConsole.Watching;
 
@@ -19,6 +20,10 @@ internal sealed class Call(ConsoleUser user, Func<string, string?> query, Consol
     public IAdminClient Admin => user.Kafka.Admin;
 
     public ClusterWatch Watch => user.Watch;
+
+    public RegistryAccess Registry => user.Registry;
+
+    public SchemaCache Schemas => user.Schemas;
 
     /// <summary>The name of the user, or null if the console has no login.</summary>
     public string? User => user.Name;

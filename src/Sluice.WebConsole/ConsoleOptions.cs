@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Sluice.Inspection.Schemas;
 using Sluice.WebConsole.Http;
 
 namespace Sluice.WebConsole;
@@ -14,6 +15,9 @@ public sealed class ConsoleOptions
 
     /// <summary>The settings of the clients. If users log in to the cluster, their credentials replace those in here.</summary>
     public required ClientConfig Client { get; set; }
+
+    /// <summary>The schema registry. By default, it is the one that the brokers run.</summary>
+    public RegistryLink Registry { get; set; } = new();
 
     /// <summary>See <see cref="KafkaClientOptions.Dial"/>.</summary>
     public Func<string, int, CancellationToken, ValueTask<Stream>>? Dial { get; set; }

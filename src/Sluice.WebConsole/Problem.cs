@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.Logging;
+using Sluice.Inspection.Schemas;
 
 namespace Sluice.WebConsole;
 
@@ -21,6 +22,7 @@ internal sealed record Problem(int Status, string Detail, string? Code = null)
     public static Problem? OfExpected(Exception failure) => failure switch
     {
         ProblemException problem => new(problem.Status, problem.Message),
+        SchemaRegistryException registry => new(StatusOfRegistry(registry), RegistryAccess.Explain(registry)),
         KafkaException kafka when ConsoleMemory.IsRefusal(kafka.Error) => new(503, ConsoleMemory.Advice),
         KafkaException { Error: { IsAuthorizationFailure: true } error } =>
             new(403, $"{error.Reason} An administrator can allow it with an ACL.", error.Code.ToString()),
@@ -31,6 +33,14 @@ internal sealed record Problem(int Status, string Detail, string? Code = null)
         OperationCanceledException or TimeoutException => new(504, "The cluster did not respond in time. Try again."),
         ObjectDisposedException => new(503, "The session has ended, or the console is stopping."),
         _ => null,
+    };
+
+    /// <summary>A tab takes 401 for the end of its session.</summary>
+    private static int StatusOfRegistry(SchemaRegistryException failure) => (int?)failure.StatusCode switch
+    {
+        401 => 403,
+        >= 400 and < 500 and int status => status,
+        _ => failure.Error.Code == ErrorCode.ResourceNotFound ? 404 : 502,
     };
 
     private static int StatusOf(KafkaException failure) => failure switch

@@ -14,6 +14,13 @@ internal sealed class Routes
     /// <summary>Adds a call that changes nothing.</summary>
     public void Get<T>(string pattern, JsonTypeInfo<T> type, Func<Call, Task<T>> run) => Add("GET", pattern, type, run);
 
+    /// <summary>Adds a call that changes nothing, and is posted because its question is too long for a URL.</summary>
+    public void Ask<T>(string pattern, JsonTypeInfo<T> type, Func<Call, Task<T>> run)
+    {
+        Add("POST", pattern, type, run);
+        _routes[^1] = _routes[^1] with { IsChange = false };
+    }
+
     /// <summary>Adds a call that is logged, and that a read-only console refuses.</summary>
     public void Change<T>(string method, string pattern, JsonTypeInfo<T> type, Func<Call, Task<T>> run) => Add(method, pattern, type, run);
 
@@ -42,7 +49,7 @@ internal sealed class Routes
     /// <summary>One call of the API.</summary>
     internal sealed record Route(string Method, string[] Pattern, Func<Call, HttpResponse, Task> RunAsync)
     {
-        public bool IsChange => Method != "GET";
+        public bool IsChange { get; init; } = Method != "GET";
 
         public bool Matches(string[] path) => path.Length == Pattern.Length
             && Pattern.Zip(path).All(part => part.First.StartsWith('{') ? part.Second.Length > 0 : part.First == part.Second);

@@ -29,7 +29,7 @@ internal sealed class ConsoleCommand : FriendlyCommand
     };
 
     public ConsoleCommand()
-        : base("console", "Serves the web console for a cluster. It runs until Ctrl-C.", SharedFlags.Cluster)
+        : base("console", "Serves the web console for a cluster. It runs until Ctrl-C.", SharedFlags.Cluster | SharedFlags.Registry)
     {
         foreach (Option option in (Option[])[_listen, _readOnly, _allowChanges, _keyStore]) Add(option);
         Examples =

@@ -15,6 +15,7 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Groups;
 using Sluice.Cli.Commands.Nodes;
 using Sluice.Cli.Commands.Producing;
+using Sluice.Cli.Commands.Schemas;
 using Sluice.Cli.Commands.Tls;
 using Sluice.Cli.Commands.Topics;
 using Sluice.Cli.Commands.Users;
@@ -37,6 +38,7 @@ internal static class SluiceCommand
         ("group", static _ => GroupCommands.Create()),
         ("share-group", static _ => GroupCommands.CreateForShareGroups()),
         ("dlt", static _ => DltCommands.Create()),
+        ("schema", static _ => SchemaCommand.CreateGroup()),
         ("config", static _ => ConfigCommands.Create()),
         ("cluster", static _ => ClusterCommands.Create()),
         ("console", static _ => new ConsoleCommand()),

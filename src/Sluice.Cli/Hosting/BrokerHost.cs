@@ -69,7 +69,7 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
         {
             if (WaitHandle.WaitAny([ready.WaitHandle, ended.WaitHandle]) == 0) OnReady(http?.Addresses ?? []);
             if (!stopping.IsSet && !ended.IsSet) registry.Start(node.Endpoints, output);
-            if (!stopping.IsSet && !ended.IsSet) console.Start(node.Endpoints, output);
+            if (!stopping.IsSet && !ended.IsSet) console.Start(node.Endpoints, output, registry);
             WaitHandle.WaitAny([stopping.WaitHandle, ended.WaitHandle]);
             registry.Dispose();
             console.Dispose();

@@ -18,10 +18,17 @@ internal static class InputFile
     public static FileStream Open(string path) =>
         Explain(path, static path => new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
 
+    /// <summary>Reads all of a stream without a length, such as standard input.</summary>
+    public static byte[] ReadStream(Stream input) => Explain("the input", _ => Drain(input));
+
     private static byte[] ReadToEnd(string path)
     {
         using FileStream file = Open(path);
-        if (file is { CanSeek: true, Length: > 0 }) return File.ReadAllBytes(path);
+        return file is { CanSeek: true, Length: > 0 } ? File.ReadAllBytes(path) : Drain(file);
+    }
+
+    private static byte[] Drain(Stream file)
+    {
         using var content = new MemoryStream();
         byte[] piece = new byte[16 * 1024];
         while (file.Read(piece) is > 0 and int count)

@@ -9,13 +9,16 @@ internal sealed class AvroReferences(RegistryHttp http, CancellationToken cancel
 
     private readonly Dictionary<(string Subject, int Version), RegistrySchema> _loaded = [];
 
+    /// <summary>True for a reader without generated types, which needs the references of the other formats too.</summary>
+    public bool FollowsAllFormats { get; init; }
+
     /// <summary>Returns the schema with its <see cref="RegistrySchema.Referenced"/> schemas.</summary>
     /// <param name="schema">The schema as the registry has sent it.</param>
     /// <param name="subject">Its subject, if that is known. References without a context are in that of this subject.</param>
     /// <param name="depth">How many references have led here.</param>
     public async Task<RegistrySchema> FollowAsync(RegistrySchema schema, string? subject, int depth = 0)
     {
-        if (schema.Format != SchemaFormat.Avro || schema.References.Count == 0) return schema;
+        if ((schema.Format != SchemaFormat.Avro && !FollowsAllFormats) || schema.References.Count == 0) return schema;
         if (depth == MaxDepth) throw RegistryErrors.EndlessReferences(subject, MaxDepth);
         var referenced = new List<RegistrySchema>();
         foreach (SchemaReference reference in schema.References)

@@ -55,6 +55,10 @@ internal static class RegistryErrors
             HttpStatusCode.NotFound => (ErrorCode.ResourceNotFound, "SLU7005", request.AdviceIfMissing),
             HttpStatusCode.Conflict => (
                 ErrorCode.InvalidRecord, "SLU7006", "Make the schema compatible, or change the compatibility level of the subject."),
+            HttpStatusCode.UnprocessableEntity when registryCode == 42205 => (
+                ErrorCode.InvalidRecord, "SLU7007", "Check the mode of the subject and of the registry."),
+            HttpStatusCode.UnprocessableEntity when registryCode == 42206 => (
+                ErrorCode.InvalidRecord, "SLU7007", "First delete the schemas that refer to it."),
             HttpStatusCode.UnprocessableEntity => (ErrorCode.InvalidRecord, "SLU7007", "Correct the schema."),
             _ => (ErrorCode.UnknownServerError, "SLU7008", "The log of the registry may say more."),
         };

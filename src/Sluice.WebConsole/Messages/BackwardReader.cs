@@ -28,7 +28,7 @@ internal sealed class BackwardReader(TopicLogs logs, BatchSearch search, OffsetR
             search.Budget.Bytes += part.SizeBytes;
             if (part.NextOffset >= Unread.End)
             {
-                Search(part, from, wanted);
+                await SearchAsync(part, from, wanted);
                 return;
             }
             if (part.NextOffset <= from) throw Shortened();
@@ -48,13 +48,13 @@ internal sealed class BackwardReader(TopicLogs logs, BatchSearch search, OffsetR
         _step = Unread.End - localStart;
     }
 
-    private void Search(StoredBatches part, long from, int wanted)
+    private async Task SearchAsync(StoredBatches part, long from, int wanted)
     {
         long usedBytes = 0;
         for (int i = part.Batches.Count - 1; i >= 0; i--)
         {
             long end = Unread.End;
-            Unread = search.SearchBackwards(part.Batches[i].Span, Unread, wanted - Found.Count, Found);
+            Unread = await search.SearchAsync(part.Batches[i], Unread, wanted - Found.Count, Found, forwards: false);
             if (Unread.End == end) continue;
             usedBytes += part.Batches[i].Length;
             if (Found.Count == wanted || search.Budget.IsSpent) return;

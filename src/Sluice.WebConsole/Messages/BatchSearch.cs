@@ -1,19 +1,41 @@
-using Sluice.Inspection;
 using Sluice.Protocol.Compression;
 using Sluice.Protocol.Records;
 
 namespace Sluice.WebConsole.Messages;
 
 /// <summary>Finds messages in a batch. Only those that are returned are copied.</summary>
-internal sealed class BatchSearch(MessageFilter filter, Excerpt excerpt, ScanBudget budget, InternalTopicDecoder? decoder)
+internal sealed class BatchSearch(MessageFilter filter, Excerpt excerpt, ScanBudget budget, ContentDecoder decoder)
 {
     /// <summary>A few kilobytes may decompress to gigabytes.</summary>
     public const int MaxPlainBytes = 16 << 20;
 
+    private readonly Queue<Message> _matches = [];
+
     public ScanBudget Budget => budget;
 
+    /// <summary>Adds the matches in the range, from one of its ends. Returns the part of the range that is left.</summary>
+    public async ValueTask<OffsetRange> SearchAsync(
+        ReadOnlyMemory<byte> batch, OffsetRange range, int wanted, Queue<Message> found, bool forwards)
+    {
+        (long bytes, int copies) = (budget.Bytes, budget.Copies);
+        while (true)
+        {
+            OffsetRange rest = forwards
+                ? SearchForwards(batch.Span, range, wanted, _matches)
+                : SearchBackwards(batch.Span, range, wanted, _matches);
+            if (!decoder.MustLoad)
+            {
+                while (_matches.TryDequeue(out Message? match)) found.Enqueue(match);
+                return rest;
+            }
+            _matches.Clear();
+            (budget.Bytes, budget.Copies) = (bytes, copies);
+            await decoder.LoadAsync();
+        }
+    }
+
     /// <summary>Adds the last matches that are in the range, the last one first. Returns the part of the range that is left.</summary>
-    public OffsetRange SearchBackwards(ReadOnlySpan<byte> bytes, OffsetRange range, int wanted, Queue<Message> found)
+    private OffsetRange SearchBackwards(ReadOnlySpan<byte> bytes, OffsetRange range, int wanted, Queue<Message> found)
     {
         if (!RecordBatchView.TryRead(bytes, out RecordBatchView batch) || batch.Header.BaseOffset >= range.End) return range;
         OffsetRange rest = range with { End = Math.Max(range.Start, batch.Header.BaseOffset) };
@@ -40,7 +62,7 @@ internal sealed class BatchSearch(MessageFilter filter, Excerpt excerpt, ScanBud
     }
 
     /// <summary>Adds the first matches that are in the range. Returns the part of the range that is left.</summary>
-    public OffsetRange SearchForwards(ReadOnlySpan<byte> bytes, OffsetRange range, int wanted, Queue<Message> found)
+    private OffsetRange SearchForwards(ReadOnlySpan<byte> bytes, OffsetRange range, int wanted, Queue<Message> found)
     {
         if (!RecordBatchView.TryRead(bytes, out RecordBatchView batch) || batch.Header.NextOffset <= range.Start) return range;
         OffsetRange rest = range with { Start = Math.Min(range.End, batch.Header.NextOffset) };

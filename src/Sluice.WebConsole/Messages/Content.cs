@@ -1,30 +1,22 @@
-using System.Text;
-using Sluice.Inspection;
-using Sluice.Protocol.Records;
+using Sluice.Inspection.Schemas;
 
 namespace Sluice.WebConsole.Messages;
 
-/// <summary>The key and the value of a record as people read them: as JSON in an internal topic, and otherwise as they are.</summary>
+/// <summary>The key and the value of a record as people read them: as JSON if they can be decoded, and otherwise as they are.</summary>
 internal readonly ref struct Content
 {
-    public Content(scoped in RecordReader record, InternalTopicDecoder? decoder)
-    {
-        if (decoder?.Decode(record.Key, record.Value, record.ValueIsNull) is { } json)
-        {
-            Key = Encoding.UTF8.GetBytes(json.Key);
-            Value = Encoding.UTF8.GetBytes(json.Value ?? "");
-            IsDecoded = true;
-        }
-        else
-        {
-            Key = record.Key;
-            Value = record.Value;
-        }
-    }
+    public ReadOnlySpan<byte> Key { get; init; }
 
-    public ReadOnlySpan<byte> Key { get; }
+    public ReadOnlySpan<byte> Value { get; init; }
 
-    public ReadOnlySpan<byte> Value { get; }
+    /// <summary>True for a record of an internal topic that could be decoded.</summary>
+    public bool IsInternal { get; init; }
 
-    public bool IsDecoded { get; }
+    public DecodedField? KeyBySchema { get; init; }
+
+    public DecodedField? ValueBySchema { get; init; }
+
+    public bool IsKeyDecoded => IsInternal || KeyBySchema is { Problem: null };
+
+    public bool IsValueDecoded => IsInternal || ValueBySchema is { Problem: null };
 }

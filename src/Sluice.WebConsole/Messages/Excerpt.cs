@@ -1,4 +1,3 @@
-using Sluice.Inspection;
 using Sluice.Protocol.Records;
 
 namespace Sluice.WebConsole.Messages;
@@ -14,7 +13,7 @@ internal readonly record struct Excerpt(int SkipBytes, int MaxBytes, int MaxFiel
 
     public static Excerpt Part(int skipBytes, int maxBytes) => new(skipBytes, maxBytes, maxBytes, 10_000);
 
-    public Message Copy(int partition, in RecordReader record, InternalTopicDecoder? decoder)
+    public Message Copy(int partition, in RecordReader record, ContentDecoder decoder)
     {
         (int skip, int left, int most) = (SkipBytes, MaxBytes, MaxFieldBytes);
         Field? key = record.KeyIsNull ? null : Cut(record.Key);
@@ -23,12 +22,16 @@ internal readonly record struct Excerpt(int SkipBytes, int MaxBytes, int MaxFiel
         RecordHeaderReader header = record.Headers;
         while (headers.Count < MaxHeaders && header.Read())
             headers.Add(new MessageHeader(Cut(header.Key), header.ValueIsNull ? null : Cut(header.Value)));
-        var content = new Content(in record, decoder);
+        Content content = decoder.Decode(in record);
+
+        // In a list, the stored bytes must not take the room of what people read.
+        if (MaxFieldBytes < MaxBytes) left = MaxBytes;
         return new Message(partition, record.Offset, record.Timestamp)
         {
             Key = key, Value = value, Headers = headers, HeaderCount = record.HeaderCount,
-            DecodedKey = content.IsDecoded ? Cut(content.Key) : null,
-            DecodedValue = content.IsDecoded && value is not null ? Cut(content.Value) : null,
+            DecodedKey = content.IsKeyDecoded ? Cut(content.Key) : null,
+            DecodedValue = content.IsValueDecoded && value is not null ? Cut(content.Value) : null,
+            KeySchema = FieldSchema.Of(content.KeyBySchema), ValueSchema = FieldSchema.Of(content.ValueBySchema),
         };
 
         Field Cut(ReadOnlySpan<byte> bytes)

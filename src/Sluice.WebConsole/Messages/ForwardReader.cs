@@ -18,7 +18,7 @@ internal sealed class ForwardReader(TopicLogs logs, BatchSearch search, OffsetRa
             if (part is null) continue;
             search.Budget.Bytes += part.SizeBytes;
             if (part.NextOffset <= from) throw Shortened();
-            Search(part, wanted);
+            await SearchAsync(part, wanted);
             return;
         }
     }
@@ -30,12 +30,12 @@ internal sealed class ForwardReader(TopicLogs logs, BatchSearch search, OffsetRa
         throw new ProblemException(503, $"Partition {Unread.Partition} could not be read from the offset {from} on. {reason}{way}");
     }
 
-    private void Search(StoredBatches part, int wanted)
+    private async Task SearchAsync(StoredBatches part, int wanted)
     {
         foreach (ReadOnlyMemory<byte> batch in part.Batches)
         {
             long start = Unread.Start;
-            Unread = search.SearchForwards(batch.Span, Unread, wanted - Found.Count, Found);
+            Unread = await search.SearchAsync(batch, Unread, wanted - Found.Count, Found, forwards: true);
             if (Unread.Start > start && (Found.Count == wanted || search.Budget.IsSpent)) return;
         }
         Unread = Unread with { Start = Math.Clamp(part.NextOffset, Unread.Start, Unread.End) };

@@ -12,10 +12,14 @@ internal sealed record Message(int Partition, long Offset, long Time)
 
     public int HeaderCount { get; init; }
 
-    /// <summary>The key as JSON, if this is a record of an internal topic that could be decoded.</summary>
+    /// <summary>The key as JSON, if it could be decoded by its schema, or as that of an internal topic.</summary>
     public Field? DecodedKey { get; init; }
 
     public Field? DecodedValue { get; init; }
+
+    public FieldSchema? KeySchema { get; init; }
+
+    public FieldSchema? ValueSchema { get; init; }
 
     /// <summary>If it is not null, this stands for a whole batch, and says why that can't be shown.</summary>
     public string? Problem { get; init; }

@@ -1,5 +1,4 @@
 using System.Text;
-using Sluice.Inspection;
 using Sluice.Protocol.Records;
 
 namespace Sluice.WebConsole.Messages;
@@ -35,10 +34,10 @@ internal sealed class MessageFilter
     public OffsetRange Narrow(OffsetRange range) =>
         range with { Start = Math.Max(range.Start, FromOffset), End = Math.Min(range.End, ToOffset + 1) };
 
-    public bool Matches(in RecordReader record, InternalTopicDecoder? decoder) =>
+    public bool Matches(in RecordReader record, ContentDecoder decoder) =>
         !(record.Timestamp < Since || record.Timestamp > Until)
         && (_header is null || HasHeader(record.Headers, _header))
-        && ((_key is null && _text is null && _fields is []) || Matches(new Content(in record, decoder), record.Headers));
+        && ((_key is null && _text is null && _fields is []) || MatchesContent(in record, decoder));
 
     private static long? ReadTime(Call call, string name) =>
         string.IsNullOrEmpty(call.Query(name)) ? null : call.Number(name, 0, 0, OffsetRange.LastTime);
@@ -61,9 +60,16 @@ internal sealed class MessageFilter
         return false;
     }
 
-    private bool Matches(Content content, RecordHeaderReader headers)
+    /// <summary>A key whose schema is a string is found without its quotes too.</summary>
+    private static bool HasKey(Content content, byte[] key) => TextSearch.IsSame(content.Key, key)
+        || (content is { IsKeyDecoded: true, Key: [(byte)'"', .. var text, _] } && TextSearch.IsSame(text, key));
+
+    private bool MatchesContent(in RecordReader record, ContentDecoder decoder)
     {
-        if (_key is not null && !TextSearch.IsSame(content.Key, _key)) return false;
+        Content content = decoder.Decode(in record);
+        RecordHeaderReader headers = record.Headers;
+        if (!decoder.MustLoad) decoder.SearchProblem ??= content.ValueBySchema?.Problem;
+        if (_key is not null && !HasKey(content, _key)) return false;
         if (_text is not null && !(_text.IsIn(content.Key) || _text.IsIn(content.Value) || HasText(headers, _text))) return false;
         foreach (FieldCondition field in _fields)
         {

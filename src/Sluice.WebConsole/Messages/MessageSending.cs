@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using Sluice.Inspection.Schemas;
 using Record = Sluice.ProducerRecord<byte[]?, byte[]?>;
 
 namespace Sluice.WebConsole.Messages;
@@ -18,6 +19,17 @@ internal static class MessageSending
         if (draft.Headers?.Count > MaxHeaders) throw new ProblemException(400, $"Send at most {MaxHeaders} headers.");
         if (draft.Tombstone != draft.Value is null) throw new ProblemException(400, "Send either a value or a tombstone.");
         if (draft.Partition is { } partition) logs.FindPartition(partition);
+        List<Record> records = MakeRecords(
+            call,
+            draft,
+            await DraftField.FindEncoderAsync(call, draft.Key, MessageComponentType.Key),
+            await DraftField.FindEncoderAsync(call, draft.Value, MessageComponentType.Value));
+        call.Audit($"{draft.Count} {(draft.Tombstone ? "tombstones" : "messages")}");
+        return await SendAsync(call, records);
+    }
+
+    private static List<Record> MakeRecords(Call call, Draft draft, FieldEncoder? ofKey, FieldEncoder? ofValue)
+    {
         List<Record> records = [];
         long bytes = 0;
         while (records.Count < draft.Count)
@@ -25,14 +37,16 @@ internal static class MessageSending
             var values = (Guid.NewGuid(), call.Time.GetUtcNow(), records.Count + 1);
             var headers = new Headers((draft.Headers ?? []).Select(one => new Header(
                 one?.Key ?? throw new ProblemException(400, "Each header needs a name."), one.Value?.Encode("header", values))));
-            var record = new Record(call.Path("topic"), draft.Key?.Encode("key", values), draft.Value?.Encode("value", values));
+            headers = ofKey?.Mark(headers) ?? headers;
+            headers = ofValue?.Mark(headers) ?? headers;
+            var record = new Record(
+                call.Path("topic"), draft.Key?.Encode("key", values, ofKey), draft.Value?.Encode("value", values, ofValue));
             records.Add(record with { Headers = headers, Partition = draft.Partition });
             bytes += (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0) + headers.Sum(static one => one.Key.Length + one.Value.Length);
             if (bytes > MaxBytes)
                 throw new ProblemException(413, $"The messages have more than {MaxBytes >> 20} MiB together. Use \"sluice produce\".");
         }
-        call.Audit($"{draft.Count} {(draft.Tombstone ? "tombstones" : "messages")}");
-        return await SendAsync(call, records);
+        return records;
     }
 
     /// <summary>Appends a message to its partition again. The bytes don't pass through the browser, and only the time is new.</summary>

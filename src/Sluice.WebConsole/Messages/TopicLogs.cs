@@ -1,4 +1,4 @@
-using Sluice.Inspection;
+using Sluice.Inspection.Schemas;
 
 namespace Sluice.WebConsole.Messages;
 
@@ -6,15 +6,14 @@ namespace Sluice.WebConsole.Messages;
 /// The logs of a topic, for the time of one scan. They are read with single requests that don't wait at the broker. So an append never has
 /// to wake the console, and neither a group nor a topic is created.
 /// </summary>
-internal sealed class TopicLogs(IAdminClient admin, TopicDescription topic, CancellationToken cancellation)
+internal sealed class TopicLogs(IAdminClient admin, TopicDescription topic, SchemaCache schemas, CancellationToken cancellation)
 {
     /// <summary>The cursor for more partitions would not fit into a URL.</summary>
     public const int MaxPartitions = 2000;
 
     public Uuid Id => topic.Id;
 
-    /// <summary>Null unless this is an internal topic.</summary>
-    public InternalTopicDecoder? Decoder { get; } = InternalTopicDecoder.For(topic.Name);
+    public ContentDecoder Decoder => field ??= new ContentDecoder(schemas, topic, cancellation);
 
     /// <summary>The partitions that are wanted and have a leader.</summary>
     public List<int> Partitions { get; } = [];
@@ -26,7 +25,7 @@ internal sealed class TopicLogs(IAdminClient admin, TopicDescription topic, Canc
     public static async Task<TopicLogs> OpenAsync(Call call, string name, CancellationToken cancellation)
     {
         TopicDescription topic = await call.Admin.DescribeTopicAsync(name, cancellation);
-        var logs = new TopicLogs(call.Admin, topic, cancellation);
+        var logs = new TopicLogs(call.Admin, topic, call.Schemas, cancellation);
         IReadOnlyList<PartitionDescription> wanted = string.IsNullOrEmpty(call.Query("partition"))
             ? topic.Partitions
             : [logs.FindPartition((int)call.Number("partition", 0, 0, int.MaxValue))];

@@ -1,3 +1,4 @@
+using Sluice.Inspection.Schemas;
 using Sluice.WebConsole.Watching;
 
 namespace Sluice.WebConsole.Sessions;
@@ -44,6 +45,8 @@ internal sealed class ConsoleUser : IAsyncDisposable
         Kafka = new KafkaClient(_config, _clientOptions);
         _controllers = new KafkaClient(_config, _clientOptions);
         Watch = new ClusterWatch(Kafka, options.Time, options.Log) { Controllers = _controllers.Admin };
+        Registry = new RegistryAccess(ChooseRegistry(options, login?.Password), () => Task.FromResult(Kafka.Admin));
+        Schemas = new SchemaCache(Registry, options.Time);
     }
 
     public string? Name { get; }
@@ -51,6 +54,11 @@ internal sealed class ConsoleUser : IAsyncDisposable
     public KafkaClient Kafka { get; }
 
     public ClusterWatch Watch { get; }
+
+    public RegistryAccess Registry { get; }
+
+    /// <summary>Users don't share it, because they may be allowed to read different schemas.</summary>
+    public SchemaCache Schemas { get; }
 
     /// <summary>True once the cluster has refused the password, for example because it was changed.</summary>
     public bool IsRefused => _isRefused;
@@ -68,9 +76,21 @@ internal sealed class ConsoleUser : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        Registry.Dispose();
         await Watch.DisposeAsync();
         await _controllers.DisposeAsync();
         using var patience = new CancellationTokenSource(ClosePatience);
         await Kafka.CloseAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
+
+    private RegistryLink ChooseRegistry(ConsoleOptions options, string? password) => options.Registry switch
+    {
+        { HasSecret: true } when !options.HasLogin => new RegistryLink
+        {
+            Problem = "The schema registry is not used, because everybody on this machine could act with its credentials. "
+                + "Give the console a password.",
+        },
+        { InheritsLogin: true } link when password is not null => link with { Login = new(Name, password) },
+        var link => link,
+    };
 }

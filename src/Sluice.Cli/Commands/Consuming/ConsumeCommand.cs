@@ -60,6 +60,14 @@ internal sealed class ConsumeCommand : FriendlyCommand
         Description = "Leaves out the records of transactions that are open or aborted.",
     };
 
+    private readonly Option<bool> _decode = new("--decode")
+    {
+        Description = "Prints and filters keys and values that have a schema as JSON. Default: with --registry, and on a terminal "
+            + "without --json.",
+    };
+
+    private readonly Option<bool> _raw = new("--raw") { Description = "Decodes nothing, and asks no schema registry." };
+
     private readonly bool _isTail;
 
     /// <param name="isTail">True for <c>sluice tail</c>.</param>
@@ -67,17 +75,18 @@ internal sealed class ConsumeCommand : FriendlyCommand
         : base(
             isTail ? "tail" : "consume",
             isTail ? "Prints the records of topics, and waits for more." : "Prints the records of topics, up to their current end.",
-            SharedFlags.Cluster)
+            SharedFlags.Cluster | SharedFlags.Registry)
     {
         _isTail = _follow.Hidden = _until.Hidden = isTail;
         Add(_topics);
         Option[] options = [_group, _shareGroup, _from, _until, _count, _partitions, _format, _json, _filter, _follow, _readCommitted];
-        foreach (Option option in options) Add(option);
+        foreach (Option option in options.Append(_decode).Append(_raw)) Add(option);
         Examples =
         [
             new("Print all values", $"sluice {Name} orders"),
             new("Print the last ten records of each partition, with details", $"sluice {Name} orders --from -10 -f '%p %o %d %k %v'"),
             new("Search the last hour", $"sluice {Name} orders --from @-1h --filter 'coffee|tea' --json"),
+            new("Print Avro or Protobuf as JSON, also into a pipe", $"sluice {Name} orders --decode"),
             new("Take the next five records of a group", $"sluice {Name} orders -g billing -n 5"),
             new("Take a job from a queue", $"sluice {Name} jobs --share-group workers -n 1"),
             new("Watch for new records", "sluice tail orders --from end"),
@@ -91,18 +100,24 @@ internal sealed class ConsumeCommand : FriendlyCommand
         Position? until = Follows(run) ? null : Position.Parse(_until.Name, run.Get(_until) ?? "end", DateTimeOffset.Now);
         int[] numbers = _partitions.Read(run);
         var output = new OutputBuffer(run.Terminal.RawOut);
-        var format = new RecordFormat(run.Get(_format) ?? "%v", output, run.Terminal.IsOutInteractive);
-        using JsonRecordWriter? json = run.Get(_json) ? new JsonRecordWriter(output) : null;
+        await using RecordDecoding? decoding = Decodes(run) ? new RecordDecoding(run) : null;
+        var format = new RecordFormat(run.Get(_format) ?? "%v", output, run.Terminal.IsOutInteractive, decoding);
+        using JsonRecordWriter? json = run.Get(_json) ? new JsonRecordWriter(output, decoding) : null;
         var printer = new RecordPrinter(output, json is null ? format.Write : json.Write, run.Get(_count) ?? long.MaxValue)
         {
-            Filter = run.Get(_filter) is { } pattern ? new RecordFilter(pattern) : null,
+            Filter = run.Get(_filter) is { } pattern ? new RecordFilter(pattern, decoding) : null,
         };
 
         if (run.Get(_shareGroup) is { } queue)
             await new ShareReading(queue, printer, run).RunAsync(run.Get(_topics), run.Get(_from) is null ? null : from, Follows(run));
         else await ReadPartitionsAsync(numbers, from, until, printer, run);
-        return ExitCode.Ok;
+        return decoding is { HasUndecodedValues: true } && DemandsDecoding(run) ? ExitCode.PartlyDone : ExitCode.Ok;
     }
+
+    private bool DemandsDecoding(CommandRun run) => run.Get(_decode) || run.Get(Shared.Registry) is not null;
+
+    /// <summary>Programs get the stored bytes, whatever a variable or a context says, unless their own command line asks.</summary>
+    private bool Decodes(CommandRun run) => !run.Get(_raw) && (DemandsDecoding(run) || (run.Terminal.IsOutInteractive && !run.Get(_json)));
 
     private async Task ReadPartitionsAsync(int[] numbers, Position from, Position? until, RecordPrinter printer, CommandRun run)
     {
@@ -140,6 +155,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
 
     private void Check(CommandRun run)
     {
+        InputText.AllowOne(("--decode", run.Get(_decode)), ("--raw", run.Get(_raw)));
         InputText.AllowOne(("--format", run.Get(_format) is not null), ("--json", run.Get(_json)));
         InputText.AllowOne((_isTail ? "tail" : "--follow", Follows(run)), ("--until", run.Get(_until) is not null));
         InputText.AllowOne(("--group", run.Get(_group) is not null), ("--partition", run.Get(_partitions) is [_, ..]));

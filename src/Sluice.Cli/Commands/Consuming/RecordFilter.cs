@@ -1,15 +1,18 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Sluice.Cli.Commands.Records;
 
 namespace Sluice.Cli.Commands.Consuming;
 
 /// <summary>Finds the records in whose key or value a regular expression occurs.</summary>
-internal sealed class RecordFilter(string pattern)
+internal sealed class RecordFilter(string pattern, RecordDecoding? decoding = null)
 {
     private readonly Regex _regex = Parse(pattern);
     private char[] _text = [];
 
-    public bool Matches(in ConsumeResult<byte[]?, byte[]?> record) => Matches(record.Value) || Matches(record.Key);
+    public bool Matches(in ConsumeResult<byte[]?, byte[]?> record) =>
+        (record.Value is not null && Matches(RecordDecoding.Choose(decoding?.DecodeValue(record), record.Value)))
+        || (record.Key is not null && Matches(RecordDecoding.Choose(decoding?.DecodeKey(record), record.Key)));
 
     private static Regex Parse(string pattern)
     {
@@ -28,9 +31,8 @@ internal sealed class RecordFilter(string pattern)
         }
     }
 
-    private bool Matches(byte[]? bytes)
+    private bool Matches(ReadOnlySpan<byte> bytes)
     {
-        if (bytes is null) return false;
         if (_text.Length < bytes.Length) _text = new char[bytes.Length];
         return _regex.IsMatch(_text.AsSpan(0, Encoding.UTF8.GetChars(bytes, _text)));
     }

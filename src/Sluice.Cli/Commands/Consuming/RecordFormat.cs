@@ -16,14 +16,17 @@ internal sealed partial class RecordFormat
 
     private readonly OutputBuffer _output;
     private readonly FieldWriter _fields;
+    private readonly RecordDecoding? _decoding;
     private readonly Part[] _parts;
 
     /// <param name="format">The format. It gets a line break unless it ends with one, or with <c>\c</c>.</param>
     /// <param name="output">Gets the text.</param>
     /// <param name="isTerminal">True if a terminal shows the text.</param>
+    /// <param name="decoding">Decodes keys and values, or null. Hex, Base64 and sizes are always those of the stored bytes.</param>
     /// <exception cref="CommandFailedException">A placeholder is unknown.</exception>
-    public RecordFormat(string format, OutputBuffer output, bool isTerminal)
+    public RecordFormat(string format, OutputBuffer output, bool isTerminal, RecordDecoding? decoding = null)
     {
+        _decoding = decoding;
         _output = output;
         _fields = new FieldWriter(output, isTerminal);
         string text = Backslashes.Replace(format);
@@ -49,7 +52,7 @@ internal sealed partial class RecordFormat
         "%V" => record => _output.WriteNumber(record.Value?.Length ?? -1),
         "%d" => record => WriteTime(record.Timestamp.UnixMilliseconds),
         "%d{unix}" => record => _output.WriteNumber(record.Timestamp.UnixMilliseconds),
-        ['%', ..] => ParseField(token),
+        ['%', ..] => ParseDecoded(token) ?? ParseField(token),
         _ => ParseText(token),
     };
 
@@ -57,6 +60,15 @@ internal sealed partial class RecordFormat
     {
         byte[] bytes = Encoding.UTF8.GetBytes(text);
         return _ => _output.Write(bytes);
+    }
+
+    private Part? ParseDecoded(string token)
+    {
+        if (_decoding is null || token is not ['%', 'k' or 'v' or 's', .. "" or "{utf8}" or "{json}"]) return null;
+        FieldWriter.Encode encode = Find(token[2..])!;
+        return token[1] == 'k'
+            ? record => encode(RecordDecoding.Choose(_decoding.DecodeKey(record), record.Key), record.Key is null)
+            : record => encode(RecordDecoding.Choose(_decoding.DecodeValue(record), record.Value), record.Value is null);
     }
 
     private Part ParseField(string token) => token switch

@@ -17,10 +17,12 @@ internal sealed class ContextCreate : FriendlyCommand
         : base("create", "Saves a cluster in a file that only you can read.", SharedFlags.DryRun)
     {
         Shared.BootstrapServer.Description = "A broker of the cluster, or several with commas.";
+        Shared.Registry.Description = "The cluster's schema registry.";
         Add(_name);
         Add(Shared.BootstrapServer);
         Add(Shared.CommandConfig);
         Add(Shared.ClientSettings);
+        Add(Shared.Registry);
         Add(_use);
         Add(_replace);
         Examples =
@@ -42,6 +44,7 @@ internal sealed class ContextCreate : FriendlyCommand
 
         // A client checks its settings when it is created, and connects only when it is used.
         await settings.CreateClient<ClientConfig>(run.Terminal).DisposeAsync();
+        if (new RegistryProperties(settings).ToLink().Problem is { } problem) run.Warn(problem);
         if (run.IsDryRun) return run.Finish($"Would save the context \"{name}\" in {store.GetPath(name)}.");
 
         // The context will also be used in other directories.

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Support.Clients;
 using Sluice.Cli.Support.Terminals.Tables;
 using Sluice.Security;
 
@@ -30,7 +31,7 @@ internal sealed class ContextShow : FriendlyCommand
         var settings = new Table("setting", "value");
         foreach ((string key, string value) in store.Read(name).OrderBy(static one => one.Key, StringComparer.Ordinal))
         {
-            if (IsHarmless(key, value)) settings.Add(key, value);
+            if (IsHarmless(key, value) || RegistryProperties.IsHarmless(key, value)) settings.Add(key, value);
             else settings.Add(SecretText.IsStray(key, value) ? Stars : key, Stars);
         }
         run.Print(Table.OfDetails(

@@ -42,16 +42,16 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
     /// <param name="getVariable">Returns an environment variable.</param>
     public static ChosenCluster Choose(ClientProperties flags, string? context, Func<string, string?> getVariable)
     {
+        if (context is null && getVariable(RegistryProperties.UrlVariable) is { Length: > 0 } registry)
+            flags.SetDefault(RegistryProperties.Url, registry);
+        RegistryProperties.AddLogin(flags, getVariable);
         bool hasAddress = flags.Values.ContainsKey(AddressSetting);
         if (context is null && hasAddress) return new(flags, null);
         if (context is null && getVariable(AddressVariable) is { Length: > 0 } address)
             return new(flags.Set(AddressSetting, address), AddressVariable);
         var store = new ContextStore(getVariable);
         context ??= store.FindChosen();
-        if (context is not null)
-        {
-            foreach ((string name, string value) in store.Read(context)) flags.SetDefault(name, value);
-        }
+        if (context is not null) AddContext(flags, store.Read(context));
         string? origin = hasAddress ? null : context is null ? DefaultOrigin : $"the context \"{context}\"";
         return new(flags.SetDefault(AddressSetting, DefaultAddress), origin);
     }
@@ -98,6 +98,17 @@ internal sealed record ChosenCluster(ClientProperties Properties, string? Origin
 
     /// <summary>Returns the address, and where it comes from.</summary>
     public string Describe() => Origin is null ? Address : $"{Address} ({Origin})";
+
+    /// <summary>What a context says about logging in to its registry doesn't hold for another one.</summary>
+    private static void AddContext(ClientProperties flags, IReadOnlyDictionary<string, string> context)
+    {
+        bool hasOtherRegistry = flags.Values.TryGetValue(RegistryProperties.Url, out string? url)
+            && !RegistryProperties.IsSameUrl(url, context.GetValueOrDefault(RegistryProperties.Url));
+        foreach ((string name, string value) in context)
+        {
+            if (!hasOtherRegistry || !RegistryProperties.IsOwn(name)) flags.SetDefault(name, value);
+        }
+    }
 
     private string? Find(string setting) => Properties.Values.GetValueOrDefault(setting)?.ToUpperInvariant();
 

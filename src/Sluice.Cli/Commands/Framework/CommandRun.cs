@@ -14,6 +14,9 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
 {
     public Terminal Terminal => terminal;
 
+    /// <summary>What <see cref="ChooseCluster"/> has last returned. A file of settings may be a pipe, which is read only once.</summary>
+    public ChosenCluster? Cluster { get; private set; }
+
     public bool IsDryRun => Get(shared.DryRun);
 
     /// <summary>True if <c>--yes</c> has answered all questions.</summary>
@@ -39,13 +42,14 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
     {
         ChosenCluster cluster = ChosenCluster.Choose(ReadClientFlags(), Get(shared.Context), terminal.GetVariable);
         terminal.Waits.For($"the cluster at {cluster.Address}");
-        return cluster with { Waits = terminal.Waits };
+        return Cluster = cluster with { Waits = terminal.Waits };
     }
 
     /// <summary>Returns the settings of <c>--command-config</c>, <c>-X</c> and <c>-b</c>, of which the later ones win.</summary>
     public ClientProperties ReadClientFlags() => new ClientProperties()
         .AddFile(Get(shared.CommandConfig))
         .AddPairs(InputText.ParsePairs("-X", Get(shared.ClientSettings)).Select(static pair => $"{pair.Key}={pair.Value}"))
+        .Set(RegistryProperties.Url, Get(shared.Registry))
         .Set(ChosenCluster.AddressSetting, Get(shared.BootstrapServer));
 
     /// <summary>Returns a client for administration that has reached its cluster.</summary>

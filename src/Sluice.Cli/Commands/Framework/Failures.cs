@@ -1,4 +1,5 @@
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection.Schemas;
 
 namespace Sluice.Cli.Commands.Framework;
 
@@ -19,6 +20,7 @@ internal static class Failures
     {
         CommandFailedException failure => failure,
         KafkaTimeoutException timeout => Explain(timeout),
+        SchemaRegistryException failure => new(RegistryAccess.Explain(failure)) { Code = ToExitCode(failure.Error.Code) },
         KafkaException failure => Explain(failure.Error),
         ConfigException wrong => CommandFailedException.Usage(string.Join('\n', wrong.Problems.Select(Explain))),
         _ => null,

@@ -17,4 +17,7 @@ internal enum SharedFlags
 
     /// <summary><c>--yes</c>, for a command that asks before something is lost.</summary>
     Yes = 8,
+
+    /// <summary><c>--registry</c>, for a command that uses schemas.</summary>
+    Registry = 16,
 }

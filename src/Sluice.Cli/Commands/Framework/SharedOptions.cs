@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Sluice.Cli.Support.Clients;
 
 namespace Sluice.Cli.Commands.Framework;
 
@@ -27,6 +28,12 @@ internal sealed class SharedOptions
         HelpName = "NAME=VALUE", Description = "A setting of the client. May be repeated.",
     };
 
+    public Option<string?> Registry { get; } = new("--registry")
+    {
+        HelpName = "URL",
+        Description = $"A schema registry. Default: {RegistryProperties.UrlVariable}, then the context, then the one that the brokers run.",
+    };
+
     public Option<string?> Output { get; } = new Option<string?>("--output", "-o")
     {
         HelpName = "FORMAT", Description = "table, plain, json, jsonl, csv or name. Default: table on a terminal, otherwise plain.",
@@ -49,6 +56,7 @@ internal sealed class SharedOptions
         if (flags.HasFlag(SharedFlags.Yes)) options.Add(Yes);
         if (flags.HasFlag(SharedFlags.Output)) options.Add(Output);
         if (flags.HasFlag(SharedFlags.Cluster)) options.AddRange([BootstrapServer, Context, CommandConfig, ClientSettings]);
+        if (flags.HasFlag(SharedFlags.Registry)) options.Add(Registry);
         return [.. options, Color];
     }
 }

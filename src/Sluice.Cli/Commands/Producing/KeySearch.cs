@@ -18,6 +18,9 @@ internal sealed class KeySearch(KafkaClient client, TopicDescription topic, Comm
     /// <summary>How long the search may take. A large topic can't be read for each tombstone.</summary>
     public required int LimitMs { get; init; }
 
+    /// <summary>Returns the bytes that a record with this key has.</summary>
+    public Func<string, byte[]> Encode { get; init; } = Encoding.UTF8.GetBytes;
+
     /// <summary>Returns where to send tombstones, or null if the partitioner or the user decides. It warns if they may miss.</summary>
     /// <param name="keys">The keys, or none if they come from a stream.</param>
     /// <param name="isPlaced">True if the user has chosen a partition or a partitioner.</param>
@@ -42,10 +45,11 @@ internal sealed class KeySearch(KafkaClient client, TopicDescription topic, Comm
         using IDisposable waiting = run.Terminal.Waits.For($"the search for the keys in \"{topic.Name}\". -p skips it");
         using var limit = new CancellationTokenSource(LimitMs);
         Dictionary<string, SortedSet<int>> found = keys.Distinct().ToDictionary(static key => key, static _ => new SortedSet<int>());
+        ILookup<string, SortedSet<int>> byBytes = found.ToLookup(key => Convert.ToBase64String(Encode(key.Key)), static key => key.Value);
         try
         {
             IReadOnlyList<FoundPosition> all = await Position.Start.FindAsync(client.Admin, topic.SelectPartitions([]), stop: limit.Token);
-            await ReadAsync(all, found, limit.Token);
+            await ReadAsync(all, byBytes, limit.Token);
             return found;
         }
         catch (Exception e) when (e is KafkaException or OperationCanceledException or CommandFailedException)
@@ -54,7 +58,7 @@ internal sealed class KeySearch(KafkaClient client, TopicDescription topic, Comm
         }
     }
 
-    private async Task ReadAsync(IReadOnlyList<FoundPosition> all, Dictionary<string, SortedSet<int>> found, CancellationToken stop)
+    private async Task ReadAsync(IReadOnlyList<FoundPosition> all, ILookup<string, SortedSet<int>> found, CancellationToken stop)
     {
         FoundPosition[] filled = [.. all.Where(static one => one.Start < one.End)];
         if (filled is []) return;
@@ -67,8 +71,8 @@ internal sealed class KeySearch(KafkaClient client, TopicDescription topic, Comm
         while (Array.Exists(filled, one => consumer.GetPosition(one.Partition).Value < one.End))
         {
             // A key that has a tombstone already counts too, because that one may belong to an aborted transaction.
-            if (await consumer.ConsumeOneAsync(Tick, stop) is { Key: { } key, Value: not null } record)
-                found.GetValueOrDefault(Encoding.UTF8.GetString(key))?.Add(record.Partition);
+            if (await consumer.ConsumeOneAsync(Tick, stop) is not { Key: { } key, Value: not null } record) continue;
+            foreach (SortedSet<int> partitions in found[Convert.ToBase64String(key)]) partitions.Add(record.Partition);
         }
     }
 }

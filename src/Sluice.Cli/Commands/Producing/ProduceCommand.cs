@@ -4,6 +4,7 @@ using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Commands.Records;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection.Schemas;
 
 namespace Sluice.Cli.Commands.Producing;
 
@@ -61,21 +62,36 @@ internal sealed class ProduceCommand : FriendlyCommand
             + "With --rate and without --count, they never end.",
     };
 
+    private readonly Option<bool> _encode = new("--encode")
+    {
+        Description = "Takes the values as JSON, and writes them with the latest schema of the subject TOPIC-value.",
+    };
+
+    private readonly Option<string?> _valueSchema = new("--value-schema")
+    {
+        HelpName = "SCHEMA",
+        Description = $"Does that with another schema: {SchemaChoice.Forms}. #NAME behind it chooses a message of Protobuf.",
+    };
+
+    private readonly Option<string?> _keySchema = new("--key-schema") { HelpName = "SCHEMA", Description = "The same for the keys." };
+
     private readonly SendingOptions _sending = new();
 
     public ProduceCommand()
-        : base("produce", "Writes records to a topic, one for each line.", SharedFlags.Cluster)
+        : base("produce", "Writes records to a topic, one for each line.", SharedFlags.Cluster | SharedFlags.Registry)
     {
         Add(_topic);
         Add(_values);
         Option[] options = [_key, _separator, _headers, _partition, _file, _raw, _json, _tombstone, _count, _template];
         foreach (Option option in options.Append(_sending.Rate).Append(_sending.Compression)) Add(option);
+        foreach (Option option in (Option[])[_encode, _valueSchema, _keySchema]) Add(option);
         Examples =
         [
             new("Send one record with a key and a header", "sluice produce orders 'two coffees' -k alice -H source:shop"),
             new("Type records, with a colon after each key", "sluice produce orders -K :"),
             new("Send the lines of a file, compressed", "sluice produce orders --file orders.txt -z zstd"),
             new("Make up 100 records, 10 a second", "sluice produce orders -n 100 --rate 10 -K : --template 'user{random:9}:order {n}'"),
+            new("Write JSON as Avro or Protobuf", "sluice produce orders '{\"item\":\"tea\"}' --encode"),
             new("Copy a topic", "sluice consume orders --json | sluice produce backup --json"),
             new("Remove a key from a compacted topic", "sluice produce prices --tombstone -k tea"),
         ];
@@ -84,7 +100,8 @@ internal sealed class ProduceCommand : FriendlyCommand
     protected override async Task<int> RunAsync(CommandRun run)
     {
         RefuseDamagedText([.. run.Get(_values), .. run.Get(_headers) ?? [], run.Get(_key), run.Get(_template)]);
-        RecordMaker maker = ReadForm(run);
+        await using RecordEncoding schemas = ReadSchemas(run);
+        RecordMaker maker = ReadForm(run, schemas);
         double rate = _sending.ReadRate(run);
         await using FileStream? file = run.Get(_file) is { } path and not "-" ? InputFile.Open(path) : null;
         LineSource source = ChooseSource(run, file);
@@ -94,6 +111,7 @@ internal sealed class ProduceCommand : FriendlyCommand
         await using KafkaClient client = await _sending.ConnectAsync(run, cluster);
         TopicDescription topic = await client.Admin.FindTopicAsync(maker.Topic);
         topic.SelectPartitions(maker.Partition is { } partition ? [partition] : [], run.Warn);
+        schemas.Prepare();
         if (maker.IsTombstone) source = await AimAsync(run, client, topic, maker, cluster.Properties.Values) ?? source;
         ExpiryWatch? expiry = maker.IsJson ? await ExpiryWatch.CreateAsync(run, client.Admin, topic.Name) : null;
         string endKey = OperatingSystem.IsWindows() ? "Ctrl-Z" : "Ctrl-D";
@@ -120,6 +138,7 @@ internal sealed class ProduceCommand : FriendlyCommand
         bool isPlaced = maker.Partition is not null || settings.ContainsKey("partitioner");
         var search = new KeySearch(client, topic, run)
         {
+            Encode = maker.Schemas.EncodeKey,
             LimitMs = int.TryParse(settings.GetValueOrDefault("default.api.timeout.ms"), out int ms) ? ms : 10_000,
         };
         if (await search.PlanAsync(run.Get(_key) is { } key ? [key] : run.Get(_values), isPlaced) is not { } plan) return null;
@@ -127,7 +146,17 @@ internal sealed class ProduceCommand : FriendlyCommand
         return LineSource.OfValues([.. plan.Select(static one => one.Key)]);
     }
 
-    private RecordMaker ReadForm(CommandRun run)
+    private string? FindValueSchema(CommandRun run) => run.Get(_valueSchema) ?? (run.Get(_encode) ? "" : null);
+
+    private RecordEncoding ReadSchemas(CommandRun run)
+    {
+        (string? ofKeys, string? ofValues) = (run.Get(_keySchema), FindValueSchema(run));
+        if (run.Get(Shared.Registry) is not null && (ofKeys ?? ofValues) is null && !run.Get(_json))
+            throw CommandFailedException.Usage("--registry alone would send the lines as they are.\nAdd --encode or --value-schema.");
+        return new RecordEncoding(run, run.Get(_topic), ofKeys, ofValues);
+    }
+
+    private RecordMaker ReadForm(CommandRun run, RecordEncoding schemas)
     {
         (string? key, string? separator) = (run.Get(_key), run.Get(_separator));
         InputText.AllowOne(("--key-separator", separator is not null), ("--json", run.Get(_json)), ("--tombstone", run.Get(_tombstone)));
@@ -140,6 +169,8 @@ internal sealed class ProduceCommand : FriendlyCommand
             KeySeparator = separator is null ? null : Encoding.UTF8.GetBytes(Backslashes.Replace(separator)),
             Headers = run.Get(_headers) is [_, ..] headers ? new Headers(headers.Select(ParseHeader)) : null,
             Partition = run.Get(_partition),
+            Schemas = schemas,
+            SkipsBlankLines = FindValueSchema(run) is not null && !run.Get(_tombstone),
             IsJson = run.Get(_json),
             IsTombstone = run.Get(_tombstone),
         };

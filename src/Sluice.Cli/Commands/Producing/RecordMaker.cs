@@ -21,6 +21,11 @@ internal sealed class RecordMaker(string topic)
     /// <summary>What stands between the key and the value, or null.</summary>
     public byte[]? KeySeparator { get; init; }
 
+    public required RecordEncoding Schemas { get; init; }
+
+    /// <summary>True if each line is the JSON of a value.</summary>
+    public bool SkipsBlankLines { get; init; }
+
     public bool IsJson { get; init; }
 
     /// <summary>True if a line is the key of a record without a value.</summary>
@@ -34,14 +39,15 @@ internal sealed class RecordMaker(string topic)
     public Record? Make(ReadOnlyMemory<byte> line)
     {
         if (IsJson && line.Span.StartsWith("\uFEFF"u8)) line = line[3..];
-        if (!line.Span.ContainsAnyExcept(" \t"u8) && (IsJson || (KeySeparator is not null && line.Span.IndexOf(KeySeparator) < 0)))
-            return null;
+        bool isBlank = !line.Span.ContainsAnyExcept(" \t"u8);
+        if (isBlank && (IsJson || SkipsBlankLines || (KeySeparator is not null && line.Span.IndexOf(KeySeparator) < 0))) return null;
         Record record = IsJson ? _json.Read(topic, line)
             : IsTombstone ? new(topic, line, null)
             : KeySeparator is null ? new(topic, null, line)
             : Split(line, KeySeparator);
         if (Key is not null) record = record with { Key = Key };
         if (Headers is not null) record = record with { Headers = record.Headers is null ? Headers : [.. record.Headers, .. Headers] };
+        record = Schemas.Encode(record, Key is null ? _json.Key : default, _json.Value);
         return record with { Partition = Partitions is null ? Partition : Partitions.Dequeue() };
     }
 

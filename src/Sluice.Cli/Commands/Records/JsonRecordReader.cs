@@ -13,16 +13,25 @@ namespace Sluice.Cli.Commands.Records;
 /// </summary>
 internal sealed class JsonRecordReader
 {
+    /// <summary>A decoded value may nest more deeply than readers allow by default.</summary>
+    private const int MaxDepth = 1024;
+
     private const string Form = "Write lines such as {\"key\":\"a\",\"value\":\"b\"}, or leave out --json to send each line as a value.";
 
     private readonly ArrayBufferWriter<byte> _bytes = new();
+
+    /// <summary>The key of the last line.</summary>
+    public WrittenField Key { get; private set; }
+
+    public WrittenField Value { get; private set; }
 
     /// <summary>Returns a record, whose bytes are valid until the next call.</summary>
     /// <exception cref="FormatException">The line is not a record.</exception>
     public Record Read(string topic, ReadOnlyMemory<byte> line)
     {
         _bytes.ResetWrittenCount();
-        var json = new Utf8JsonReader(line.Span);
+        Key = Value = default;
+        var json = new Utf8JsonReader(line.Span, new JsonReaderOptions { MaxDepth = MaxDepth });
         try
         {
             json.Read();
@@ -48,6 +57,11 @@ internal sealed class JsonRecordReader
             bool isValue = name.SequenceEqual("value"u8) || name.SequenceEqual("valueBase64"u8);
             hasValue |= isValue;
             json.Read();
+            if (json.CurrentDepth == 1 && NoteForSchemas(name, json, line))
+            {
+                json.Skip();
+                continue;
+            }
             if (isValue) record = record with { Value = ReadBytes(ref json, line, isBase64) };
             else if (name.SequenceEqual("key"u8) || name.SequenceEqual("keyBase64"u8))
                 record = record with { Key = ReadBytes(ref json, line, isBase64) };
@@ -57,6 +71,25 @@ internal sealed class JsonRecordReader
             else throw new FormatException($"A record has no \"{Encoding.UTF8.GetString(name)}\".\n{Form}");
         }
         return hasValue ? record : throw new FormatException($"A \"value\" is missing. It may be null.\n{Form}");
+    }
+
+    /// <summary>Returns true if the property has no other meaning. The reader is a copy, so the caller's doesn't move.</summary>
+    private bool NoteForSchemas(ReadOnlySpan<byte> name, Utf8JsonReader json, ReadOnlyMemory<byte> line)
+    {
+        bool isKey = name.StartsWith("key"u8);
+        if (!isKey && !name.StartsWith("value"u8)) return false;
+        ReadOnlySpan<byte> suffix = name[(isKey ? "key" : "value").Length..];
+        WrittenField field = isKey ? Key : Value;
+        if (suffix.IsEmpty)
+        {
+            int start = (int)json.TokenStartIndex;
+            json.Skip();
+            field = field with { Json = line[start..(int)json.BytesConsumed] };
+        }
+        else if (suffix.SequenceEqual("Schema"u8)) field = field with { Schema = json.GetString() };
+        else return suffix.SequenceEqual("Error"u8);
+        (Key, Value) = isKey ? (field, Value) : (Key, field);
+        return !suffix.IsEmpty;
     }
 
     private ReadOnlyMemory<byte>? ReadBytes(ref Utf8JsonReader json, ReadOnlyMemory<byte> line, bool isBase64)

@@ -25,7 +25,7 @@ internal sealed class ConsoleHost : IDisposable
         _checked = new ConsoleOfNode(settings, log);
     }
 
-    public void Start(IReadOnlyDictionary<string, IPEndPoint> bound, NodeOutput output)
+    public void Start(IReadOnlyDictionary<string, IPEndPoint> bound, NodeOutput output, RegistryHost registry)
     {
         if (_settings.Console.Listeners.Count == 0) return;
         try
@@ -39,6 +39,7 @@ internal sealed class ConsoleHost : IDisposable
             var dialer = new ConsoleDialer(_settings.Listeners, bound);
             console.Options.Dial = dialer.DialAsync;
             if (console.Listener is { } listener) console.Options.Client.BootstrapServers = dialer.GetAdvertised(listener).Address;
+            if (registry.Service is { } service) console.UseOwnRegistry(service.CreateHandler);
             _server = ConsoleStart.RunAsync(console.Options).GetAwaiter().GetResult();
             foreach (string line in ConsoleStart.Describe(_server, console.Options)) output.Print(line);
         }

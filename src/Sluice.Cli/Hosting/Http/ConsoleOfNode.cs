@@ -55,6 +55,22 @@ internal sealed class ConsoleOfNode
         : Options.MissingLogin is { } reason ? $"{reason} Set {ConsoleSettings.PasswordName}."
         : null;
 
+    /// <summary>
+    /// Lets the console reach the node's registry within the process, where passwords go to nobody else. Its settings may have named
+    /// another registry, or another cluster. The registry's own password is lent only to an admin who has known a secret.
+    /// </summary>
+    public void UseOwnRegistry(Func<HttpMessageHandler> createHandler)
+    {
+        if (Listener is null || Options.Registry is not { Url: null, Problem: null }) return;
+        Options.Registry = new()
+        {
+            Url = "http://localhost",
+            CreateHandler = createHandler,
+            InheritsLogin = true,
+            Login = Options.HasLogin ? new("admin", Options.HasSecretLogin ? _settings.Registry.Password : Options.Password) : null,
+        };
+    }
+
     private static bool UsesTls(ListenerEndpoint? listener) => listener?.Protocol is ListenerProtocol.Ssl or ListenerProtocol.SaslSsl;
 
     private static bool UsesSasl(ListenerEndpoint listener) =>

@@ -37,6 +37,7 @@ internal static class ConsoleStart
         {
             Listeners = [.. listeners.Select(ToWebListener)],
             Client = config,
+            Registry = new RegistryProperties(client).ToLink(),
             Mechanisms = UsesSasl(config) ? FindMechanisms(config.Get("sasl.mechanism")) : [],
             Log = log,
         };

@@ -90,7 +90,7 @@ internal sealed class ClientProperties
     {
         List<string> warnings = [];
         var config = new TConfig();
-        foreach ((string name, string value) in Resolve()._values)
+        foreach ((string name, string value) in Resolve()._values.Where(static setting => !RegistryProperties.IsOwn(setting.Key)))
         {
             try
             {

@@ -30,7 +30,7 @@ export class SluiceNode {
       const onOutput = (text: Buffer) => {
         output += text;
         const bootstrap = /ready in .*?(localhost:\d+)/.exec(output)?.[1];
-        const url = /(http:\/\/[\w.]+:\d+)\/?\s/.exec(output)?.[1];
+        const url = /open +(http:\/\/[\w.]+:\d+)\/?\s/.exec(output)?.[1];
         if (bootstrap && url) resolve(new SluiceNode(child, bootstrap, url));
       };
       child.stdout.on("data", onOutput);

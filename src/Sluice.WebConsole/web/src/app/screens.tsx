@@ -8,6 +8,8 @@ import { GroupsPage } from "../groups/GroupsPage";
 import { match } from "../lib";
 import { OverviewPage } from "../overview/OverviewPage";
 import { QuorumPage } from "../quorum/QuorumPage";
+import { SchemaPage } from "../schemas/SchemaPage";
+import { SchemasPage } from "../schemas/SchemasPage";
 import { SettingsPage } from "../settings/SettingsPage";
 import { TopicPage } from "../topics/TopicPage";
 import { TopicsPage } from "../topics/TopicsPage";
@@ -35,6 +37,7 @@ export const areas: Area[] = [
     },
   },
   { label: "Groups", icon: "groups", letter: "g", screens: { "/groups": () => <GroupsPage />, "/group": () => <GroupPage /> } },
+  { label: "Schemas", icon: "schemas", letter: "c", screens: { "/schemas": () => <SchemasPage />, "/schema": () => <SchemaPage /> } },
   { label: "Transactions", icon: "transactions", letter: "x", screens: { "/transactions": () => <TransactionsPage /> } },
   {
     label: "Brokers",

@@ -1,7 +1,7 @@
 /** Writes a command of the sluice program, quoted for a POSIX shell. Words that are false or missing are left out. */
 export function cli(...words: (string | number | false | null | undefined)[]): string {
   // The name of a topic, group or user follows the command. If it looks like a flag, it must come last, after "--".
-  const at = { produce: 1, consume: 1, topic: 2, group: 2, user: 2 }[String(words[0])];
+  const at = { produce: 1, consume: 1, topic: 2, group: 2, user: 2, schema: 2 }[String(words[0])];
   if (at && String(words[at]).startsWith("-")) {
     const names = words.splice(at, words[0] === "produce" ? 2 : 1);
     words.push("--", ...names);

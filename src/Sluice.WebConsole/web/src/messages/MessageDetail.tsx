@@ -1,11 +1,11 @@
 import { useState } from "react";
-import { change, format, navigate, topicPath } from "../lib";
+import { change, format, href, navigate, topicPath } from "../lib";
 import { DeleteRecordsDialog } from "../topics/DeleteRecordsDialog";
-import { Button, CopyButton, FormDialog, Notice, toast } from "../ui";
+import { Button, CopyButton, FormDialog, Link, Notice, toast } from "../ui";
 import { decode, formats, indentJson, isCut, loadedSize } from "./decode";
 import { isWhole, loadWhole, makeDraft, messagePath, topicApi } from "./message";
 import { chooseFields, dumpBytes, present } from "./present";
-import type { Field, Message, Receipt } from "./types";
+import type { Field, FieldSchema, Message, Receipt } from "./types";
 
 /** A browser needs seconds to lay out more. Copying and exporting get everything. */
 const maxShownCharacters = 1 << 20;
@@ -40,8 +40,10 @@ export function MessageDetail({ topic, isInternal, preview, keyAs, valueAs }: Pr
 
   return (
     <div className="message-detail">
-      {key && <Content title="Key" field={key} stored={message.key!} as={keyAs} />}
-      {value && <Content title="Value" field={value} stored={message.value!} as={valueAs} />}
+      {key && <Content title="Key" field={key} stored={message.key!} as={keyAs} schema={message.keySchema} subject={`${topic}-key`} />}
+      {value && (
+        <Content title="Value" field={value} stored={message.value!} as={valueAs} schema={message.valueSchema} subject={`${topic}-value`} />
+      )}
       {headerCount > 0 && (
         <div>
           <strong>Headers</strong>{" "}
@@ -101,13 +103,23 @@ function showHeader(field: Field) {
   return schemaId === undefined ? text : decode(field).text;
 }
 
-function Content({ title, field, stored, as }: { title: string; field: Field; stored: Field; as: string }) {
+interface ContentProps {
+  title: string;
+  field: Field;
+  stored: Field;
+  as: string;
+  schema: FieldSchema | null;
+  subject: string;
+}
+
+function Content({ title, field, stored, as, schema, subject }: ContentProps) {
+  const isDecoded = schema && !schema.problem;
   const { text, format: found, schemaId, words } = present(field, as);
   const indented = found === "json" && text.length < maxShownCharacters ? indentJson(text) : text;
   const shown = found === "hex" ? dumpBytes(field, maxShownCharacters) : indented;
   const labelOf = (name: string) => formats.find(one => one.value === name)?.label;
   const facts = [
-    schemaId !== undefined && `Schema ${schemaId}`,
+    !isDecoded && schemaId !== undefined && `Schema ${schemaId}`,
     as && as !== found && as !== "auto" && !isCut(field) ? `${labelOf(found)}, not ${labelOf(as)}` : labelOf(found),
     field !== stored && `decoded from ${format.bytes(stored.size)}`,
     isCut(field)
@@ -120,9 +132,11 @@ function Content({ title, field, stored, as }: { title: string; field: Field; st
     <div>
       <div className="toolbar">
         <strong>{title}</strong>
+        {isDecoded && <Link to={href("/schema", { id: schema.id, subject })}>Schema {schema.id}</Link>}
         <small>{facts.filter(Boolean).join(" · ")}</small>
         {!isCut(field) && <CopyButton label={`Copy ${title.toLowerCase()}`} text={copy} />}
       </div>
+      {schema?.problem && ["", "auto", "json"].includes(as) && <Notice tone="warn">Not decoded. {schema.problem}</Notice>}
       {words && (
         <pre role="group" aria-label={`Readable text in the ${title.toLowerCase()}`} tabIndex={0}>
           <small>Readable text </small>

@@ -62,7 +62,7 @@ const Row = memo(function Row({ topic, isInternal, message, startsOpen }: { mess
   preferences.use();
   const { time, partition, offset, problem } = message;
   const { key, value } = chooseFields(message, keyAs, valueAs);
-  const Key = key === message.key ? Preview : DecodedKey;
+  const Key: typeof Preview = key === message.key || message.keySchema ? Preview : DecodedKey;
 
   function toggle(event: MouseEvent) {
     if (getSelection()?.type === "Range" && !(event.target as Element).closest("button")) return;
@@ -80,9 +80,21 @@ const Row = memo(function Row({ topic, isInternal, message, startsOpen }: { mess
         </td>
         <td className="numeric">{partition}</td>
         <td className="numeric">{offset}</td>
-        <td>{key ? <Key field={key} as={keyAs} /> : <span className="muted">–</span>}</td>
         <td>
-          {problem ? <Badge tone="bad">Batch not shown</Badge> : value ? <Preview field={value} as={valueAs} /> : <Badge>Tombstone</Badge>}
+          {key ? (
+            <Key field={key} schema={message.keySchema?.problem ? message.keySchema : null} as={keyAs} />
+          ) : (
+            <span className="muted">–</span>
+          )}
+        </td>
+        <td>
+          {problem ? (
+            <Badge tone="bad">Batch not shown</Badge>
+          ) : value ? (
+            <Preview field={value} as={valueAs} schema={message.valueSchema} />
+          ) : (
+            <Badge>Tombstone</Badge>
+          )}
         </td>
         <td className="numeric muted">{format.bytes(message.value?.size)}</td>
       </tr>

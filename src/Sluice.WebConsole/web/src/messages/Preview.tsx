@@ -1,18 +1,24 @@
 import { Badge } from "../ui";
 import { decode, isCut } from "./decode";
 import { present } from "./present";
-import type { Field } from "./types";
+import type { Field, FieldSchema } from "./types";
 
 const maxCharacters = 200;
 
 /** A key or a value in one line. */
-export function Preview({ field, as }: { field: Field; as: string }) {
+export function Preview({ field, as, schema }: { field: Field; as: string; schema?: FieldSchema | null }) {
   if (field.size === 0) return <Badge>Empty</Badge>;
   const { text, format, schemaId, words } = present(field, as);
   const line = words || text;
+  // Numbers and hashes can look as if they had an id, so one that has failed gets a badge only if it is likely.
+  const id = schema && (!schema.problem || schema.id.includes("-")) ? schema.id.split("-")[0] : schemaId;
   return (
     <>
-      {schemaId !== undefined && <Badge tone="info">Schema {schemaId}</Badge>}{" "}
+      {id !== undefined && (
+        <Badge tone={schema?.problem ? "warn" : "info"}>
+          {schema?.problem && "Not decoded: "}Schema {id}
+        </Badge>
+      )}{" "}
       {format === "hex" && !(words && schemaId) && <small>{words ? "binary " : "hex "}</small>}
       <code>{line.length > maxCharacters || isCut(field) ? `${line.slice(0, maxCharacters)}…` : line}</code>
     </>

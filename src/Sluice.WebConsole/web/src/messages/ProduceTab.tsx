@@ -9,6 +9,7 @@ import type { Draft, DraftField, Receipt } from "./types";
 
 const blank: DraftField = { text: "", format: "text" };
 const writable = formats.filter(({ value }) => ["text", "json", "hex"].includes(value));
+const withSchema = [...writable, { value: "schema", label: "By schema" }];
 
 const isSame = (one: DraftField, other: DraftField) => one.text === other.text && (one.format === "hex") === (other.format === "hex");
 
@@ -30,8 +31,10 @@ export function ProduceTab({ topic }: { topic: string }) {
 
   async function send() {
     setReceipt(undefined);
+    const isKept = key.text === original?.key?.text && key.format === original.key.format && key.schema === original.key.schema;
+    const writtenKey = key.text === "" && key !== original?.key ? null : key;
     const body = {
-      key: key.text === "" && key !== original?.key ? null : key,
+      key: (isKept && original.storedKey) || writtenKey,
       value: tombstone ? null : value,
       headers,
       tombstone,
@@ -56,8 +59,9 @@ export function ProduceTab({ topic }: { topic: string }) {
           )}
           <div className="draft-row">
             <TextField label="Key" className="mono" placeholder="None" value={key.text} onChange={text => setKey({ ...key, text })} />
-            <Select label="Key format" options={writable} value={key.format} onChange={format => setKey({ ...key, format })} />
+            <Select label="Key format" options={withSchema} value={key.format} onChange={format => setKey({ ...key, format })} />
           </div>
+          <SchemaField label="Key schema" subject={`${topic}-key`} field={key} onChange={setKey} />
           <div className="draft-row">
             <TextArea
               label="Value"
@@ -70,12 +74,13 @@ export function ProduceTab({ topic }: { topic: string }) {
             />
             <Select
               label="Value format"
-              options={writable}
+              options={withSchema}
               disabled={tombstone}
               value={value.format}
               onChange={format => setValue({ ...value, format })}
             />
           </div>
+          {!tombstone && <SchemaField label="Value schema" subject={`${topic}-value`} field={value} onChange={setValue} />}
           <Checkbox
             label="Tombstone"
             hint="Has no value, and removes the key from a compacted topic."
@@ -114,6 +119,21 @@ export function ProduceTab({ topic }: { topic: string }) {
       </div>
       <Placeholders />
     </div>
+  );
+}
+
+function SchemaField(props: { label: string; subject: string; field: DraftField; onChange: (field: DraftField) => void }) {
+  const { label, subject, field, onChange } = props;
+  if (field.format !== "schema") return null;
+  return (
+    <TextField
+      label={label}
+      className="mono"
+      placeholder={subject}
+      hint="Write JSON above. This is SUBJECT, SUBJECT@VERSION or id:ID. #NAME behind it chooses a message of Protobuf."
+      value={field.schema ?? ""}
+      onChange={schema => onChange({ ...field, schema })}
+    />
   );
 }
 

@@ -1,6 +1,6 @@
 import { get, href, topicPath } from "../lib";
 import { decode, isCut, loadedSize, readText } from "./decode";
-import type { Draft, Field, Message, Place } from "./types";
+import type { Draft, Field, FieldSchema, Message, Place } from "./types";
 
 export const topicApi = (topic: string, part: string) => `topics/${encodeURIComponent(topic)}/${part}`;
 
@@ -61,7 +61,13 @@ function writeLine(topic: string, { partition, offset, time, key, value, headers
 }
 
 /** Fills the form for producing. Text that its fields or its placeholders would change becomes hex. */
-export function makeDraft({ partition, key, value, headers }: Message): Draft {
+export function makeDraft({ partition, key, value, headers, decodedKey, decodedValue, keySchema, valueSchema }: Message): Draft {
+  const bySchema = (json: Field | null, schema: FieldSchema | null) => {
+    if (!json || !schema) return null;
+    // In JSON, two braces can only be in a string, where an escape keeps them from being a placeholder.
+    const text = decode(json, "text").text.replace(/\{(?=\{(uuid|now|seq)\}\})/g, "\\u007b");
+    return { text, format: "schema", schema: schema.choice };
+  };
   const write = (field: Field | null, lineEnds = /[\r\n]/) => {
     if (!field) return null;
     const decoded = decode(field);
@@ -69,8 +75,9 @@ export function makeDraft({ partition, key, value, headers }: Message): Draft {
   };
   return {
     partition,
-    key: write(key),
-    value: write(value, /\r/),
+    key: bySchema(decodedKey, keySchema) ?? write(key),
+    storedKey: key && decodedKey ? decode(key, "hex") : undefined,
+    value: bySchema(decodedValue, valueSchema) ?? write(value, /\r/),
     headers: headers.map(header => ({ key: decode(header.key, "text").text, value: write(header.value) })),
   };
 }

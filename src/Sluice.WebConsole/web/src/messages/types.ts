@@ -6,6 +6,13 @@ export interface Field {
   size: number;
 }
 
+/** The schema that a key or a value names. With a problem, that is not decoded. */
+export interface FieldSchema {
+  id: string;
+  choice: string;
+  problem: string | null;
+}
+
 export interface Place {
   partition: number;
   offset: Offset;
@@ -17,9 +24,11 @@ export interface Message extends Place {
   value: Field | null;
   headers: { key: Field; value: Field | null }[];
   headerCount: number;
-  /** Records of internal topics are also there as JSON. */
+  /** Records with a schema, and those of internal topics, are also there as JSON. */
   decodedKey: Field | null;
   decodedValue: Field | null;
+  keySchema: FieldSchema | null;
+  valueSchema: FieldSchema | null;
   /** If it is set, this stands for a whole batch that can't be shown. */
   problem: string | null;
 }
@@ -48,11 +57,15 @@ export interface Spans {
 export interface DraftField {
   text: string;
   format: string;
+  /** For the format "schema". Without it, the latest one of the topic's subject is meant. */
+  schema?: string;
 }
 
 export interface Draft {
   partition: number;
   key: DraftField | null;
+  /** The bytes of a decoded key. Encoding it again may give others, which compaction would take for another key. */
+  storedKey?: DraftField;
   value: DraftField | null;
   headers: { key: string; value: DraftField | null }[];
 }

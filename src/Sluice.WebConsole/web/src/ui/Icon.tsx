@@ -1,6 +1,7 @@
 const paths = {
   overview: "M2 8h2.5l2-5 3 10 2-5H14",
   topics: "M8 2l6 3-6 3-6-3zM2 8l6 3 6-3M2 11l6 3 6-3",
+  schemas: "M6 2.5q-2 0-2 2v2L2 8l2 1.5v2q0 2 2 2M10 2.5q2 0 2 2v2L14 8l-2 1.5v2q0 2-2 2",
   groups: "M6 7.5a2.5 2.5 0 100-5 2.5 2.5 0 000 5zM1.5 14a4.5 4 0 019 0M11 3a2.3 2.3 0 010 4M12.5 10.5q2 1 2 3.5",
   brokers: "M2 2.5h12V7H2zM2 9h12v4.5H2zM4.5 4.8H5M4.5 11.3H5",
   quorum: "M6 2h4v4H6zM1.5 10h4v4h-4zM10.5 10h4v4h-4zM7 6l-3 4M9 6l3 4M5.5 12h5",

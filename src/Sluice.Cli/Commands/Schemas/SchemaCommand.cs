@@ -1,0 +1,45 @@
+using System.CommandLine;
+using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection.Schemas;
+
+namespace Sluice.Cli.Commands.Schemas;
+
+/// <summary>A command of <c>sluice schema</c>. If a registry is named, it needs no cluster.</summary>
+internal abstract class SchemaCommand(string name, string description, SharedFlags flags = SharedFlags.None)
+    : FriendlyCommand(name, description, flags | SharedFlags.Cluster | SharedFlags.Registry)
+{
+    public static Command CreateGroup() => new("schema", "Lists, compares, checks, registers and deletes the schemas of a registry.")
+    {
+        new SchemaList(), new SchemaVersions(), new SchemaShow(), new SchemaDiff(), new SchemaCheck(), new SchemaRegister(),
+        new SchemaCompatibility(), new SchemaDelete(),
+    };
+
+    protected static Argument<string> CreateSubjectArgument() =>
+        new("SUBJECT") { Description = "The name of a subject, such as orders-value for the values of the topic orders." };
+
+    protected static string ReadSubject(CommandRun run, Argument<string> subject) => SchemaChoice.CheckSubject(run.Get(subject));
+
+    /// <summary>Prints a text of the registry, which a terminal must not obey.</summary>
+    protected static void PrintLine(CommandRun run, string text, Tint tint = Tint.None)
+    {
+        using IDisposable reading = run.Terminal.Waits.Pause();
+        run.Terminal.Out.Write(run.OutColors.Paint(run.Terminal.IsOutInteractive ? EscapingWriter.Escape(text) : text, tint) + "\n");
+    }
+
+    /// <summary>Fails with the reasons if the registry would refuse the schema.</summary>
+    protected static async Task CheckAsync(SchemaRegistryClient registry, string subject, RegistrySchema schema)
+    {
+        if (await registry.Subjects.CheckAsync(subject, schema) is not [_, ..] reasons) return;
+        throw new CommandFailedException($"The schema is not compatible with \"{subject}\".\n"
+            + $"{string.Join('\n', SchemaReasons.Tidy(reasons))}\nChange the schema, or the rule with 'sluice schema compatibility'.");
+    }
+
+    protected sealed override async Task<int> RunAsync(CommandRun run)
+    {
+        await using var chosen = new ChosenRegistry(run) { ChecksCluster = true };
+        return await chosen.UseAsync(registry => RunAsync(run, registry));
+    }
+
+    protected abstract Task<int> RunAsync(CommandRun run, SchemaRegistryClient registry);
+}

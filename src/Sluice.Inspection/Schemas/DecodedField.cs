@@ -1,0 +1,15 @@
+namespace Sluice.Inspection.Schemas;
+
+/// <summary>What has become of a key or value that names a schema.</summary>
+/// <param name="Id">The schema.</param>
+/// <param name="Problem">Why there is no JSON, or null.</param>
+public readonly record struct DecodedField(WriterSchemaId Id, string? Problem = null)
+{
+    /// <summary>It is valid until the decoder is used again, and so is the <see cref="MessagePath"/>.</summary>
+    public ReadOnlyMemory<byte> Json { get; init; }
+
+    public ReadOnlyMemory<int> MessagePath { get; init; }
+
+    /// <summary>Returns the text of the <see cref="SchemaChoice"/> that writes such a field again.</summary>
+    public string FormatChoice() => MessagePath.IsEmpty ? $"id:{Id}" : $"id:{Id}#{string.Join('.', MessagePath.ToArray())}";
+}

@@ -1,0 +1,73 @@
+using Sluice.Base;
+using Sluice.Schemas;
+
+namespace Sluice.Inspection.Schemas;
+
+/// <summary>
+/// Turns the keys or the values of a topic into JSON, for one reader. Decoding never waits: while <see cref="MustLoad"/> is true, the
+/// reader awaits <see cref="LoadAsync"/> and decodes the same records again.
+/// </summary>
+/// <remarks>
+/// A field begins with a frame, or a header has that: a 0 and an id, or in a header also a 1 and a GUID. For Protobuf, the frame goes on
+/// with the path to the message, which is a count and so many indexes, as signed varints.
+/// </remarks>
+public sealed class FieldDecoder
+{
+    private const int GuidFrameSize = 17;
+    private const int MaxPathLength = 100;
+    private const int MaxWanted = 64;
+
+    private readonly SubjectSchemas _schemas;
+    private readonly HashSet<WriterSchemaId> _wanted = [];
+    private readonly JsonBuffer _json = new();
+    private readonly int[] _path = new int[MaxPathLength];
+
+    internal FieldDecoder(SubjectSchemas schemas) => _schemas = schemas;
+
+    public bool MustLoad => _wanted.Count > 0;
+
+    /// <summary>Returns null if the field names no schema.</summary>
+    /// <param name="data">A key or value that is not null.</param>
+    /// <param name="header">The value of the header that <see cref="SchemaFrame.HeaderFor"/> names, or nothing.</param>
+    public DecodedField? Decode(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header)
+    {
+        bool isInHeader = header is [1, ..] and { Length: >= GuidFrameSize } || HasId(header);
+        if (!isInHeader && !HasId(data)) return null;
+        ReadOnlySpan<byte> frame = isInHeader ? header : data;
+        WriterSchemaId id = SchemaFrame.Read(frame, default, out int position);
+        FoundSchema? found = _schemas.Find(id);
+        if (found is null && _wanted.Count < MaxWanted) _wanted.Add(id);
+        if (found?.Schema is not { } schema) return new DecodedField(id, found?.Problem ?? "The schema is not loaded yet.");
+        try
+        {
+            if (data.Length > JsonBuffer.MaxBytes) throw new SchemaException($"It has more than {JsonBuffer.MaxBytes >> 20} MiB.");
+            ReadOnlyMemory<int> path = schema.Language == SchemaLanguage.Protobuf ? ReadPath(frame, ref position) : default;
+            ReadOnlySpan<byte> payload = isInHeader ? data : data[position..];
+            return new DecodedField(id) { Json = _json.Decode(schema, payload, path.Span), MessagePath = path };
+        }
+        catch (SchemaException misfit)
+        {
+            return new DecodedField(id, $"It can't be read with the schema {id}. {misfit.Message}");
+        }
+    }
+
+    /// <summary>Asks for the schemas that were missing. A failure of the registry becomes the problem of their records.</summary>
+    public async Task LoadAsync(CancellationToken cancellation)
+    {
+        foreach (WriterSchemaId id in _wanted)
+        {
+            if (_schemas.Find(id) is null) await _schemas.WaitForAsync(id, cancellation);
+        }
+        _wanted.Clear();
+    }
+
+    private static bool HasId(ReadOnlySpan<byte> frame) => frame is [0, _, _, _, _, ..] && SchemaFrame.ReadId(frame) > 0;
+
+    private ReadOnlyMemory<int> ReadPath(ReadOnlySpan<byte> frame, ref int position)
+    {
+        if (position == frame.Length) return default;
+        bool isValid = Varint.TryReadInt32(frame, ref position, out int count) && count is >= 0 and <= MaxPathLength;
+        for (int i = 0; isValid && i < count; i++) isValid = Varint.TryReadInt32(frame, ref position, out _path[i]);
+        return isValid ? _path.AsMemory(0, count) : throw new SchemaException("It doesn't say which message of the .proto file it is.");
+    }
+}

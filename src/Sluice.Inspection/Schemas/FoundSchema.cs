@@ -1,0 +1,6 @@
+using Sluice.Schemas;
+
+namespace Sluice.Inspection.Schemas;
+
+/// <summary>A schema, or why there is none.</summary>
+internal sealed record FoundSchema(ParsedSchema? Schema, string? Problem = null);

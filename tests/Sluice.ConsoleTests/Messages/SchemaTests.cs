@@ -1,0 +1,91 @@
+using System.Text.Json.Nodes;
+using Sluice.Testing;
+using Sluice.WebConsole;
+using Sluice.WebConsole.Messages;
+using Xunit;
+
+namespace Sluice.ConsoleTests.Messages;
+
+public sealed class SchemaTests : IAsyncDisposable
+{
+    private static readonly object Cup = new { text = """{"type":"record","name":"Cup","fields":[{"name":"size","type":"int"}]}""" };
+
+    private TestConsole _console = null!;
+    private TestRegistry _registry = null!;
+    private ConsoleOptions _options = null!;
+
+    [Theory]
+    [InlineData("oldest", """{"size":2} {"size":3}""")]
+    [InlineData("newest", """{"size":3} {"size":2}""")]
+    public async Task Records_are_written_and_searched_by_their_schemas(string order, string expected)
+    {
+        await StartAsync();
+        await _console.SendAsync("POST", "schemas?subject=t-value", Cup);
+        await _console.SendAsync("POST", "schemas?subject=t-key", new { text = "\"string\"" });
+        object[] stale = [new { key = "__value_schema_id", value = new { text = "00 00000063", format = "hex" } }];
+        var draft = new { key = BySchema("k{{seq}}"), value = BySchema("""{"size":{{seq}}}"""), headers = stale, count = 3 };
+        await _console.SendAsync("POST", "topics/t/messages", draft);
+        await _console.SendAsync("POST", "topics/t/messages", new { value = new { text = "00 00000063 41", format = "hex" } });
+
+        MessagePage page = await _console.ReadPageAsync($"fields=size>1&order={order}");
+
+        Assert.Equal(expected, string.Join(' ', page.Messages.Select(message => message.DecodedValue.ReadText())));
+        Assert.Contains("no schema 99", Assert.Single(page.Notes));
+        Assert.Equal([0, 0, 0, 0, 1, 4], Assert.Single(await _console.ReadAllAsync("key=k2")).Value!.Bytes);
+        Message unknown = (await _console.ReadAllAsync())[0];
+        Assert.Equal((6, null), (unknown.Value!.Size, unknown.DecodedValue));
+        Assert.Contains("no schema 99", unknown.ValueSchema!.Problem);
+        (int status, JsonNode refusal) = await _console.TryAsync("POST", "topics/t/messages", new { value = BySchema("{}") });
+        Assert.Equal(400, status);
+        Assert.Contains("size", (string?)refusal["detail"]);
+    }
+
+    [Fact]
+    public async Task A_read_only_console_checks_a_schema_but_registers_none()
+    {
+        await StartAsync();
+        await _console.SendAsync("POST", "schemas?subject=s", Cup);
+        _options.ReadOnly = true;
+
+        Assert.NotEmpty((await _console.SendAsync("POST", "schemas/check?subject=s", new { text = "\"int\"" })).AsArray());
+        Assert.Equal(403, (await _console.TryAsync("POST", "schemas?subject=other", Cup)).Status);
+        Assert.Equal(1, (int)(await _console.GetAsync("schemas"))["total"]!);
+    }
+
+    [Theory]
+    [InlineData(true, 200)]
+    [InlineData(false, 403)]
+    public async Task A_registry_gets_the_password_of_a_user_only_if_that_is_wanted(bool inherits, int status)
+    {
+        await StartAsync(cluster => cluster.User("ada", "secret").SaslMechanisms = [SaslMechanism.Plain]);
+        _options.Registry = _options.Registry with { InheritsLogin = inherits };
+        await _console.LogInAsync("ada", "secret");
+
+        Assert.Equal(status, (await _console.TryAsync("GET", "schemas")).Status);
+    }
+
+    [Fact]
+    public async Task A_console_without_a_login_lends_nobody_the_credentials_of_a_registry()
+    {
+        await StartAsync();
+        _options.Registry = _options.Registry with { Login = new("ada", "secret"), HasSecret = true };
+
+        Assert.Contains("Give the console a password", (string?)(await _console.TryAsync("GET", "schemas")).Body["detail"]);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _registry.DisposeAsync();
+        await _console.DisposeAsync();
+    }
+
+    private static object BySchema(string text) => new { text, format = "schema" };
+
+    private async Task StartAsync(Action<TestClusterOptions>? configure = null)
+    {
+        _console = await TestConsole.StartAsync(
+            configure ?? (cluster => cluster.Topic("t")), options => (_options = options).Time = new StillClock());
+        _registry = _console.Cluster.StartSchemaRegistry();
+        _options.Registry = new() { Url = _registry.Url, CreateHandler = _registry.CreateHandler, Patience = TestConsole.Patience };
+    }
+}
