@@ -73,5 +73,5 @@ internal static class Refusals
     public static RegistryException StoreFailed(string reason) => new(50001, reason);
 
     public static RegistryException TimedOut(string? reason) =>
-        new(50002, $"The operation timed out. A change may still take effect, and can be sent again. {reason}".TrimEnd());
+        new(RegistryException.TimedOut, $"The operation timed out, and can be repeated. {reason}".TrimEnd());
 }

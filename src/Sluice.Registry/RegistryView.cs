@@ -12,14 +12,14 @@ public sealed class RegistryView
     internal RegistryState State { get; }
 
     /// <summary>The subjects with a live version of this id. A record names no context, so those of all contexts count.</summary>
-    public IReadOnlyList<string> SubjectsOf(int id) => SubjectsOf(State.ById.GetValueOrDefault(id, []));
+    public IReadOnlyList<string> SubjectsOf(int id) => SubjectsOf(State.ById[id]);
 
-    public IReadOnlyList<string> SubjectsOf(Guid guid) => SubjectsOf(State.ByGuid.GetValueOrDefault(guid, []));
+    public IReadOnlyList<string> SubjectsOf(Guid guid) => SubjectsOf(State.ByGuid[guid]);
 
     /// <summary>The names after which subjects of this schema can be called. It parses the schema.</summary>
-    public IReadOnlyList<string> RecordNamesOf(int id) => RecordNamesOf(State.ById.GetValueOrDefault(id, []));
+    public IReadOnlyList<string> RecordNamesOf(int id) => RecordNamesOf(State.ById[id]);
 
-    public IReadOnlyList<string> RecordNamesOf(Guid guid) => RecordNamesOf(State.ByGuid.GetValueOrDefault(guid, []));
+    public IReadOnlyList<string> RecordNamesOf(Guid guid) => RecordNamesOf(State.ByGuid[guid]);
 
     private static string[] SubjectsOf(IEnumerable<SchemaVersion> versions) =>
         [.. versions.Where(version => !version.IsDeleted).Select(version => Subjects.Split(version.Subject).Name).Distinct()];

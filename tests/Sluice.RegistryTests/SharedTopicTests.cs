@@ -64,6 +64,16 @@ public sealed class SharedTopicTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Taking_over_destroys_no_record_that_is_ignored()
+    {
+        await _client.Admin.CreateTopicAsync(Topic, 1, 1, new Dictionary<string, string> { ["cleanup.policy"] = "compact" });
+        foreach ((string key, string value) in new[] { Samples.Stored("a", 1, 5, "'int'"), Samples.Stored("b", 1, 5, "'long'") })
+            await _client.ProduceAsync(Topic, key, value);
+        Assert.Equal("6", await _first.RegisterAsync("C"));
+        Assert.All(await _cluster.Topic(Topic).ReadAsync<string>(), record => Assert.NotNull(record.Value));
+    }
+
+    [Fact]
     public async Task A_deletion_whose_acknowledgement_is_lost_succeeds()
     {
         await _first.RegisterAsync("A");

@@ -62,7 +62,7 @@ internal sealed class RegistryCommand : FriendlyCommand
         await using var server = new RegistryServer(options, [listener], Machine.MaxRegistryConnections);
         try
         {
-            await server.Service.RefreshAsync();
+            await LoadAsync(server.Service, lines);
             await server.StartAsync(lines);
         }
         catch (RegistryException e)
@@ -78,6 +78,22 @@ internal sealed class RegistryCommand : FriendlyCommand
         lines.Print("  stop  Ctrl-C");
         await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return ExitCode.Ok;
+    }
+
+    /// <summary>A large topic, or one without a leader, may take longer than a request is allowed to.</summary>
+    private static async Task LoadAsync(RegistryService registry, NodeOutput lines)
+    {
+        while (registry.View is null)
+        {
+            try
+            {
+                await registry.RefreshAsync();
+            }
+            catch (RegistryException e) when (e.Code == RegistryException.TimedOut)
+            {
+                lines.Log($"The registry is still waiting for its schemas. {e.Message}");
+            }
+        }
     }
 
     private WebListener ReadListener(CommandRun run, ILogger log)

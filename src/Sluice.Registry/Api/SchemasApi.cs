@@ -37,7 +37,7 @@ internal static class SchemasApi
     private static SchemaVersion? Seek(Target target, RegistryState state) => target.Path switch
     {
         [_, "ids", var text, ..] when int.TryParse(text, out int id) => state.FindId(id, target.Qualify(target["subject"])),
-        [_, "guids", var text] when Guid.TryParse(text, out Guid guid) => state.ByGuid.GetValueOrDefault(guid)?[0],
+        [_, "guids", var text] when Guid.TryParse(text, out Guid guid) && state.ByGuid[guid] is [var first, ..] => first,
         _ => null,
     };
 

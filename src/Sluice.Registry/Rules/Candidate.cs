@@ -70,7 +70,7 @@ internal sealed class Candidate
     }
 
     public SchemaVersion? FindInContext() => ((string[])[_printed, _sent.Text])
-        .SelectMany(text => _state.ByWords.GetValueOrDefault(SchemaBody.HashWords(text), []))
+        .SelectMany(text => _state.ByWords[SchemaBody.HashWords(text)])
         .Concat(_state.VersionsOf(Subject, withDeleted: true))
         .FirstOrDefault(version => version.Context == Context && Is(version));
 

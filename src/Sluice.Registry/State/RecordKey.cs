@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 
 namespace Sluice.Registry.State;
@@ -22,6 +23,18 @@ internal sealed record RecordKey(string Type, string Name, int Version = 0)
     {
         string type = json.Text("keytype") ?? "";
         return new RecordKey(type, json.Text(NameField(type)) ?? "", type == Schema ? json.Number("version") ?? 0 : 0);
+    }
+
+    /// <summary>Reads the key of a version if it is just what <see cref="ToBytes"/> writes, without escapes. Nearly all are.</summary>
+    public static RecordKey? ReadUsual(ReadOnlySpan<byte> bytes)
+    {
+        ReadOnlySpan<byte> start = "{\"keytype\":\"SCHEMA\",\"subject\":\""u8, middle = "\",\"version\":"u8, end = ",\"magic\":1}"u8;
+        if (!bytes.StartsWith(start) || !bytes.EndsWith(end) || bytes.ContainsAnyExceptInRange((byte)'!', (byte)'~')) return null;
+        bytes = bytes[start.Length..^end.Length];
+        int length = bytes.IndexOfAny("\"\\"u8);
+        return length > 0 && bytes[length..].StartsWith(middle) && int.TryParse(bytes[(length + middle.Length)..], out int version)
+            ? new RecordKey(Schema, Encoding.ASCII.GetString(bytes[..length]), version)
+            : null;
     }
 
     public byte[] ToBytes() => JsonFields.WriteObject(json =>

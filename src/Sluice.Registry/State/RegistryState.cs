@@ -11,18 +11,18 @@ internal sealed record RegistryState
 {
     public static readonly RegistryState Empty = new();
 
-    public ImmutableDictionary<string, Versions> BySubject { get; init; } = [];
+    public VersionIndex<string> BySubject { get; init; } = new();
 
     /// <summary>Each context has its own ids, so a list can have different schemas.</summary>
-    public ImmutableDictionary<int, Versions> ById { get; init; } = [];
+    public VersionIndex<int> ById { get; init; } = new();
 
-    public ImmutableDictionary<Guid, Versions> ByGuid { get; init; } = [];
+    public VersionIndex<Guid> ByGuid { get; init; } = new();
 
     /// <summary>By <see cref="SchemaBody.HashWords"/>.</summary>
-    public ImmutableDictionary<int, Versions> ByWords { get; init; } = [];
+    public VersionIndex<int> ByWords { get; init; } = new();
 
     /// <summary>By the key of the version that they refer to.</summary>
-    public ImmutableDictionary<RecordKey, Versions> Referrers { get; init; } = [];
+    public VersionIndex<RecordKey> Referrers { get; init; } = new();
 
     /// <summary>For each context, the highest id that it has ever had.</summary>
     public ImmutableDictionary<string, int> HighestIds { get; init; } = [];
@@ -39,20 +39,20 @@ internal sealed record RegistryState
 
     public IEnumerable<SchemaVersion> VersionsOf(string subject, bool withDeleted = false)
     {
-        Versions all = BySubject.GetValueOrDefault(subject, []);
+        Versions all = BySubject[subject];
         return withDeleted ? all : all.Where(version => !version.IsDeleted);
     }
 
     public IEnumerable<SchemaVersion> VersionsIn(string scope) =>
-        BySubject.Where(subject => Subjects.IsIn(subject.Key, scope)).SelectMany(subject => subject.Value);
+        BySubject.Keys.Where(subject => Subjects.IsIn(subject, scope)).SelectMany(subject => BySubject[subject]);
 
     public IEnumerable<SchemaVersion> VersionsWithId(string context, int id) =>
-        ById.GetValueOrDefault(id, []).Where(version => version.Context == context);
+        ById[id].Where(version => version.Context == context);
 
-    public Versions ReferrersOf(SchemaVersion version) => Referrers.GetValueOrDefault(RecordKey.Of(version), []);
+    public Versions ReferrersOf(SchemaVersion version) => Referrers[RecordKey.Of(version)];
 
-    public SchemaVersion? Find(string subject, int number, bool withDeleted = false) => BySubject.GetValueOrDefault(subject)
-        ?.FindLast(version => (number == SchemaVersion.Latest || version.Number == number) && (withDeleted || !version.IsDeleted));
+    public SchemaVersion? Find(string subject, int number, bool withDeleted = false) => BySubject[subject]
+        .FindLast(version => (number == SchemaVersion.Latest || version.Number == number) && (withDeleted || !version.IsDeleted));
 
     public SchemaVersion Get(string subject, int number, bool withDeleted = false) => Find(subject, number, withDeleted)
         ?? throw (VersionsOf(subject, withDeleted).Any() ? Refusals.NoVersion(number) : Refusals.NoSubject(subject));
@@ -60,7 +60,8 @@ internal sealed record RegistryState
     /// <summary>A subject without a context is sought in the default one, then in the others. At last, any subject will do.</summary>
     public SchemaVersion? FindId(int id, string subject)
     {
-        if (!ById.TryGetValue(id, out Versions? all)) return null;
+        Versions all = ById[id];
+        if (subject.Length == 0 && all is [{ Context: Subjects.DefaultContext, IsDeleted: false } first, ..]) return first;
         (string context, string name) = Subjects.Split(subject);
         SchemaVersion? found = name.Length == 0 ? null : all.FindLast(version => version.Subject == subject)
             ?? all.Find(version => context == Subjects.DefaultContext && Subjects.Split(version.Subject).Name == name);

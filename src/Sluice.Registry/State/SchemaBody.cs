@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -24,13 +25,14 @@ internal sealed record SchemaBody(string Type, string Text, Reference[] Referenc
     /// A hash of the words of a text, in any order. Printers differ in spaces and order, so it finds the few schemas that are worth parsing
     /// when one is looked for that another registry has printed.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)] // A start is over before the runtime would optimize it.
     public static int HashWords(string text)
     {
         const ulong Odd = 0x9E3779B97F4A7C15;
         (ulong sum, ulong word) = (0, 0);
         foreach (char letter in text)
         {
-            if (char.IsLetterOrDigit(letter)) word = ulong.RotateLeft((word ^ letter) * Odd, 29) * Odd;
+            if (char.IsAsciiLetterOrDigit(letter)) word = ulong.RotateLeft((word ^ letter) * Odd, 29) * Odd;
             else (sum, word) = (sum + word, 0);
         }
         return (int)((sum + word) >> 32);
@@ -59,7 +61,7 @@ internal sealed record SchemaBody(string Type, string Text, Reference[] Referenc
 
     public Guid ComputeGuid()
     {
-        var bytes = new ArrayBufferWriter<byte>();
+        var bytes = new ArrayBufferWriter<byte>(Text.Length + 1);
         Encoding.UTF8.GetBytes(Text, bytes);
         foreach (Reference reference in References)
         {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 
@@ -10,28 +11,30 @@ namespace Sluice.Registry.State;
 /// </summary>
 internal sealed class StateBuilder(RegistryState before)
 {
-    private readonly VersionIndex<string> _bySubject = new(before.BySubject);
-    private readonly VersionIndex<int> _byId = new(before.ById);
-    private readonly VersionIndex<Guid> _byGuid = new(before.ByGuid);
-    private readonly VersionIndex<int> _byWords = new(before.ByWords);
-    private readonly VersionIndex<RecordKey> _referrers = new(before.Referrers);
+    private readonly IndexBuilder<string> _bySubject = new(before.BySubject);
+    private readonly IndexBuilder<int> _byId = new(before.ById);
+    private readonly IndexBuilder<Guid> _byGuid = new(before.ByGuid);
+    private readonly IndexBuilder<int> _byWords = new(before.ByWords);
+    private readonly IndexBuilder<RecordKey> _referrers = new(before.Referrers);
+    private readonly ImmutableDictionary<string, int>.Builder _highestIds = before.HighestIds.ToBuilder();
     private RegistryState _rest = before;
+
+    /// <summary>Until Sluice has written to a topic, what it ignores there is not its own to overwrite.</summary>
+    public bool NotesDisputes { get; set; }
 
     /// <summary>Returns false if the record is malformed, or gives a known id another text. An empty value is a tombstone.</summary>
     public bool Apply(ReadOnlySpan<byte> keyBytes, ReadOnlySpan<byte> valueBytes, long timestampMs)
     {
         try
         {
-            RecordKey key = RecordKey.Read(JsonElement.Parse(keyBytes));
-            JsonElement? value = valueBytes.IsEmpty ? null : JsonElement.Parse(valueBytes);
-            if (value is not null && key.Type is RecordKey.Schema or RecordKey.Config or RecordKey.Mode) NoteSpelling(key, keyBytes);
-            if (key.Type == RecordKey.Schema) return ApplySchema(key, value, timestampMs);
-            if (value is { } fields) ApplyValue(key, fields);
+            RecordKey key = RecordKey.ReadUsual(keyBytes) ?? ReadOtherKey(keyBytes);
+            if (key.Type == RecordKey.Schema) return ApplySchema(key, valueBytes, timestampMs);
+            if (!valueBytes.IsEmpty) ApplyValue(key, JsonElement.Parse(valueBytes));
             else if (key.Type == RecordKey.Config) _rest = _rest with { Configs = _rest.Configs.Remove(key.Name) };
             else if (key.Type == RecordKey.Mode) _rest = _rest with { OwnModes = _rest.OwnModes.Remove(key.Name) };
             return true;
         }
-        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException)
         {
             return false;
         }
@@ -44,15 +47,8 @@ internal sealed class StateBuilder(RegistryState before)
         ByGuid = _byGuid.Build(),
         ByWords = _byWords.Build(),
         Referrers = _referrers.Build(),
+        HighestIds = _highestIds.ToImmutable(),
     };
-
-    private static Guid? ReadGuid(JsonElement value)
-    {
-        if (Guid.TryParse(value.Text("guid"), out Guid guid)) return guid;
-        Span<byte> md5 = stackalloc byte[16];
-        bool hasHash = Convert.TryFromBase64String(value.Text("md5") ?? "", md5, out int length) && length == md5.Length;
-        return hasHash ? new Guid(md5, bigEndian: true) : null;
-    }
 
     private void ApplyValue(RecordKey key, JsonElement value)
     {
@@ -82,24 +78,22 @@ internal sealed class StateBuilder(RegistryState before)
         }
     }
 
-    private bool ApplySchema(RecordKey key, JsonElement? fields, long timestampMs)
+    private bool ApplySchema(RecordKey key, ReadOnlySpan<byte> value, long timestampMs)
     {
-        if (fields is { } value)
+        if (!value.IsEmpty)
         {
-            if (value.Number("id") is not (>= 0 and int id) || key.Version < 1) return false;
+            (int id, SchemaBody body, Guid? guid, bool isDeleted) = SchemaValue.Read(value);
             string context = Subjects.ContextOf(key.Name);
             NoteId(context, id);
-            SchemaBody body = SchemaBody.Read(value);
-            if (body.Text.Length == 0) return false;
-            SchemaVersion? known = _byId[id].Find(version => version.Context == context);
+            if (id < 0 || key.Version < 1 || body.Text.Length == 0) return false;
+            SchemaVersion? known = _byId[id] is [_, ..] holders ? holders.Find(version => version.Context == context) : null;
             if (known is not null && known.Body.Text != body.Text)
             {
-                _rest = _rest with { Disputed = _rest.Disputed.Add(key) };
+                if (NotesDisputes) _rest = _rest with { Disputed = _rest.Disputed.Add(key) };
                 return false;
             }
             if (known?.Body == body) body = known.Body;
-            bool isDeleted = value.Field("deleted")?.ValueKind == JsonValueKind.True;
-            Put(new SchemaVersion(key.Name, key.Version, id, body, ReadGuid(value) ?? body.ComputeGuid(), timestampMs, isDeleted));
+            Put(new SchemaVersion(key.Name, key.Version, id, body, guid ?? body.ComputeGuid(), timestampMs, isDeleted));
         }
         else if (_bySubject[key.Name].Find(version => version.Number == key.Version) is { } removed)
         {
@@ -117,26 +111,29 @@ internal sealed class StateBuilder(RegistryState before)
 
     private void Index(SchemaVersion version, bool isPresent)
     {
-        _bySubject.Set(version.Subject, version, isPresent);
-        _byId.Set(version.Id, version, isPresent);
-        _byGuid.Set(version.Guid, version, isPresent);
-        _byWords.Set(SchemaBody.HashWords(version.Body.Text), version, isPresent);
+        ImmutableList<SchemaVersion> alone = ImmutableList.Create(version);
+        _bySubject.Set(version.Subject, alone, isPresent);
+        _byId.Set(version.Id, alone, isPresent);
+        _byGuid.Set(version.Guid, alone, isPresent);
+        _byWords.Set(SchemaBody.HashWords(version.Body.Text), alone, isPresent);
         foreach (Reference reference in version.Body.References)
         {
             var target = new RecordKey(RecordKey.Schema, Subjects.Qualify(reference.Subject, version.Context), reference.Version);
-            _referrers.Set(target, version, isPresent);
+            _referrers.Set(target, alone, isPresent);
         }
     }
 
     private void NoteId(string context, int id)
     {
-        if (id > _rest.HighestIds.GetValueOrDefault(context, -1)) _rest = _rest with { HighestIds = _rest.HighestIds.SetItem(context, id) };
+        if (id > _highestIds.GetValueOrDefault(context, -1)) _highestIds[context] = id;
     }
 
-    private void NoteSpelling(RecordKey key, ReadOnlySpan<byte> bytes)
+    private RecordKey ReadOtherKey(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.SequenceEqual(key.ToBytes())) return;
+        RecordKey key = RecordKey.Read(JsonElement.Parse(bytes));
+        if (key.Type is not (RecordKey.Schema or RecordKey.Config or RecordKey.Mode) || bytes.SequenceEqual(key.ToBytes())) return key;
         var spellings = _rest.Spellings.GetValueOrDefault(key, []).Add(Encoding.UTF8.GetString(bytes));
         _rest = _rest with { Spellings = _rest.Spellings.SetItem(key, spellings) };
+        return key;
     }
 }

@@ -22,7 +22,9 @@ internal sealed class LogReplay(LogPosition start, Action<long, ReadOnlySpan<byt
         LogPosition before = _reached ?? start;
         if (header.NextOffset <= before.NextOffset) return;
 
-        using var scratch = new BoundedBuffer(BatchRules.MaxDecompressedBytes);
+        bool isOwn = header.ProducerId == WriteSlot.ProducerId;
+        _state.NotesDisputes = isOwn || before.Slot != default;
+        using BoundedBuffer? scratch = header.Codec == CompressionType.None ? null : new BoundedBuffer(BatchRules.MaxDecompressedBytes);
         if (batch.OpenRecords(scratch, out RecordReader record) != CodecStatus.Ok) throw Damaged();
         for (; record.Read(); _records++)
         {
@@ -30,7 +32,6 @@ internal sealed class LogReplay(LogPosition start, Action<long, ReadOnlySpan<byt
             else if (!_state.Apply(record.Key, record.Value, record.Timestamp)) Ignored = (Ignored.Count + 1, record.Offset);
         }
         if (!record.IsAtEnd) throw Damaged();
-        bool isOwn = header.ProducerId == WriteSlot.ProducerId;
         _reached = before with
         {
             NextOffset = header.NextOffset,
