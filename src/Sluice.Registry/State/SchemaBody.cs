@@ -14,6 +14,9 @@ internal sealed record SchemaBody(string Type, string Text, Reference[] Referenc
     public const string Json = "JSON";
     public const string Protobuf = "PROTOBUF";
 
+    /// <summary>The format demands MD5. Whether two schemas are the same is decided by their texts.</summary>
+    private static readonly ThreadLocal<IncrementalHash> Md5 = new(static () => IncrementalHash.CreateHash(HashAlgorithmName.MD5));
+
     public static SchemaBody Read(JsonElement json) => new(
         json.Text("schemaType") is { Length: > 0 } type ? type : Avro,
         json.Text("schema") ?? "",
@@ -61,19 +64,26 @@ internal sealed record SchemaBody(string Type, string Text, Reference[] Referenc
 
     public Guid ComputeGuid()
     {
-        var bytes = new ArrayBufferWriter<byte>(Text.Length + 1);
-        Encoding.UTF8.GetBytes(Text, bytes);
+        IncrementalHash hash = Md5.Value!;
+        Span<byte> bytes = stackalloc byte[16];
+        Append(hash, Text);
         foreach (Reference reference in References)
         {
-            Encoding.UTF8.GetBytes(reference.Name + reference.Subject, bytes);
-            BinaryPrimitives.WriteInt32BigEndian(bytes.GetSpan(sizeof(int)), reference.Version);
-            bytes.Advance(sizeof(int));
+            Append(hash, reference.Name + reference.Subject);
+            BinaryPrimitives.WriteInt32BigEndian(bytes, reference.Version);
+            hash.AppendData(bytes[..sizeof(int)]);
         }
-        if (Metadata is not null) Encoding.UTF8.GetBytes($"\u0001{Metadata}", bytes);
-        if (RuleSet is not null) Encoding.UTF8.GetBytes($"\u0001{RuleSet}", bytes);
-#pragma warning disable CA5351 // The format demands MD5. Whether two schemas are the same is decided by their texts.
-        return new Guid(MD5.HashData(bytes.WrittenSpan), bigEndian: true);
-#pragma warning restore CA5351
+        if (Metadata is not null) Append(hash, $"\u0001{Metadata}");
+        if (RuleSet is not null) Append(hash, $"\u0001{RuleSet}");
+        hash.GetHashAndReset(bytes);
+        return new Guid(bytes, bigEndian: true);
+    }
+
+    private static void Append(IncrementalHash hash, string text)
+    {
+        byte[] bytes = ArrayPool<byte>.Shared.Rent(Encoding.UTF8.GetByteCount(text));
+        hash.AppendData(bytes, 0, Encoding.UTF8.GetBytes(text, bytes));
+        ArrayPool<byte>.Shared.Return(bytes);
     }
 
     private static Reference ReadReference(JsonElement json) =>
