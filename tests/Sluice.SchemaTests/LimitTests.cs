@@ -74,6 +74,16 @@ public sealed class LimitTests
         IsRefused("too costly to compare: the limit is 2,000,000 steps", () => wide.ReasonsNotToRead(heavy));
     }
 
+    [Fact]
+    public void A_small_payload_cannot_fill_the_memory_with_indentation()
+    {
+        const string Limit = "too large as JSON";
+        ParsedSchema arrays = Sample.Avro(Repeat("{'type':'array','items':", 200) + "'null'" + Repeat("}", 200));
+        IsRefused(Limit, () => Sample.Decode(arrays, Repeat("02", 199) + "808008" + Repeat("00", 200), isIndented: true));
+        string numbers = Repeat("5B", 400) + Repeat("302C", 30_000) + "30" + Repeat("5D", 400);
+        IsRefused(Limit, () => Sample.Decode(Sample.Json("{}"), numbers, isIndented: true));
+    }
+
     private static void RefusesDepth()
     {
         const string Limit = "500 levels";

@@ -8,6 +8,7 @@ namespace Sluice.Schemas.Avro;
 internal ref struct AvroDecoder(ReadOnlySpan<byte> payload, Utf8JsonWriter json)
 {
     private readonly StepBudget _budget = StepBudget.ForValue("decode", payload.Length);
+    private readonly OutputLimit _limit = new(json, payload.Length);
     private readonly int _maxDepth = JsonOutput.MaxDepthOf(json);
     private AvroInput _input = new(payload);
 
@@ -29,6 +30,7 @@ internal ref struct AvroDecoder(ReadOnlySpan<byte> payload, Utf8JsonWriter json)
     private Misfit? Read(AvroType type)
     {
         using StepBudget.Level level = _budget.Enter();
+        _limit.Check();
         return type.Kind switch
         {
             AvroKind.Union => ReadUnion(type),

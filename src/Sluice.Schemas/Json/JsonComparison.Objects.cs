@@ -92,9 +92,13 @@ internal sealed partial class JsonComparison
             yield return Removed("PROPERTY", RestOf(reader), PathOf("patternProperties", text), text);
         }
 
-        if (reader.PropertyNames is null) yield break;
+        if (reader.PropertyNames is null || HasOnlyNamesOf(writer, reader.PropertyNames)) yield break;
         yield return Inner(Facet.Of(reader.PropertyNames), Facet.Of(writer.PropertyNames, JsonTypes.String), "/propertyNames");
     }
+
+    private bool HasOnlyNamesOf(Subschema writer, Subschema names) =>
+        writer.AdditionalProperties == Subschema.Nothing && writer is { PatternProperties: [], PropertyNames: null }
+        && writer.Properties.Keys.All(name => new JsonValidator(Budget).Check(names, JsonTree.String(name)) is null);
 
     private IEnumerable<Finding> CheckDependencies(Subschema reader, Subschema writer)
     {

@@ -46,7 +46,7 @@ internal sealed class JsonSchema(JsonTree tree, Subschema root) : ParsedSchema
     public override void Decode(ReadOnlySpan<byte> payload, ReadOnlySpan<int> messagePath, Utf8JsonWriter json)
     {
         var budget = StepBudget.ForValue("decode", payload.Length);
-        JsonOutput.Write(json, new TreeReader(budget).Read(payload), budget);
+        JsonOutput.Write(json, new TreeReader(budget).Read(payload), budget, new OutputLimit(json, payload.Length));
     }
 
     public override void Encode(JsonElement value, ReadOnlySpan<int> messagePath, IBufferWriter<byte> payload)

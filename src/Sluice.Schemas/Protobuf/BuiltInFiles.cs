@@ -45,6 +45,8 @@ internal static class BuiltInFiles
             string package = path[..path.LastIndexOf('/')].Replace('/', '.');
             files[path] = new(() => Load(path, $"syntax = 'proto3'; package {package}; {section[path.Length..]}"));
         }
+        // Confluent's clients for Python and JavaScript have it under this path, and send no reference for it.
+        files["confluent/types/decimal.proto"] = files["confluent/type/decimal.proto"];
         return files;
 
         void Add(string name, Func<FileDescriptor> descriptor) =>

@@ -11,11 +11,12 @@ internal static class DescriptorReader
     public static ProtoFile? TryRead(string path, string text, ProtoLimits limits)
     {
         if (!Base64.IsValid(text, out int length) || length == 0) return null;
-        // The library makes a declaration of as few as two bytes.
         limits.Spend(length / 2);
         try
         {
-            ProtoFile file = ReadFile(path, FileDescriptorProto.Parser.ParseFrom(Convert.FromBase64String(text)));
+            ByteString bytes = ByteString.FromBase64(text);
+            CountDeclarations(bytes, limits, depth: 0);
+            ProtoFile file = ReadFile(path, FileDescriptorProto.Parser.ParseFrom(bytes), limits);
             IEnumerable<string> names = file.Elements.Where(element => element is not ExtensionRange).Select(element => element.Name)
                 .Concat(file.FullName.Length == 0 ? [] : file.FullName.Split('.'));
             if (names.FirstOrDefault(name => !ProtoTokens.IsName(ProtoLimits.CheckName(name))) is { } wrong)
@@ -29,9 +30,25 @@ internal static class DescriptorReader
         }
     }
 
-    private static ProtoFile ReadFile(string path, FileDescriptorProto source)
+    /// <summary>The library makes a declaration of as few as two bytes, and has no limit for their number.</summary>
+    private static void CountDeclarations(ByteString scope, ProtoLimits limits, int depth)
     {
-        var file = new ProtoFile(path)
+        ProtoLimits.CheckDepth(depth, "schema");
+        limits.Step(scope.Length);
+        int number = depth == 0 ? FileDescriptorProto.MessageTypeFieldNumber : DescriptorProto.NestedTypeFieldNumber;
+        using CodedInputStream input = scope.CreateCodedInput();
+        while (input.ReadTag() is not 0 and uint tag)
+        {
+            bool isMessage = tag == WireFormat.MakeTag(number, WireFormat.WireType.LengthDelimited);
+            limits.Declare(isMessage);
+            if (isMessage) CountDeclarations(input.ReadBytes(), limits, depth + 1);
+            else input.SkipLastField();
+        }
+    }
+
+    private static ProtoFile ReadFile(string path, FileDescriptorProto source, ProtoLimits limits)
+    {
+        var file = new ProtoFile(path, limits)
         {
             IsFromDescriptor = true,
             FullName = ProtoLimits.CheckName(source.Package),

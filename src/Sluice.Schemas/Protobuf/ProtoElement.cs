@@ -8,7 +8,7 @@ internal abstract class ProtoElement
         Parent = parent;
         Name = name;
         File = parent?.File ?? (ProtoFile)this;
-        if (parent is not null) File.Elements.Add(this);
+        if (parent is not null) File.Declare(this);
     }
 
     public ProtoElement? Parent { get; }

@@ -1,12 +1,14 @@
 namespace Sluice.Schemas.Protobuf;
 
 /// <summary>One .proto file.</summary>
-internal sealed class ProtoFile(string path) : ProtoScope(null, path)
+internal sealed class ProtoFile(string path, ProtoLimits limits) : ProtoScope(null, path)
 {
     /// <summary>Null if the file doesn't say it. Without an edition, that means proto2.</summary>
     public string? Syntax { get; set; }
 
     public string? Edition { get; set; }
+
+    public bool IsProto2 => Syntax is null or "proto2" && Edition is null;
 
     public bool IsFromDescriptor { get; init; }
 
@@ -23,6 +25,12 @@ internal sealed class ProtoFile(string path) : ProtoScope(null, path)
     public List<ProtoElement> Elements { get; } = [];
 
     public override string OptionsType => "FileOptions";
+
+    public void Declare(ProtoElement element)
+    {
+        limits.Declare(isType: element is ProtoMessage or ProtoEnum);
+        Elements.Add(element);
+    }
 }
 
 /// <summary>An import, whose modifier is <c>public</c>, <c>weak</c>, <c>option</c> or null.</summary>

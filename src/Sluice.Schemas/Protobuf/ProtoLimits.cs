@@ -23,6 +23,9 @@ internal sealed class ProtoLimits
     /// <summary>Counts a step, and more if it handles a long text.</summary>
     public void Step(int characters = 0) => Spend(1 + (characters / 64));
 
+    /// <summary>Counts the memory of a declaration, which can be hundreds of times the size of its text.</summary>
+    public void Declare(bool isType) => Spend(isType ? 24 : 5);
+
     public void Spend(int steps)
     {
         _steps += steps;

@@ -6,8 +6,9 @@ namespace Sluice.Schemas.Protobuf;
 /// </summary>
 internal sealed class ProtoLinker
 {
-    private readonly Dictionary<string, string> _references = [];
+    private readonly OrderedDictionary<string, string> _references = [];
     private readonly Dictionary<string, ProtoFile?> _files = []; // null while its own imports are read
+    private readonly Dictionary<string, string[]> _standIns = []; // by importer, since a descriptor is linked twice
     private readonly ProtoLimits _limits = new();
     private int _depth;
 
@@ -26,12 +27,7 @@ internal sealed class ProtoLinker
     /// <param name="isNew">A stored file may have imports that are missing, as long as all its types are found somewhere.</param>
     public ProtoFile Link(ProtoFile file, bool isNew)
     {
-        foreach ((string path, string? modifier) in file.Imports)
-        {
-            if (Import(path) is { } imported) file.Imported.Add((imported, modifier == "public"));
-            else if (isNew && modifier is null or "public")
-                throw new SchemaException($"The import '{path}' is unknown. Register that file, and add a reference with this name.");
-        }
+        FindImports(file, isNew);
         NameElements(file);
         Symbols.AddNames(file);
         var types = new TypeResolver(file, Symbols, _limits, isNew);
@@ -100,6 +96,28 @@ internal sealed class ProtoLinker
             if (!names.Add(element.FullName)) throw new SchemaException($"'{element.FullName}' is declared twice.");
             if (element is ProtoField { Extendee: null, Parent: ProtoMessage message } field) message.ByName[field.Name] = field;
         }
+    }
+
+    private void FindImports(ProtoFile file, bool isNew)
+    {
+        List<ProtoImport> unknown = [];
+        foreach (ProtoImport import in file.Imports.Distinct())
+        {
+            if (Import(import.Path) is { } imported) file.Imported.Add((imported, import.Modifier == "public"));
+            else if (import.Modifier is null or "public") unknown.Add(import);
+        }
+        if (unknown.Count == 0) return;
+
+        // Other registries accept a reference that is named otherwise than its import. A file can need only those before it.
+        _limits.Spend(_references.Count);
+        _standIns.TryAdd(file.Name, [.. _references.Keys.TakeWhile(name => name != file.Name).Where(name => !_files.ContainsKey(name))]);
+        if (isNew && _standIns[file.Name].Length < unknown.Count)
+        {
+            string path = unknown[0].Path;
+            throw new SchemaException($"The import '{path}' is unknown. Register that file, and add a reference with this name.");
+        }
+        bool isPublic = unknown.Exists(import => import.Modifier == "public");
+        foreach (string name in _standIns[file.Name]) file.Imported.Add((Import(name)!, isPublic));
     }
 
     private ProtoFile? Import(string path)

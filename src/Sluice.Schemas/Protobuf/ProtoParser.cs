@@ -6,7 +6,7 @@ internal sealed class ProtoParser(ProtoTokens tokens, ProtoLimits limits)
     private readonly OptionParser _options = new(tokens);
 
     public static ProtoFile Parse(string path, string text, ProtoLimits limits) =>
-        new ProtoParser(new ProtoTokens(text, limits), limits).ReadFile(new ProtoFile(path));
+        new ProtoParser(new ProtoTokens(text, limits), limits).ReadFile(new ProtoFile(path, limits));
 
     private ProtoFile ReadFile(ProtoFile file)
     {

@@ -131,8 +131,8 @@ internal sealed class ProtoPrinter(ProtoOptions options, bool normalizes)
     {
         PrintReserved(type.Reserved, type.File, int.MaxValue);
         _text.OptionLines(OptionsOf(type));
-        // The default must stay in front. In proto3 that is 0, and otherwise the first value.
-        int? first = type.File.Syntax == "proto3" ? 0 : type.Values.FirstOrDefault()?.Number;
+        // Only proto2 lets an enum begin with another value than 0.
+        int? first = type.File.IsProto2 ? null : 0;
         foreach (ProtoEnumValue value in Sorted(type.Values, value => value.Number == first ? long.MinValue : value.Number))
             _text.Line($"{value.Name} = {value.Number}").OptionsInBrackets(OptionsOf(value)).Add(";");
     }

@@ -30,7 +30,7 @@ internal static class ProtoRules
 
     private static void CheckField(ProtoField field, ProtoLimits limits)
     {
-        bool isProto2 = field.File is { Syntax: null or "proto2", Edition: null };
+        bool isProto2 = field.File.IsProto2;
         if (field.Number is >= 19_000 and <= 19_999) throw Invalid(field, "has a number from 19000 to 19999, which Protobuf reserves");
         if (!isProto2 && field.Label == "required") throw Invalid(field, "is required, which only proto2 allows");
         if (!isProto2 && field.Type == ProtoType.Group) throw Invalid(field, "is a group, which only proto2 allows");

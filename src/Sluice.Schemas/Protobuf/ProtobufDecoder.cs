@@ -1,15 +1,14 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
+using Sluice.Schemas.Trees;
 
 namespace Sluice.Schemas.Protobuf;
 
 /// <summary>Writes one encoded message in Protobuf's JSON. A well-known type that its own form can't hold shows its fields.</summary>
 internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json, int payloadBytes)
 {
-    // One byte can stand for a long name.
-    private readonly long _maxBytes = SchemaLimits.MaxTextLength + (32L * payloadBytes);
-    private readonly long _start = json.BytesCommitted + json.BytesPending;
+    private readonly OutputLimit _limit = new(json, payloadBytes);
 
     public void WriteMessage(ProtoMessage message, List<WireValue> parts, int depth)
     {
@@ -28,6 +27,7 @@ internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json,
                 break;
             case JsonForm.Value:
                 ProtoField kind = values.Fields.FirstOrDefault().Field ?? message.Fields[0];
+                if (kind.Type == ProtoType.Double) RequireFinite(kind, values.Last(kind.Number));
                 WriteValue(kind, values[kind.Number], depth);
                 break;
             case JsonForm.Any when values.Fields.Any():
@@ -39,6 +39,13 @@ internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json,
                 json.WriteEndObject();
                 break;
         }
+    }
+
+    /// <summary>In a <c>Value</c>, "NaN" means a string.</summary>
+    private static void RequireFinite(ProtoField field, WireValue number)
+    {
+        if (!double.IsFinite(BitConverter.UInt64BitsToDouble(number.Bits)))
+            throw new SchemaException($"The field '{field.FullName}' has the number {TextOf(field, number)}, which JSON can't hold.");
     }
 
     private static string TextOf(ProtoField field, WireValue value)
@@ -70,7 +77,7 @@ internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json,
             json.WritePropertyName(field.JsonName);
             WriteField(field, parts, depth);
         }
-        UnknownFields.Decode(values, json);
+        UnknownFields.Decode(values, json, _limit);
     }
 
     private void WriteField(ProtoField field, List<WireValue> parts, int depth)
@@ -106,8 +113,7 @@ internal sealed class ProtobufDecoder(ProtoSymbols symbols, Utf8JsonWriter json,
 
     private void WriteValue(ProtoField field, List<WireValue> parts, int depth)
     {
-        if (json.BytesCommitted + json.BytesPending - _start > _maxBytes)
-            throw SchemaLimits.Exceeded("The value is too large as JSON", _maxBytes, "bytes");
+        _limit.Check();
         if (field.Message is { } message) WriteMessage(message, parts, depth + 1);
         else WriteScalar(field, parts.LastOrDefault());
     }

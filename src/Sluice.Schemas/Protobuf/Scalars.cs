@@ -78,6 +78,8 @@ internal static class Scalars
     private static ulong? ParseReal(ProtoType type, string text)
     {
         if (!double.TryParse(text, NumberStyles.Float, Invariant, out double real)) return null;
+        // The NaN of other languages has no sign, unlike that of .NET.
+        if (double.IsNaN(real)) return type == ProtoType.Float ? 0x7FC0_0000UL : 0x7FF8_0000_0000_0000UL;
         if (type == ProtoType.Float) real = float.Parse(text, NumberStyles.Float, Invariant);
         if (double.IsInfinity(real) && text.Any(char.IsAsciiDigit)) return null;
         return type == ProtoType.Float ? BitConverter.SingleToUInt32Bits((float)real) : BitConverter.DoubleToUInt64Bits(real);

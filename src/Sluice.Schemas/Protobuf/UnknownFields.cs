@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Sluice.Schemas.Trees;
 
 namespace Sluice.Schemas.Protobuf;
 
@@ -19,12 +20,13 @@ internal static class UnknownFields
         [WireType.StartGroup] = "group",
     };
 
-    public static void Decode(MessageValues values, Utf8JsonWriter json)
+    public static void Decode(MessageValues values, Utf8JsonWriter json, OutputLimit limit)
     {
         if (values.Unknown.Count == 0) return;
         json.WriteStartArray(Property);
         foreach ((int number, WireType type, WireValue value) in values.Unknown)
         {
+            limit.Check();
             json.WriteStartObject();
             json.WriteNumber("number", number);
             if (type is WireType.Length or WireType.StartGroup) json.WriteBase64String(Names[type], value.Bytes.Span);

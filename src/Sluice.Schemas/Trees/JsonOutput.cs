@@ -16,9 +16,10 @@ internal static class JsonOutput
         else json.WriteRawValue(value.Text, skipInputValidation: true);
     }
 
-    public static void Write(Utf8JsonWriter json, JsonTree value, StepBudget budget)
+    public static void Write(Utf8JsonWriter json, JsonTree value, StepBudget budget, OutputLimit limit)
     {
         using StepBudget.Level level = budget.Enter();
+        limit.Check();
         if ((value.IsObject || value.IsArray) && json.CurrentDepth >= json.Options.MaxDepth) throw budget.TooDeep();
         if (value.IsObject)
         {
@@ -26,7 +27,7 @@ internal static class JsonOutput
             foreach (JsonMember member in value.Members)
             {
                 json.WritePropertyName(member.Name);
-                Write(json, member.Value, budget);
+                Write(json, member.Value, budget, limit);
             }
 
             json.WriteEndObject();
@@ -34,7 +35,7 @@ internal static class JsonOutput
         else if (value.IsArray)
         {
             json.WriteStartArray();
-            foreach (JsonTree item in value.Items) Write(json, item, budget);
+            foreach (JsonTree item in value.Items) Write(json, item, budget, limit);
             json.WriteEndArray();
         }
         else

@@ -72,6 +72,14 @@ public sealed class JsonCompatibilityTests
             Compare(Reader, Reader.Replace("string", "number", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void A_rule_for_names_may_be_added_if_all_names_of_a_closed_writer_follow_it()
+    {
+        Assert.Empty(Compare("'propertyNames':{'maxLength':4}", $"{Name},{Closed}"));
+        Assert.NotEmpty(Compare("'propertyNames':{'maxLength':3}", $"{Name},{Closed}"));
+        Assert.NotEmpty(Compare("'propertyNames':{'maxLength':4}", Name));
+    }
+
     private static IReadOnlyList<Incompatibility> Compare(string reader, string writer, bool lenient = false) =>
         Sample.Json($"{{{reader}}}").ReasonsNotToRead(Sample.Json($"{{{writer}}}"), lenient);
 }

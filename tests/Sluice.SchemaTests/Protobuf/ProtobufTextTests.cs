@@ -188,6 +188,44 @@ public sealed class ProtobufTextTests
         Assert.Contains("invalid name", Refusal(file.ToByteString().ToBase64()));
     }
 
+    [Theory]
+    [InlineData("message A{}", 80_000, 120)]
+    [InlineData("IgAiACIA", 120_000, 50)] // three empty messages of a descriptor
+    public void Too_many_declarations_are_refused_before_they_fill_the_memory(string repeated, int count, long mebibytes)
+    {
+        string text = Protos.Repeat(repeated, count);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.Contains("2,000,000 steps", Refusal(text));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, mebibytes << 20);
+    }
+
+    [Fact]
+    public void The_decimal_is_also_found_where_the_clients_for_Python_and_JavaScript_have_it() => Assert.Equal(
+        """{"d":{"scale":2}}""",
+        Protos.Parse("import 'confluent/types/decimal.proto'; message A { optional confluent.type.Decimal d = 1; }")
+            .ToJson([10, 2, 24, 2]));
+
+    [Fact]
+    public void A_reference_that_nothing_imports_stands_for_an_unknown_import()
+    {
+        NamedText[] references =
+        [
+            new("C", "message C { optional bool on = 1; }"),
+            new("B", "import 'c.proto'; message B { optional C c = 1; }"),
+        ];
+        ParsedSchema schema = Protos.Parse("import 'b.proto'; message A { optional B b = 1; }", references);
+
+        Assert.Equal("""{"b":{"c":{"on":true}}}""", schema.ToJson([10, 4, 10, 2, 8, 1]));
+        Assert.Contains("The import 'd.proto' is unknown", Refusal("import 'd.proto'; import 'B';", references));
+    }
+
+    [Theory]
+    [InlineData("enum E { C = 2; B = 0; A = -1; }", "A = -1;\n  B = 0;\n  C = 2;")]
+    [InlineData(Protos.Proto3 + "enum E { B = 0; C = 2; A = -1; }", "B = 0;\n  A = -1;\n  C = 2;")]
+    public void Normalizing_sorts_an_enum_as_far_as_its_syntax_allows(string text, string values) =>
+        Assert.Contains(values, Protos.Parse(text).NormalizedText);
+
     private static string Refusal(string text, params NamedText[] references) =>
         Assert.Throws<SchemaException>(() => Protos.Parse(text, references)).Message;
 }

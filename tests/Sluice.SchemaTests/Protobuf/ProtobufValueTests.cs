@@ -20,6 +20,8 @@ public sealed class ProtobufValueTests
     [InlineData("sfixed32", "-2", "0DFEFFFFFF")]
     [InlineData("float", "0.1", "0DCDCCCC3D")]
     [InlineData("double", "'-Infinity'", "09000000000000F0FF")]
+    [InlineData("double", "'NaN'", "09000000000000F87F")]
+    [InlineData("float", "'NaN'", "0D0000C07F")]
     [InlineData("optional bool", "false", "0800")]
     [InlineData("string", "'é'", "0A02C3A9")]
     [InlineData("bytes", "'/w=='", "0A01FF")]
@@ -142,6 +144,10 @@ public sealed class ProtobufValueTests
         Assert.Throws<SchemaException>(() => schema.FromJson($"{{\"a\":{json}}}"));
         Assert.Throws<SchemaException>(() => schema.ToJson(new BytesValue { Value = ByteString.CopyFrom(deepest) }.ToByteArray()));
     }
+
+    [Fact]
+    public void A_number_in_a_Value_does_not_turn_into_a_string() =>
+        Assert.Contains("the number NaN", Sample.Refusal(() => Sample.Decode(With("Value a = 1;"), "0A0911000000000000F87F")));
 
     private static ParsedSchema With(string fields) =>
         Protos.Parse($"{Protos.Proto3} package google.protobuf; {Imports} message A {{ {fields} }} enum E {{ X = 0; Y = 1; }}");
