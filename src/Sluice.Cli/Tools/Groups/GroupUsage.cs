@@ -85,8 +85,8 @@ internal sealed class GroupUsage(ToolArguments arguments, GroupKind kind, Output
         if (kind == GroupKind.Share)
         {
             RequireAny("reset-offsets", "group");
-            RequireAny("reset-offsets", "topic", "all-topics");
-            RequireAny("reset-offsets", SelectKnown(GroupArguments.Scenarios));
+            if (!Has("from-file")) RequireAny("reset-offsets", "topic", "all-topics");
+            RequireAny("reset-offsets", [.. SelectKnown(GroupArguments.Scenarios).Order(StringComparer.Ordinal)]);
         }
         RequireAny("reset-offsets", "group", "all-groups");
         foreach (string scenario in GroupArguments.Scenarios) arguments.Exclude(scenario, GroupArguments.Scenarios);

@@ -65,6 +65,7 @@ internal sealed class ResetAction(GroupQueries queries, GroupArguments request, 
         Dictionary<TopicPartition, bool> hasLeader = await queries.FindLeadersAsync(partitions);
         Refuse(partitions.Where(partition => !hasLeader.ContainsKey(partition)), "do not exist");
         Refuse(partitions.Where(partition => !hasLeader[partition]), "have no leader");
+        if (IsShare) current = current.Where(static start => start.Value >= 0).ToDictionary();
         if (!IsStreams || partitions.All(current.ContainsKey)) return await scenario.PlanAsync(group, partitions, current);
         GroupActions.WriteError(terminal, $"One or more topics are not part of the group '{group}'.");
         return null;
@@ -75,10 +76,10 @@ internal sealed class ResetAction(GroupQueries queries, GroupArguments request, 
         }
     }
 
-    /// <summary>No reset of a share group depends on its offsets, so they are only needed to find its partitions.</summary>
+    /// <summary>The offsets of a share group are only needed to keep them, or to find its partitions.</summary>
     private async Task<Dictionary<TopicPartition, long>> FindCurrentAsync(string group) =>
         !IsShare ? await queries.FindCommittedAsync(group)
-        : request.Has("topic") ? []
+        : !request.Has("to-current") && (request.Has("topic") || !request.Has("all-topics")) ? []
         : (await queries.ListStartsAsync(group)).ToDictionary(static one => one.Partition, static one => one.Start.Value);
 
     private async Task<TopicPartition[]> FindNamedPartitionsAsync()

@@ -12,8 +12,7 @@ internal static class ShareGroupsTool
             .. GroupFlags.DescribeActions("share groups"),
             new("topic", "NAME[:0,1]", "A topic whose offsets are reset or deleted. A reset can name partitions. May be repeated."),
             new("all-topics", "Resets all partitions for which the group has an offset."),
-            .. GroupFlags.DescribeResets()
-                .Where(static flag => flag.Name is "to-earliest" or "to-latest" or "to-datetime" or "dry-run" or "execute"),
+            .. GroupFlags.DescribeResets().Where(static flag => flag.Name is not ("shift-by" or "by-duration")),
         ],
         Examples =
         [

@@ -54,12 +54,20 @@ internal sealed class ConsumerEvents(EventLog events)
     /// <summary>Writes <c>records_consumed</c> as the share consumer does, with each offset.</summary>
     public void WriteAcquired(ILookup<TopicPartition, long> offsets) => events.Write("records_consumed", offsets, WriteOffsets);
 
-    public void WriteAcknowledged(ILookup<TopicPartition, long> offsets, string? error) =>
+    public void WriteAcknowledged(
+        ILookup<TopicPartition, long> offsets, string? error, IEnumerable<KeyValuePair<AcknowledgeType, long>>? typeCounts) =>
         events.Write("offsets_acknowledged", offsets, (json, all) =>
         {
             WriteOffsets(json, all);
             json.WriteBoolean("success", error is null);
             if (error is not null) json.WriteString("error", error);
+            if (typeCounts is null) return;
+            json.WriteStartObject("ackTypeCounts");
+
+            // That is the order of Java's hash table.
+            foreach ((AcknowledgeType type, long count) in typeCounts.OrderBy(static one => (one.Key == AcknowledgeType.Release, one.Key)))
+                json.WriteNumber(type.ToString().ToUpperInvariant(), count);
+            json.WriteEndObject();
         });
 
     private static void WriteOffsets(Utf8JsonWriter json, ILookup<TopicPartition, long> offsets)

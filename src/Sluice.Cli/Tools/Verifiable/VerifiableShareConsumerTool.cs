@@ -15,6 +15,8 @@ internal sealed class VerifiableShareConsumerTool(ToolArguments arguments, Event
         var mode => throw new ToolUsageException($"argument --acknowledgement-mode: invalid choice: '{mode}' (choose auto, sync or async)"),
     };
 
+    private readonly AckPattern? _pattern = AckPattern.Read(arguments);
+    private readonly List<AcknowledgeResult> _unreported = []; // also the lock
     private long _left = VerifiableFlags.ReadLimit(arguments);
 
     public static ToolDefinition Describe() => new(
@@ -27,6 +29,7 @@ internal sealed class VerifiableShareConsumerTool(ToolArguments arguments, Event
             .. VerifiableFlags.Describe(null),
             new("group-id", "ID", "The share group.") { IsRequired = true },
             new("acknowledgement-mode", "MODE", "sync waits for the broker after each batch; auto and async don't.") { Default = "auto" },
+            new("ack-pattern", "LIST", "A cycle of accept, release, reject and renew, from which the offset chooses. Needs sync or async."),
             new("offset-reset-strategy", "NAME", "First sets the group's share.auto.offset.reset: earliest or latest."),
             new("verbose", "Prints an event for each record."),
         ],
@@ -54,6 +57,7 @@ internal sealed class VerifiableShareConsumerTool(ToolArguments arguments, Event
             if (!stop.IsCancellationRequested) terminal.Fail($"Error during processing, terminating share consumer process:\n{e.Message}");
         }
         await consumer.DisposeAsync();
+        tool.Report();
         log.Write("shutdown_complete");
         return ExitCode.Ok;
     }
@@ -73,25 +77,62 @@ internal sealed class VerifiableShareConsumerTool(ToolArguments arguments, Event
         consumer.Subscribe(arguments.Value("topic")!);
         await foreach (IReadOnlyList<ShareRecord<byte[]?, byte[]?>> batch in consumer.ConsumeBatchesAsync(stop))
         {
-            foreach (var one in arguments.Has("verbose") ? batch : []) _events.WriteRecord(one.Record);
-            _events.WriteAcquired(batch.ToLookup(static one => one.Record.TopicPartition, static one => one.Record.Offset.Value));
-            if (log.IsClosed) return;
-            bool wantsMore = Interlocked.Add(ref _left, -batch.Count) > 0;
-            foreach (var one in batch) one.Accept();
-            if (wantsMore && !_waitsForAcks) continue;
-            await consumer.FlushAcksAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // failures become events
-            if (Interlocked.Read(ref _left) <= 0) return;
+            // Java's consumer returns renewed records once more.
+            IReadOnlyList<ShareRecord<byte[]?, byte[]?>> held = batch;
+            for (int renewals = 0; held.Count > 0; renewals++)
+            {
+                foreach (var one in arguments.Has("verbose") ? held : []) _events.WriteRecord(one.Record);
+                _events.WriteAcquired(held.ToLookup(static one => one.Record.TopicPartition, static one => one.Record.Offset.Value));
+                if (log.IsClosed) return;
+                bool wantsMore = Interlocked.Add(ref _left, -held.Count) > 0;
+                held = Acknowledge(held, renewals);
+                if (wantsMore && !_waitsForAcks && held.Count == 0) break;
+                await consumer.FlushAcksAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // failures become events
+                Report();
+                if (Interlocked.Read(ref _left) <= 0) return;
+            }
         }
     }
 
+    /// <summary>Returns the records that were renewed.</summary>
+    private List<ShareRecord<byte[]?, byte[]?>> Acknowledge(IReadOnlyList<ShareRecord<byte[]?, byte[]?>> records, int renewals)
+    {
+        List<ShareRecord<byte[]?, byte[]?>> renewed = [];
+        foreach (var one in records)
+        {
+            AcknowledgeType type = _pattern?.Choose(one.Record.Offset.Value, renewals) ?? AcknowledgeType.Accept;
+            one.Acknowledge(type);
+            if (type == AcknowledgeType.Renew) renewed.Add(one);
+        }
+        return renewed;
+    }
+
+    /// <summary>The client may send the acknowledgements of a batch in several requests. With sync, they are one event.</summary>
     private void OnAcknowledged(IReadOnlyList<AcknowledgeResult> results)
     {
-        foreach (var alike in results.Where(static one => one.Type == AcknowledgeType.Accept).GroupBy(static one => one.Error?.Reason))
+        lock (_unreported) _unreported.AddRange(results);
+        if (!_waitsForAcks) Report();
+    }
+
+    private void Report()
+    {
+        lock (_unreported)
+        {
+            WriteEvents(_unreported);
+            _unreported.Clear();
+        }
+    }
+
+    private void WriteEvents(List<AcknowledgeResult> results)
+    {
+        IEnumerable<AcknowledgeResult> own = results.Where(one => _pattern is not null || one.Type == AcknowledgeType.Accept);
+        foreach (var alike in own.GroupBy(static one => one.Error?.Reason))
         {
             ILookup<TopicPartition, long> offsets = alike
                 .SelectMany(static one => Enumerable.Sequence(one.FirstOffset, one.LastOffset, 1), static (one, offset) => (one, offset))
                 .ToLookup(static pair => pair.one.TopicPartition, static pair => pair.offset);
-            _events.WriteAcknowledged(offsets, alike.Key);
+            var types = alike.AggregateBy(static one => one.Type, 0L, static (sum, one) => sum + one.LastOffset - one.FirstOffset + 1);
+            _events.WriteAcknowledged(offsets, alike.Key, _pattern is null ? null : types);
             if (alike.Key is not null) Interlocked.Add(ref _left, offsets.Sum(static one => one.Count()));
         }
     }

@@ -7,7 +7,7 @@ public sealed class GroupUsageTests
     [Theory]
     [InlineData("kafka-share-groups --reset-offsets --group g --all-topics --to-latest", "[execute], [dry-run]")]
     [InlineData("kafka-share-groups --reset-offsets --all-groups --all-topics --to-latest --execute", "the option: [group]")]
-    [InlineData("kafka-share-groups --reset-offsets --group g --topic a --execute", ": [to-datetime], [to-earliest], [to-latest]")]
+    [InlineData("kafka-share-groups --reset-offsets --group g --topic a --execute", ": [from-file], [to-current], [to-datetime]")]
     [InlineData("kafka-share-groups --delete --group g --topic a", "[topic]")]
     [InlineData("kafka-share-groups --list --state assigning", "Valid states are: Dead, Empty, Stable")]
     [InlineData("kafka-streams-groups --delete --group g --dry-run", "only be used with --reset-offsets")]
