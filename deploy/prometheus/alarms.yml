@@ -199,13 +199,22 @@ groups:
           description: Its consumers are gone, hang, or fail at the same record again and again. Read their logs.
           console: /group?name={{ $labels.consumergroup | urlquery }}
 
+      - alert: SluiceDeadLettersHeld
+        expr: sum by (job, group) (sluice_dead_letters_held) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Share group {{ $labels.group }} can't write {{ $value }} dead letters."
+          description: The records wait, and soon hold up their partitions. "sluice share-group describe" shows the cause.
+          console: /group?name={{ $labels.group | urlquery }}
+
       # The counter of a topic appears with its first record, which increase() doesn't see. The second part finds such new counters.
       - alert: SluiceDeadLetters
         expr: >-
           sum by (job, topic) (
-            increase(kafka_server_brokertopicmetrics_messagesin_total{job=~"sluice.*", topic=~"(?i).*dl[tq]"}[10m]) > 0
+            increase(kafka_server_brokertopicmetrics_messagesin_total{job=~"sluice.*", topic=~"(?i).*dl[tq]|dlq[.].*"}[10m]) > 0
             or (
-              kafka_server_brokertopicmetrics_messagesin_total{job=~"sluice.*", topic=~"(?i).*dl[tq]"}
+              kafka_server_brokertopicmetrics_messagesin_total{job=~"sluice.*", topic=~"(?i).*dl[tq]|dlq[.].*"}
               unless kafka_server_brokertopicmetrics_messagesin_total offset 10m
               and on (job, instance) up offset 10m == 1))
         labels: { severity: warning }

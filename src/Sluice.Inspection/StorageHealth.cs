@@ -1,3 +1,5 @@
+using Sluice.Inspection.DeadLetters;
+
 namespace Sluice.Inspection;
 
 /// <summary>
@@ -11,6 +13,9 @@ public sealed record StorageHealth(IReadOnlyList<StorageProblem> Problems, IRead
     private const int MostNamed = 3;
 
     public static StorageHealth Sound { get; } = new([], []);
+
+    /// <summary>The dead letters of share groups that can't be written, by group and partition.</summary>
+    public IReadOnlyList<HeldDeadLetters> HeldLetters { get; private init; } = [];
 
     /// <param name="admin">The cluster.</param>
     /// <param name="brokers">The brokers that run.</param>
@@ -63,7 +68,14 @@ public sealed record StorageHealth(IReadOnlyList<StorageProblem> Problems, IRead
         Add("retention-blocked", false, "Partitions whose old records stay because of a timestamp in the future",
             read.SelectMany(static one => one.Storage.BlockedRetention).Distinct().Order().Select(static partition => $"{partition}"),
             "Correct the producer's clock. retention.bytes still deletes, and so does 'sluice topic trim' behind that record's segment.");
-        return new StorageHealth(problems, [.. from result in results where IsUnexpected(result.Error) select result.Item]);
+        HeldDeadLetters[] held = [.. read.SelectMany(static one => one.Storage.HeldDeadLetters)
+            .OrderBy(static one => one.Group, StringComparer.Ordinal).ThenBy(static one => one.Partition)];
+        Add("dead-letters-held", false, "Records of share groups that wait because their dead letters can't be written",
+            held.Select(static one => $"{one.Count} of {one.Group} in {one.Partition}"),
+            string.Join(' ', held.Select(static one => one.Cause).Distinct().Take(MostNamed)));
+        Add("dead-letters-off", false, "Share groups that get no dead letters, because share.version is below 2",
+            read.SelectMany(static one => one.Storage.GroupsWithoutDeadLetters).Distinct(), GroupLetters.HowToRaiseLevel);
+        return new(problems, [.. from result in results where IsUnexpected(result.Error) select result.Item]) { HeldLetters = held };
 
         IEnumerable<string> NameDamage(bool isBeyondRepair) =>
             from one in damaged

@@ -24,6 +24,17 @@ public sealed class TestGroup
     }
 
     /// <summary>
+    /// Gives a share group a dead-letter topic, and returns that. Each record that is rejected from now on, or was delivered too often,
+    /// appears there with its key and value. <see cref="ShareDeadLetter.Read"/> tells why.
+    /// </summary>
+    public async Task<TestTopic> EnableDeadLettersAsync(CancellationToken cancellationToken = default)
+    {
+        string topic = await _cluster.Client.Admin.EnableDeadLettersAsync(Name, cancellationToken: cancellationToken).ConfigureAwait(false);
+        await _cluster.WaitForBrokersAsync(cancellationToken).ConfigureAwait(false);
+        return _cluster.Topic(topic);
+    }
+
+    /// <summary>
     /// Removes all members, as if their sessions were over. They notice it at their next heartbeat, lose their partitions, and join again.
     /// </summary>
     /// <exception cref="KafkaException">The group doesn't exist.</exception>

@@ -1,5 +1,6 @@
 using Sluice.WebConsole.Access;
 using Sluice.WebConsole.Brokers;
+using Sluice.WebConsole.DeadLetters;
 using Sluice.WebConsole.Groups;
 using Sluice.WebConsole.Messages;
 using Sluice.WebConsole.Overview;
@@ -21,6 +22,7 @@ internal static class Areas
         MessagesApi.Map(routes);
         SchemasApi.Map(routes);
         GroupsApi.Map(routes);
+        DeadLettersApi.Map(routes);
         BrokersApi.Map(routes);
         BalanceApi.Map(routes);
         QuorumApi.Map(routes);

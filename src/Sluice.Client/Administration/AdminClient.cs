@@ -228,6 +228,9 @@ internal sealed class AdminClient : IAdminClient
         string group, IEnumerable<string> topics, CancellationToken cancellationToken) =>
         _shareOffsets.DeleteShareGroupOffsetsAsync(group, topics, cancellationToken);
 
+    public Task<string> EnableDeadLettersAsync(string group, string? topic, bool copiesRecords, CancellationToken cancellationToken) =>
+        DeadLetterSetup.EnableAsync(this, group, topic, copiesRecords, cancellationToken);
+
     public Task<long> GiveUpDeadLettersAsync(
         string group, TopicPartition partition, long firstOffset, long lastOffset, CancellationToken cancellationToken) =>
         _shareOffsets.GiveUpDeadLettersAsync(group, partition, firstOffset, lastOffset, cancellationToken);

@@ -9,7 +9,7 @@ public enum ExhaustedAction
     /// <summary>It is written to the dead letter topic.</summary>
     DeadLetter,
 
-    /// <summary>It is logged and dropped.</summary>
+    /// <summary>It is logged and dropped. In a share group it is rejected, so it gets a dead letter if the group has them.</summary>
     Skip,
 
     /// <summary>The application stops. It gets the record again when it starts.</summary>

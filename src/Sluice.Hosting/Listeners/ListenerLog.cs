@@ -38,7 +38,7 @@ internal static partial class ListenerLog
     public static partial void RecordWasSkipped(this ILogger log, string listener, TopicPartitionOffset record, Exception cause);
 
     [LoggerMessage(9700, LogLevel.Error, "The listener {Listener} failed with {Record} in delivery {Delivery}, and has released it. The "
-        + "group drops it at share.delivery.count.limit. To keep such records, give the listener a dead letter topic.")]
+        + "group drops it at share.delivery.count.limit, unless the group or the listener has a dead letter topic.")]
     public static partial void RecordWasReleased(
         this ILogger log, string listener, TopicPartitionOffset record, int delivery, Exception cause);
 

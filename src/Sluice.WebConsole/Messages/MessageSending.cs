@@ -67,7 +67,7 @@ internal static class MessageSending
         return await SendAsync(call, [record]);
     }
 
-    private static async Task<Receipt> SendAsync(Call call, List<Record> records)
+    public static async Task<Receipt> SendAsync(Call call, List<Record> records)
     {
         var config = new ProducerConfig
         {

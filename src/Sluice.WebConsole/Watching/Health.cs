@@ -62,8 +62,11 @@ internal sealed record Health(string Level, string Sentence, long Since, IReadOn
 
     private static string Describe(PartitionHealth partitions, StorageHealth storage) =>
         partitions is { Offline: [], UnderReplicated: [] } && storage.Problems.Count > 0
-            ? "but the storage needs attention"
+            ? $"but {NameTrouble(storage.Problems[0])} attention"
             : $"and {Describe(partitions)}";
+
+    private static string NameTrouble(StorageProblem worst) =>
+        worst.Kind.StartsWith("dead-letters", StringComparison.Ordinal) ? "dead letters need" : "the storage needs";
 
     private static string Describe(PartitionHealth partitions) => (partitions.Offline.Length, partitions.UnderReplicated.Length) switch
     {

@@ -44,6 +44,8 @@ public sealed class AlarmCampaign(ITestOutputHelper output)
         await Task.WhenAll(
             DisturbShopAsync(shop), FillDiskAsync(second), AgeCertificateAsync(first), SlowDownAsync(third, first), HideStoreAsync(first));
         await SpoilTopicAsync(shop, first);
+        await ExpectAsync(shop.RejectMailAsync, "group='mailers'", "SluiceDeadLettersHeld");
+        await shop.DeleteAsync("mails");
         await BreakNodesAsync(second, third);
         foreach (MonitoredNode node in nodes[1..]) node.Start();
         await prometheus.WaitForAsync($"{AllRun} and absent(ALERTS)");

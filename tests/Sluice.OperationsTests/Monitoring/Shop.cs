@@ -48,6 +48,19 @@ internal sealed class Shop(string bootstrap) : IAsyncDisposable
             new ProducerRecord<string, string>("forecasts", "key", "rain") { Timestamp = DateTimeOffset.UtcNow.AddDays(1) });
     }
 
+    /// <summary>Makes the topic "mails", and rejects its record in a share group whose dead-letter topic is missing.</summary>
+    public async Task RejectMailAsync()
+    {
+        await _kafka.Admin.AlterConfigAsync(
+            ConfigTarget.Group("mailers"),
+            [ConfigChange.Set("share.auto.offset.reset", "earliest"), ConfigChange.Set("errors.deadletterqueue.topic.name", "dlq.none")]);
+        await _kafka.Admin.CreateTopicAsync("mails");
+        await _kafka.ProduceAsync("mails", "broken");
+        await using var consumer = _kafka.CreateShareConsumer<string, string>(new ShareConsumerConfig { GroupId = "mailers" });
+        consumer.Subscribe("mails");
+        await foreach (ShareRecord<string, string> mail in consumer.ConsumeAsync().Take(1)) mail.Reject();
+    }
+
     public Task ScrubAsync(string topic) => _kafka.Admin.StartScrubAsync([1], new Uuid(1, 1), topic);
 
     public Task DeleteAsync(string topic) => _kafka.Admin.DeleteTopicAsync(topic);

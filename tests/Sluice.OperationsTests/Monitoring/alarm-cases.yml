@@ -40,6 +40,20 @@ tests:
         expr: count by (topic) (ALERTS{alertname="SluiceDeadLetters"})
         exp_samples: [{ labels: '{topic="new.DLT"}', value: 1 }, { labels: '{topic="more-dlq"}', value: 1 }]
 
+  - name: Dead letters of share groups count when they are written, and when they are held up for long
+    interval: 1m
+    input_series:
+      - { series: 'sluice_dead_letters_held{job="sluice", instance="a", group="moment"}', values: 0+0x4 3+0x2 }
+      - { series: 'sluice_dead_letters_held{job="sluice", instance="a", group="moved"}', values: 2+0x3 0+0x3 }
+      - { series: 'sluice_dead_letters_held{job="sluice", instance="b", group="moved"}', values: 0+0x3 2+0x3 }
+      - { series: 'kafka_server_brokertopicmetrics_messagesin_total{job="sluice", instance="a", topic="dlq.mailers"}', values: 1+1x7 }
+    promql_expr_test:
+      - eval_time: 7m
+        expr: count by (alertname, group, topic) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="SluiceDeadLettersHeld", group="moved"}', value: 1 }
+          - { labels: '{alertname="SluiceDeadLetters", topic="dlq.mailers"}', value: 1 }
+
   - name: A clock can be wrong in both directions, and a slow scrape is no wrong clock
     interval: 1m
     input_series:

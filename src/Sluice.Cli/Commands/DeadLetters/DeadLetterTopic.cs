@@ -1,13 +1,14 @@
 using System.Runtime.CompilerServices;
 using Sluice.Cli.Commands.Consuming;
 using Sluice.Cli.Commands.Lookups;
+using Sluice.Inspection.DeadLetters;
 
 namespace Sluice.Cli.Commands.DeadLetters;
 
 /// <summary>A dead-letter topic at one moment. Commands never touch what arrives later, such as records that fail again.</summary>
 /// <param name="Description">The topic.</param>
 /// <param name="Partitions">The bounds of each partition, and the first offset that waits for a replay.</param>
-internal sealed record DeadLetterTopic(TopicDescription Description, IReadOnlyList<FoundPosition> Partitions)
+internal sealed record DeadLetterTopic(TopicDescription Description, IReadOnlyList<ReplayProgress> Partitions)
 {
     private const int TicksPerCheck = 40;
 
@@ -16,31 +17,26 @@ internal sealed record DeadLetterTopic(TopicDescription Description, IReadOnlyLi
     public string Name => Description.Name;
 
     /// <summary>The group whose offsets say how far the topic was replayed. It never has members.</summary>
-    public string ReplayGroup => $"sluice-replay.{Name}";
+    public string ReplayGroup => ReplayProgress.GroupOf(Name);
 
-    public long ReplayedCount => Partitions.Sum(static one => one.Offset - one.Start);
+    public long ReplayedCount => Partitions.Sum(static one => one.ReplayedCount);
 
-    public long WaitingCount => Partitions.Sum(static one => one.End - one.Offset);
+    public long WaitingCount => Partitions.Sum(static one => one.WaitingCount);
 
-    /// <summary>True if the name ends as those do that Sluice.Hosting and Spring choose.</summary>
-    public static bool IsUsualName(string name) => name.ToUpperInvariant() is [.., '.' or '-' or '_', 'D', 'L', 'T' or 'Q'];
+    /// <summary>True if the name ends as those do that Sluice.Hosting and Spring choose, or begins as those of share groups.</summary>
+    public static bool IsUsualName(string name) =>
+        name.StartsWith("dlq.", StringComparison.Ordinal) || name.ToUpperInvariant() is [.., '.' or '-' or '_', 'D', 'L', 'T' or 'Q'];
 
     public static async Task<DeadLetterTopic> FindAsync(IAdminClient admin, string name)
     {
-        var topic = new DeadLetterTopic(await admin.FindTopicAsync(name), []);
-        TopicPartition[] partitions = SelectPartitions(topic.Description);
-        Dictionary<TopicPartition, long> replayed = (await admin.ListGroupOffsetsAsync(topic.ReplayGroup, partitions))
-            .ToDictionary(static one => one.TopicPartition, static one => one.Offset.Value);
-        IReadOnlyList<FoundPosition> starts = await Position.Start.FindAsync(admin, partitions, IsolationLevel.ReadCommitted);
-        return topic with { Partitions = [.. starts.Select(Skip)] };
-
-        // An offset beyond the end is that of records which are lost, and says nothing about those that are there now.
-        FoundPosition Skip(FoundPosition one) =>
-            replayed.TryGetValue(one.Partition, out long next) && next > one.Start && next <= one.End ? one with { Offset = next } : one;
+        TopicDescription topic = await admin.FindTopicAsync(name);
+        SelectPartitions(topic);
+        return new DeadLetterTopic(topic, await ReplayProgress.ReadAsync(admin, topic, CancellationToken.None));
     }
 
     /// <summary>Returns the topic as if nothing had been replayed.</summary>
-    public DeadLetterTopic Rewind() => this with { Partitions = [.. Partitions.Select(static one => one with { Offset = one.Start })] };
+    public DeadLetterTopic Rewind() =>
+        this with { Partitions = [.. Partitions.Select(static one => one with { Next = one.Start, Sent = [] })] };
 
     /// <summary>Reads the waiting records. It takes one partition after the other, so that "the first ten" are always the same.</summary>
     public async IAsyncEnumerable<DeadLetter> ReadAsync(KafkaClient client, [EnumeratorCancellation] CancellationToken stop = default)
@@ -55,16 +51,16 @@ internal sealed record DeadLetterTopic(TopicDescription Description, IReadOnlyLi
         config.Set("fetch.max.wait.ms", "20"); // A fetch at the end of a partition delays the first one of the next.
         await using var consumer = client.CreateConsumer<byte[]?, byte[]?>(config);
         var stalls = new StallWatch(client.Admin, consumer);
-        foreach (FoundPosition one in Partitions.Where(static one => one.Offset < one.End))
+        foreach (ReplayProgress one in Partitions.Where(static one => one.Next < one.End))
         {
-            consumer.Assign(new TopicPartitionOffset(Name, one.Partition.Partition, one.Offset));
+            consumer.Assign(new TopicPartitionOffset(Name, one.Partition.Partition, one.Next));
 
             // The last offsets may be markers of transactions, or compacted away. Then only the position shows the end.
             for (int ticks = 0; stalls.FindReached(one.Partition) < one.End;)
             {
                 if (await consumer.ConsumeOneAsync(Tick, stop) is { } record)
                 {
-                    if (record.Offset.Value < one.End) yield return new DeadLetter(record);
+                    if (record.Offset.Value < one.End && !one.IsReplayed(record.Offset.Value)) yield return new DeadLetter(record);
                 }
                 else if (++ticks % TicksPerCheck == 0)
                 {

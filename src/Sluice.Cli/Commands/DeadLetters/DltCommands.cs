@@ -6,9 +6,9 @@ namespace Sluice.Cli.Commands.DeadLetters;
 /// <summary><c>sluice dlt</c>.</summary>
 internal static class DltCommands
 {
-    public static Command Create() => new("dlt", "Shows the records that listeners have given up on, and sends them again or deletes them.")
+    public static Command Create() => new("dlt", "Shows the records that listeners and share groups gave up, and sends them again.")
     {
-        new DltList(), new DltShow(), new DltReplay(), new DltPurge(),
+        new DltList(), new DltShow(), new DltReplay(), new DltPurge(), new DltEnable(), new DltGiveUp(),
     };
 
     public static Argument<string> CreateTopicArgument() =>

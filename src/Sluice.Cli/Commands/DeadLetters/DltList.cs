@@ -1,5 +1,6 @@
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Support.Terminals.Tables;
+using Sluice.Inspection.DeadLetters;
 
 namespace Sluice.Cli.Commands.DeadLetters;
 
@@ -9,14 +10,16 @@ internal sealed class DltList : FriendlyCommand
     public DltList()
         : base("list", "Lists the dead-letter topics, with the number of records that wait.", SharedFlags.Cluster | SharedFlags.Output)
     {
-        Remarks = "It finds the topics whose names end with DLT or DLQ, such as orders.shipping.DLT and orders-dlt.";
+        Remarks = "It finds the topics of share groups, and those whose names end with DLT or DLQ, such as orders.shipping.DLT.";
         Examples = [new("See whether anything has failed", "sluice dlt list")];
     }
 
     protected override async Task<int> RunAsync(CommandRun run)
     {
         await using KafkaClient client = await run.ConnectAsync();
-        string[] names = [.. (await client.Admin.ListTopicsAsync()).Where(DeadLetterTopic.IsUsualName)];
+        HashSet<string?> ofGroups = await FindTopicsOfGroupsAsync(client.Admin);
+        string[] names =
+            [.. (await client.Admin.ListTopicsAsync()).Where(name => DeadLetterTopic.IsUsualName(name) || ofGroups.Contains(name))];
         if (names.Length == 0) run.Say("There are no dead-letter topics. Their names end with DLT or DLQ, as in orders.shipping.DLT.");
         if (run.Format == OutputFormat.Name) return run.PrintNames(names);
         var table = new Table("topic", "waiting", "replayed");
@@ -35,5 +38,18 @@ internal sealed class DltList : FriendlyCommand
         }
         run.Print(table);
         return code != ExitCode.Ok && table.Rows.Count > 0 ? ExitCode.PartlyDone : code;
+    }
+
+    private static async Task<HashSet<string?>> FindTopicsOfGroupsAsync(IAdminClient admin)
+    {
+        try
+        {
+            var groups = await admin.DescribeConfigsAsync(await admin.ListConfigTargetsAsync(ConfigTargetType.Group));
+            return [.. groups.Select(static group => group.Value?.GetValueOrDefault(GroupLetters.TopicSetting)?.Value)];
+        }
+        catch (KafkaException e) when (e is not KafkaTimeoutException)
+        {
+            return []; // The user lacks the permission, or the cluster has no settings of groups. The usual names are still found.
+        }
     }
 }

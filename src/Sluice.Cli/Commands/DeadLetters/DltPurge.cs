@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection.DeadLetters;
 
 namespace Sluice.Cli.Commands.DeadLetters;
 
@@ -29,8 +30,8 @@ internal sealed class DltPurge : FriendlyCommand
         bool keepsWaiting = run.Get(_replayed);
         await using KafkaClient client = await run.ConnectAsync();
         DeadLetterTopic topic = await DeadLetterTopic.FindAsync(client.Admin, run.Get(_topic));
-        var cuts = topic.Partitions.Select(one => keepsWaiting ? one : one with { Offset = one.End })
-            .Where(static one => one.Offset > one.Start).ToDictionary(static one => one.Partition);
+        var cuts = topic.Partitions.Select(one => keepsWaiting ? one : one with { Next = one.End })
+            .Where(static one => one.Next > one.Start).ToDictionary(static one => one.Partition);
         if (cuts.Count == 0) return run.Finish($"There are no {(keepsWaiting ? "replayed " : "")}records, so nothing was deleted.");
         await RefuseOrdinaryTopicAsync(client, topic);
         string loss = Describe(cuts.Keys)
@@ -40,13 +41,13 @@ internal sealed class DltPurge : FriendlyCommand
 
         await topic.CheckAsync(client.Admin);
         var results = await client.Admin.DeleteRecordsAsync(
-            cuts.Values.Select(cut => new TopicPartitionOffset(topic.Name, cut.Partition.Partition, cut.Offset)));
+            cuts.Values.Select(cut => new TopicPartitionOffset(topic.Name, cut.Partition.Partition, cut.Next)));
         TopicPartition[] done = [.. results.Where(static one => one.IsSuccess).Select(static one => one.Item)];
         if (done.Length > 0) run.Say($"Deleted {Describe(done)}.");
         return run.Report(results);
 
         string Describe(IEnumerable<TopicPartition> partitions) =>
-            $"{HumanText.FormatCount(partitions.Sum(one => cuts[one].Offset - cuts[one].Start), "record")} of the topic \"{topic.Name}\"";
+            $"{HumanText.FormatCount(partitions.Sum(one => cuts[one].Next - cuts[one].Start), "record")} of the topic \"{topic.Name}\"";
     }
 
     /// <summary>Whoever types "dlt purge orders" means the dead letters of the orders, and not the orders.</summary>

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
+using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection.DeadLetters;
 
 namespace Sluice.Cli.Commands.DeadLetters;
 
@@ -8,6 +10,7 @@ namespace Sluice.Cli.Commands.DeadLetters;
 internal sealed class DltReplay : FriendlyCommand
 {
     private const SharedFlags Flags = SharedFlags.Cluster | SharedFlags.DryRun | SharedFlags.Yes;
+    private const int MaxChosenBytes = 256 << 20;
     private const string OtherGroups = "Every group that reads there gets them, also those that have processed them before.";
 
     private readonly Argument<string> _topic = DltCommands.CreateTopicArgument();
@@ -19,12 +22,18 @@ internal sealed class DltReplay : FriendlyCommand
 
     private readonly Option<string?> _to = new("--to") { HelpName = "TOPIC", Description = "Sends all records to this topic instead." };
 
+    private readonly Option<string[]> _only = new("--only")
+    {
+        HelpName = "PARTITION/OFFSET", Description = "Sends only this record of the dead-letter topic. May be repeated.",
+    };
+
     public DltReplay()
         : base("replay", "Sends the waiting records back to the topics and partitions that they came from.", Flags)
     {
         Add(_topic);
         Add(_count);
         Add(_to);
+        Add(_only);
         Remarks = $"""
             {OtherGroups}
             The group sluice-replay.TOPIC remembers what was sent, for as long as the cluster keeps offsets (7 days by default).
@@ -34,17 +43,24 @@ internal sealed class DltReplay : FriendlyCommand
         [
             new("Try a repaired listener with one record", "sluice dlt replay orders.shipping.DLT -n 1"),
             new("Send the rest, without a question", "sluice dlt replay orders.shipping.DLT --yes"),
+            new("Send two chosen records", "sluice dlt replay dlq.mailers --only 0/17 --only 2/4"),
         ];
     }
 
     protected override async Task<int> RunAsync(CommandRun run)
     {
         long count = DltCommands.ReadCount(run, _count) ?? long.MaxValue;
+        TopicPartitionOffset[] chosen = ReadChosen(run);
         ChosenCluster cluster = run.ChooseCluster();
 
         // The records have been in their topics before, so the client's limit of 1 MiB must not refuse them.
         cluster.Properties.Set("acks", "all").Set("allow.auto.create.topics", "false").SetDefault("max.request.size", "33554432");
         await using KafkaClient client = await cluster.ConnectAsync<ClientConfig>(run.Terminal);
+        return chosen is [] ? await ReplayInOrderAsync(run, client, count) : await ReplayChosenAsync(run, client, chosen);
+    }
+
+    private async Task<int> ReplayInOrderAsync(CommandRun run, KafkaClient client, long count)
+    {
         var plan = new ReplayPlan(await DeadLetterTopic.FindAsync(client.Admin, run.Get(_topic)), run.Get(_to));
         await plan.FillAsync(client, count);
         if (plan.Count == 0) return plan.Obstacle is null ? run.Finish("No records are waiting.") : run.Report(plan.Obstacle);
@@ -61,6 +77,27 @@ internal sealed class DltReplay : FriendlyCommand
         if (replayer.DoubtfulCount > 0)
             run.Say($"Up to {replayer.DoubtfulCount} more may have arrived. The next replay sends them again; -n 1 sends one at a time.");
         return code != ExitCode.Ok && replayer.DoneCount > 0 ? ExitCode.PartlyDone : code;
+    }
+
+    private TopicPartitionOffset[] ReadChosen(CommandRun run)
+    {
+        string[] places = run.Get(_only) ?? [];
+        if (places.Length > 0 && run.Get(_count) is not null) throw CommandFailedException.Usage("Use either --only or --count.");
+        return Array.ConvertAll(places, place => ChosenReplay.ParsePlace(run.Get(_topic), place)
+            ?? throw CommandFailedException.Usage($"--only takes a partition and an offset, such as 0/17, and not \"{place}\"."));
+    }
+
+    private async Task<int> ReplayChosenAsync(CommandRun run, KafkaClient client, TopicPartitionOffset[] chosen)
+    {
+        var replay = new ChosenReplay(client.Admin, MaxChosenBytes);
+        await replay.PrepareAsync(await client.Admin.FindTopicAsync(run.Get(_topic)), chosen, run.Get(_to), CancellationToken.None);
+        string what = string.Join(" and ", replay.Records.CountBy(static record => record.Topic)
+            .Select(static target => $"{HumanText.FormatCount(target.Value, "record")} to \"{target.Key}\""));
+        if (run.IsDryRun) return run.Finish($"Would send {what}. {OtherGroups}");
+        run.Confirm($"This sends {what}. {OtherGroups}");
+        await using var producer = client.CreateProducer<byte[]?, byte[]?>();
+        await replay.SendAsync(async () => await producer.ProduceAllAsync(replay.Records), CancellationToken.None);
+        return run.Finish($"Replayed {what}.");
     }
 
     /// <returns>The exit code of a failure, or null.</returns>

@@ -3,6 +3,7 @@ using System.Text;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Support.Terminals;
 using Sluice.Cli.Support.Terminals.Tables;
+using Sluice.Inspection.DeadLetters;
 
 namespace Sluice.Cli.Commands.DeadLetters;
 
@@ -48,10 +49,12 @@ internal sealed class DltShow : FriendlyCommand
         var table = new Table(columns);
         long bytes = 0;
         bool hasMore = false;
+        var originals = new RecordLookup(client.Admin);
         await foreach (DeadLetter letter in topic.ReadAsync(client))
         {
             hasMore = table.Rows.Count == count || bytes > MaxBytes;
             if (hasMore) break;
+            if (!letter.HasContent) await letter.FindOriginalAsync(originals, CancellationToken.None);
             table.Add(Describe(letter)[..columns.Length]);
             bytes += letter.Size;
         }
@@ -67,8 +70,8 @@ internal sealed class DltShow : FriendlyCommand
         letter.Record.Partition,
         letter.Record.Offset.Value,
         letter.OriginalTopic is { } topic ? $"{topic}/{letter.OriginalPartition}/{letter.OriginalOffset}".TrimEnd('/') : null,
-        Shorten(Decode(letter.Record.Key), 20),
-        Shorten(Decode(letter.Record.Value), 40),
+        Shorten(Decode(letter.Content.Key), 20),
+        Shorten(Decode(letter.Content.Value), 40),
         (Cell)letter.ErrorType with { Text = letter.ErrorType?.Split('.')[^1] },
         Shorten(letter.ErrorMessage, 80),
         letter.Group,

@@ -1,5 +1,6 @@
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection.DeadLetters;
 
 namespace Sluice.Cli.Commands.DeadLetters;
 
@@ -28,8 +29,10 @@ internal sealed class ReplayPlan(DeadLetterTopic source, string? to)
     public async Task FillAsync(KafkaClient client, long maxCount)
     {
         if (to is not null) _targets[to] = (await client.Admin.FindTopicAsync(to), 0);
+        var originals = new RecordLookup(client.Admin);
         await foreach (DeadLetter letter in source.ReadAsync(client))
         {
+            if (!letter.HasContent) await letter.FindOriginalAsync(originals, CancellationToken.None);
             if (await AddAsync(client.Admin, letter) is { } reason) Obstacle = Explain(letter.Record.TopicPartitionOffset, reason);
             if (Obstacle is not null || Count == maxCount) return;
         }
@@ -40,7 +43,7 @@ internal sealed class ReplayPlan(DeadLetterTopic source, string? to)
     public ProducerRecord<byte[]?, byte[]?>? Restore(DeadLetter letter)
     {
         if ((letter.Record.Partition, letter.Record.Offset.Value).CompareTo((Last.Partition, Last.Offset.Value)) > 0) return null;
-        return _targets.TryGetValue(to ?? letter.OriginalTopic ?? "", out var target)
+        return letter.HasContent && _targets.TryGetValue(to ?? letter.OriginalTopic ?? "", out var target)
             ? letter.Restore(target.Topic)
             : throw new CommandFailedException($"The topic \"{source.Name}\" has other records than a moment ago.\nRun the command again.");
     }
@@ -52,8 +55,8 @@ internal sealed class ReplayPlan(DeadLetterTopic source, string? to)
     /// <returns>Null, or why the record cannot be sent.</returns>
     private async Task<string?> AddAsync(IAdminClient admin, DeadLetter letter)
     {
-        string? name = to ?? letter.OriginalTopic;
-        if (string.IsNullOrWhiteSpace(name)) return "No header names its original topic.";
+        if (letter.FindObstacle(to) is { } obstacle) return obstacle;
+        string name = to ?? letter.OriginalTopic!;
         if (!_targets.TryGetValue(name, out var target))
         {
             AdminResult<string, TopicDescription> found = (await admin.DescribeTopicsAsync([name]))[0];

@@ -1,4 +1,5 @@
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection.DeadLetters;
 
 namespace Sluice.Cli.Commands.DeadLetters;
 
@@ -32,9 +33,11 @@ internal sealed class Replayer(KafkaClient client, ReplayPlan plan)
     {
         await ClaimAsync();
         await using var producer = client.CreateProducer<byte[]?, byte[]?>();
+        var originals = new RecordLookup(client.Admin);
         await foreach (DeadLetter letter in Source.ReadAsync(client, stop))
         {
             stop.ThrowIfCancellationRequested();
+            await letter.FindOriginalAsync(originals, stop);
             if (plan.Restore(letter) is not { } record) break;
             _batch.Add(record);
             _batchBytes += letter.Size;
@@ -59,8 +62,8 @@ internal sealed class Replayer(KafkaClient client, ReplayPlan plan)
         if (now.Description.Id != Source.Description.Id) throw Overtaken();
         foreach (var (planned, current) in Source.Partitions.Zip(now.Partitions))
         {
-            if (current.Offset != Math.Max(planned.Offset, current.Start)) throw Overtaken();
-            _next[current.Partition.Partition] = current.Offset;
+            if (current.Next != planned.After(current.Start).Next || current.Sent.Except(planned.Sent).Any()) throw Overtaken();
+            _next[current.Partition.Partition] = current.Next;
         }
         await CommitAsync();
     }
@@ -68,7 +71,8 @@ internal sealed class Replayer(KafkaClient client, ReplayPlan plan)
     private async Task SendAsync(IProducer<byte[]?, byte[]?> producer)
     {
         var offsets = await client.Admin.ListGroupOffsetsAsync(Source.ReplayGroup, Source.Partitions.Select(static one => one.Partition));
-        if (offsets.Count(one => one.Metadata == _mark) != Source.Partitions.Count) throw Overtaken();
+        if (offsets.Count(one => one.Metadata?.StartsWith(_mark, StringComparison.Ordinal) == true) != Source.Partitions.Count)
+            throw Overtaken();
         DoubtfulCount = _batch.Count;
         await producer.ProduceAllAsync(_batch);
         await CommitAsync();
@@ -79,7 +83,7 @@ internal sealed class Replayer(KafkaClient client, ReplayPlan plan)
 
     private async Task CommitAsync()
     {
-        TopicPartitionOffset[] offsets = [.. _next.Select(one => new TopicPartitionOffset(Source.Name, one.Key, one.Value, -1, _mark))];
+        TopicPartitionOffset[] offsets = [.. Source.Partitions.Select(one => one.After(_next[one.Partition.Partition]).ToOffset(_mark))];
         foreach (var result in await client.Admin.AlterGroupOffsetsAsync(Source.ReplayGroup, offsets)) result.EnsureSuccess();
     }
 }

@@ -1,4 +1,5 @@
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection.DeadLetters;
 using Sluice.Inspection.Schemas;
 
 namespace Sluice.Cli.Commands.Framework;
@@ -22,6 +23,7 @@ internal static class Failures
         KafkaTimeoutException timeout => Explain(timeout),
         SchemaRegistryException failure => new(RegistryAccess.Explain(failure)) { Code = ToExitCode(failure.Error.Code) },
         KafkaException failure => Explain(failure.Error),
+        DeadLetterException failure => new CommandFailedException(failure.Message),
         ConfigException wrong => CommandFailedException.Usage(string.Join('\n', wrong.Problems.Select(Explain))),
         _ => null,
     };

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Lookups;
 using Sluice.Cli.Support.Terminals.Tables;
+using Sluice.Inspection.DeadLetters;
 
 namespace Sluice.Cli.Commands.Groups;
 
@@ -46,7 +47,20 @@ internal sealed class GroupDescribe : FriendlyCommand
         ];
         if (group.Topology is { } topology)
             details.AddRange(("subtopologies", GroupRows.ListSubtopologies(topology)), ("tasks", GroupRows.ListTasks(group)));
+        if (group.Kind == GroupKind.Share) details.AddRange(await DescribeLettersAsync(run, client.Admin, group.Id));
         run.Print(Table.OfDetails([.. details]));
         return ExitCode.Ok;
+    }
+
+    private static async Task<(string, Cell)[]> DescribeLettersAsync(CommandRun run, IAdminClient admin, string group)
+    {
+        GroupLetters? letters =
+            await run.TryReadAsync("dead letters", limit => GroupLetters.ReadAsync(admin, group, Timeout.InfiniteTimeSpan, limit));
+        if (letters?.Warning is { } warning) run.Warn(warning);
+        if (letters is null or { Topic: null, Held: [] }) return [];
+        var table = new Table("topic", "partition", "records", "first", "last", "cause");
+        foreach ((_, TopicPartition partition, long count, long first, long last, string cause) in letters.Held)
+            table.Add(partition.Topic, partition.Partition, count, first, last, cause);
+        return [("deadLetterTopic", letters.Topic), ("heldDeadLetters", table)];
     }
 }

@@ -90,6 +90,18 @@ public interface IGroupAdmin
         string group, IEnumerable<string> topics, CancellationToken cancellationToken = default);
 
     /// <summary>
+    /// Lets the brokers write a <see cref="ShareDeadLetter"/> for each record that a share group rejects, or has delivered too often.
+    /// Returns the name of the topic, which is created if it is missing. It needs the feature <c>share.version</c> 2.
+    /// </summary>
+    /// <param name="group">The share group. It need not exist yet.</param>
+    /// <param name="topic">The dead-letter topic, or null for the cluster's prefix and the group, as in <c>dlq.mailers</c>.</param>
+    /// <param name="copiesRecords">False if letters only say where their record is, and have neither key nor value.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    Task<string> EnableDeadLettersAsync(
+        string group, string? topic = null, bool copiesRecords = true, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    /// <summary>
     /// Lets a share group go on without the dead letters that are held up from one offset to another, and returns their number. The records
     /// are not delivered again. <see cref="StorageDescription.HeldDeadLetters"/> lists them. Only Sluice holds letters up.
     /// </summary>

@@ -1,4 +1,5 @@
 import { useState } from "react";
+import { GroupLetters } from "../letters/GroupLetters";
 import { change, cli, format, groupPath, navigate, useApi, useParam } from "../lib";
 import { Settings } from "../settings/Settings";
 import { Button, Chart, FormDialog, Freshness, Link, Loaded, Notice, Page, Section, Stat, Stats, Tabs, toast, useRange } from "../ui";
@@ -53,6 +54,7 @@ function Group({ name }: { name: string }) {
             ) : (
               <>
                 <Figures {...data} />
+                {data.group.kind === "Share" && <GroupLetters name={name} />}
                 <LagCharts name={name} />
                 <Partitions {...data} />
                 <Members {...data} />

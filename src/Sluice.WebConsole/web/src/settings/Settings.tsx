@@ -17,7 +17,7 @@ export function Settings({ target, prefix = "" }: { target: Target; prefix?: str
 
   const words = search.toLowerCase().split(" ");
   const matches = (row: Setting) =>
-    row.name.startsWith(prefix) &&
+    (row.name.startsWith(prefix) || (prefix === "share." && row.name.startsWith("errors.deadletterqueue."))) &&
     (row.canChange || !changeable) &&
     words.every(word => `${row.name} ${row.meaning ?? ""}`.toLowerCase().includes(word));
 

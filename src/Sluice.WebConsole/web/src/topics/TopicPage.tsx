@@ -1,5 +1,6 @@
 import { useState, type ReactNode } from "react";
 import { Acls } from "../access/Acls";
+import { hasLetterName, LettersTab } from "../letters/LettersTab";
 import { cli, format, navigate, topicPath, useApi } from "../lib";
 import { MessagesTab } from "../messages/MessagesTab";
 import { ProduceTab } from "../messages/ProduceTab";
@@ -14,6 +15,7 @@ import type { TopicDetails, TopicRow } from "./types";
 
 const tabs: { id: string; label: string; draw: (details: TopicDetails) => ReactNode }[] = [
   { id: "messages", label: "Messages", draw: ({ topic }) => <MessagesTab topic={topic.name} isInternal={topic.isInternal} /> },
+  { id: "dead-letters", label: "Dead letters", draw: ({ topic }) => <LettersTab key={topic.name} topic={topic.name} /> },
   { id: "produce", label: "Produce", draw: ({ topic }) => <ProduceTab topic={topic.name} /> },
   { id: "partitions", label: "Partitions", draw: details => <PartitionsTab {...details} /> },
   { id: "groups", label: "Groups", draw: details => <GroupsTab {...details} /> },
@@ -25,6 +27,7 @@ export function TopicPage({ topic, tab }: { topic: string; tab?: string }) {
   const details = useApi<TopicDetails>(`topics/${encodeURIComponent(topic)}`);
   const [deleting, setDeleting] = useState<"records" | "topic">();
   const current = tabs.find(({ id }) => id === tab) ?? tabs[0];
+  const offered = tabs.filter(({ id }) => id !== "dead-letters" || id === tab || hasLetterName(topic));
   const row = details.data?.topic;
 
   return (
@@ -56,7 +59,7 @@ export function TopicPage({ topic, tab }: { topic: string; tab?: string }) {
             <Tabs
               label="Parts of the topic"
               current={current.id}
-              tabs={tabs.map(({ id, label }) => ({ id, label, to: topicPath(topic, id) }))}
+              tabs={offered.map(({ id, label }) => ({ id, label, to: topicPath(topic, id) }))}
             />
             {current.draw(data)}
           </>

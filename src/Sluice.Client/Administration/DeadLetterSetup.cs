@@ -1,0 +1,49 @@
+namespace Sluice.Administration;
+
+/// <summary>Sets up the dead letters of a share group. Brokers take each of the settings, even if together they can't work.</summary>
+internal static class DeadLetterSetup
+{
+    private const string EnableSetting = "errors.deadletterqueue.group.enable";
+    private const string PrefixSetting = "errors.deadletterqueue.topic.name.prefix";
+
+    public static async Task<string> EnableAsync(
+        IAdminClient admin, string group, string? topic, bool copiesRecords, CancellationToken stop)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(group);
+        ClusterFeatures cluster = await admin.DescribeFeaturesAsync(stop).Stay();
+        if (cluster.Features.GetValueOrDefault("share.version") is not { Current: >= 2 })
+        {
+            Refuse("That needs share.version 2, which Kafka has from 4.4 on. Raise it with "
+                + "'sluice kafka-features --bootstrap-server HOST:PORT upgrade --feature share.version=2'.");
+        }
+        string? prefix = await FindPrefixAsync(admin, stop).Stay();
+        topic ??= (string.IsNullOrEmpty(prefix) ? "dlq." : prefix) + group;
+        if (topic.StartsWith("__", StringComparison.Ordinal)) Refuse("Names with __ are for internal topics.");
+        if (!topic.StartsWith(prefix ?? "", StringComparison.Ordinal))
+            Refuse($"The name of the topic must begin with \"{prefix}\" ({PrefixSetting}).");
+
+        // The topic comes first, because Apache Kafka drops the records that fail without it.
+        if (!await admin.EnsureTopicAsync(topic, -1, -1, new Dictionary<string, string> { [EnableSetting] = "true" }, stop).Stay())
+            await admin.AlterConfigAsync(ConfigTarget.Topic(topic), [ConfigChange.Set(EnableSetting, "true")], false, stop).Stay();
+        ConfigChange[] changes =
+        [
+            ConfigChange.Set("errors.deadletterqueue.topic.name", topic),
+            ConfigChange.Set("errors.deadletterqueue.copy.record.enable", copiesRecords ? "true" : "false"),
+        ];
+        await admin.AlterConfigAsync(ConfigTarget.Group(group), changes, validateOnly: false, stop).Stay();
+        return topic;
+
+        void Refuse(string reason) =>
+            AdminErrors.OfBroker($"give the share group \"{group}\" dead letters", (short)ErrorCode.InvalidConfig, reason).ThrowIfAny();
+    }
+
+    /// <summary>Returns null if the user may not read the settings of brokers.</summary>
+    private static async Task<string?> FindPrefixAsync(IAdminClient admin, CancellationToken stop)
+    {
+        ClusterDescription cluster = await admin.DescribeClusterAsync(cancellationToken: stop).Stay();
+        var one = cluster.Brokers.Where(static broker => !broker.IsFenced).Take(1).Select(static broker => ConfigTarget.Broker(broker.Id));
+        return await admin.DescribeConfigsAsync(one, stop).Stay() is [{ Value: { } all }]
+            ? all.GetValueOrDefault(PrefixSetting)?.Value
+            : null;
+    }
+}

@@ -1,0 +1,71 @@
+using System.Globalization;
+
+namespace Sluice.Inspection.DeadLetters;
+
+/// <summary>
+/// Which letters of a partition were sent again. A group without members keeps that: all before its offset were, and so were those that
+/// the offset's metadata lists, as in "sluice dlt replay sent=7,9".
+/// </summary>
+/// <param name="Partition">The partition of the dead-letter topic.</param>
+/// <param name="Start">Its first offset.</param>
+/// <param name="Next">The first letter that waits.</param>
+/// <param name="End">The offset behind its last letter.</param>
+/// <param name="Sent">The letters behind the first waiting one that were sent out of turn, in order.</param>
+public sealed record ReplayProgress(TopicPartition Partition, long Start, long Next, long End, IReadOnlyList<long> Sent)
+{
+    /// <summary>So many offsets fit into the 4 KiB of metadata that brokers allow by default.</summary>
+    public const int MaxSent = 200;
+
+    private const string SentLabel = " sent=";
+
+    public long WaitingCount => End - Next - Sent.Count;
+
+    public long ReplayedCount => Next - Start + Sent.Count;
+
+    public static string GroupOf(string topic) => $"sluice-replay.{topic}";
+
+    public static async Task<ReplayProgress[]> ReadAsync(IAdminClient admin, TopicDescription topic, CancellationToken stop)
+    {
+        TopicPartition[] partitions = [.. topic.Partitions.Select(partition => new TopicPartition(topic.Name, partition.Id)).Order()];
+        var noted = (await admin.ListGroupOffsetsAsync(GroupOf(topic.Name), partitions, stop)).ToLookup(static one => one.TopicPartition);
+        Dictionary<TopicPartition, long> starts = await FindAsync(OffsetSpec.Earliest), ends = await FindAsync(OffsetSpec.Latest);
+        return
+        [
+            .. from partition in partitions
+               let untouched = new ReplayProgress(partition, starts[partition], starts[partition], ends[partition], [])
+               select noted[partition].Aggregate(untouched, static (progress, committed) => progress.After(committed)),
+        ];
+
+        async Task<Dictionary<TopicPartition, long>> FindAsync(OffsetSpec at) =>
+            (await admin.ListOffsetsAsync(partitions, at, IsolationLevel.ReadCommitted, stop))
+            .ToDictionary(static result => result.Item, static result => result.EnsureSuccess().Offset.Value);
+    }
+
+    public bool IsReplayed(long offset) => offset < Next || Sent.Contains(offset);
+
+    /// <summary>Returns the progress after all letters before an offset, and some others, were sent.</summary>
+    public ReplayProgress After(long next, params IEnumerable<long> others)
+    {
+        next = Math.Max(next, Next);
+        List<long> sent = [];
+        foreach (long offset in Sent.Union(others).Where(offset => offset < End).Order())
+        {
+            if (offset == next) next++;
+            else if (offset > next) sent.Add(offset);
+        }
+        return this with { Next = next, Sent = sent };
+    }
+
+    /// <summary>Returns what to commit. The mark says who has done so.</summary>
+    public TopicPartitionOffset ToOffset(string mark) =>
+        new(Partition.Topic, Partition.Partition, Next, -1, Sent.Count == 0 ? mark : $"{mark}{SentLabel}{string.Join(',', Sent)}");
+
+    /// <summary>An offset beyond the end is that of records which are lost, and says nothing about those that are there now.</summary>
+    private ReplayProgress After(TopicPartitionOffset committed)
+    {
+        if (committed.Offset.Value > End) return this;
+        string[] listed = committed.Metadata?.Split(SentLabel) is [_, string list] ? list.Split(',') : [];
+        return After(
+            committed.Offset.Value, listed.Select(static text => long.TryParse(text, CultureInfo.InvariantCulture, out long at) ? at : -1));
+    }
+}

@@ -1,0 +1,13 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Sluice.Inspection.DeadLetters;
+
+namespace Sluice.WebConsole.DeadLetters;
+
+/// <summary>The JSON of dead letters.</summary>
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(LetterPage))]
+[JsonSerializable(typeof(GroupLetters))]
+[JsonSerializable(typeof(string[]))]
+[JsonSerializable(typeof(long))]
+internal sealed partial class DeadLettersJson : JsonSerializerContext;

@@ -1,0 +1,56 @@
+using Sluice.Inspection.DeadLetters;
+
+namespace Sluice.WebConsole.DeadLetters;
+
+/// <summary>Some letters of a topic, one partition after the other, as <c>sluice dlt show</c> lists them.</summary>
+/// <param name="Items">The letters.</param>
+/// <param name="Waiting">How many of the whole topic wait.</param>
+/// <param name="Replayed">How many were sent again.</param>
+/// <param name="Next">Where the next page begins, or null.</param>
+internal sealed record LetterPage(List<LetterRow> Items, long Waiting, long Replayed, string? Next = null)
+{
+    public const int MaxRows = 50;
+
+    /// <summary>The limit of a decompressed batch, and of the records that are sent at once.</summary>
+    public const int MaxBytes = 8 << 20;
+
+    public static async Task<LetterPage> ReadAsync(Call call)
+    {
+        TopicDescription topic = await call.Admin.DescribeTopicAsync(call.Path("topic"), call.Cancellation);
+        TopicPartitionOffset from = ChosenReplay.ParsePlace(topic.Name, call.Query("from")) ?? new(topic.Name, 0, 0);
+        bool wantsAll = call.Query("all") == "true";
+        ReplayProgress[] partitions = await ReplayProgress.ReadAsync(call.Admin, topic, call.Cancellation);
+        var page = new LetterPage([], partitions.Sum(static one => one.WaitingCount), partitions.Sum(static one => one.ReplayedCount));
+        RecordLookup letters = new(call.Admin, MaxBytes), originals = new(call.Admin, MaxBytes);
+        foreach (ReplayProgress progress in partitions.Where(one => one.Partition.Partition >= from.Partition))
+        {
+            int index = progress.Partition.Partition;
+            long offset = Math.Max(wantsAll ? progress.Start : progress.Next, index == from.Partition ? from.Offset.Value : 0);
+            while (offset < progress.End)
+            {
+                (var records, long end) = await letters.ReadAsync(new TopicPartitionOffset(topic.Name, index, offset), call.Cancellation);
+                foreach (var record in records.Where(record => wantsAll || !progress.IsReplayed(record.Offset.Value)))
+                {
+                    if (page.Items.Count == MaxRows) return page with { Next = $"{index}/{record.Offset.Value}" };
+                    page.Items.Add(await DescribeAsync(new(record), progress.IsReplayed(record.Offset.Value), originals, call));
+                }
+                offset = end > offset ? end : progress.End;
+            }
+        }
+        return page;
+    }
+
+    /// <summary>An original that can't be read spoils only its own row.</summary>
+    private static async Task<LetterRow> DescribeAsync(DeadLetter letter, bool isReplayed, RecordLookup originals, Call call)
+    {
+        try
+        {
+            if (!letter.HasContent) await letter.FindOriginalAsync(originals, call.Cancellation);
+            return new LetterRow(letter, isReplayed);
+        }
+        catch (Exception failure) when (failure is DeadLetterException or KafkaException)
+        {
+            return new LetterRow(letter, isReplayed) { Obstacle = failure.Message };
+        }
+    }
+}

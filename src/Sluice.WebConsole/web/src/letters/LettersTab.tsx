@@ -1,0 +1,131 @@
+import { useState } from "react";
+import { change, cli, format, href, setParams, topicPath, useApi, useParam, type Offset } from "../lib";
+import { Badge, Button, Checkbox, Empty, FormDialog, Link, Loaded, Table, toast, type Column } from "../ui";
+import "./letters.css";
+import type { Letter, LetterPage } from "./types";
+
+/** Other topics show the tab only if a link leads to it, as that of their share group does. */
+export const hasLetterName = (topic: string) => /^dlq\.|[._-]dl[tq]$/i.test(topic);
+
+const placeOf = (letter: Letter) => `${letter.partition}/${letter.offset}`;
+const apiOf = (topic: string) => `topics/${encodeURIComponent(topic)}/dead-letters`;
+
+export const recordPath = (topic: string, partition: number | null, offset: Offset | null) =>
+  href(topicPath(topic, "messages"), { partition, fromOffset: offset?.toString(), toOffset: offset?.toString() });
+
+export function LettersTab({ topic }: { topic: string }) {
+  const [from, setFrom] = useParam("from");
+  const [all] = useParam("all");
+  const page = useApi<LetterPage>(apiOf(topic), { from, all }, 10_000);
+  const [places, setPlaces] = useState<string[]>([]);
+  const [sending, setSending] = useState<Letter[]>();
+  const sendable = page.data?.items.filter(letter => !letter.obstacle) ?? [];
+  const chosen = sendable.filter(letter => places.includes(placeOf(letter)));
+  const toggle = (place: string) => setPlaces(places.includes(place) ? places.filter(other => other !== place) : [...places, place]);
+  const choice: Column<Letter> = {
+    title: "Chosen",
+    hideTitle: true,
+    cell: row => (
+      <input
+        type="checkbox"
+        aria-label={`Choose ${placeOf(row)}`}
+        disabled={!!row.obstacle}
+        checked={chosen.includes(row)}
+        onChange={() => toggle(placeOf(row))}
+      />
+    ),
+  };
+  const empty = <Empty title="No dead letters wait" cli={cli("dlt", "show", topic)} />;
+  return (
+    <Loaded from={page}>
+      {({ items, waiting, replayed, next }) => (
+        <div className="stack letters">
+          <div className="letter-bar">
+            <p>
+              {format.count(waiting)} waiting, {format.count(replayed)} sent again
+            </p>
+            <Checkbox label="Show those sent again" checked={!!all} onChange={on => setParams({ all: on || null, from: null })} />
+            <Button disabled={sendable.length === 0} onClick={() => setPlaces(chosen.length > 0 ? [] : sendable.map(placeOf))}>
+              {chosen.length > 0 ? "Choose none" : "Choose all shown"}
+            </Button>
+            <Button kind="primary" changes disabled={chosen.length === 0} onClick={() => setSending(chosen)}>
+              Send again
+            </Button>
+          </div>
+          <Table caption="Dead letters" columns={[choice, ...columnsOf(topic)]} rows={items} rowKey={placeOf} empty={empty} />
+          <div className="letter-bar">
+            {from && <Button onClick={() => setFrom("")}>First page</Button>}
+            {next && <Button onClick={() => setFrom(next)}>Next page</Button>}
+          </div>
+          {sending && <SendDialog topic={topic} letters={sending} onSent={() => setPlaces([])} onClose={() => setSending(undefined)} />}
+        </div>
+      )}
+    </Loaded>
+  );
+}
+
+const columnsOf = (topic: string): Column<Letter>[] => [
+  {
+    title: "Letter",
+    cell: row => (
+      <>
+        <Link to={recordPath(topic, row.partition, row.offset)}>{placeOf(row)}</Link>{" "}
+        {row.isReplayed && <Badge tone="good">sent again</Badge>}
+      </>
+    ),
+  },
+  { title: "Failed", cell: row => format.ago(row.time) },
+  {
+    title: "Original",
+    cell: ({ originalTopic, originalPartition, originalOffset }) =>
+      originalTopic && (
+        <Link to={recordPath(originalTopic, originalPartition, originalOffset)}>
+          {[originalTopic, originalPartition, originalOffset].filter(part => part !== null).join("/")}
+        </Link>
+      ),
+  },
+  { title: "Group", cell: row => row.group },
+  { title: "Attempts", numeric: true, cell: row => format.count(row.attempts) },
+  {
+    title: "Reason",
+    className: "letter-text",
+    cell: row => (
+      <>
+        {row.error}
+        <div className="muted">{row.message}</div>
+      </>
+    ),
+  },
+  { title: "Key", className: "letter-text letter-key", cell: row => row.key ?? "–" },
+  {
+    title: "Value",
+    className: "letter-text",
+    cell: row => (
+      <>
+        {row.value ?? "–"}
+        <div className="muted">{row.obstacle}</div>
+      </>
+    ),
+  },
+];
+
+function SendDialog({ topic, letters, onSent, onClose }: { topic: string; letters: Letter[]; onSent: () => void; onClose: () => void }) {
+  const places = letters.map(placeOf);
+  const targets = [...new Set(letters.map(letter => letter.originalTopic))];
+  async function send() {
+    const count = await change<number>("POST", `${apiOf(topic)}/replays`, places);
+    toast(`Sent ${format.plural(count, "record")} again.`);
+    onSent();
+  }
+  return (
+    <FormDialog
+      title={`Send ${format.plural(letters.length, "record")} again?`}
+      submit="Send"
+      cli={cli("dlt", "replay", topic, ...places.flatMap(place => ["--only", place]))}
+      onSubmit={send}
+      onClose={onClose}
+    >
+      <p>This writes to {targets.join(", ")}. Every group that reads there gets the records, also those that have processed them before.</p>
+    </FormDialog>
+  );
+}

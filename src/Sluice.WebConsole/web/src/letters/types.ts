@@ -1,0 +1,39 @@
+import type { Offset } from "../lib";
+
+export interface Letter {
+  partition: number;
+  offset: Offset;
+  time: number;
+  originalTopic: string | null;
+  originalPartition: number | null;
+  originalOffset: Offset | null;
+  group: string | null;
+  attempts: number | null;
+  error: string | null;
+  message: string | null;
+  key: string | null;
+  value: string | null;
+  isReplayed: boolean;
+  obstacle: string | null;
+}
+
+export interface LetterPage {
+  items: Letter[];
+  waiting: number;
+  replayed: number;
+  next: string | null;
+}
+
+export interface Held {
+  partition: { topic: string; partition: number };
+  count: number;
+  firstOffset: Offset;
+  lastOffset: Offset;
+  cause: string;
+}
+
+export interface LettersOfGroup {
+  topic: string | null;
+  held: Held[];
+  warning: string | null;
+}
