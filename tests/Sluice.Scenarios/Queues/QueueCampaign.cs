@@ -16,16 +16,17 @@ internal static class QueueCampaign
         if (program == ApacheKafka.Launcher && ApacheKafka.Missing is { } missing) return CampaignOptions.Refuse(missing);
         Console.WriteLine($"repeat: ./campaign queue {CampaignOptions.Format(numbers)} --program {program}");
         using var cluster = new ProcessCluster(program, numbers["--nodes"], numbers["--port"]);
-        string[] problems = await PlayAsync(cluster, numbers["--seed"], numbers["--faults"]);
+        bool hasLetters = program != ApacheKafka.Launcher; // Kafka drops them in these faults.
+        string[] problems = await PlayAsync(cluster, numbers["--seed"], numbers["--faults"], hasLetters);
         foreach (string problem in problems.Take(Program.MostProblems)) Console.WriteLine($"    {problem}");
         Console.WriteLine(
             problems.Length == 0 ? "all promises kept" : $"FAILED {problems.Length} times\nlogs: {string.Join(' ', cluster.KeepFiles())}");
         return problems.Length == 0 ? 0 : 1;
     }
 
-    private static async Task<string[]> PlayAsync(ProcessCluster cluster, int seed, int faults)
+    private static async Task<string[]> PlayAsync(ProcessCluster cluster, int seed, int faults, bool hasLetters)
     {
-        using var run = new QueueRun(cluster, new Random(seed));
+        using var run = new QueueRun(cluster, new Random(seed), hasLetters);
         using var cleanup = new SignalCleanup(run.Dispose, cluster.Kill);
         int count = cluster.Nodes.Count;
         try

@@ -48,6 +48,25 @@ internal sealed class QueueHistory
         }
     }
 
+    /// <summary>Describes the written records that no member has accepted, and that have no dead letter with their value.</summary>
+    public string[] FindLost(HistoryEntry[] written, Dictionary<(int, long), long> letters)
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. from entry in written
+                   let position = (entry.Partition, entry.Offset)
+                   let deliveries = _records.GetValueOrDefault(position) ?? []
+                   where letters.ContainsKey(position) ? letters[position] != entry.Record : !deliveries.Exists(MayBeAccepted)
+                   select $"record {entry.Record} at {position} has no dead letter, or a wrong one: {string.Join(' ', deliveries)}",
+            ];
+        }
+
+        static bool MayBeAccepted(Delivery delivery) =>
+            delivery is { Said: AcknowledgeType.Accept, Result: not (ErrorCode.InvalidRecordState or ErrorCode.ShareSessionNotFound) };
+    }
+
     /// <summary>Returns the broken promises. Call it when all members have ended.</summary>
     public List<string> Check()
     {

@@ -5,14 +5,15 @@ using Sluice.TestKit.Histories;
 namespace Sluice.Scenarios.Queues;
 
 /// <summary>Four members work off two partitions while records are written, and while one fault follows the other.</summary>
-internal sealed class QueueRun(ProcessCluster cluster, Random random) : IDisposable
+internal sealed class QueueRun(ProcessCluster cluster, Random random, bool hasLetters) : IDisposable
 {
     private const int Partitions = 2;
     private const int Members = 4;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private readonly QueueHistory _history = new();
+    private readonly LetterTopic _letters = new(cluster, Partitions);
     private readonly List<Process> _members = [];
 
     /// <summary>Returns the broken promises.</summary>
@@ -20,10 +21,11 @@ internal sealed class QueueRun(ProcessCluster cluster, Random random) : IDisposa
     {
         await cluster.Admin.CreateTopicAsync(Worker.Name, Partitions);
         await cluster.Admin.AlterConfigAsync(ConfigTarget.Group(Worker.Name), [ConfigChange.Set("share.auto.offset.reset", "earliest")]);
+        if (hasLetters) await _letters.CreateAsync();
         var produced = new History();
         await using var writer = new Writer(cluster.Connect(), new ProducerConfig { LingerMs = 50 }, produced, 0, Worker.Name, Partitions);
         for (int i = 0; i < Members; i++) _members.Add(StartMember(i));
-        (string Name, Func<Task> Cause, bool TakesLocks)[] kinds = ListFaults();
+        (string Name, Func<Task> Cause, bool TakesLocks)[] kinds = hasLetters ? [.. ListFaults(), .. ListFaultsOfLetters()] : ListFaults();
         bool goesOn = await WaitForProgressAsync();
         for (int i = 0; i < faults && goesOn; i++)
         {
@@ -42,6 +44,7 @@ internal sealed class QueueRun(ProcessCluster cluster, Random random) : IDisposa
         if (goesOn) await WaitAsync(() => _history.FindUnfinished(written).Length == 0);
         await Task.Delay(Worker.LockMs * 3 / 2); // whatever is still locked comes again meanwhile
         string[] unfinished = _history.FindUnfinished(written);
+        if (hasLetters && goesOn) unfinished = [.. unfinished, .. await FindLostAsync(written)];
         Dispose();
         string[] problems = [.. _history.Check(), .. unfinished];
         Console.WriteLine(_history);
@@ -67,6 +70,34 @@ internal sealed class QueueRun(ProcessCluster cluster, Random random) : IDisposa
         ("the preferred replicas lead again", () => cluster.Admin.ElectLeadersAsync(), true),
         ("all nodes are killed", () => ForAllAsync(static node => node.Kill()), true),
     ];
+
+    private (string, Func<Task>, bool)[] ListFaultsOfLetters() =>
+    [
+        ("the leader of the dead letters is killed", () => HitLeaderAsync(LetterTopic.Name, static node => node.Kill()), true),
+        ("the dead-letter topic is deleted, and then a leader is killed", () => DeleteLettersAsync(Worker.Name), true),
+        ("the dead-letter topic is deleted, and then the coordinator is killed", () => DeleteLettersAsync("__share_group_state"), true),
+    ];
+
+    private async Task DeleteLettersAsync(string topicOfVictim)
+    {
+        await _letters.DeleteAsync();
+        await HitLeaderAsync(topicOfVictim, static node => node.Kill());
+        await cluster.HealAsync();
+        await _letters.CreateAsync();
+    }
+
+    private async Task<string[]> FindLostAsync(HistoryEntry[] written)
+    {
+        var watch = Stopwatch.StartNew();
+        while ((await cluster.Admin.ListShareGroupOffsetsAsync(Worker.Name)).Any(static partition => partition.Lag != 0))
+        {
+            if (watch.Elapsed > Patience) return ["the lag of the group does not end"];
+            await Task.Delay(500);
+        }
+        await _letters.ReadAsync();
+        Console.WriteLine(_letters);
+        return _history.FindLost(written, _letters.Letters);
+    }
 
     private Process StartMember(int index) =>
         Worker.Start(string.Join(',', cluster.Nodes.Select(static node => node.Proxy.Address)), (ShareAcquireMode)(index % 2), _history);
