@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Sluice.Scenarios.Queues;
 
 /// <summary>The dead-letter topic of a run, and all letters that it has had in its lives.</summary>
@@ -13,17 +15,22 @@ internal sealed class LetterTopic(ProcessCluster cluster, int partitions)
     /// <summary>Its one partition gets letters from its own broker and from another.</summary>
     public async Task CreateAsync()
     {
-        await cluster.Admin.CreateTopicAsync(Name, 1);
-        await cluster.Admin.EnableDeadLettersAsync(Worker.Name, Name);
+        await RepeatAsync(() => cluster.Admin.EnsureTopicAsync(Name, 1));
+        await RepeatAsync(() => cluster.Admin.EnableDeadLettersAsync(Worker.Name, Name));
     }
 
     /// <summary>Deleting a topic deletes its letters. So it first takes no more, and is read when all leaders say so.</summary>
     public async Task DeleteAsync()
     {
-        await cluster.Admin.AlterConfigAsync(ConfigTarget.Topic(Name), [ConfigChange.Set("errors.deadletterqueue.group.enable", "false")]);
+        var disable = ConfigChange.Set("errors.deadletterqueue.group.enable", "false");
+        await RepeatAsync(() => cluster.Admin.AlterConfigAsync(ConfigTarget.Topic(Name), [disable]));
         await WaitUntilHeldAsync("takes no dead letters");
         await ReadAsync();
-        await cluster.Admin.DeleteTopicAsync(Name);
+        await RepeatAsync(async () =>
+        {
+            AdminResult<string> deleted = (await cluster.Admin.DeleteTopicsAsync([Name]))[0];
+            if (deleted.Error?.Code != ErrorCode.UnknownTopicOrPartition) deleted.EnsureSuccess();
+        });
         await WaitUntilHeldAsync("does not exist");
     }
 
@@ -46,13 +53,30 @@ internal sealed class LetterTopic(ProcessCluster cluster, int partitions)
 
     public override string ToString() => $"{Letters.Count} records have a dead letter, and {_count - Letters.Count} letters are repeated";
 
+    /// <summary>The admin client has short limits, which a busy machine can exceed.</summary>
+    private static async Task RepeatAsync(Func<Task> change)
+    {
+        for (var watch = Stopwatch.StartNew(); ; await Task.Delay(500))
+        {
+            try
+            {
+                await change();
+                return;
+            }
+            catch (KafkaException failure) when (watch.Elapsed < QueueRun.Patience)
+            {
+                Console.WriteLine($"    again, after: {failure.Message}");
+            }
+        }
+    }
+
     private async Task WaitUntilHeldAsync(string cause)
     {
         using var limit = new CancellationTokenSource(QueueRun.Patience);
         while (true)
         {
             var brokers = await cluster.Admin.DescribeStorageAsync(cluster.Nodes.Select(static node => node.Id), limit.Token);
-            IEnumerable<HeldDeadLetters> all = brokers.SelectMany(static broker => broker.EnsureSuccess().HeldDeadLetters);
+            IEnumerable<HeldDeadLetters> all = brokers.SelectMany(static broker => broker.Value?.HeldDeadLetters ?? []);
             if (all.Count(held => held.Cause.Contains(cause, StringComparison.Ordinal)) == partitions) return;
             await Task.Delay(500, limit.Token);
         }
