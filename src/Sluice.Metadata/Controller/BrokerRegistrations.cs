@@ -117,8 +117,7 @@ internal static class BrokerRegistrations
     {
         if (id == view.Settings.NodeId) return Refuse(ErrorCode.InvalidRequest, "Controller cannot unregister itself while it is active.");
         if (!MetadataVersions.HasControllerUnregistration(view.MetadataVersion))
-            return Refuse(ErrorCode.UnsupportedVersion,
-                $"The current MetadataVersion is too old to support controller unregistration. {MetadataVersions.HowToRaise("4.4-IV2")}");
+            return Refuse(ErrorCode.UnsupportedVersion, MetadataVersions.TooOldToUnregister);
         if (!view.Image.Cluster.Controllers.ContainsKey(id))
             return Refuse(ErrorCode.ControllerIdNotRegistered,
                 string.Create(System.Globalization.CultureInfo.InvariantCulture, $"Controller ID {id} is not currently registered."));

@@ -32,6 +32,9 @@ public sealed class Controller
     /// <summary>The state after all records that were appended, whether they are committed or not.</summary>
     public MetadataImage Image => View.Image;
 
+    /// <summary>When this controller has taken over.</summary>
+    public Instant ActiveSince { get; private set; }
+
     public BrokerDecisions Brokers { get; }
     public TopicDecisions Topics { get; }
     public ConfigDecisions Configs { get; }
@@ -73,6 +76,7 @@ public sealed class Controller
     /// </summary>
     public IReadOnlyList<MetadataRecord> Activate(IReadOnlyList<MetadataRecord> bootstrap, bool openTransaction, Instant now)
     {
+        ActiveSince = now;
         foreach (BrokerImage broker in Image.Cluster.Brokers.Values)
         {
             if (!broker.Fenced) _sessions.Reset(broker.Id, now);

@@ -32,6 +32,10 @@ public static class MetadataVersions
     // Levels whose records differ from those of the level below: a downgrade past one would lose metadata.
     private static readonly short[] FormatChanges = [7, 8, 11, 13, 14, 15, 17, 23, 30, 32, 33];
 
+    /// <summary>Why a controller can't be unregistered, in the words of brokers and controllers.</summary>
+    public static string TooOldToUnregister =>
+        $"The current MetadataVersion is too old to support controller unregistration. {HowToRaise("4.4-IV2")}";
+
     /// <summary>The release name of a level, such as 4.3-IV0; the number when it has none.</summary>
     public static string Name(short level) =>
         level >= 1 && level <= Names.Length ? Names[level - 1] : level.ToString(System.Globalization.CultureInfo.InvariantCulture);
@@ -85,7 +89,8 @@ public static class MetadataVersions
 
     /// <summary>A sentence that ends the refusal of what needs a higher level, such as 4.4-IV1.</summary>
     public static string HowToRaise(string release) =>
-        $"When all nodes support it, raise the level with: kafka-features --bootstrap-server HOST:PORT upgrade --release-version {release}";
+        $"When all nodes support it, you can raise the level to {release}. That can't be undone, and Kafka 4.3 and Sluice 0.2 can't run "
+        + $"with it: kafka-features --bootstrap-server HOST:PORT upgrade --feature metadata.version={Parse(release)}";
 
     /// <summary>Before 3.6-IV0 every shrink of an ISR raises the leader epoch.</summary>
     public static bool BumpsLeaderEpochOnShrink(short level) => level < 12;

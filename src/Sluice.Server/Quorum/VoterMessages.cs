@@ -72,7 +72,7 @@ internal static class VoterMessages
     public static PeerRequest CreateRequest(RaftMessage.ProbeVoter probe, Action<RaftMessage.Reply> onReply) =>
         new PeerRequest<ApiVersionsResponse>(
             ApiKey.ApiVersions,
-            _ => new ApiVersionsRequest { ClientSoftwareName = "sluice", ClientSoftwareVersion = "4.3" },
+            _ => new ApiVersionsRequest { ClientSoftwareName = "sluice", ClientSoftwareVersion = "4.4" },
             response =>
             {
                 RaftError error = response is not { ErrorCode: 0 } ? RaftError.BrokerNotAvailable

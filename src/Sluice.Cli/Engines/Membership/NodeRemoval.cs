@@ -76,6 +76,10 @@ internal sealed class NodeRemoval(IAdminClient admin, string address, int nodeId
         {
             // It is no controller, or the cluster's level keeps all such registrations.
         }
+        catch (KafkaException e)
+        {
+            reporter.Warn($"{e.Error.Reason} If node {nodeId} was a controller, run: kafka-cluster unregister-controller --id {nodeId}");
+        }
     }
 
     private async Task<NodeFacts> EmptyAsync(NodeFacts node, long bytesPerSecond, CancellationToken stop)

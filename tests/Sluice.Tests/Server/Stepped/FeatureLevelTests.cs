@@ -78,7 +78,9 @@ public sealed class FeatureLevelTests
             Features = [new() { Name = FeaturesImage.MetadataVersionName, MinSupportedVersion = 7, MaxSupportedVersion = 30 }],
         };
         node.Connect(port: SteppedNode.ControllerPort).Call<ControllerRegistrationResponse>(ApiKey.ControllerRegistration, 0, old);
-        Assert.EndsWith("upgrade --release-version 4.4-IV2", Unregister().ErrorMessage, StringComparison.Ordinal);
+        Assert.EndsWith("upgrade --feature metadata.version=33", Unregister().ErrorMessage, StringComparison.Ordinal);
+        Assert.Equal(ErrorCode.InvalidUpdateVersion, Update(node, FeaturesImage.MetadataVersionName, 33, upgradeType: 1));
+        node.RunFor(30_000);
 
         Assert.Equal(ErrorCode.None, Update(node, FeaturesImage.MetadataVersionName, 33, upgradeType: 1));
 
@@ -89,6 +91,17 @@ public sealed class FeatureLevelTests
 
         UnregisterControllerResponse Unregister() => node.Connect().Call<UnregisterControllerResponse>(
             ApiKey.UnregisterController, 0, new UnregisterControllerRequest { ControllerId = 7 });
+    }
+
+    [Theory]
+    [InlineData(SteppedNode.Port, ErrorCode.UnsupportedVersion)]
+    [InlineData(SteppedNode.ControllerPort, ErrorCode.InvalidRequest)]
+    public void At_an_old_level_a_broker_refuses_to_unregister_a_controller_without_asking_one(int port, ErrorCode expected)
+    {
+        SteppedClient client = SteppedNode.Running(options: new() { Release = "4.3" }).Connect(port: port);
+        var active = new UnregisterControllerRequest { ControllerId = 1 };
+
+        Assert.Equal(expected, (ErrorCode)client.Call<UnregisterControllerResponse>(ApiKey.UnregisterController, 0, active).ErrorCode);
     }
 
     private static ErrorCode Update(SteppedNode node, string feature, short level, sbyte upgradeType)
