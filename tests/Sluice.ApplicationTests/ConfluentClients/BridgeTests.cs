@@ -1,10 +1,8 @@
 using Confluent.SchemaRegistry;
 using Confluent.SchemaRegistry.Serdes;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
 using Sluice.Confluent;
 using Sluice.Confluent.SyncOverAsync;
+using Sluice.Testing;
 using Xunit;
 using Real = Confluent.Kafka;
 
@@ -14,7 +12,7 @@ namespace ConfluentApplication;
 public sealed class BridgeTests(Broker broker)
 {
     private const string SchemaWithRule = """
-        {"subject":"s","version":1,"id":1,"schemaType":"JSON","schema":"{}",
+        {"schemaType":"JSON","schema":"{}",
          "ruleSet":{"domainRules":[{"name":"stamp","kind":"TRANSFORM","mode":"WRITEREAD","type":"STAMP"}]}}
         """;
 
@@ -23,15 +21,16 @@ public sealed class BridgeTests(Broker broker)
     [InlineData(true)]
     public async Task A_serializer_of_Confluent_runs_a_rule_that_reads_and_changes_headers(bool blocking)
     {
-        await using WebApplication server = await StartRegistryAsync();
+        await using TestRegistry server = broker.Cluster.StartSchemaRegistry();
         using var registry = new CachedSchemaRegistryClient(
-            new SchemaRegistryConfig { Url = server.Urls.Single(), RequestTimeoutMs = 600_000 });
+            new SchemaRegistryConfig { Url = server.Url, RequestTimeoutMs = 600_000 });
         var rules = new RuleRegistry();
         rules.RegisterExecutor(new Stamp());
         var serializer = new JsonSerializer<List<string>>(
             registry, new JsonSerializerConfig { AutoRegisterSchemas = false, UseLatestVersion = true }, ruleRegistry: rules);
         var deserializer = new JsonDeserializer<List<string>>(registry, new JsonDeserializerConfig(), ruleRegistry: rules);
         string topic = await broker.Cluster.NewTopicAsync(1);
+        await registry.RegisterSchemaAsync($"{topic}-value", Newtonsoft.Json.JsonConvert.DeserializeObject<Schema>(SchemaWithRule));
         var builder = new ProducerBuilder<int, List<string>>(broker.Configure("")).SetKeySerializer(Real.Serializers.Int32);
         builder = blocking ? builder.SetValueSerializer(serializer.AsSyncOverAsync()) : builder.SetValueSerializer(serializer);
         using var producer = builder.Build();
@@ -47,17 +46,6 @@ public sealed class BridgeTests(Broker broker)
         Assert.Equal(["kept", "Write", "Read"], message.Headers.Select(header => header.Key));
         Assert.Null(message.Headers.GetLastBytes("kept"));
         Assert.Equal([2], message.Headers.GetLastBytes("Write"));
-    }
-
-    private static async Task<WebApplication> StartRegistryAsync()
-    {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        WebApplication server = builder.Build();
-        server.Run(http => http.Response.WriteAsync(
-            http.Request.Path.StartsWithSegments("/associations", StringComparison.Ordinal) ? "[]" : SchemaWithRule));
-        await server.StartAsync();
-        return server;
     }
 
     private sealed class Stamp : IRuleExecutor
