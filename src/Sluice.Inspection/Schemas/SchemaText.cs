@@ -13,13 +13,18 @@ public static partial class SchemaText
     /// <summary>The time of a comparison grows with the square of the lines.</summary>
     private const int MaxComparedLines = 20_000;
 
+    /// <summary>Each level adds spaces to the lines of a layout.</summary>
+    private const int MaxDepth = 128;
+
     public static string NameOf(SchemaFormat format) => format.ToString().ToUpperInvariant();
 
     /// <summary>Returns null if the text could be in several languages, as <c>{"type":"string"}</c> is.</summary>
+    /// <exception cref="FormatException">It is in none of them.</exception>
     public static SchemaFormat? GuessFormat(string text)
     {
-        using JsonDocument? document = TryParseJson(text);
-        if (document is null) return ProtobufStatement().IsMatch(text) ? SchemaFormat.Protobuf : null;
+        using JsonDocument? document = TryParseJson(text, out long? wrongLine);
+        if (document is null && ProtobufStatement().IsMatch(text)) return SchemaFormat.Protobuf;
+        if (document is null) throw new FormatException($"The schema is neither Protobuf nor valid JSON: see line {wrongLine}.");
         JsonElement root = document.RootElement;
         if (root.ValueKind is JsonValueKind.String or JsonValueKind.Array) return SchemaFormat.Avro;
         if (root.ValueKind != JsonValueKind.Object) return null;
@@ -33,7 +38,7 @@ public static partial class SchemaText
     /// <summary>Returns the text in lines, without a break at its end. Registries keep JSON in one line.</summary>
     public static string LayOut(string text)
     {
-        using JsonDocument? document = TryParseJson(text);
+        using JsonDocument? document = TryParseJson(text, out _);
         if (document is null) return text.Replace("\r\n", "\n", StringComparison.Ordinal).TrimEnd();
         try
         {
@@ -105,14 +110,16 @@ public static partial class SchemaText
     private static string Describe(RegistrySchema schema) =>
         string.Concat(schema.References.Select(static reference => $"reference {Format(reference)}\n")) + LayOut(schema.Text);
 
-    private static JsonDocument? TryParseJson(string text)
+    private static JsonDocument? TryParseJson(string text, out long? wrongLine)
     {
+        wrongLine = null;
         try
         {
-            return JsonDocument.Parse(text, new JsonDocumentOptions { CommentHandling = JsonCommentHandling.Skip });
+            return JsonDocument.Parse(text, new JsonDocumentOptions { CommentHandling = JsonCommentHandling.Skip, MaxDepth = MaxDepth });
         }
-        catch (JsonException)
+        catch (JsonException e)
         {
+            wrongLine = e.LineNumber + 1;
             return null;
         }
     }

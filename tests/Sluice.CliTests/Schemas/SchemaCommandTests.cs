@@ -33,6 +33,12 @@ public sealed class SchemaCommandTests(SchemaCluster sluice) : IClassFixture<Sch
         sluice.Run("schema versions a/b --deleted", exitCode: ExitCode.NotFound);
     }
 
+    [Theory]
+    [InlineData("{\n\"type\": \"object\",}", "see line 2")]
+    [InlineData("{\"type\": \"string\"}", "Add --type")]
+    public void A_text_whose_language_is_unclear_is_refused_with_the_cause(string text, string cause) =>
+        Assert.Contains(cause, sluice.Run("schema register unclear -", text, ExitCode.Usage).Error);
+
     [Fact]
     public void A_file_from_Windows_is_the_same_schema()
     {
