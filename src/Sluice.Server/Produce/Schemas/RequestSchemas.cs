@@ -8,7 +8,7 @@ namespace Sluice.Server.Produce.Schemas;
 /// </summary>
 internal sealed class RequestSchemas(AllowedSchemas allowed) : SchemaCheck
 {
-    /// <summary>Bytes that only look like ids differ in each record. So a batch gets more questions only after answers.</summary>
+    /// <summary>Bytes that only look like ids differ in each record. So a batch gets more questions only for each yes.</summary>
     private const int FirstQuestionsOfBatch = 8;
 
     private const int MaxQuestionsAtOnce = 256;
@@ -16,9 +16,10 @@ internal sealed class RequestSchemas(AllowedSchemas allowed) : SchemaCheck
 
     private Dictionary<SchemaQuestion, string?>? _refusals; // null for one that is allowed
     private HashSet<SchemaQuestion>? _questions;
+    private HashSet<SchemaQuestion>? _questionsOfBatch; // only asked if the batch waits, so a refused one takes no other's turn
     private (string Topic, SubjectStrategy Keys, SubjectStrategy Values) _rules;
     private (string? Key, string? Value) _withoutId;
-    private int _questionsLeft;
+    private int _allowedCount;
     private long _nowMs;
 
     /// <summary>The first schema of the current batch that can't be judged yet.</summary>
@@ -38,7 +39,7 @@ internal sealed class RequestSchemas(AllowedSchemas allowed) : SchemaCheck
         BeginBatch(keys != SubjectStrategy.None, values != SubjectStrategy.None);
         (_rules, _nowMs) = ((topic, keys, values), nowMs);
         (_withoutId, Unknown) = (default, null);
-        _questionsLeft = FirstQuestionsOfBatch + (_refusals?.Count ?? 0);
+        _questionsOfBatch?.Clear();
         return this;
     }
 
@@ -48,6 +49,8 @@ internal sealed class RequestSchemas(AllowedSchemas allowed) : SchemaCheck
         if (Problem is null)
         {
             HasQuestions = slot.AwaitsSchemas = true;
+            _questions ??= [];
+            _questions.UnionWith(_questionsOfBatch!.Take(MaxQuestionsAtOnce - _questions.Count));
             return;
         }
         // No replica is missing, but all producers try again after this error.
@@ -68,13 +71,18 @@ internal sealed class RequestSchemas(AllowedSchemas allowed) : SchemaCheck
         if (answer.Problem is not null) Problem = answer.Problem;
         else
         {
+            if (answer.IsRegistered) _allowedCount++;
             (_refusals ??= [])[question] = answer.IsRegistered
                 ? null
                 : $"{Demand(question, answer.Subject)}, but the schema with {question.Id} is not registered there.";
         }
     }
 
-    public void EndRequest() => (_refusals, _questions, Problem, Wait, HasQuestions) = (null, null, null, null, false);
+    public void EndRequest()
+    {
+        (_refusals, _questions, _questionsOfBatch, _allowedCount) = (null, null, null, 0);
+        (Problem, Wait, HasQuestions) = (null, null, false);
+    }
 
     protected override string? Judge(bool isKey, SchemaId? id)
     {
@@ -83,8 +91,7 @@ internal sealed class RequestSchemas(AllowedSchemas allowed) : SchemaCheck
         if (allowed.Contains(question, _nowMs)) return null;
         if (_refusals is not null && _refusals.TryGetValue(question, out string? refusal)) return refusal;
         Unknown ??= question;
-        if (Problem is null && _questionsLeft > 0 && (_questions ??= []).Count < MaxQuestionsAtOnce && _questions.Add(question))
-            _questionsLeft--;
+        if ((_questionsOfBatch ??= []).Count < FirstQuestionsOfBatch + _allowedCount) _questionsOfBatch.Add(question);
         return null;
     }
 

@@ -161,6 +161,26 @@ public sealed class SchemaValidationTests
     }
 
     [Fact]
+    public void Many_batches_with_wrong_ids_cost_few_questions_each_and_do_not_keep_a_right_one_out()
+    {
+        const int Wrong = 40;
+        _client.CreateTopic("wide", Wrong + 1, (Values, "true"));
+        _registry.Versions.Add(("wide-value", new SchemaId(1)));
+        ProduceRequest request = SteppedRequests.ProduceOf("wide", Wrong, Batch(new(), Id(1)));
+        for (int partition = 0; partition < Wrong; partition++)
+        {
+            byte[] batch = Batch(new(), [.. Enumerable.Range(2 + (partition * 600), 600).Select(Id)]);
+            request.TopicData[0].PartitionData.Insert(partition, new() { Index = partition, Records = batch });
+        }
+
+        _client.Send(ApiKey.Produce, SteppedRequests.ProduceVersion, request);
+        ErrorCode[] errors = [.. Receive().Select(response => (ErrorCode)response.ErrorCode)];
+
+        Assert.Equal((ErrorCode.None, (Wrong * 8) + 1), (errors[Wrong], _registry.Asked.Count));
+        Assert.All(errors[..Wrong], error => Assert.Equal(ErrorCode.InvalidRecord, error));
+    }
+
+    [Fact]
     public void A_node_stops_while_a_batch_of_a_lost_connection_waits()
     {
         _registry.IsSilent = true;
