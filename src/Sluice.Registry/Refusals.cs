@@ -51,11 +51,13 @@ internal static class Refusals
 
     public static RegistryException InvalidSchema(string reason) => new(42201, $"Invalid schema: {reason}");
 
+    public static RegistryException EmptySchema() => new(42201, "Empty schema");
+
     public static RegistryException InvalidVersion(string version) => new(42202,
         $"The specified version '{version}' is not a valid version id. Allowed values are between [1, 2^31-1] and the string \"latest\"");
 
-    public static RegistryException InvalidConfig(string what, IEnumerable<string> valid) =>
-        new(42203, $"Invalid {what}. Valid values are {string.Join(", ", valid)}.");
+    public static RegistryException InvalidConfig(string what, string[] valid) =>
+        new(42203, $"Invalid {what}. Valid values are " + $"{string.Join(", ", valid[..^1])}, and {valid[^1]}".ToLowerInvariant());
 
     public static RegistryException InvalidMode(IEnumerable<string> valid) =>
         new(42204, $"Invalid mode. Valid values are {string.Join(", ", valid)}.");

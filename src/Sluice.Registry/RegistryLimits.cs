@@ -8,6 +8,9 @@ public static class RegistryLimits
     /// <summary>The bodies of all requests that are being received or served.</summary>
     public const int AllBodiesBytes = 32 << 20;
 
+    /// <summary>The large responses that are being sent.</summary>
+    public const int AllResponsesBytes = 64 << 20;
+
     /// <summary>A record of this size fits into a topic with Kafka's defaults.</summary>
     public const int RecordBytes = 1_000_000;
 

@@ -9,7 +9,8 @@ internal static partial class RegistryLog
     public static partial void NotRead(ILogger log, string topic, string reason);
 
     [LoggerMessage(9461, LogLevel.Warning,
-        "The schema registry ignores {Count} records of {Topic}, the last at offset {Offset}. They are malformed, or reuse an id.")]
+        "The schema registry ignores {Count} records of {Topic}, the last at offset {Offset}. "
+        + "They are malformed, or conflict with earlier ones.")]
     public static partial void Ignored(ILogger log, int count, string topic, long offset);
 
     [LoggerMessage(9462, LogLevel.Information, "The schema registry reads {Topic} again, because it was compacted, restored or replaced.")]

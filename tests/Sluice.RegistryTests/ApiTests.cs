@@ -32,7 +32,11 @@ public sealed class ApiTests
     [InlineData("POST /subjects/a/versions", "{", "400 ")]
     [InlineData("POST /subjects/a/versions", "[]", "400 ")]
     [InlineData("POST /subjects/a/versions", @"{'schema':'\ud800'}", "400 ")]
-    [InlineData("POST /subjects/a/versions", "{}", "42201 ")]
+    [InlineData("POST /subjects/a/versions", "{}", "42201 Empty schema")]
+    [InlineData("POST /subjects/b/versions", "\uFEFF{'schema':'[]'}", "{'id':2,")]
+    [InlineData("POST /subjects/b/versions", "{'schema':'[]','metadata':{'properties':[1]}}", "400 ")]
+    [InlineData("PUT /config", "{'defaultRuleSet':{'domainRules':['x']}}", "400 ")]
+    [InlineData("GET http://registry:8081/subjects", "", "['a']")]
     [InlineData("POST /subjects/a/versions", "{'schema':'{'}", "42201 ")]
     [InlineData("POST /subjects/b/versions", "{'schema':'[]','version':2}", "42201 ")]
     [InlineData("POST /subjects/b/versions", "{'schema':'[]','id':2}", "42205 ")]
@@ -116,6 +120,24 @@ public sealed class ApiTests
         Assert.Equal(("[2]", "42206"), (_registry.Send("GET /subjects/a/versions/1/referencedby"), _registry.Ask("DELETE /subjects/b")));
         _registry.Send("DELETE /subjects/c");
         Assert.Equal(("[1]", "42201"), (_registry.Send("DELETE /subjects/b"), _registry.Register("c", third)));
+    }
+
+    [Fact]
+    public void A_reference_of_a_deleted_schema_never_leads_to_another_schema()
+    {
+        string outer = Record("B", "{'name':'a','type':'A'}", "'references':[{'name':'A','subject':'a','version':-1}]");
+        Assert.Equal("2", _registry.Register("b", outer));
+        foreach (string path in (string[])["b", "a", "a?permanent=true"]) _registry.Send($"DELETE /subjects/{path}");
+        Assert.Equal(("3", "4"), (_registry.Register("a", Record("A", Required)), _registry.Register("b", outer)));
+    }
+
+    [Fact]
+    public void An_application_without_metadata_finds_its_version_after_the_metadata_has_changed()
+    {
+        _registry.Register("b", Record("B", "", "'metadata':{'properties':{'a':'1'}}"));
+        _registry.Register("b", Record("B", Optional, "'metadata':{'properties':{'confluent:version':'2'}}"));
+        Assert.Equal(("2", "3"), (_registry.Ask("POST /subjects/b", Record("B")), _registry.Register("b", Record("B", Optional))));
+        Assert.Equal("", _registry.Ask("POST /subjects/b/versions", Record("B", Required), "metadata"));
     }
 
     [Fact]

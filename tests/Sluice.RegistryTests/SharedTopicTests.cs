@@ -74,6 +74,17 @@ public sealed class SharedTopicTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_stranger_cannot_replace_an_acknowledged_version_and_nor_can_a_power_cut()
+    {
+        await _first.RegisterAsync("A");
+        await _cluster.Brokers[0].CutPowerAsync();
+        await _cluster.Brokers[0].StartAsync();
+        (string key, string value) = Samples.Stored("A", 1, 9, "'int'");
+        await _client.ProduceAsync(Topic, key, value);
+        Assert.Equal("1", await _second.AskAsync("GET /subjects/A/versions/1"));
+    }
+
+    [Fact]
     public async Task A_deletion_whose_acknowledgement_is_lost_succeeds()
     {
         await _first.RegisterAsync("A");

@@ -10,7 +10,7 @@ internal static class HeaderRules
     private static readonly string[] Types = [OwnType, "application/vnd.schemaregistry+json", "application/json"];
 
     /// <summary>Nobody can buy these. Containers reach their host as <c>host.docker.internal</c>.</summary>
-    private static readonly string[] PrivateDomains = [".localhost", ".internal"];
+    private static readonly string[] PrivateDomains = [".localhost", ".internal", ".cluster.local", ".svc"];
 
     public static string ChooseResponseType(string? accept)
     {
@@ -19,7 +19,9 @@ internal static class HeaderRules
         {
             if (accept.Contains(type, AnyCase)) return type;
         }
-        return accept.Contains("*/*", AnyCase) || accept.Contains("application/*", AnyCase) ? OwnType : throw Refusals.NotAcceptable();
+        return accept.StartsWith('*') || accept.Contains("*/*", AnyCase) || accept.Contains("application/*", AnyCase)
+            ? OwnType
+            : throw Refusals.NotAcceptable();
     }
 
     public static void RequireJson(string? contentType)
@@ -43,6 +45,7 @@ internal static class HeaderRules
     private static bool IsPrivate(ReadOnlySpan<char> host)
     {
         if (host.IndexOf(':') is >= 0 and var colon) host = host[..colon];
+        host = host.TrimEnd('.');
         foreach (string domain in PrivateDomains)
         {
             if (host.EndsWith(domain, AnyCase)) return true;

@@ -25,12 +25,14 @@ internal static class ConfigApi
         return Describe(call, scope) ?? throw Refusals.NoConfig(scope);
     }
 
-    /// <summary>Changes only the fields that the request names. An empty object removes metadata or rules.</summary>
+    /// <summary>Changes only the fields that the request names. An empty object removes metadata or rules, and "" an alias.</summary>
     public static byte[] Put(Call call)
     {
         string scope = ScopeOf(call);
         Subjects.CheckScope(scope);
         ScopeConfig config = ScopeConfig.Read(JsonElement.Parse(CopyFields(call.Body, ScopeConfig.LevelField)));
+        Contracts.Check(config["defaultMetadata"], config["defaultRuleSet"]);
+        Contracts.Check(config["overrideMetadata"], config["overrideRuleSet"]);
         string[] replaced = [.. Objects.Where(name => call.Body.Field(name) is not null)];
         if (config.Fields.IsEmpty && replaced is []) throw Refusals.InvalidConfig("compatibility level", Compatibility.Levels);
         call.State.RequireWritable(scope);

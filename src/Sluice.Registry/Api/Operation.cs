@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using Sluice.Registry.Rules;
 using Sluice.Schemas;
@@ -16,6 +17,8 @@ internal sealed class Operation(string method, Target target)
 
     public void SetBody(ReadOnlySpan<byte> bytes)
     {
+        if (bytes is [0xFF, 0xFE, ..]) bytes = Encoding.UTF8.GetBytes(Encoding.Unicode.GetString(bytes)); // as Windows writes files
+        if (bytes.StartsWith(Encoding.UTF8.Preamble)) bytes = bytes[Encoding.UTF8.Preamble.Length..];
         if (bytes.IsEmpty) throw Refusals.NoBody();
         try
         {

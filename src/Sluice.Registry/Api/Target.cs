@@ -13,6 +13,7 @@ internal sealed class Target
         int mark = text.IndexOf('?');
         string path = mark < 0 ? text : text[..mark];
         Path = Array.ConvertAll(path.Split('/', StringSplitOptions.RemoveEmptyEntries), Uri.UnescapeDataString);
+        if (Path is ["http:" or "https:", _, ..]) Path = Path[2..]; // Proxies may send the whole URL.
         if (mark >= 0) _query = Array.ConvertAll(text[(mark + 1)..].Split('&'), pair => pair.Split('=', 2));
         if (Path is not ["contexts", var context, _, ..]) return;
         context = context.Trim(':');

@@ -20,9 +20,10 @@ internal sealed class Candidate
         SchemaBody? latest = state.Find(subject, SchemaVersion.Latest)?.Body;
         if (string.IsNullOrWhiteSpace(sent.Text))
         {
-            if (latest is null || sent is { Metadata: null, RuleSet: null }) throw new SchemaException("Empty schema.");
+            if (latest is null || sent is { Metadata: null, RuleSet: null }) throw Refusals.EmptySchema();
             sent = latest with { Metadata = sent.Metadata, RuleSet = sent.RuleSet };
         }
+        Contracts.Check(sent.Metadata, sent.RuleSet);
         Change.RequireFit(sent.Text.Length);
         if (sent.References.Length > RegistryLimits.References)
             throw new SchemaException($"It has more than the limit of {RegistryLimits.References} references.");
@@ -66,7 +67,8 @@ internal sealed class Candidate
         SchemaVersion[] all = [.. versions];
         return Array.FindLast(all, version => version.Body.Text == Body.Text && Is(version))
             ?? Array.FindLast(all, Is)
-            ?? Array.FindLast(all, version => Contracts.AreSame(version.Body, _sent) && HasSchemaOf(version));
+            ?? Array.FindLast(all, version => Contracts.AreSame(version.Body, _sent) && HasSchemaOf(version))
+            ?? (_sent is { Metadata: null, RuleSet: null } && !IsImport ? all.SkipLast(1).LastOrDefault(HasSchemaOf) : null);
     }
 
     public SchemaVersion? FindInContext() => ((string[])[_printed, _sent.Text])

@@ -8,19 +8,50 @@ namespace Sluice.Registry.Rules;
 internal static class Contracts
 {
     private const string Nothing = "{}";
+    private const string VersionProperty = "confluent:version";
 
     /// <summary>What a request lacks comes from the latest version. The config's defaults lie below that, its overrides above.</summary>
     public static SchemaBody Complete(SchemaBody body, SchemaBody? latest, ScopeConfig config) => body with
     {
-        Metadata = Merge(config["defaultMetadata"], body.Metadata ?? latest?.Metadata, config["overrideMetadata"]),
+        Metadata = Merge(config["defaultMetadata"], body.Metadata ?? WithoutVersion(latest?.Metadata), config["overrideMetadata"]),
         RuleSet = Merge(config["defaultRuleSet"], body.RuleSet ?? latest?.RuleSet, config["overrideRuleSet"]),
     };
 
-    public static bool AreSame(SchemaBody left, SchemaBody right) =>
-        (left.Metadata ?? Nothing) == (right.Metadata ?? Nothing) && WithoutDefaults(left.RuleSet) == WithoutDefaults(right.RuleSet);
+    public static bool AreSame(SchemaBody stored, SchemaBody sent) =>
+        (stored.Metadata == sent.Metadata || (WithoutVersion(stored.Metadata) ?? Nothing) == (sent.Metadata ?? Nothing))
+        && WithoutDefaults(stored.RuleSet) == WithoutDefaults(sent.RuleSet);
 
     public static string? PropertyOf(SchemaBody body, string name) =>
         body.Metadata is { } metadata && JsonNode.Parse(metadata)!["properties"] is JsonObject all ? all[name]?.ToString() : null;
+
+    /// <summary>Refuses shapes that typed clients could not read back.</summary>
+    public static void Check(string? metadata, string? ruleSet)
+    {
+        if (metadata is null && ruleSet is null) return;
+        (JsonElement fields, JsonElement rules) = (JsonElement.Parse(metadata ?? Nothing), JsonElement.Parse(ruleSet ?? Nothing));
+        CheckItems(fields, "properties", JsonValueKind.Object, JsonValueKind.String);
+        CheckItems(fields, "tags", JsonValueKind.Object, JsonValueKind.Array);
+        CheckItems(fields, "sensitive", JsonValueKind.Array, JsonValueKind.String);
+        foreach (string name in (string[])["domainRules", "migrationRules", "encodingRules"])
+            CheckItems(rules, name, JsonValueKind.Array, JsonValueKind.Object);
+    }
+
+    private static void CheckItems(JsonElement owner, string name, JsonValueKind kind, JsonValueKind itemKind)
+    {
+        if (owner.Field(name, kind) is not { } all) return;
+        IEnumerable<JsonElement> items =
+            kind == JsonValueKind.Array ? all.EnumerateArray() : all.EnumerateObject().Select(field => field.Value);
+        if (items.Any(item => item.ValueKind != itemKind)) throw new JsonException($"Each value in \"{name}\" must be a JSON {itemKind}.");
+    }
+
+    /// <summary>This property is about one version, so it is not inherited, and a request need not repeat it.</summary>
+    private static string? WithoutVersion(string? metadata)
+    {
+        if (metadata is null || !metadata.Contains(VersionProperty, StringComparison.Ordinal)) return metadata;
+        JsonNode fields = JsonNode.Parse(metadata)!;
+        (fields["properties"] as JsonObject)?.Remove(VersionProperty);
+        return JsonElement.Parse(fields.ToJsonString()).ToCanonical();
+    }
 
     /// <summary>Some clients say that a rule is not disabled, and others leave that out.</summary>
     private static string WithoutDefaults(string? rules) => rules?.Replace("\"disabled\":false,", "", StringComparison.Ordinal) ?? Nothing;

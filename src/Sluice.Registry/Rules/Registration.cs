@@ -56,7 +56,13 @@ internal sealed class Registration(Change change, Candidate candidate)
         return Create(number, id, same);
     }
 
-    private int NextNumber() => After(State.Find(Subject, SchemaVersion.Latest, withDeleted: true)?.Number ?? 0, "version");
+    /// <summary>Skips the numbers that soft-deleted schemas still refer to. Their ids would get another meaning.</summary>
+    private int NextNumber()
+    {
+        int number = After(State.Find(Subject, SchemaVersion.Latest, withDeleted: true)?.Number ?? 0, "version");
+        while (!State.Referrers[new RecordKey(RecordKey.Schema, Subject, number)].IsEmpty) number = After(number, "version");
+        return number;
+    }
 
     /// <summary>A known id keeps its text to the letter, or readers would ignore the record.</summary>
     private SchemaVersion Create(int number, int id, SchemaVersion? same) =>

@@ -34,7 +34,7 @@ internal sealed record RegistryState
     /// <summary>Keys that another registry has written with other bytes. Each spelling needs its own tombstone.</summary>
     public ImmutableDictionary<RecordKey, ImmutableHashSet<string>> Spellings { get; init; } = [];
 
-    /// <summary>Keys whose last record was ignored, because it gave an id another text. Compaction would make it the truth.</summary>
+    /// <summary>Keys whose last record was ignored, because it redefined an id or a version. Compaction would keep it.</summary>
     public ImmutableHashSet<RecordKey> Disputed { get; init; } = [];
 
     public IEnumerable<SchemaVersion> VersionsOf(string subject, bool withDeleted = false)

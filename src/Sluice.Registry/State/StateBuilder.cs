@@ -22,7 +22,7 @@ internal sealed class StateBuilder(RegistryState before)
     /// <summary>Until Sluice has written to a topic, what it ignores there is not its own to overwrite.</summary>
     public bool NotesDisputes { get; set; }
 
-    /// <summary>Returns false if the record is malformed, or gives a known id another text. An empty value is a tombstone.</summary>
+    /// <summary>Returns false if the record is malformed, or redefines an id or a version. An empty value is a tombstone.</summary>
     public bool Apply(ReadOnlySpan<byte> keyBytes, ReadOnlySpan<byte> valueBytes, long timestampMs)
     {
         try
@@ -87,13 +87,15 @@ internal sealed class StateBuilder(RegistryState before)
             NoteId(context, id);
             if (id < 0 || key.Version < 1 || body.Text.Length == 0) return false;
             SchemaVersion? known = _byId[id] is [_, ..] holders ? holders.Find(version => version.Context == context) : null;
-            if (known is not null && known.Body.Text != body.Text)
+            if (known?.Body == body) body = known.Body;
+            var added = new SchemaVersion(key.Name, key.Version, id, body, guid ?? body.ComputeGuid(), timestampMs, isDeleted);
+            bool takesVersion = NotesDisputes && _bySubject.FindLike(key.Name, added) is { IsDeleted: false } live && live.Id != id;
+            if (takesVersion || (known is not null && known.Body.Text != body.Text))
             {
                 if (NotesDisputes) _rest = _rest with { Disputed = _rest.Disputed.Add(key) };
                 return false;
             }
-            if (known?.Body == body) body = known.Body;
-            Put(new SchemaVersion(key.Name, key.Version, id, body, guid ?? body.ComputeGuid(), timestampMs, isDeleted));
+            Put(added);
         }
         else if (_bySubject[key.Name].Find(version => version.Number == key.Version) is { } removed)
         {

@@ -44,7 +44,7 @@ internal sealed class SchemaTopic(RegistryOptions options, CancellationToken sto
     public async Task CreateAsync()
     {
         short replicas = 3;
-        while (!await RunAsync(token => TryCreateAsync(replicas, token))) replicas--;
+        while (!await RunAsync(token => TryCreateAsync(replicas, isDurable: true, token))) replicas--;
     }
 
     /// <summary>A new leader may hide the last records from a fetch, but it doesn't tell the end until it knows it.</summary>
@@ -98,9 +98,12 @@ internal sealed class SchemaTopic(RegistryOptions options, CancellationToken sto
 
     public ValueTask DisposeAsync() => _client.IsValueCreated ? _client.Value.DisposeAsync() : default;
 
-    private async Task<bool> TryCreateAsync(short replicas, CancellationToken token)
+    private async Task<bool> TryCreateAsync(short replicas, bool isDurable, CancellationToken token)
     {
         Dictionary<string, string> settings = new() { ["cleanup.policy"] = "compact", ["min.insync.replicas"] = replicas > 2 ? "2" : "1" };
+
+        // An id that a power cut or an unclean election takes away would be given again.
+        if (isDurable) (settings["flush.messages"], settings["unclean.leader.election.enable"]) = ("1", "false");
         try
         {
             await Admin.CreateTopicAsync(Name, 1, replicas, settings, token);
@@ -110,6 +113,10 @@ internal sealed class SchemaTopic(RegistryOptions options, CancellationToken sto
         catch (KafkaException e) when (e.Error.Code == ErrorCode.TopicAlreadyExists)
         {
             return true;
+        }
+        catch (KafkaException e) when (isDurable && e.Error.Code is ErrorCode.PolicyViolation or ErrorCode.InvalidConfig)
+        {
+            return await TryCreateAsync(replicas, isDurable: false, token); // Hosted clusters keep those settings to themselves.
         }
         catch (KafkaException e) when (e.Error.Code == ErrorCode.InvalidReplicationFactor && replicas > 1)
         {

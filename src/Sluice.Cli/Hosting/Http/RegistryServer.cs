@@ -16,6 +16,7 @@ internal sealed partial class RegistryServer(RegistryOptions options, IReadOnlyL
     public const string UsualAddress = "http://localhost:8081";
 
     private readonly WebServer _server = new(maxConnections);
+    private readonly ResponseSender _sender = new();
 
     public RegistryService Service { get; } = new(options with { IsLocal = listeners.All(listener => listener.IsLoopback) });
 
@@ -37,6 +38,7 @@ internal sealed partial class RegistryServer(RegistryOptions options, IReadOnlyL
     /// <exception cref="IOException">A port cannot be opened.</exception>
     public async Task StartAsync(NodeOutput output)
     {
+        _server.Limits.MinResponseDataRate = new(bytesPerSecond: 32 << 10, gracePeriod: TimeSpan.FromSeconds(30));
         await _server.StartAsync(listeners, this);
         string login = options switch
         {
@@ -46,6 +48,7 @@ internal sealed partial class RegistryServer(RegistryOptions options, IReadOnlyL
         };
         foreach (string address in Addresses) output.Print($"  use   {address}   the schema registry{login}");
         if (options.HasLogin && listeners.Any(listener => listener is { IsLoopback: false, Tls: null })) NotEncrypted(options.Log);
+        if (options is { Users: not null, Password.Length: > 0 }) PasswordIgnored(options.Log);
     }
 
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
@@ -63,11 +66,15 @@ internal sealed partial class RegistryServer(RegistryOptions options, IReadOnlyL
             Body = sent.Body,
             Source = options.HasLogin ? context.Connection.RemoteIpAddress : null,
         });
-        HttpResponse http = context.Response;
+        await _sender.SendAsync(response, chosen => Begin(context.Response, chosen));
+    }
+
+    private static Stream Begin(HttpResponse http, RegistryResponse response)
+    {
         (http.StatusCode, http.ContentType, http.ContentLength) = (response.Status, response.ContentType, response.Body.Length);
         http.Headers.XContentTypeOptions = "nosniff";
         if (response.Challenge is { } challenge) http.Headers.WWWAuthenticate = challenge;
-        await http.BodyWriter.WriteAsync(response.Body);
+        return http.Body;
     }
 
     public async ValueTask DisposeAsync()
@@ -78,4 +85,8 @@ internal sealed partial class RegistryServer(RegistryOptions options, IReadOnlyL
 
     [LoggerMessage(9470, LogLevel.Warning, "Passwords reach the schema registry unencrypted. Use https, or a proxy that does.")]
     private static partial void NotEncrypted(ILogger log);
+
+    [LoggerMessage(9473, LogLevel.Warning, "The schema registry's password is ignored, because the users of the cluster log in. "
+        + "To use it in a node, name a listener without PLAIN and SCRAM in sluice.registry.broker.listener.name.")]
+    private static partial void PasswordIgnored(ILogger log);
 }
