@@ -9,9 +9,15 @@ namespace Sluice.Connections;
 /// </summary>
 internal sealed class ExpectedNodes
 {
+    private static readonly (string ClusterId, int NodeId) Stranger = ("", -1);
+
     private readonly ConcurrentDictionary<BrokerAddress, (string ClusterId, int NodeId)> _nodes = new();
 
-    public (string ClusterId, int NodeId)? Find(BrokerAddress address) => _nodes.TryGetValue(address, out var node) ? node : null;
+    public (string ClusterId, int NodeId)? Find(BrokerAddress address) =>
+        _nodes.TryGetValue(address, out var node) && node != Stranger ? node : null;
+
+    /// <summary>Returns null if nothing is known, and an empty id for a node that has yet to say to which cluster it belongs.</summary>
+    public string? ClusterAt(BrokerAddress address) => _nodes.TryGetValue(address, out var node) ? node.ClusterId : null;
 
     /// <summary>Addresses that the response lacks are kept, because parts of the client may still use them.</summary>
     public void Learn(MetadataResponse response)
@@ -21,9 +27,10 @@ internal sealed class ExpectedNodes
         foreach (var brokers in response.Brokers.GroupBy(static broker => new BrokerAddress(broker.Host, broker.Port)))
         {
             if (brokers.ToArray() is [var only]) _nodes[brokers.Key] = (cluster, only.NodeId);
-            else Forget(brokers.Key); // a proxy chooses among them
+            else _nodes.TryRemove(brokers.Key, out _); // a proxy chooses among them
         }
     }
 
-    public void Forget(BrokerAddress address) => _nodes.TryRemove(address, out _);
+    /// <summary>Lets connections reach whatever node is at an address now.</summary>
+    public void Forget(BrokerAddress address) => _nodes[address] = Stranger;
 }

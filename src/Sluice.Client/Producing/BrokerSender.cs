@@ -135,11 +135,26 @@ internal sealed class BrokerSender(
         }
     }
 
+    private static bool HasForeignIdentity(List<ProducerBatch> batches, string? cluster)
+    {
+        foreach (ProducerBatch batch in batches)
+        {
+            if (batch.Identity.IsForeignIn(cluster)) return true;
+        }
+        return false;
+    }
+
     private async ValueTask<BrokerConnection> ConnectAsync(
         BrokerAddress address, List<ProducerBatch> batches, CancellationToken cancellationToken)
     {
         BrokerConnection connection = await connections.GetAsync(address, cancellationToken).Stay();
         await connection.RenewSessionAsync(cancellationToken).Stay();
+        if (HasForeignIdentity(batches, runtime.Nodes.ClusterAt(address)))
+        {
+            // The failure makes the producer ask for metadata, and then for a new identity. An open connection has no pauses of its own.
+            await Task.Delay(settings.Retry.After(1), runtime.Time, cancellationToken).Stay();
+            throw ClientErrors.Misrouted(address);
+        }
         if (settings.Acks != 0) return connection;
         TimeSpan now = runtime.Uptime;
         if (_lastConnection is not null && _lastConnection != connection)

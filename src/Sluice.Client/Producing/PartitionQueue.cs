@@ -260,7 +260,8 @@ internal sealed class PartitionQueue(string topic, int index, ProducerSettings s
 
     private void AssignSequence(ProducerBatch next, ProducerIdentity identity)
     {
-        bool canChange = _taken.Count == 0 && (_needsNewIdentity || (next.Sequence < 0 && _failed.Count == 0));
+        bool mustChange = _needsNewIdentity || _identity.IsForeignIn(identity.ClusterId);
+        bool canChange = _taken.Count == 0 && (mustChange || (next.Sequence < 0 && _failed.Count == 0));
         if (canChange && identity != _identity)
         {
             _identity = identity;

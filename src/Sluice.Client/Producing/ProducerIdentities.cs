@@ -29,6 +29,7 @@ internal sealed class ProducerIdentities(ClientRuntime runtime, ClusterMetadata 
     {
         lock (_lock)
         {
+            if (_current?.IsForeignIn(metadata.View.ClusterId) == true) _current = null;
             if (_current is null && !_isAsking && _refusal is null)
             {
                 _isAsking = true;
@@ -55,8 +56,10 @@ internal sealed class ProducerIdentities(ClientRuntime runtime, ClusterMetadata 
             try
             {
                 await Task.Delay(backoff.After(failures), runtime.Time, cancellationToken).Stay();
+                string? cluster = runtime.Settings.ChecksCluster ? metadata.View.ClusterId : null;
                 InitProducerIdResponse response = await RequestAsync(cancellationToken).Stay();
-                lock (_lock) (_current, _isAsking) = (new ProducerIdentity(response.ProducerId, response.ProducerEpoch), false);
+                var identity = new ProducerIdentity(response.ProducerId, response.ProducerEpoch) { ClusterId = cluster };
+                lock (_lock) (_current, _isAsking) = (identity, false);
                 break;
             }
             catch (KafkaException failure) when (!failure.IsRetriable)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Protocol.Records;
 using Sluice.Tests.Client.Consuming.Groups;
 using Xunit;
 
@@ -11,6 +12,7 @@ namespace Sluice.Tests.Client.Metadata;
 public sealed class ClusterCheckTests
 {
     private readonly ConcurrentDictionary<string, FakeBroker> _hosts = new();
+    private readonly ConcurrentQueue<(string Cluster, long Producer, int Sequence)> _written = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -44,6 +46,24 @@ public sealed class ClusterCheckTests
         Assert.Equal(["old", null], _hosts["broker"].Requests.OfType<ApiVersionsRequest>().Select(static request => request.ClusterId));
     }
 
+    /// <summary>The new cluster gives the old id to somebody else, and drops the batches of one as repeats of the other's.</summary>
+    [Fact]
+    public async Task A_producer_never_uses_its_id_in_another_cluster()
+    {
+        FakeBroker old = _hosts["broker"] = BrokerOf("old", producerId: 1);
+        await using KafkaClient client = Create(new() { BootstrapServers = "broker:1" });
+        await using var producer = client.CreateProducer<string, string>();
+        await producer.ProduceAsync("t", "key", "a", null, Token);
+
+        old.On<MetadataRequest>(ApiKey.Metadata, static _ => throw new IOException());
+        old.On<ProduceRequest>(ApiKey.Produce, static _ => throw new IOException());
+        _hosts["broker"] = BrokerOf("new", producerId: 2);
+        await producer.ProduceAsync("t", "key", "b", null, Token);
+        await producer.ProduceAsync("t", "key", "c", null, Token);
+
+        Assert.Equal([("old", 1L, 0), ("new", 2L, 0), ("new", 2L, 1)], _written.ToArray());
+    }
+
     [Fact]
     public async Task Calls_give_up_when_no_name_was_resolved_in_time_and_work_once_one_is()
     {
@@ -63,17 +83,32 @@ public sealed class ClusterCheckTests
             : throw new SocketException((int)SocketError.HostNotFound),
     });
 
-    private static FakeBroker BrokerOf(string cluster)
+    private FakeBroker BrokerOf(string cluster, long producerId = 0)
     {
         var broker = new FakeBroker();
         broker.On<ApiVersionsRequest>(ApiKey.ApiVersions, request => new ApiVersionsResponse
         {
             ErrorCode = (short)((request.ClusterId ?? cluster) == cluster ? ErrorCode.None : ErrorCode.RebootstrapRequired),
-            ApiKeys = [new() { ApiKey = (short)ApiKey.Metadata, MaxVersion = 12 }],
+            ApiKeys =
+            [
+                new() { ApiKey = (short)ApiKey.Metadata, MaxVersion = 12 },
+                new() { ApiKey = (short)ApiKey.Produce, MaxVersion = 12 },
+                new() { ApiKey = (short)ApiKey.InitProducerId, MaxVersion = 4 },
+            ],
         });
-        broker.On<MetadataRequest>(
-            ApiKey.Metadata,
-            _ => new MetadataResponse { ClusterId = cluster, Brokers = [new() { NodeId = 7, Host = "broker", Port = 1 }] });
+        broker.On<MetadataRequest>(ApiKey.Metadata, request => new MetadataResponse
+        {
+            ClusterId = cluster,
+            Brokers = [new() { NodeId = 7, Host = "broker", Port = 1 }],
+            Topics = request.Topics is [var asked] ? [new() { Name = asked.Name, Partitions = [new() { LeaderId = 7 }] }] : [],
+        });
+        broker.On<InitProducerIdRequest>(ApiKey.InitProducerId, _ => new InitProducerIdResponse { ProducerId = producerId });
+        broker.On<ProduceRequest>(ApiKey.Produce, request =>
+        {
+            Assert.True(RecordBatchHeader.TryRead(request.TopicData[0].PartitionData[0].Records, out RecordBatchHeader header));
+            _written.Enqueue((cluster, header.ProducerId, header.BaseSequence));
+            return new ProduceResponse { Responses = [new() { Name = "t", PartitionResponses = [new()] }] };
+        });
         return broker;
     }
 }
