@@ -61,6 +61,8 @@ internal static class AccessApi
         if (rows.Length == 0 || Array.Exists(rows, static row => row is null)) throw new ProblemException(400, "Choose an operation.");
         call.Audit($"add ACLs: {string.Join<AclRow>("; ", rows)}");
         Acl[] acls = Array.ConvertAll(rows, static row => RequireEffect(row.ToAcl()));
+        if (await AclRangeSupport.FindProblemAsync(call.Admin, acls, call.Cancellation) is { } problem)
+            throw new ProblemException(400, problem);
         foreach (AdminResult<Acl> result in await call.Admin.CreateAclsAsync(acls, call.Cancellation)) result.EnsureSuccess();
     }
 

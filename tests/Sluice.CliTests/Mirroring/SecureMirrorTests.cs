@@ -51,6 +51,36 @@ public sealed class SecureMirrorTests : MirrorPair
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
+    public async Task A_target_that_cannot_deny_a_range_gets_no_grants()
+    {
+        using var files = new TemporaryDirectory();
+        using var target = new NodeProcess();
+        target.Format(
+            [
+                $"controller.quorum.voters=1@{target.Controller}", "super.users=User:ANONYMOUS",
+                "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            ],
+            "--release-version", "4.3");
+        target.Start();
+        Acl ofAddress = Write with { Permission = AclPermissionType.Deny, Host = "192.0.2.1" };
+        Acl[] acls = [Write, ofAddress, ofAddress with { Host = "10.0.0.0/8" }];
+        await Admin(Old).CreateAclsAsync(acls, Token);
+        WaitForAcls(Old, acls);
+        target.WaitUntilReady();
+
+        ProgramResult mirror = RunningCommand.Run($"mirror --from {Old.BootstrapServers} --from-config {WriteLogin(files, "old", Old)} "
+            + $"--to {target.Bootstrap} --interval 20ms --until-caught-up --timeout 10m");
+        ProgramResult denial = RunningCommand.Run($"acl deny app write -t {Topic} --host 10.0.0.0/8 --dry-run -b {target.Bootstrap}");
+
+        await using var client = new KafkaClient(target.Bootstrap);
+        WaitFor(async () => (await client.Admin.ListAclsAsync(null, Token)).Count > 0);
+        Assert.Equal(ofAddress, Assert.Single(await client.Admin.ListAclsAsync(null, Token)));
+        Assert.Contains("can't take a denial", mirror.Error, StringComparison.Ordinal);
+        Assert.Contains("--release-version 4.4-IV1", denial.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_broker_takes_only_sound_copies_at_the_end_of_the_log_from_those_who_may_configure_the_topic()
     {
         await Admin(Old).CreateAclAsync(Write, Token);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Support.Terminals;
+using Sluice.Inspection;
 
 namespace Sluice.Cli.Commands.Acls;
 
@@ -33,6 +34,7 @@ internal sealed class AclGrant : FriendlyCommand
     {
         Acl[] wanted = [.. _options.ReadAcls(run).Select(acl => acl with { Permission = _permission })];
         await using KafkaClient client = await run.ConnectAsync();
+        if (await AclRangeSupport.FindProblemAsync(client.Admin, wanted) is { } problem) throw new CommandFailedException(problem);
         Acl[] added = [.. wanted.Except(await client.Admin.ListAclsAsync(new AclFilter { Principal = wanted[0].Principal }))];
         run.Print(AclText.ToTable(added));
         await AclEffects.WarnOfDenialsAsync(run, client.Admin, wanted);

@@ -1,7 +1,5 @@
 using Sluice.Cli.Commands.Acls;
-using Sluice.Metadata.Acls;
-using Sluice.Metadata.Features;
-using Sluice.Metadata.Images;
+using Sluice.Inspection;
 using Sluice.Protocol;
 
 namespace Sluice.Cli.Commands.Doctor;
@@ -16,9 +14,7 @@ internal static class OldAclRanges
     {
         try
         {
-            var features = (await admin.DescribeFeaturesAsync(cancellationToken: deadline)).Features;
-            if (features.TryGetValue(FeaturesImage.MetadataVersionName, out var level) && MetadataVersions.HasAclRanges(level.Current))
-                return [];
+            if (await AclRangeSupport.ExistsAsync(admin, deadline)) return [];
             return Judge(await admin.ListAclsAsync(new AclFilter(), deadline));
         }
         catch (KafkaException e) when (
@@ -28,7 +24,7 @@ internal static class OldAclRanges
         }
     }
 
-    public static Finding[] Judge(IEnumerable<Acl> acls) => [.. acls.Where(static acl => AclRange.IsValid(acl.Host)).Select(Warn)];
+    public static Finding[] Judge(IEnumerable<Acl> acls) => [.. acls.Where(AclRangeSupport.IsNeededBy).Select(Warn)];
 
     private static Finding Warn(Acl acl) => Finding.Warning(
         Check,

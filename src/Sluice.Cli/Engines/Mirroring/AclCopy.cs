@@ -1,3 +1,5 @@
+using Sluice.Inspection;
+
 namespace Sluice.Cli.Engines.Mirroring;
 
 /// <summary>Copies ACLs, and deletes a copy when its original is deleted on the source. The target's own ACLs stay.</summary>
@@ -27,24 +29,41 @@ internal sealed class AclCopy(MirrorContext context)
                 + $"{(wanted.Contains(acl) ? "source" : "target")} still has it. Create or delete it by hand.");
         }
 
-        if (context.Options.IsDryRun)
-        {
-            Planned = (wanted.Except(present).Except(fromTarget).Count(), ListCopies(context.Notes).Except(wanted).Count());
-            return;
-        }
+        List<Acl> missing = [.. wanted.Except(present).Except(fromTarget)];
+        List<Acl> outdated = [.. ListCopies(context.Notes).Except(wanted)];
+        await LeaveOutRangesAsync(missing, outdated);
+        if (context.Options.IsDryRun) Planned = (missing.Count, outdated.Count);
+        else await ChangeAsync(missing, outdated);
+    }
 
-        // Denials are created first and deleted last, so that nobody has too many rights in between.
-        foreach (Acl[] added in wanted.Except(present).Except(fromTarget).OrderBy(IsGrant).Chunk(AclsPerRequest))
+    /// <summary>While the target can't take a denial, rights are only taken away there.</summary>
+    private async Task LeaveOutRangesAsync(List<Acl> missing, List<Acl> outdated)
+    {
+        if (await AclRangeSupport.FindProblemAsync(context.Target.Admin, missing.OrderBy(IsGrant)) is not { } problem) return;
+        bool lacksDenial = missing.Exists(static acl => !IsGrant(acl) && AclRangeSupport.IsNeededBy(acl));
+        context.Report.Fail($"The target {(lacksDenial ? "can't take a denial, so it gets no grants" : "can't take a grant")}. {problem}");
+        missing.RemoveAll(acl => AclRangeSupport.IsNeededBy(acl) || (lacksDenial && IsGrant(acl)));
+        if (lacksDenial) outdated.RemoveAll(static acl => !IsGrant(acl));
+    }
+
+    /// <summary>Denials are created first and deleted last, so that nobody has too many rights in between.</summary>
+    private async Task ChangeAsync(List<Acl> missing, List<Acl> outdated)
+    {
+        foreach (Acl[] added in ToRequests(missing.OrderBy(IsGrant)))
         {
             await context.Notes.WriteAsync(added.Select(static acl => (Name(acl), acl)));
             foreach (var result in await context.Target.Admin.CreateAclsAsync(added)) result.EnsureSuccess();
         }
-        foreach (Acl[] revoked in ListCopies(context.Notes).Except(wanted).OrderByDescending(IsGrant).Chunk(AclsPerRequest))
+        foreach (Acl[] revoked in ToRequests(outdated.OrderByDescending(IsGrant)))
         {
             foreach (var result in await context.Target.Admin.DeleteAclsAsync(revoked.Select(AclFilter.Of))) result.EnsureSuccess();
             await context.Notes.WriteAsync(revoked.Select(static acl => (Name(acl), (Acl?)null)));
         }
     }
+
+    /// <summary>A cluster can refuse a part of a request and do the rest, so none has both grants and denials.</summary>
+    private static IEnumerable<Acl[]> ToRequests(IEnumerable<Acl> acls) =>
+        acls.GroupBy(IsGrant).SelectMany(static kind => kind.Chunk(AclsPerRequest));
 
     private static bool IsGrant(Acl acl) => acl.Permission == AclPermissionType.Allow;
 
