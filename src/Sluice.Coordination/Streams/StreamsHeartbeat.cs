@@ -178,9 +178,15 @@ internal sealed class StreamsHeartbeat(
     {
         if (_before.HasReached(epoch)) return;
         string holder = _member?.Id ?? request.MemberId;
-        MemberTasks from = _member is { IsAway: true } ? _before with { Epoch = 0 } : _before;
-        MemberTasks next = from.StepTowards(epoch, target, _owned, task => group.IsFree(task, holder, Metadata.ProcessId));
+
+        // A static member may come back in another process, which can have one of its tasks already.
+        MemberTasks from = _member is { IsAway: true }
+            ? _before with { Epoch = 0, Assigned = new(_before.Assigned.Where(IsFree)) }
+            : _before;
+        MemberTasks next = from.StepTowards(epoch, target, _owned, IsFree);
         if (next != _before) _records.WriteCurrent(request.MemberId, next);
+
+        bool IsFree(AssignedTask task) => group.IsFree(task, holder, Metadata.ProcessId);
     }
 
     private void OnApplied(StreamsGroup applied)

@@ -37,6 +37,23 @@ public sealed class StreamsRestartTests
     }
 
     [Fact]
+    public void Threads_that_come_back_as_a_new_process_never_have_a_task_twice()
+    {
+        _fixture.Cluster.Settings = new() { Streams = _fixture.Cluster.Settings.Streams with { StandbyReplicas = 1 } };
+        var sibling = new StreamsThread(_fixture, "b", "process", "sibling");
+        StreamsThread.Settle(_static, sibling);
+        Stop();
+        sibling.Beat(static request => request.MemberEpoch = -2);
+
+        StreamsThread first = new StreamsThread(_fixture, "c", "reborn", "instance").Beat();
+        StreamsThread second = new StreamsThread(_fixture, "d", "reborn", "sibling").Beat();
+
+        Assert.Distinct(first.Owned.Concat(second.Owned).Select(static task => task.Id));
+        StreamsThread.Settle(first, second);
+        Assert.Equal(("0_0 1_0", "0_1 1_1"), (first.Tasks, second.Tasks));
+    }
+
+    [Fact]
     public void An_instance_id_has_one_owner()
     {
         _static.Beat();
