@@ -60,7 +60,15 @@ internal sealed class OffsetCleaner
 
     private void DeleteUnused(Decision decision)
     {
-        if (Clean(_expiry, decision, onlyDeletedTopics: false)) decision.Then(() => SetNextCheck(decision));
+        if (!Clean(_expiry, decision, onlyDeletedTopics: false)) return;
+        decision.Then(() => SetNextCheck(decision));
+        decision.Then(_shard.Streams.Descriptions.OnCleanedUp);
+    }
+
+    private void Expire(Group group, Decision decision)
+    {
+        _shard.Streams.Descriptions.OnExpiring(group.Id, decision);
+        group.WriteDeletion(decision);
     }
 
     /// <summary>Deletes what is not needed. If that is too much for one batch, lets the timer fire again and returns false.</summary>
@@ -74,7 +82,7 @@ internal sealed class OffsetCleaner
             if (isUnused && !onlyDeletedTopics && group is { IsEmpty: true, Type: not GroupType.Share })
             {
                 room -= RecordsPerGroup * (group.Id.Length + RecordOverhead);
-                if (room >= 0 || decision.Records.Count == 0) group.WriteDeletion(decision);
+                if (room >= 0 || decision.Records.Count == 0) Expire(group, decision);
             }
             if (room >= 0) continue;
             decision.Then(() => _shard.Timers.Set(timer, decision.Now));

@@ -7,4 +7,10 @@ public enum DescriptionEvent
     Refused,
     Read,
     Deleted,
+
+    /// <summary>A shard has looked for groups that nobody uses.</summary>
+    CleanedUp,
+
+    /// <summary>It has found one with a description.</summary>
+    Expired,
 }

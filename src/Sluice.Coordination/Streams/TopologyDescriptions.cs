@@ -76,6 +76,13 @@ public sealed class TopologyDescriptions(GroupShard shard)
         if (_entries.GetValueOrDefault(group) is { IsWanted: false } entry) (entry.IsWanted, entry.PauseMs) = (true, 0);
     }
 
+    internal void OnExpiring(string group, Decision decision)
+    {
+        if (_entries.GetValueOrDefault(group)?.Description is not null) decision.Then(() => shard.OnDescription(DescriptionEvent.Expired));
+    }
+
+    internal void OnCleanedUp() => shard.OnDescription(DescriptionEvent.CleanedUp);
+
     internal void Remove(string group)
     {
         if (!_entries.Remove(group, out Entry? entry)) return;

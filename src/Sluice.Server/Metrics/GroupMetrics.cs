@@ -1,5 +1,4 @@
 using Sluice.Coordination.Groups;
-using Sluice.Coordination.Streams;
 using Sluice.Metadata;
 using Sluice.Server.Coordinators;
 using Sluice.Server.Groups;
@@ -34,20 +33,13 @@ internal static class GroupMetrics
         Rebalances("share", GroupType.Share),
         Rebalances("consumer", GroupType.Consumer),
         Rebalances("streams", GroupType.Streams),
-        Descriptions("set-success", DescriptionEvent.Stored, "were stored"),
-        Descriptions("set-error", DescriptionEvent.Refused, "were too large, or found no memory"),
-        Descriptions("get-success", DescriptionEvent.Read, "were read"),
-        Descriptions("delete-success", DescriptionEvent.Deleted, "were deleted with their groups"),
+        .. DescriptionMetrics.All,
         Shards(Coordinator, InternalTopics.Offsets, static lane => lane.GroupShards),
     ];
 
     private static MetricDefinition Rebalances(string kind, GroupType type) => MetricDefinition.Counter(
         $"{Coordinator}{kind}-group-rebalance-count", $"Rebalances of {kind} groups.",
         reading => reading.Node.Loops.Sum(loop => Volatile.Read(ref loop.Counters.Rebalances[(int)type])));
-
-    private static MetricDefinition Descriptions(string name, DescriptionEvent what, string help) => MetricDefinition.Counter(
-        $"{Coordinator}streams-group-topology-description-{name}-count", $"Descriptions of topologies that {help}.",
-        reading => reading.Node.Loops.Sum(loop => Volatile.Read(ref loop.Counters.Descriptions[(int)what])));
 
     private static MetricDefinition ByState(string name, string help, GroupType type, string[] states) => MetricDefinition.Gauge(
         Coordinator + name, help, ["state"], reading => states.Select(state => new Sample(Count(reading, type, state), state)));

@@ -19,6 +19,8 @@ namespace Sluice.Server.Metrics;
 /// <summary>The parts that the metrics of a broker read, beside those that a controller has too.</summary>
 internal sealed class MeasuredBroker
 {
+    private readonly DescriptionMetrics _descriptions = new();
+
     public required IReadOnlyList<LogDirectory> Directories { get; init; }
 
     public required BrokerLifecycle Lifecycle { get; init; }
@@ -59,6 +61,7 @@ internal sealed class MeasuredBroker
         IsActiveBroker = Lifecycle.IsRegisteredIn(node.View.Image) && node.View.Image.Cluster.IsAlive(node.View.NodeId),
         Connections = ConnectionsReading.Of(node.Loops, Acceptor, start, now),
         Quotas = Quotas.Read(),
+        DescriptionRates = _descriptions.ReadRates(node, start, now),
         MinFetchRate = Fetchers.Rates.ReadLowest(now),
     };
 }

@@ -33,6 +33,9 @@ internal sealed record NodeReading
 
     public List<QuotaReading> Quotas { get; init; } = [];
 
+    /// <summary>See <see cref="DescriptionMetrics.ReadRates"/>.</summary>
+    public double[] DescriptionRates { get; init; } = [];
+
     /// <summary>The fetches per second of the slowest fetcher, or 0 if there is none.</summary>
     public double MinFetchRate { get; init; }
 

@@ -90,6 +90,27 @@ public sealed class StreamsGroupRequestTests
     }
 
     [Fact]
+    public void The_metrics_show_that_a_description_has_expired_with_its_group()
+    {
+        const string prefix = "kafka_server_group_coordinator_metrics_streams_group_topology_description_";
+        SteppedClient client = Connect(("offsets.retention.check.interval.ms", "1000"));
+        Join(client);
+        client.Call<StreamsGroupTopologyDescriptionUpdateResponse>(
+            ApiKey.StreamsGroupTopologyDescriptionUpdate, 0,
+            new StreamsGroupTopologyDescriptionUpdateRequest { GroupId = "group", MemberId = "member" });
+        client.Call<StreamsGroupHeartbeatResponse>(
+            ApiKey.StreamsGroupHeartbeat, 1, new StreamsGroupHeartbeatRequest { GroupId = "group", MemberId = "member", MemberEpoch = -1 });
+
+        _node.RunFor(2_000);
+
+        var metrics = _node.Metrics();
+        Assert.Equal(1, metrics[prefix + "cleanup_eligible_count"]);
+        Assert.Equal(1, metrics[prefix + "delete_success_count"]);
+        Assert.True(metrics[prefix + "cleanup_cycle_rate"] > 0);
+        Assert.Equal(0, metrics[prefix + "set_error_rate"]);
+    }
+
+    [Fact]
     [TakesEffect("streams.task.offset.interval.ms", "streams.acceptable.recovery.lag", "streams.rack.aware.assignment.tags")]
     public void Members_are_told_the_settings_of_their_group_and_the_tags_that_they_lack()
     {
