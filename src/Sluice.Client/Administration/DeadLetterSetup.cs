@@ -6,6 +6,9 @@ internal static class DeadLetterSetup
     private const string EnableSetting = "errors.deadletterqueue.group.enable";
     private const string PrefixSetting = "errors.deadletterqueue.topic.name.prefix";
 
+    /// <summary>A letter is larger than its record, and much larger if that was compressed.</summary>
+    private const string MaxBytes = "33554432";
+
     public static async Task<string> EnableAsync(
         IAdminClient admin, string group, string? topic, bool copiesRecords, CancellationToken stop)
     {
@@ -23,8 +26,15 @@ internal static class DeadLetterSetup
             Refuse($"The name of the topic must begin with \"{prefix}\" ({PrefixSetting}).");
 
         // The topic comes first, because Apache Kafka drops the records that fail without it.
-        if (!await admin.EnsureTopicAsync(topic, -1, -1, new Dictionary<string, string> { [EnableSetting] = "true" }, stop).Stay())
+        Dictionary<string, string> own =
+            new() { [EnableSetting] = "true", ["cleanup.policy"] = "delete", ["max.message.bytes"] = MaxBytes };
+        if (!await admin.EnsureTopicAsync(topic, -1, -1, own, stop).Stay())
+        {
+            var found = (await admin.DescribeConfigsAsync([ConfigTarget.Topic(topic)], stop).Stay())[0].Value;
+            if (found?.GetValueOrDefault("cleanup.policy")?.Value?.Contains("compact", StringComparison.Ordinal) == true)
+                Refuse($"The topic \"{topic}\" is compacted, so a letter would replace earlier ones with its key.");
             await admin.AlterConfigAsync(ConfigTarget.Topic(topic), [ConfigChange.Set(EnableSetting, "true")], false, stop).Stay();
+        }
         ConfigChange[] changes =
         [
             ConfigChange.Set("errors.deadletterqueue.topic.name", topic),

@@ -16,6 +16,9 @@ public sealed class ChosenReplay(IAdminClient admin, int maxBytes)
 
     public IReadOnlyList<ProducerRecord<byte[]?, byte[]?>> Records => _records;
 
+    /// <summary>What the user should know before the records are sent.</summary>
+    public List<string> Warnings { get; } = [];
+
     /// <summary>Reads a place such as 0/17, which is a partition and an offset. Returns null if the text is none.</summary>
     public static TopicPartitionOffset? ParsePlace(string topic, string? text) => text?.Split('/') is [string first, string second]
         && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
@@ -39,8 +42,11 @@ public sealed class ChosenReplay(IAdminClient admin, int maxBytes)
             var letter = new DeadLetter(
                 await letters.FindAsync(place, stop) ?? throw Refuse($"\"{source.Name}\" has no record {name} that you may read."));
             await letter.FindOriginalAsync(originals, stop);
-            if (letter.FindObstacle(to) is { } obstacle) throw Refuse($"The record {name} cannot be replayed. {obstacle}");
+            if (letter.FindObstacle(to, isChosen: true) is { } obstacle)
+                throw Refuse($"The record {name} cannot be replayed. {obstacle}");
             if ((bytes += letter.Size) > maxBytes) throw Refuse($"The records have more than {maxBytes >> 20} MiB. Choose fewer.");
+            if (letter.IsDoubtful) Warnings.Add($"The record of {name} is newer than its letter, so it may be another one.");
+            if (letter.LacksHeaders) Warnings.Add($"The record of {name} goes without its headers, because the original can't be read.");
             string topic = to ?? letter.OriginalTopic!;
             if (!_targets.TryGetValue(topic, out TopicDescription? target))
                 _targets[topic] = target = await admin.DescribeTopicAsync(topic, stop);
@@ -60,8 +66,15 @@ public sealed class ChosenReplay(IAdminClient admin, int maxBytes)
 
         // This shows that commits are allowed, and stops a replay of the whole topic that is under way.
         await CommitAsync(before, stop);
-        await produce();
-        await CommitAsync(after, CancellationToken.None);
+        try
+        {
+            await produce();
+            await CommitAsync(after, CancellationToken.None);
+        }
+        catch (KafkaException failure)
+        {
+            throw new DeadLetterException($"{failure.Error.Reason} Some of the records may have arrived, although they still wait.");
+        }
     }
 
     private static DeadLetterException Refuse(string reason) => new($"Nothing was sent. {reason}");

@@ -12,19 +12,20 @@ public sealed class DeadLetter(ConsumeResult<byte[]?, byte[]?> record)
 {
     private const string ReplayedFrom = "sluice-replayed-from";
 
-    /// <summary>How far the clock of a producer may be ahead of the broker's.</summary>
-    private const int MaxSkewMs = 60_000;
-
     private static readonly string[] FailureNames =
         ["sluice-group", "sluice-attempt", "sluice-failed-at", "sluice-retry-due", "sluice-stack-trace", ReplayedFrom];
 
     private static readonly string[] FailurePrefixes =
     [
         "sluice-original-", "sluice-error-", "kafka_dlt-", "kafka_original-", "kafka_exception-", "kafka_key-exception-", "retry_topic-",
-        ShareDeadLetter.HeaderPrefix,
     ];
 
-    private readonly ShareDeadLetter? _ofShareGroup = ShareDeadLetter.Read(record.Headers);
+    // A listener that fails with a share group's letter keeps that letter's headers beside its own.
+    private readonly ShareDeadLetter? _ofShareGroup =
+        record.Headers.Any(static header => DescribesFailure(header.Key) && header.Key != ReplayedFrom)
+            ? null
+            : ShareDeadLetter.Read(record.Headers);
+
     private ConsumeResult<byte[]?, byte[]?>? _original;
 
     public ConsumeResult<byte[]?, byte[]?> Record => record;
@@ -34,6 +35,13 @@ public sealed class DeadLetter(ConsumeResult<byte[]?, byte[]?> record)
 
     /// <summary>False if the letter only names its record, and that was not found. Sending it again would make up an empty one.</summary>
     public bool HasContent => _ofShareGroup is null || _original is not null || record.Key is not null || record.Value is not null;
+
+    /// <summary>True if the headers of the record are not known, because only the original has them.</summary>
+    public bool LacksHeaders => _ofShareGroup is not null && _original is null;
+
+    /// <summary>True if the record that was looked up is newer than its letter, and no copy shows that it is the right one.</summary>
+    public bool IsDoubtful =>
+        record is { Key: null, Value: null } && _original?.Timestamp.UnixMilliseconds > record.Timestamp.UnixMilliseconds;
 
     public string? OriginalTopic => _ofShareGroup?.Origin.Topic ?? FindText("original-topic", "original-topic");
 
@@ -77,16 +85,18 @@ public sealed class DeadLetter(ConsumeResult<byte[]?, byte[]?> record)
 
         // If the topic was deleted and created again, another record has that offset.
         bool isSame = record is { Key: null, Value: null }
-            ? found.Timestamp.UnixMilliseconds - MaxSkewMs <= record.Timestamp.UnixMilliseconds
-            : found.Key.AsSpan().SequenceEqual(record.Key) && found.Value.AsSpan().SequenceEqual(record.Value);
+            || (found.Key.AsSpan().SequenceEqual(record.Key) && found.Value.AsSpan().SequenceEqual(record.Value));
         if (isSame) _original = found;
     }
 
     /// <summary>Returns why the record can't be sent again, or null. Call <see cref="FindOriginalAsync"/> first.</summary>
     /// <param name="target">The topic to send it to, or null for its own.</param>
-    public string? FindObstacle(string? target)
+    /// <param name="isChosen">True if the user has named this letter, and so answers for a doubtful one.</param>
+    public string? FindObstacle(string? target, bool isChosen = false)
     {
         if (string.IsNullOrWhiteSpace(target ?? OriginalTopic)) return "No header names its original topic.";
+        if (IsDoubtful && !isChosen)
+            return "The record is newer than its letter, so its topic may be a new one. 'sluice dlt replay --only' sends it anyway.";
         return HasContent ? null : $"It has no copy, and its record in \"{OriginalTopic}\" is gone, not committed, or not yours to read.";
     }
 
@@ -97,7 +107,7 @@ public sealed class DeadLetter(ConsumeResult<byte[]?, byte[]?> record)
     public ProducerRecord<byte[]?, byte[]?> Restore(TopicDescription target) => new(target.Name, Content.Key, Content.Value)
     {
         Partition = target.Name == OriginalTopic && OriginalPartition is >= 0 and long id && id < target.Partitions.Count ? (int)id : null,
-        Headers = new Headers(Content.Headers.Where(static header => !DescribesFailure(header.Key)))
+        Headers = new Headers(Content.Headers.Where(header => !LacksHeaders && !DescribesFailure(header.Key)))
             .Add(ReplayedFrom, $"{record.Topic}/{record.Partition}/{record.Offset.Value}"),
     };
 

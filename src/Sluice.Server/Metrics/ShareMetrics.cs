@@ -34,6 +34,8 @@ internal static class ShareMetrics
             static reading => ByGroup(reading, static counts => counts.Requests)),
         MetricDefinition.Counter(Letters + "FailedProduceRequestsPerSec", "Such attempts that failed, and were repeated.", ["group"],
             static reading => ByGroup(reading, static counts => counts.Failures)),
+        MetricDefinition.Counter("sluice_dead_letters_without_copy_total", "Dead letters that lack the copy which their group wants.",
+            ["group"], static reading => ByGroup(reading, static counts => counts.WithoutCopy)),
         MetricDefinition.Gauge("sluice_dead_letters_held", "Records whose dead letters can't be written.", ["group"],
             static reading => ByGroup(reading, static counts => counts.Held)),
         MetricDefinition.Counter("sluice_dead_letters_given_up_total", "Such records that an operator has given up.", ["group"],

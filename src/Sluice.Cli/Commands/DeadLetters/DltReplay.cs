@@ -65,6 +65,8 @@ internal sealed class DltReplay : FriendlyCommand
         await plan.FillAsync(client, count);
         if (plan.Count == 0) return plan.Obstacle is null ? run.Finish("No records are waiting.") : run.Report(plan.Obstacle);
         if (plan.Obstacle is not null) run.Warn(plan.Obstacle.Message);
+        if (plan.CountWithoutHeaders > 0)
+            run.Warn($"{plan.CountWithoutHeaders} of the records will lack their own headers, because their originals can't be read.");
         if (run.IsDryRun) return run.Finish($"Would send {plan.Describe()}. {OtherGroups}");
         string consequence = $"This sends {plan.Describe()}. {OtherGroups}";
         if (run.IsConfirmed) run.Say(consequence);
@@ -91,6 +93,7 @@ internal sealed class DltReplay : FriendlyCommand
     {
         var replay = new ChosenReplay(client.Admin, MaxChosenBytes);
         await replay.PrepareAsync(await client.Admin.FindTopicAsync(run.Get(_topic)), chosen, run.Get(_to), CancellationToken.None);
+        foreach (string warning in replay.Warnings) run.Warn(warning);
         string what = string.Join(" and ", replay.Records.CountBy(static record => record.Topic)
             .Select(static target => $"{HumanText.FormatCount(target.Value, "record")} to \"{target.Key}\""));
         if (run.IsDryRun) return run.Finish($"Would send {what}. {OtherGroups}");

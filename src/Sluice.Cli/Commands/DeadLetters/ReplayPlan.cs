@@ -16,6 +16,9 @@ internal sealed class ReplayPlan(DeadLetterTopic source, string? to)
     /// <summary>The number of records to send.</summary>
     public long Count { get; private set; }
 
+    /// <summary>How many of them are copies whose originals can't be read.</summary>
+    public long CountWithoutHeaders { get; private set; }
+
     /// <summary>The last record to send.</summary>
     public TopicPartitionOffset Last { get; private set; }
 
@@ -32,7 +35,7 @@ internal sealed class ReplayPlan(DeadLetterTopic source, string? to)
         var originals = new RecordLookup(client.Admin);
         await foreach (DeadLetter letter in source.ReadAsync(client))
         {
-            if (!letter.HasContent) await letter.FindOriginalAsync(originals, CancellationToken.None);
+            await letter.FindOriginalAsync(originals, CancellationToken.None);
             if (await AddAsync(client.Admin, letter) is { } reason) Obstacle = Explain(letter.Record.TopicPartitionOffset, reason);
             if (Obstacle is not null || Count == maxCount) return;
         }
@@ -43,7 +46,7 @@ internal sealed class ReplayPlan(DeadLetterTopic source, string? to)
     public ProducerRecord<byte[]?, byte[]?>? Restore(DeadLetter letter)
     {
         if ((letter.Record.Partition, letter.Record.Offset.Value).CompareTo((Last.Partition, Last.Offset.Value)) > 0) return null;
-        return letter.HasContent && _targets.TryGetValue(to ?? letter.OriginalTopic ?? "", out var target)
+        return letter.FindObstacle(to) is null && _targets.TryGetValue(to ?? letter.OriginalTopic ?? "", out var target)
             ? letter.Restore(target.Topic)
             : throw new CommandFailedException($"The topic \"{source.Name}\" has other records than a moment ago.\nRun the command again.");
     }
@@ -66,6 +69,7 @@ internal sealed class ReplayPlan(DeadLetterTopic source, string? to)
         _targets[name] = (target.Topic, target.Count + 1);
         Last = letter.Record.TopicPartitionOffset;
         Count++;
+        if (letter.LacksHeaders) CountWithoutHeaders++;
         return null;
     }
 

@@ -84,7 +84,9 @@ internal sealed class LetterSource(Partition partition, ShareLoop loop, Action o
             try
             {
                 using var scratch = new BoundedBuffer(directory.MaxBatchBytes);
-                lock (worker.Scratch.LargeBatch) new LetterCopier(letters, scratch).Copy(records);
+                var copier = new LetterCopier(letters, scratch);
+                if (!letters.Target.HasCopies) copier.Copy(records); // It reads only the headers of batches.
+                else lock (worker.Scratch.LargeBatch) copier.Copy(records);
             }
             catch (DiskException failure)
             {

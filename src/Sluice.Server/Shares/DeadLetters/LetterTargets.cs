@@ -38,7 +38,7 @@ internal static class LetterTargets
 
     /// <summary>Returns the target, or else why there is none. Both are null while the topic is being created.</summary>
     public static (LetterTarget? Target, string? Cause) Find(
-        BrokerView view, string name, int sourcePartition, bool hasCopies, AutoTopicCreation creation)
+        BrokerView view, string name, TopicPartition source, bool hasCopies, AutoTopicCreation creation)
     {
         BrokerConfigLayers layers = view.TopicSettings.Layers;
         string prefix = layers.String(PrefixSetting) ?? "";
@@ -46,12 +46,13 @@ internal static class LetterTargets
             return (null, $"The name \"{name}\" is reserved for internal topics. Change the group's {TopicSetting}.");
         if (!name.StartsWith(prefix, StringComparison.Ordinal))
             return (null, $"The name \"{name}\" must begin with \"{prefix}\" ({PrefixSetting}). Change the group's {TopicSetting}.");
+        if (name == source.Topic) return (null, $"The group reads its own dead-letter topic. Change its {TopicSetting}.");
         if (view.Image.Topics.Find(name) is not { Partitions.Length: > 0 } topic) return (null, Create(name, layers, creation));
         if (!TopicOrGroupConfig.OfTopic(name, layers).Boolean(EnableSetting))
             return (null, $"The topic \"{name}\" takes no dead letters. Set its {EnableSetting} to true.");
 
         LogSettings log = view.TopicSettings.Of(name);
-        var partition = new TopicPartition(name, sourcePartition % topic.Partitions.Length);
+        var partition = new TopicPartition(name, source.Partition % topic.Partitions.Length);
         int maxBytes = Math.Min(log.MaxMessageBytes, layers.Int("socket.request.max.bytes") - RequestBytes);
         CompressionType codec = Codecs.FromName(log.CompressionType) ?? CompressionType.None;
         return (new LetterTarget(partition, topic.Id, maxBytes, log.IsCompact, codec, hasCopies), null);

@@ -96,7 +96,7 @@ internal sealed class LetterWriter(SharePartitionHost host, ServedShareGroup gro
     private void Begin(SharePartition state, string topic)
     {
         (LetterTarget? target, string? cause) = LetterTargets.Find(
-            Loop.Delivery.View, topic, partition.Name.Partition, group.Settings.CopiesRecords, Loop.Delivery.TopicCreation);
+            Loop.Delivery.View, topic, partition.Name, group.Settings.CopiesRecords, Loop.Delivery.TopicCreation);
         if (target is null)
         {
             Pause(cause ?? $"The topic \"{topic}\" is being created.", isPassing: cause is null);
@@ -150,6 +150,7 @@ internal sealed class LetterWriter(SharePartitionHost host, ServedShareGroup gro
             host.State?.OnLettersStored(letters.Covered);
             ForgetObstacle();
             _lettersAtOnce = Math.Min(MaxLetters, _lettersAtOnce * 2);
+            if (letters.MissingCopies > 0) Board.Count(group.Id, new(WithoutCopy: letters.MissingCopies));
             if (letters.MissingCopies > 0 && MayWarn(ref _warnedOfCopies)) Log.CopiesMissing(group.Id, partition.Name, target.Topic);
         }
         else if (error is not (ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.InvalidRecord))

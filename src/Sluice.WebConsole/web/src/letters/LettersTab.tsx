@@ -126,6 +126,7 @@ function SendDialog({ topic, letters, onSent, onClose }: { topic: string; letter
       onClose={onClose}
     >
       <p>This writes to {targets.join(", ")}. Every group that reads there gets the records, also those that have processed them before.</p>
+      <p className="muted">A record of a share group goes without its own headers if the original can’t be read any more.</p>
     </FormDialog>
   );
 }
