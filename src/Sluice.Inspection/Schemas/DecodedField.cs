@@ -10,6 +10,9 @@ public readonly record struct DecodedField(WriterSchemaId Id, string? Problem = 
 
     public ReadOnlyMemory<int> MessagePath { get; init; }
 
+    /// <summary>True if the problem says nothing about the record, which may well be decoded later.</summary>
+    public bool IsRegistryFault { get; init; }
+
     /// <summary>Returns the text of the <see cref="SchemaChoice"/> that writes such a field again.</summary>
     public string FormatChoice() => MessagePath.IsEmpty ? $"id:{Id}" : $"id:{Id}#{string.Join('.', MessagePath.ToArray())}";
 }

@@ -37,7 +37,8 @@ public sealed class FieldDecoder
         WriterSchemaId id = SchemaFrame.Read(frame, default, out int position);
         FoundSchema? found = _schemas.Find(id);
         if (found is null && _wanted.Count < MaxWanted) _wanted.Add(id);
-        if (found?.Schema is not { } schema) return new DecodedField(id, found?.Problem ?? "The schema is not loaded yet.");
+        if (found is null) return new DecodedField(id, "The schema is not loaded yet.");
+        if (found.Schema is not { } schema) return new DecodedField(id, found.Problem) { IsRegistryFault = found.IsRegistryFault };
         try
         {
             if (data.Length > JsonBuffer.MaxBytes) throw new SchemaException($"It has more than {JsonBuffer.MaxBytes >> 20} MiB.");
@@ -61,7 +62,8 @@ public sealed class FieldDecoder
         _wanted.Clear();
     }
 
-    private static bool HasId(ReadOnlySpan<byte> frame) => frame is [0, _, _, _, _, ..] && SchemaFrame.ReadId(frame) > 0;
+    /// <summary>True if the bytes begin with a zero and a number that can be an id.</summary>
+    public static bool HasId(ReadOnlySpan<byte> frame) => frame is [0, _, _, _, _, ..] && SchemaFrame.ReadId(frame) > 0;
 
     private ReadOnlyMemory<int> ReadPath(ReadOnlySpan<byte> frame, ref int position)
     {

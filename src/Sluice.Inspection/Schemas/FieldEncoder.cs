@@ -30,6 +30,8 @@ public sealed class FieldEncoder
         _frame = _bytes.WrittenSpan.ToArray();
     }
 
+    public WriterSchemaId Id => _id;
+
     private string PartName => _part == MessageComponentType.Key ? "key" : "value";
 
     /// <param name="registry">Has the schema.</param>

@@ -3,4 +3,4 @@ using Sluice.Schemas;
 namespace Sluice.Inspection.Schemas;
 
 /// <summary>A schema, or why there is none.</summary>
-internal sealed record FoundSchema(ParsedSchema? Schema, string? Problem = null);
+internal sealed record FoundSchema(ParsedSchema? Schema, string? Problem = null, bool IsRegistryFault = false);

@@ -13,7 +13,7 @@ public sealed class RegistryAccess(RegistryLink link, Func<Task<IAdminClient>> c
     private readonly Lazy<HttpMessageHandler> _handler = new(link.CreateHandler);
     private Task<SchemaRegistryClient>? _client;
 
-    internal TimeSpan Patience => link.Patience;
+    public TimeSpan Patience => link.Patience;
 
     /// <summary>Returns the message of a failure, with advice for people in place of that for programmers.</summary>
     public static string Explain(KafkaException failure) => failure.Error.Reason

@@ -43,7 +43,7 @@ public sealed class SchemaCache(RegistryAccess registry, TimeProvider time)
     internal void OnFailed(string why)
     {
         Volatile.Write(ref _failedAt, time.GetTimestamp());
-        _outage = new FoundSchema(null, why);
+        _outage = new FoundSchema(null, why, IsRegistryFault: true);
     }
 
     internal async Task RetryIfDueAsync(SubjectSchemas schemas, WriterSchemaId id)

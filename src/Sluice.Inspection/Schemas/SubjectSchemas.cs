@@ -73,9 +73,10 @@ internal sealed class SubjectSchemas(SchemaCache cache, string subject)
         }
         catch (SchemaRegistryException failure) when (IsAboutOneSchema(failure))
         {
-            await MissAsync(id, failure.RegistryCode == 40403
+            string why = failure.RegistryCode == 40403
                 ? $"The registry has no schema {id}. The record was written with another registry, or without a schema."
-                : RegistryAccess.Explain(failure));
+                : RegistryAccess.Explain(failure);
+            await MissAsync(id, why, isRegistryFault: failure.RegistryCode != 40403);
         }
         catch (KafkaException failure)
         {
@@ -88,7 +89,7 @@ internal sealed class SubjectSchemas(SchemaCache cache, string subject)
     private static bool IsAboutOneSchema(SchemaRegistryException failure) => failure.Error.Code == ErrorCode.InvalidRecord
         || failure.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Forbidden or HttpStatusCode.BadRequest;
 
-    private async Task MissAsync(WriterSchemaId id, string why)
+    private async Task MissAsync(WriterSchemaId id, string why, bool isRegistryFault = false)
     {
         try
         {
@@ -100,6 +101,6 @@ internal sealed class SubjectSchemas(SchemaCache cache, string subject)
             _onlyIds = [];
         }
         Volatile.Write(ref _lastMiss, cache.Time.GetTimestamp());
-        _missed[id] = new FoundSchema(null, why);
+        _missed[id] = new FoundSchema(null, why, isRegistryFault);
     }
 }

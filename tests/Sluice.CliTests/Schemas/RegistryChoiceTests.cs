@@ -37,6 +37,18 @@ public sealed class RegistryChoiceTests
         Assert.DoesNotContain("ada:own", new RunningCommand(["context", "show"], null, variables).Wait().Out);
     }
 
+    [Fact]
+    public void The_logins_of_a_file_and_of_the_variable_stay_away_from_other_registries()
+    {
+        ClientProperties file = new ClientProperties().AddPairs(["schema.registry.url=http://a", "basic.auth.user.info=ada:own"]);
+        Assert.Equal(2, RegistryProperties.KeepOnlyFor("http://a/", file).Values.Count);
+
+        RegistryProperties.KeepOnlyFor("http://b", file);
+        RegistryProperties.AddLogin(file, static name => name == RegistryProperties.LoginVariable ? "ada:own" : null);
+
+        Assert.Empty(file.Values);
+    }
+
     [Theory]
     [InlineData("http://localhost:8081", "localhost", "http://localhost:8081")]
     [InlineData("http://localhost:8081", "kafka", null)]

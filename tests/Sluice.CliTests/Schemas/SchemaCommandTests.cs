@@ -94,12 +94,45 @@ public sealed class SchemaCommandTests(SchemaCluster sluice) : IClassFixture<Sch
             """);
 
         ProgramResult decoded = sluice.Run($"consume {topic} --json --decode", exitCode: ExitCode.PartlyDone);
-        sluice.Run($"produce {copy} --json", decoded.Out);
+        Assert.Contains("may be unrelated", sluice.Run($"produce {copy} --json", decoded.Out).Error);
 
         Assert.Contains("no schema 9999", decoded.Error);
         Assert.Contains("\"valueError\":\"The registry has no schema 9999", decoded.Out);
         Assert.Equal("6\n11\n-1\n6\n5\n", sluice.Run($"consume {copy} -f %V").Out);
         Assert.Equal(sluice.Run($"consume {topic} -f %k:%v").Out, sluice.Run($"consume {copy} -f %k:%v").Out);
+    }
+
+    [Theory]
+    [InlineData("--filter 😀 --group")]
+    [InlineData("--share-group")]
+    public async Task A_group_keeps_its_records_while_the_registry_cannot_be_used(string flags)
+    {
+        const string Text = """
+            "😀\\uD83D"
+            """;
+        string topic = await sluice.Cluster.NewTopicAsync();
+        sluice.Run($"schema register {topic}-value -", "\"string\"");
+        sluice.Run($"produce {topic} --encode", Text);
+
+        sluice.Run($"consume {topic} {flags} {topic} -n 1 --follow --registry wrong://localhost", exitCode: ExitCode.Unreachable);
+
+        Assert.Equal($"{Text}\n", sluice.Run($"consume {topic} {flags} {topic} -n 1 --follow --decode").Out);
+    }
+
+    [Fact]
+    public async Task A_forgotten_schema_or_suffix_is_pointed_out()
+    {
+        string topic = await sluice.Cluster.NewTopicAsync();
+        Assert.Contains("schema register", sluice.Run($"produce {topic} 1 --encode", exitCode: ExitCode.NotFound).Error);
+        sluice.Run($"schema register {topic}-key -", "\"string\"");
+        sluice.Run($"schema register {topic}-value -", "\"int\"");
+        sluice.Run($"produce {topic} 1 --encode");
+        sluice.Run($"produce {topic} 2");
+
+        Assert.Contains("Did you mean", sluice.Run($"schema check {topic} -", Cup, ExitCode.NotFound).Error);
+        Assert.Contains("--key-schema", sluice.Run($"produce {topic} -k tea --tombstone").Error);
+        Assert.Contains("have no schema", sluice.Run($"consume {topic} --decode").Error);
+        Assert.Contains("searched as bytes", sluice.Run($"consume {topic} --filter 1").Error);
     }
 
     [Fact]

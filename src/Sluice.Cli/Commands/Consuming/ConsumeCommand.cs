@@ -100,7 +100,7 @@ internal sealed class ConsumeCommand : FriendlyCommand
         Position? until = Follows(run) ? null : Position.Parse(_until.Name, run.Get(_until) ?? "end", DateTimeOffset.Now);
         int[] numbers = _partitions.Read(run);
         var output = new OutputBuffer(run.Terminal.RawOut);
-        await using RecordDecoding? decoding = Decodes(run) ? new RecordDecoding(run) : null;
+        await using RecordDecoding? decoding = CreateDecoding(run);
         var format = new RecordFormat(run.Get(_format) ?? "%v", output, run.Terminal.IsOutInteractive, decoding);
         using JsonRecordWriter? json = run.Get(_json) ? new JsonRecordWriter(output, decoding) : null;
         var printer = new RecordPrinter(output, json is null ? format.Write : json.Write, run.Get(_count) ?? long.MaxValue)
@@ -111,8 +111,13 @@ internal sealed class ConsumeCommand : FriendlyCommand
         if (run.Get(_shareGroup) is { } queue)
             await new ShareReading(queue, printer, run).RunAsync(run.Get(_topics), run.Get(_from) is null ? null : from, Follows(run));
         else await ReadPartitionsAsync(numbers, from, until, printer, run);
+        if (printer.Filter is { HasMissedSchema: true } && !run.Get(_raw))
+            run.Warn("Values that seem to have a schema were searched as bytes. --decode searches their JSON.");
         return decoding is { HasUndecodedValues: true } && DemandsDecoding(run) ? ExitCode.PartlyDone : ExitCode.Ok;
     }
+
+    private RecordDecoding? CreateDecoding(CommandRun run) =>
+        Decodes(run) ? new(run) { NeedsRegistry = DemandsDecoding(run) && (run.Get(_group) ?? run.Get(_shareGroup)) is not null } : null;
 
     private bool DemandsDecoding(CommandRun run) => run.Get(_decode) || run.Get(Shared.Registry) is not null;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Sluice.Cli.Commands.Records;
+using Sluice.Inspection.Schemas;
 
 namespace Sluice.Cli.Commands.Consuming;
 
@@ -10,9 +11,15 @@ internal sealed class RecordFilter(string pattern, RecordDecoding? decoding = nu
     private readonly Regex _regex = Parse(pattern);
     private char[] _text = [];
 
-    public bool Matches(in ConsumeResult<byte[]?, byte[]?> record) =>
-        (record.Value is not null && Matches(RecordDecoding.Choose(decoding?.DecodeValue(record), record.Value)))
-        || (record.Key is not null && Matches(RecordDecoding.Choose(decoding?.DecodeKey(record), record.Key)));
+    /// <summary>True if a value began with the id of a schema, and nothing was decoded.</summary>
+    public bool HasMissedSchema { get; private set; }
+
+    public bool Matches(in ConsumeResult<byte[]?, byte[]?> record)
+    {
+        HasMissedSchema |= decoding is null && FieldDecoder.HasId(record.Value);
+        return (record.Value is not null && Matches(RecordDecoding.Choose(decoding?.DecodeValue(record), record.Value)))
+            || (record.Key is not null && Matches(RecordDecoding.Choose(decoding?.DecodeKey(record), record.Key)));
+    }
 
     private static Regex Parse(string pattern)
     {

@@ -46,8 +46,8 @@ internal sealed class CommandRun(ParseResult parsed, SharedOptions shared, Termi
     }
 
     /// <summary>Returns the settings of <c>--command-config</c>, <c>-X</c> and <c>-b</c>, of which the later ones win.</summary>
-    public ClientProperties ReadClientFlags() => new ClientProperties()
-        .AddFile(Get(shared.CommandConfig))
+    public ClientProperties ReadClientFlags() => RegistryProperties
+        .KeepOnlyFor(Get(shared.Registry), new ClientProperties().AddFile(Get(shared.CommandConfig)))
         .AddPairs(InputText.ParsePairs("-X", Get(shared.ClientSettings)).Select(static pair => $"{pair.Key}={pair.Value}"))
         .Set(RegistryProperties.Url, Get(shared.Registry))
         .Set(ChosenCluster.AddressSetting, Get(shared.BootstrapServer));

@@ -112,6 +112,7 @@ internal sealed class ProduceCommand : FriendlyCommand
         TopicDescription topic = await client.Admin.FindTopicAsync(maker.Topic);
         topic.SelectPartitions(maker.Partition is { } partition ? [partition] : [], run.Warn);
         schemas.Prepare();
+        if (maker.IsTombstone) await schemas.WarnOfPlainKeysAsync();
         if (maker.IsTombstone) source = await AimAsync(run, client, topic, maker, cluster.Properties.Values) ?? source;
         ExpiryWatch? expiry = maker.IsJson ? await ExpiryWatch.CreateAsync(run, client.Admin, topic.Name) : null;
         string endKey = OperatingSystem.IsWindows() ? "Ctrl-Z" : "Ctrl-D";

@@ -24,6 +24,14 @@ internal sealed class RecordEncoding(CommandRun run, string topic, string? keySc
         if (valueSchema is not null) Find(valueSchema, MessageComponentType.Value);
     }
 
+    /// <summary>A tombstone removes only a key with the same bytes.</summary>
+    public async Task WarnOfPlainKeysAsync()
+    {
+        string subject = SchemaChoice.SubjectOf(topic, MessageComponentType.Key);
+        if (keySchema is null && await TryListIdsAsync(subject) is [_, ..])
+            run.Warn($"The keys of \"{topic}\" have a schema, so a plain key removes none of them. Add --key-schema {subject}");
+    }
+
     /// <summary>Returns the bytes of a key on the command line.</summary>
     public byte[] EncodeKey(string key)
     {
@@ -64,6 +72,39 @@ internal sealed class RecordEncoding(CommandRun run, string topic, string? keySc
         _encoders.GetValueOrDefault((schema, part)) ?? (_encoders[(schema, part)] = Load(schema, part));
 
     /// <summary>It waits once for each schema. The producer goes on sending meanwhile.</summary>
-    private FieldEncoder Load(string schema, MessageComponentType part) =>
-        _registry.UseAsync(registry => FieldEncoder.CreateAsync(registry, schema, topic, part)).GetAwaiter().GetResult();
+    private FieldEncoder Load(string schema, MessageComponentType part) => LoadAsync(schema, part).GetAwaiter().GetResult();
+
+    private async Task<FieldEncoder> LoadAsync(string schema, MessageComponentType part)
+    {
+        string subject = SchemaChoice.SubjectOf(topic, part);
+        try
+        {
+            FieldEncoder encoder = await _registry.UseAsync(registry => FieldEncoder.CreateAsync(registry, schema, topic, part));
+            bool isIdOfLine = schema != keySchema && schema != valueSchema && schema.StartsWith("id:", StringComparison.Ordinal);
+            if (isIdOfLine && encoder.Id is { Guid: null, Number: int id } && (await TryListIdsAsync(subject))?.Contains(id) == false)
+            {
+                run.Warn($"The schema {id} is not one of \"{subject}\". If the lines come from another registry, it may be unrelated.\n"
+                    + "--encode, --value-schema and --key-schema choose the schemas.");
+            }
+            return encoder;
+        }
+        catch (SchemaRegistryException failure) when (schema is "" && failure.RegistryCode == 40401)
+        {
+            throw CommandFailedException.NotFound($"The topic has no schema.\n'sluice schema register {subject} FILE' gives it one.");
+        }
+    }
+
+    /// <summary>Returns null if no registry tells them, because they serve only for warnings.</summary>
+    private async Task<IReadOnlyList<int>?> TryListIdsAsync(string subject)
+    {
+        try
+        {
+            return await _registry.Access.UseAsync(registry => registry.Subjects.ListIdsAsync(subject))
+                .WaitAsync(_registry.Access.Patience);
+        }
+        catch (Exception e) when (e is KafkaException or TimeoutException)
+        {
+            return null;
+        }
+    }
 }

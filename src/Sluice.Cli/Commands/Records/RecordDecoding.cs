@@ -16,7 +16,12 @@ internal sealed class RecordDecoding(CommandRun run) : IAsyncDisposable
     private readonly HashSet<string> _warned = [];
     private readonly Side _keys = new(MessageComponentType.Key, "key");
     private readonly Side _values = new(MessageComponentType.Value, "value");
+    private readonly HashSet<string> _withPlainValues = [];
+    private readonly HashSet<string> _withDecodedValues = [];
     private SchemaCache? _cache;
+
+    /// <summary>True for a group, which would otherwise get past records that nobody has been able to read.</summary>
+    public bool NeedsRegistry { get; init; }
 
     public bool HasUndecodedValues => _values.Failures > 0;
 
@@ -27,7 +32,12 @@ internal sealed class RecordDecoding(CommandRun run) : IAsyncDisposable
     /// <summary>Returns null if the key names no schema. The result is valid until the next record.</summary>
     public DecodedField? DecodeKey(in Record record) => Decode(record, record.Key, _keys);
 
-    public DecodedField? DecodeValue(in Record record) => Decode(record, record.Value, _values);
+    public DecodedField? DecodeValue(in Record record)
+    {
+        DecodedField? value = Decode(record, record.Value, _values);
+        if (record.Value is not null && value?.Problem is null) (value is null ? _withPlainValues : _withDecodedValues).Add(record.Topic);
+        return value;
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -35,6 +45,8 @@ internal sealed class RecordDecoding(CommandRun run) : IAsyncDisposable
         {
             if (side.Failures > 1) run.Warn($"In all, {HumanText.FormatCount(side.Failures, side.Name)} could not be decoded.");
         }
+        foreach (string topic in _withPlainValues.Intersect(_withDecodedValues))
+            run.Warn($"Some values of \"{topic}\" have no schema, and were taken as they are. Deserializers will fail on them.");
         await _registry.DisposeAsync();
     }
 
@@ -57,6 +69,8 @@ internal sealed class RecordDecoding(CommandRun run) : IAsyncDisposable
             decoder.LoadAsync(CancellationToken.None).GetAwaiter().GetResult();
             side.Result = decoder.Decode(data, frame);
         }
+        if (NeedsRegistry && side.Result is { IsRegistryFault: true } failed)
+            throw new CommandFailedException($"{failed.Problem}\nThe group keeps what was not printed.") { Code = ExitCode.Unreachable };
         if (side.Result?.Problem is { } problem) Warn(side, problem);
         return side.Result;
     }

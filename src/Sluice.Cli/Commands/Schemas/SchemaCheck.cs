@@ -32,6 +32,8 @@ internal sealed class SchemaCheck : SchemaCommand
         }
         catch (SchemaRegistryException failure) when (failure.RegistryCode == 40401)
         {
+            if (await LacksSuffixAsync(registry, subject))
+                throw CommandFailedException.NotFound($"There is no subject \"{subject}\". Did you mean {subject}-value?");
             run.Warn($"There is no subject \"{subject}\", so nothing was compared. The schema would be its first version.");
             return ExitCode.Ok;
         }

@@ -35,6 +35,19 @@ internal abstract class SchemaCommand(string name, string description, SharedFla
             + $"{string.Join('\n', SchemaReasons.Tidy(reasons))}\nChange the schema, or the rule with 'sluice schema compatibility'.");
     }
 
+    /// <summary>True if the name is that of a topic with a schema, and the user has probably forgotten "-value".</summary>
+    protected static async Task<bool> LacksSuffixAsync(SchemaRegistryClient registry, string subject)
+    {
+        try
+        {
+            return await registry.Subjects.ListVersionsAsync($"{subject}-value") is [_, ..];
+        }
+        catch (SchemaRegistryException)
+        {
+            return false;
+        }
+    }
+
     protected sealed override async Task<int> RunAsync(CommandRun run)
     {
         await using var chosen = new ChosenRegistry(run) { ChecksCluster = true };

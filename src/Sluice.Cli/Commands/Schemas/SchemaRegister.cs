@@ -28,6 +28,7 @@ internal sealed class SchemaRegister : SchemaCommand
         string subject = ReadSubject(run, _subject);
         RegistrySchema schema = await _file.ReadAsync(run, registry);
         if (await FindAsync(registry, subject, schema) is { } known) return Report(run, "The schema is already", known.Version, known.Id);
+        if (await LacksSuffixAsync(registry, subject)) run.Warn($"The values of the topic \"{subject}\" have the subject {subject}-value.");
         if (run.IsDryRun)
         {
             await CheckAsync(registry, subject, schema);

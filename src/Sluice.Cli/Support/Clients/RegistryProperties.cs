@@ -29,9 +29,18 @@ internal sealed class RegistryProperties(ClientProperties client)
     /// <summary>Adds the login of the variable, unless that is meant for another registry.</summary>
     public static void AddLogin(ClientProperties client, Func<string, string?> getVariable)
     {
+        if (!client.Values.ContainsKey(Url)) return;
         if (getVariable(UrlVariable) is { Length: > 0 } url && !IsSameUrl(url, client.Values.GetValueOrDefault(Url))) return;
         if (getVariable(LoginVariable) is { Length: > 0 } login && !client.Values.ContainsKey(UserInfo))
             client.SetDefault(Prefix + UserInfo, login);
+    }
+
+    /// <summary>Removes what the settings say about their registry, if that is another one than this.</summary>
+    public static ClientProperties KeepOnlyFor(string? url, ClientProperties client)
+    {
+        if (url is null || !client.Values.TryGetValue(Url, out string? own) || IsSameUrl(url, own)) return client;
+        foreach (string name in client.Values.Keys.Where(IsOwn).ToArray()) client.Remove(name);
+        return client;
     }
 
     public static bool IsSameUrl(string url, string? other) => url.Trim().TrimEnd('/') == other?.Trim().TrimEnd('/');
