@@ -61,7 +61,9 @@ public sealed class ConsumerGroups
         }
         long hash = MetadataHash.Of(group.Subscriptions.TopicsAfter(gone, null), decision.Cluster);
         ConsumerGroupRecords.WriteEpoch(group.Id, group.Epoch + 1, hash, decision);
-        if (!isEmptyThen) decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, members.First().Id, "was removed"));
+        // Nobody is left whose heartbeat would bring the assignment up to date. Without a time, the next member needn't wait for its own.
+        if (isEmptyThen) ConsumerGroupRecords.WriteAssignmentEpoch(group.Id, group.Epoch + 1, timestampMs: 0, decision);
+        else decision.Note(new ShardNote(NoteKind.Rebalance, group.Id, members.First().Id, "was removed"));
         long reserved = isEmptyThen ? 0 : group.ReservedBytes + members.Sum(GroupMemory.OfPartitions);
         decision.Then(() => group.SetReservedBytes(_shard, reserved));
     }

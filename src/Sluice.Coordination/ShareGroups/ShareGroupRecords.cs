@@ -16,10 +16,10 @@ internal readonly struct ShareGroupRecords(string group, Decision decision)
         new ShareGroupMetadataKey { GroupId = group },
         new ShareGroupMetadataValue { Epoch = epoch, MetadataHash = metadataHash });
 
-    public void WriteAssignmentEpoch(int epoch) => Write(
+    public void WriteAssignmentEpoch(int epoch, long timestampMs) => Write(
         ShareGroupTargetAssignmentMetadataKey.RecordType,
         new ShareGroupTargetAssignmentMetadataKey { GroupId = group },
-        new ShareGroupTargetAssignmentMetadataValue { AssignmentEpoch = epoch, AssignmentTimestamp = decision.NowMs });
+        new ShareGroupTargetAssignmentMetadataValue { AssignmentEpoch = epoch, AssignmentTimestamp = timestampMs });
 
     public void WriteTarget(string member, PartitionSet? target) => Write(
         ShareGroupTargetAssignmentMemberKey.RecordType,

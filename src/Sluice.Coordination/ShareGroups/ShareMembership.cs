@@ -60,6 +60,7 @@ public sealed class ShareMembership(GroupShard shard)
         var records = new ShareGroupRecords(group.Id, decision);
         records.DeleteMember(memberId);
         records.WriteEpoch(group.Epoch + 1, MetadataHash.Of(ShareGroup.TopicsOf(group.MembersExcept(memberId)), decision.Cluster));
+        if (!group.MembersExcept(memberId).Any()) records.WriteAssignmentEpoch(group.Epoch + 1, timestampMs: 0);
         decision.Note(new ShardNote(NoteKind.MemberRemoved, group.Id, memberId, reason));
     }
 

@@ -83,7 +83,7 @@ internal sealed class ShareRebalance(GroupShard shard, ShareGroup group, ShareMe
         {
             if (one.Target?.HasSamePartitions(target) != true) _records.WriteTarget(one.Id, target);
         }
-        _records.WriteAssignmentEpoch(_epoch);
+        _records.WriteAssignmentEpoch(_epoch, decision.NowMs);
         return targets[^1];
     }
 

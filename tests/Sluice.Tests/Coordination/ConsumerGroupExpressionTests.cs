@@ -166,7 +166,7 @@ public sealed class ConsumerGroupExpressionTests
         a.Leave();
         int position = _fixture.Log.Count;
         b.Leave();
-        Assert.Equal("-8 -7 -5 -16 3", _fixture.RecordsSince(position));
+        Assert.Equal("-8 -7 -5 -16 3 6", _fixture.RecordsSince(position));
     }
 
     [Fact]

@@ -63,7 +63,7 @@ public sealed class ConsumerGroupTests
         TestConsumer a = Consumer("a").Join("foo");
         int position = _fixture.Log.Count;
         Assert.Equal(-1, a.Leave().Response.MemberEpoch);
-        Assert.Equal("-8 -7 -5 3", _fixture.RecordsSince(position));
+        Assert.Equal("-8 -7 -5 3 6", _fixture.RecordsSince(position));
         Assert.Equal(("Empty", 3), (Describe().GroupState, Describe().GroupEpoch));
         Assert.Equal(ErrorCode.UnknownMemberId, a.Heartbeat().Error);
         Assert.Equal(4, a.Join("foo").Epoch);

@@ -97,7 +97,7 @@ public sealed class ShareGroupTests
         var repeated = Delete();
         Assert.True(Finish() is { StateEpoch: null, Partitions.Count: 2 });
         Assert.Equal((0, 0L), ((int)repeated.Response.ErrorCode, _fixture.Shard.HeldBytes));
-        Assert.Equal("-14 -13 -10 11 15 15 15 15 -12 -15 -11", _fixture.RecordsSince(written));
+        Assert.Equal("-14 -13 -10 11 12 15 15 15 15 -12 -15 -11", _fixture.RecordsSince(written));
     }
 
     [Fact]
