@@ -42,7 +42,8 @@ public sealed class KafkaClient : IAsyncDisposable
         _connections = new BrokerConnections(_runtime);
         _metadata = new ClusterMetadata(_runtime, _connections);
         _direct = new DirectProducers(() => OpenProducer(_settings.ReadForDirectProducer(), null), _serdes);
-        Admin = new AdminClient(_runtime, new AdminRequests(_runtime, _metadata, _connections));
+        var requests = new AdminRequests(_runtime, _metadata, _connections);
+        Admin = new AdminClient(new AdminCalls(_runtime, requests), requests);
     }
 
     /// <summary>Manages the cluster: its topics, groups, settings and brokers.</summary>

@@ -63,7 +63,8 @@ internal sealed class RegistryCommand : FriendlyCommand
         try
         {
             await LoadAsync(server.Service, lines);
-            await server.StartAsync(lines);
+            await server.StartAsync();
+            server.Announce(lines);
         }
         catch (RegistryException e)
         {

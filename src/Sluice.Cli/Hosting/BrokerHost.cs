@@ -68,8 +68,9 @@ internal sealed class BrokerHost(StopSignals signals, NodeOutput output, LogLeve
         using (HttpServer? http = HttpServer.TryStart(settings.HttpListeners, node.Telemetry, seams.Log, console, agents))
         {
             if (WaitHandle.WaitAny([ready.WaitHandle, ended.WaitHandle]) == 0) OnReady(http?.Addresses ?? []);
-            if (!stopping.IsSet && !ended.IsSet) registry.Start(node.Endpoints, output);
+            if (!stopping.IsSet && !ended.IsSet) registry.Start(node.Endpoints);
             if (!stopping.IsSet && !ended.IsSet) console.Start(node.Endpoints, output, registry);
+            registry.Announce(output);
             WaitHandle.WaitAny([stopping.WaitHandle, ended.WaitHandle]);
             registry.Dispose();
             console.Dispose();

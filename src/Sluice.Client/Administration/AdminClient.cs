@@ -1,5 +1,3 @@
-using Sluice.Connections;
-
 namespace Sluice.Administration;
 
 /// <summary>Passes each call on to the class for its subject.</summary>
@@ -24,9 +22,8 @@ internal sealed class AdminClient : IAdminClient
     private readonly DelegationTokenAdmin _tokens;
     private readonly TransactionAdmin _transactions;
 
-    public AdminClient(ClientRuntime runtime, AdminRequests requests)
+    public AdminClient(AdminCalls calls, AdminRequests requests)
     {
-        var calls = new AdminCalls(runtime, requests);
         _topics = new TopicAdmin(calls, requests);
         _partitions = new PartitionAdmin(calls, requests);
         _replicas = new ReplicaAdmin(calls, requests);
@@ -227,9 +224,6 @@ internal sealed class AdminClient : IAdminClient
     public Task<IReadOnlyList<AdminResult<string>>> DeleteShareGroupOffsetsAsync(
         string group, IEnumerable<string> topics, CancellationToken cancellationToken) =>
         _shareOffsets.DeleteShareGroupOffsetsAsync(group, topics, cancellationToken);
-
-    public Task<string> EnableDeadLettersAsync(string group, string? topic, bool copiesRecords, CancellationToken cancellationToken) =>
-        DeadLetterSetup.EnableAsync(this, group, topic, copiesRecords, cancellationToken);
 
     public Task<long> GiveUpDeadLettersAsync(
         string group, TopicPartition partition, long firstOffset, long lastOffset, CancellationToken cancellationToken) =>

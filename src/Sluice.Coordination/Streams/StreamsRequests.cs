@@ -11,11 +11,7 @@ internal static class StreamsRequests
     public static StreamsGroupMemberMetadataValue ReadMember(
         StreamsGroupHeartbeatRequest request, PendingRequest sender, StreamsGroupMemberMetadataValue? before)
     {
-        if (request is { RackId: null, RebalanceTimeoutMs: -1, Topology: null, ProcessId: null, UserEndpoint: null, ClientTags: null }
-            && before is not null && before.ClientId == sender.ClientId && before.ClientHost == sender.ClientHost)
-        {
-            return before;
-        }
+        if (before is not null && SaysNothingNew(request, sender, before)) return before;
         var keptEndpoint = request.MemberEpoch == 0 ? null : before?.UserEndpoint;
         var member = new StreamsGroupMemberMetadataValue
         {
@@ -80,4 +76,9 @@ internal static class StreamsRequests
         TopicConfigs = topic.TopicConfigs.ConvertAll(static config =>
             new StreamsGroupTopologyValueKeyValue { Key = config.Key, Value = config.Value }),
     };
+
+    private static bool SaysNothingNew(
+        StreamsGroupHeartbeatRequest request, PendingRequest sender, StreamsGroupMemberMetadataValue before) =>
+        request is { RackId: null, RebalanceTimeoutMs: -1, Topology: null, ProcessId: null, UserEndpoint: null, ClientTags: null }
+        && before.ClientId == sender.ClientId && before.ClientHost == sender.ClientHost;
 }

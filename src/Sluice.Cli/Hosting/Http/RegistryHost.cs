@@ -39,11 +39,14 @@ internal sealed partial class RegistryHost : IDisposable
     /// <summary>Every broker has this, also one without a registry of its own.</summary>
     public SchemasOfNode Schemas { get; }
 
-    public void Start(IReadOnlyDictionary<string, IPEndPoint> bound, NodeOutput output)
+    public void Start(IReadOnlyDictionary<string, IPEndPoint> bound)
     {
-        Serve(bound, output);
+        Serve(bound);
         Schemas.Start(bound, this);
     }
+
+    /// <summary>After the console, because scripts take the first address for that one.</summary>
+    public void Announce(NodeOutput output) => _server?.Announce(output);
 
     public void Dispose()
     {
@@ -51,14 +54,14 @@ internal sealed partial class RegistryHost : IDisposable
         Close();
     }
 
-    private void Serve(IReadOnlyDictionary<string, IPEndPoint> bound, NodeOutput output)
+    private void Serve(IReadOnlyDictionary<string, IPEndPoint> bound)
     {
         if (_listeners.Count == 0) return;
         try
         {
             RegistryOptions options = _node!.CreateOptions(new ConsoleDialer(_settings.Listeners, bound), _log);
             _server = new RegistryServer(options, _listeners, Machine.RegistryConnections(_settings));
-            _server.StartAsync(output).GetAwaiter().GetResult();
+            _server.StartAsync().GetAwaiter().GetResult();
         }
         catch (Exception e) when (e is IOException or CommandFailedException or ConfigException)
         {

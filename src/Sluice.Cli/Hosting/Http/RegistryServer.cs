@@ -36,10 +36,14 @@ internal sealed partial class RegistryServer(RegistryOptions options, IReadOnlyL
         };
 
     /// <exception cref="IOException">A port cannot be opened.</exception>
-    public async Task StartAsync(NodeOutput output)
+    public Task StartAsync()
     {
         _server.Limits.MinResponseDataRate = new(bytesPerSecond: 32 << 10, gracePeriod: TimeSpan.FromSeconds(30));
-        await _server.StartAsync(listeners, this);
+        return _server.StartAsync(listeners, this);
+    }
+
+    public void Announce(NodeOutput output)
+    {
         string login = options switch
         {
             { Users: not null } => ", for the users of the cluster",

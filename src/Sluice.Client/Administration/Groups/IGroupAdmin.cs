@@ -1,3 +1,5 @@
+using Sluice.Administration;
+
 namespace Sluice;
 
 /// <summary>Manages consumer groups, share groups and streams groups, and their offsets.</summary>
@@ -99,7 +101,9 @@ public interface IGroupAdmin
     /// <param name="cancellationToken">Ends the wait.</param>
     Task<string> EnableDeadLettersAsync(
         string group, string? topic = null, bool copiesRecords = true, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        this is IAdminClient admin
+            ? DeadLetterSetup.EnableAsync(admin, group, topic, copiesRecords, cancellationToken)
+            : throw new NotSupportedException();
 
     /// <summary>
     /// Lets a share group go on without the dead letters that are held up from one offset to another, and returns their number. The records

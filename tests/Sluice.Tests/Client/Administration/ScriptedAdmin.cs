@@ -25,6 +25,7 @@ internal static class ScriptedAdmin
         var runtime = new ClientRuntime(settings, new VirtualClock(), NullLoggerFactory.Instance, brokers.DialAsync);
         await using var connections = new BrokerConnections(runtime);
         using var metadata = new ClusterMetadata(runtime, connections);
-        await call(new AdminClient(runtime, new AdminRequests(runtime, metadata, connections)));
+        var requests = new AdminRequests(runtime, metadata, connections);
+        await call(new AdminClient(new AdminCalls(runtime, requests), requests));
     }
 }
