@@ -58,7 +58,7 @@ internal sealed class QueueHistory
                 .. from entry in written
                    let position = (entry.Partition, entry.Offset)
                    let deliveries = _records.GetValueOrDefault(position) ?? []
-                   where letters.ContainsKey(position) ? letters[position] != entry.Record : !deliveries.Exists(MayBeAccepted)
+                   where letters.TryGetValue(position, out var letter) ? letter != entry.Record : !deliveries.Exists(MayBeAccepted)
                    select $"record {entry.Record} at {position} has no dead letter, or a wrong one: {string.Join(' ', deliveries)}",
             ];
         }
