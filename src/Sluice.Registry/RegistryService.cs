@@ -69,7 +69,11 @@ public sealed class RegistryService : IAsyncDisposable
             if (View is not { } view || !SchemasApi.AsksForKnownSchema(target, view.State))
                 return new RegistryResponse(200, type, await ServeAsync(request, operation));
             if (!_reader.IsFresh) await TryCatchUpAsync();
-            return new RegistryResponse(200, type, operation.Decide(new Change(View!.State), CancellationToken.None));
+            var change = new Change(View!.State);
+            byte[] body = target["format"] is null
+                ? operation.Decide(change, CancellationToken.None)
+                : await InTimeAsync(deadline => DecideInTurnAsync(operation, change, deadline));
+            return new RegistryResponse(200, type, body);
         }
         catch (Exception e)
         {
@@ -115,22 +119,26 @@ public sealed class RegistryService : IAsyncDisposable
     {
         RegistryState state = (await _reader.CatchUpAsync(deadline)).State;
         var trial = new Change(state);
-        byte[] response;
-        await _deciding.WaitAsync(deadline);
-        try
-        {
-            response = operation.Decide(trial, deadline);
-        }
-        finally
-        {
-            _deciding.Release();
-        }
+        byte[] response = await DecideInTurnAsync(operation, trial, deadline);
         if (trial.Records.Count == 0) return response;
 
         await _logins.RequireAsync(request, Rights.Write);
         response = await _writer.WriteAsync(operation, deadline);
         if (trial.RemovesVersions) await Task.Delay(LogReader.Lease * 1.2, _options.Time, CancellationToken.None);
         return response;
+    }
+
+    private async Task<byte[]> DecideInTurnAsync(Operation operation, Change change, CancellationToken deadline)
+    {
+        await _deciding.WaitAsync(deadline);
+        try
+        {
+            return operation.Decide(change, deadline);
+        }
+        finally
+        {
+            _deciding.Release();
+        }
     }
 
     private async Task<T> InTimeAsync<T>(Func<CancellationToken, Task<T>> work)

@@ -31,7 +31,8 @@ public sealed class RegistryView
     {
         try
         {
-            return new SchemaReader(State, CancellationToken.None).Parse(version).RecordNames;
+            using var reader = new SchemaReader(State, CancellationToken.None);
+            return reader.Parse(version).RecordNames;
         }
         catch (Exception e) when (e is SchemaException or RegistryException)
         {

@@ -1,5 +1,6 @@
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
+using Sluice.Registry;
 using Sluice.Registry.Store;
 using Sluice.Testing;
 using Xunit;
@@ -39,6 +40,15 @@ public sealed class SharedTopicTests : IAsyncLifetime
         await _first.AskAsync("DELETE /subjects/A?permanent=true");
         Assert.Equal("40403", await _second.AskAsync("GET /schemas/ids/1"));
         Assert.Equal([Topic], await _client.Admin.ListTopicsAsync(includeInternal: true));
+    }
+
+    [Fact]
+    public async Task A_controller_that_fails_to_say_whether_the_topic_exists_is_asked_again()
+    {
+        _cluster.Faults.On(ApiKey.CreateTopics).Times(1).FailWith(ErrorCode.RequestTimedOut);
+        var options = new RegistryOptions { Connect = () => _cluster.CreateClient() };
+        await using var topic = new SchemaTopic(options, CancellationToken.None);
+        await Assert.ThrowsAsync<IOException>(topic.LocateAsync);
     }
 
     [Fact]

@@ -5,7 +5,7 @@ using Sluice.Registry.State;
 namespace Sluice.Registry.Api;
 
 /// <summary>One attempt to answer a request from a state. If another node writes first, the request gets a new one.</summary>
-internal sealed class Call(Target target, JsonElement body, Change change, CancellationToken cancellation)
+internal sealed class Call(Target target, JsonElement body, Change change, SchemaReader reader)
 {
     public Target Target => target;
 
@@ -15,7 +15,7 @@ internal sealed class Call(Target target, JsonElement body, Change change, Cance
 
     public RegistryState State => Change.State;
 
-    public SchemaReader Reader { get; } = new(change.State, cancellation);
+    public SchemaReader Reader => reader;
 
     public bool WithDeleted => target.Has("deleted");
 

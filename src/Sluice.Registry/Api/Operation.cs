@@ -41,7 +41,8 @@ internal sealed class Operation(string method, Target target)
     {
         try
         {
-            return _handler(new Call(target, _body, change, cancellation));
+            using var reader = new SchemaReader(change.State, cancellation);
+            return _handler(new Call(target, _body, change, reader));
         }
         catch (SchemaException e)
         {

@@ -4,9 +4,15 @@ using Sluice.Schemas;
 namespace Sluice.Registry.Rules;
 
 /// <summary>Parses schemas with their references for one request, and limits what all of that may cost.</summary>
-internal sealed class SchemaReader(RegistryState state, CancellationToken cancellation)
+internal sealed class SchemaReader(RegistryState state, CancellationToken cancellation) : IDisposable
 {
+    private const int LargeChars = 64 << 10;
+
+    // A parsed schema takes many times the memory of its text, so only one request of the process may hold large ones.
+    private static readonly SemaphoreSlim LargeTurn = new(1);
+
     private long _spentChars;
+    private bool _hasTurn;
 
     /// <exception cref="SchemaException">The schema or a reference is invalid.</exception>
     public ParsedSchema Parse(SchemaBody body, string context, bool isNew = false)
@@ -20,7 +26,13 @@ internal sealed class SchemaReader(RegistryState state, CancellationToken cancel
         };
         List<NamedText> references = [];
         Collect(body, context, references, [], depth: 0);
-        Spend(body.Text.Length + references.Sum(reference => (long)reference.Text.Length));
+        long chars = body.Text.Length + references.Sum(reference => (long)reference.Text.Length);
+        Spend(chars);
+        if (chars > LargeChars && !_hasTurn)
+        {
+            LargeTurn.Wait(cancellation);
+            _hasTurn = true;
+        }
         return SchemaParser.Parse(language, body.Text, references, isNew);
     }
 
@@ -64,6 +76,12 @@ internal sealed class SchemaReader(RegistryState state, CancellationToken cancel
         if (_spentChars <= RegistryLimits.WorkChars) return;
         throw Refusals.TooLarge($"The request would parse and compare more than the limit of {RegistryLimits.WorkChars} characters. "
             + "Delete old versions, or use a compatibility level that is not transitive.");
+    }
+
+    public void Dispose()
+    {
+        if (_hasTurn) LargeTurn.Release();
+        _hasTurn = false;
     }
 
     /// <summary>Each name is visited once, so circles end.</summary>

@@ -18,9 +18,16 @@ internal sealed class StateBuilder(RegistryState before)
     private readonly IndexBuilder<RecordKey> _referrers = new(before.Referrers);
     private readonly ImmutableDictionary<string, int>.Builder _highestIds = before.HighestIds.ToBuilder();
     private RegistryState _rest = before;
+    private HashSet<RecordKey>? _readSinceGap;
 
     /// <summary>Until Sluice has written to a topic, what it ignores there is not its own to overwrite.</summary>
     public bool NotesDisputes { get; set; }
+
+    /// <summary>True while the records are from a registry of Sluice.</summary>
+    public bool IsOwnBatch { get; set; }
+
+    /// <summary>Compaction has removed records here. If it ran between two fetches, they may have deleted what was read before.</summary>
+    public void NoteGap() => (_readSinceGap ??= []).Clear();
 
     /// <summary>Returns false if the record is malformed, or redefines an id or a version. An empty value is a tombstone.</summary>
     public bool Apply(ReadOnlySpan<byte> keyBytes, ReadOnlySpan<byte> valueBytes, long timestampMs)
@@ -90,12 +97,14 @@ internal sealed class StateBuilder(RegistryState before)
             if (known?.Body == body) body = known.Body;
             var added = new SchemaVersion(key.Name, key.Version, id, body, guid ?? body.ComputeGuid(), timestampMs, isDeleted);
             bool takesVersion = NotesDisputes && _bySubject.FindLike(key.Name, added) is { IsDeleted: false } live && live.Id != id;
-            if (takesVersion || (known is not null && known.Body.Text != body.Text))
+            bool mayFollowDeletion = IsOwnBatch && _readSinceGap?.Contains(key) == false;
+            if ((takesVersion && !mayFollowDeletion) || (known is not null && known.Body.Text != body.Text))
             {
                 if (NotesDisputes) _rest = _rest with { Disputed = _rest.Disputed.Add(key) };
                 return false;
             }
             Put(added);
+            _readSinceGap?.Add(key);
         }
         else if (_bySubject[key.Name].Find(version => version.Number == key.Version) is { } removed)
         {

@@ -11,6 +11,7 @@ internal sealed class LogReplay(LogPosition start, Action<long, ReadOnlySpan<byt
     private LogPosition? _reached;
     private bool _hasMetLastBatch;
     private long _records;
+    private long _expectedOffset = start.NextOffset;
 
     public (int Count, long LastOffset) Ignored { get; private set; }
 
@@ -24,10 +25,13 @@ internal sealed class LogReplay(LogPosition start, Action<long, ReadOnlySpan<byt
 
         bool isOwn = header.ProducerId == WriteSlot.ProducerId;
         _state.NotesDisputes = isOwn || before.Slot != default;
+        _state.IsOwnBatch = isOwn;
         using BoundedBuffer? scratch = header.Codec == CompressionType.None ? null : new BoundedBuffer(BatchRules.MaxDecompressedBytes);
         if (batch.OpenRecords(scratch, out RecordReader record) != CodecStatus.Ok) throw Damaged();
         for (; record.Read(); _records++)
         {
+            if (record.Offset != _expectedOffset) _state.NoteGap();
+            _expectedOffset = record.Offset + 1;
             if (record.Key.SequenceEqual(WriteSlot.MarkKey)) onMark(header.BaseOffset, record.Value);
             else if (!_state.Apply(record.Key, record.Value, record.Timestamp)) Ignored = (Ignored.Count + 1, record.Offset);
         }

@@ -29,6 +29,8 @@ internal sealed class SchemaTopic(RegistryOptions options, CancellationToken sto
         {
             // A broker may not have heard of a new topic yet. The controller has.
             Error? trial = (await Admin.CreateTopicsAsync([new NewTopic(Name, 1, 1)], validateOnly: true, token))[0].Error;
+            if (trial is { IsRetriable: true } or { Code: ErrorCode.RequestTimedOut })
+                throw new IOException($"The controller can't say whether {Name} exists. {trial.Reason}");
             return trial?.Code == ErrorCode.TopicAlreadyExists ? throw new IOException($"{Name} is being created.") : null;
         }
         if (found.EnsureSuccess().Partitions is not [var partition])
