@@ -12,6 +12,9 @@ public sealed class DeadLetter(ConsumeResult<byte[]?, byte[]?> record)
 {
     private const string ReplayedFrom = "sluice-replayed-from";
 
+    // A record has the time of its producer, and a letter that of a broker.
+    private const long ClockSkewMs = 60_000;
+
     private static readonly string[] FailureNames =
         ["sluice-group", "sluice-attempt", "sluice-failed-at", "sluice-retry-due", "sluice-stack-trace", ReplayedFrom];
 
@@ -39,9 +42,9 @@ public sealed class DeadLetter(ConsumeResult<byte[]?, byte[]?> record)
     /// <summary>True if the headers of the record are not known, because only the original has them.</summary>
     public bool LacksHeaders => _ofShareGroup is not null && _original is null;
 
-    /// <summary>True if the record that was looked up is newer than its letter, and no copy shows that it is the right one.</summary>
+    /// <summary>True if the record is over a minute newer than its letter, and no copy shows that it is the right one.</summary>
     public bool IsDoubtful =>
-        record is { Key: null, Value: null } && _original?.Timestamp.UnixMilliseconds > record.Timestamp.UnixMilliseconds;
+        record is { Key: null, Value: null } && _original?.Timestamp.UnixMilliseconds > record.Timestamp.UnixMilliseconds + ClockSkewMs;
 
     public string? OriginalTopic => _ofShareGroup?.Origin.Topic ?? FindText("original-topic", "original-topic");
 

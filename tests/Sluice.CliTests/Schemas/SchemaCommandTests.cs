@@ -103,9 +103,9 @@ public sealed class SchemaCommandTests(SchemaCluster sluice) : IClassFixture<Sch
     }
 
     [Theory]
-    [InlineData("--filter 😀 --group")]
-    [InlineData("--share-group")]
-    public async Task A_group_keeps_its_records_while_the_registry_cannot_be_used(string flags)
+    [InlineData("--filter 😀 --group", "The group keeps")]
+    [InlineData("--share-group", "No record was taken")]
+    public async Task A_group_keeps_its_records_while_the_registry_cannot_be_used(string flags, string promise)
     {
         const string Text = """
             "😀\\uD83D"
@@ -114,7 +114,8 @@ public sealed class SchemaCommandTests(SchemaCluster sluice) : IClassFixture<Sch
         sluice.Run($"schema register {topic}-value -", "\"string\"");
         sluice.Run($"produce {topic} --encode", Text);
 
-        sluice.Run($"consume {topic} {flags} {topic} -n 1 --follow --registry wrong://localhost", exitCode: ExitCode.Unreachable);
+        string failing = $"consume {topic} {flags} {topic} -n 1 --follow --registry wrong://localhost";
+        Assert.Matches(promise, sluice.Run(failing, exitCode: ExitCode.Unreachable).Error);
 
         Assert.Equal($"{Text}\n", sluice.Run($"consume {topic} {flags} {topic} -n 1 --follow --decode").Out);
     }

@@ -69,16 +69,17 @@ public sealed class EditedFileTests
     }
 
     [Fact]
-    public void A_file_that_is_written_anew_keeps_its_owner_and_mode()
+    public void A_file_that_is_written_anew_keeps_its_owner_and_is_hidden_from_others_unless_that_is_root()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The image is for Linux.");
         using var files = new TemporaryDirectory();
         TestMachine.Run("sh", "-c", "touch \"$0\"; chmod 664 \"$0\"; chown -f 1000:0 \"$0\" || true", files["a"]);
         string before = TestMachine.Run("stat", "-c", "%u:%g %a", files["a"]);
+        string expected = before is ['0', ':', ..] ? before : before.Replace(" 664", " 660", StringComparison.Ordinal);
         foreach (string path in (string[])[files["a"], files["a.shown"]])
         {
             ShownSettings.Replace(path, [], files["a"]);
-            Assert.Equal(before, TestMachine.Run("stat", "-c", "%u:%g %a", path));
+            Assert.Equal(expected, TestMachine.Run("stat", "-c", "%u:%g %a", path));
         }
     }
 

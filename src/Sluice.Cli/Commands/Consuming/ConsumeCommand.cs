@@ -108,8 +108,9 @@ internal sealed class ConsumeCommand : FriendlyCommand
             Filter = run.Get(_filter) is { } pattern ? new RecordFilter(pattern, decoding) : null,
         };
 
+        Position? chosenStart = run.Get(_from) is null ? null : from;
         if (run.Get(_shareGroup) is { } queue)
-            await new ShareReading(queue, printer, run).RunAsync(run.Get(_topics), run.Get(_from) is null ? null : from, Follows(run));
+            await new ShareReading(queue, printer, decoding, run).RunAsync(run.Get(_topics), chosenStart, Follows(run));
         else await ReadPartitionsAsync(numbers, from, until, printer, run);
         if (printer.Filter is { HasMissedSchema: true } && !run.Get(_raw))
             run.Warn("Values that seem to have a schema were searched as bytes. --decode searches their JSON.");

@@ -26,19 +26,29 @@ internal static class ShownSettings
         }
     }
 
-    /// <summary>The file gets the owner and mode of <paramref name="model"/>, because root may prepare it for the node's user.</summary>
+    /// <summary>
+    /// The file gets the owner and mode of <paramref name="model"/>, because root may prepare it for the node's user. It can hold
+    /// passwords, so others may read it only if it stays root's: then the node's user is one of them.
+    /// </summary>
     public static void Replace(string path, byte[] content, string model)
     {
-        // A copy has the mode of its source, whatever the umask.
-        File.Delete($"{path}.new");
-        File.Copy(model, $"{path}.new");
-        File.WriteAllBytes($"{path}.new", content);
-        if (OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess)
-        {
-            // .NET has no call for this. If root may not give files away, the mode still lets others read.
-            using var chown = Process.Start("/bin/chown", ["-f", $"--reference={model}", $"{path}.new"]);
-            chown.WaitForExit();
-        }
-        File.Move($"{path}.new", path, overwrite: true);
+        string draft = $"{path}.new";
+        File.Delete(draft);
+        File.WriteAllBytes(draft, []);
+        if (OperatingSystem.IsLinux()) File.SetUnixFileMode(draft, File.GetUnixFileMode(model) & ~UnixFileMode.OtherRead);
+        File.WriteAllBytes(draft, content);
+        if (OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess && !TryGiveAway(draft, model))
+            File.SetUnixFileMode(draft, File.GetUnixFileMode(model));
+        File.Move(draft, path, overwrite: true);
+    }
+
+    /// <summary>.NET has no call for this. With -c, chown prints a line only if the owner has changed.</summary>
+    private static bool TryGiveAway(string path, string model)
+    {
+        var start = new ProcessStartInfo("/bin/chown", ["-cf", $"--reference={model}", path]) { RedirectStandardOutput = true };
+        using Process chown = Process.Start(start)!;
+        string changes = chown.StandardOutput.ReadToEnd();
+        chown.WaitForExit();
+        return chown.ExitCode == 0 && changes.Length > 0;
     }
 }

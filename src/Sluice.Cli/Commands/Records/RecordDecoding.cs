@@ -1,3 +1,4 @@
+using System.Net;
 using Sluice.Cli.Commands.Framework;
 using Sluice.Cli.Commands.Schemas;
 using Sluice.Cli.Support.Terminals;
@@ -19,6 +20,7 @@ internal sealed class RecordDecoding(CommandRun run) : IAsyncDisposable
     private readonly HashSet<string> _withPlainValues = [];
     private readonly HashSet<string> _withDecodedValues = [];
     private SchemaCache? _cache;
+    private string _fateOfRest = "The group keeps what was not printed.";
 
     /// <summary>True for a group, which would otherwise get past records that nobody has been able to read.</summary>
     public bool NeedsRegistry { get; init; }
@@ -37,6 +39,25 @@ internal sealed class RecordDecoding(CommandRun run) : IAsyncDisposable
         DecodedField? value = Decode(record, record.Value, _values);
         if (record.Value is not null && value?.Problem is null) (value is null ? _withPlainValues : _withDecodedValues).Add(record.Topic);
         return value;
+    }
+
+    /// <summary>A share group counts each delivery, so no record is taken while a registry that is needed fails.</summary>
+    public async Task PrepareForShareGroupAsync()
+    {
+        if (!NeedsRegistry) return;
+        _fateOfRest = "Records that were taken and not printed have used up one delivery. They come again unless it was their last.";
+        try
+        {
+            await _registry.UseAsync(static registry => registry.SendAsync(HttpMethod.Get, "schemas/types"));
+        }
+        catch (SchemaRegistryException e) when (e.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
+        {
+            // It responds, and may still give this user the schemas of the records.
+        }
+        catch (KafkaException e)
+        {
+            throw new CommandFailedException($"{RegistryAccess.Explain(e)}\nNo record was taken.") { Code = ExitCode.Unreachable };
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -70,7 +91,7 @@ internal sealed class RecordDecoding(CommandRun run) : IAsyncDisposable
             side.Result = decoder.Decode(data, frame);
         }
         if (NeedsRegistry && side.Result is { IsRegistryFault: true } failed)
-            throw new CommandFailedException($"{failed.Problem}\nThe group keeps what was not printed.") { Code = ExitCode.Unreachable };
+            throw new CommandFailedException($"{failed.Problem}\n{_fateOfRest}") { Code = ExitCode.Unreachable };
         if (side.Result?.Problem is { } problem) Warn(side, problem);
         return side.Result;
     }
