@@ -33,7 +33,8 @@ public sealed class ProjectReferenceTests
         "<InternalsVisibleTo Include=\"Sluice.Simulation\" />", "<InternalsVisibleTo Include=\"Sluice.Fuzz\" />",
         "<InternalsVisibleTo Include=\"Sluice.Benchmarks\" />", "<InternalsVisibleTo Include=\"Sluice.CliTests\" />",
         "<InternalsVisibleTo Include=\"Sluice.ApplicationTests\" />", "<InternalsVisibleTo Include=\"Sluice.ConsoleTests\" />",
-        "<InternalsVisibleTo Include=\"Sluice.OperationsTests\" />",
+        "<InternalsVisibleTo Include=\"Sluice.OperationsTests\" />", "<InternalsVisibleTo Include=\"Sluice.SchemaTests\" />",
+        "<InternalsVisibleTo Include=\"Sluice.RegistryTests\" />",
     ];
 
     [Fact]

@@ -8,9 +8,9 @@ public sealed class SettingCatalogTests
     [Fact]
     public void The_table_is_complete()
     {
-        Assert.Equal(407, SettingCatalog.Instance.All(SettingScope.Broker).Count);
-        Assert.Equal(34, SettingCatalog.Instance.All(SettingScope.Topic).Count);
-        Assert.Equal(17, SettingCatalog.Instance.All(SettingScope.Group).Count);
+        Assert.Equal(436, SettingCatalog.Instance.All(SettingScope.Broker).Count);
+        Assert.Equal(42, SettingCatalog.Instance.All(SettingScope.Topic).Count);
+        Assert.Equal(27, SettingCatalog.Instance.All(SettingScope.Group).Count);
         Assert.Equal(113, SettingCatalog.Instance.All(SettingScope.Producer).Count);
         Assert.Equal(116, SettingCatalog.Instance.All(SettingScope.Consumer).Count);
         Assert.Equal(91, SettingCatalog.Instance.All(SettingScope.Admin).Count);
