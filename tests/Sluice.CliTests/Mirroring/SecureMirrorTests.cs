@@ -77,7 +77,7 @@ public sealed class SecureMirrorTests : MirrorPair
         WaitFor(async () => (await client.Admin.ListAclsAsync(null, Token)).Count > 0);
         Assert.Equal(ofAddress, Assert.Single(await client.Admin.ListAclsAsync(null, Token)));
         Assert.Contains("can't take a denial", mirror.Error, StringComparison.Ordinal);
-        Assert.Contains("--release-version 4.4-IV1", denial.Error, StringComparison.Ordinal);
+        Assert.Contains("--feature metadata.version=32", denial.Error, StringComparison.Ordinal);
     }
 
     [Fact]
