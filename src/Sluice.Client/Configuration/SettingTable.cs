@@ -6,7 +6,7 @@ using Sluice.Base.Text;
 namespace Sluice.Configuration;
 
 /// <summary>
-/// All settings of clients: those of Kafka 4.3.1, whether they are supported or not, and a few of librdkafka. They stand in
+/// All settings of clients: those of Kafka 4.4.0, whether they are supported or not, and a few of librdkafka. They stand in
 /// <c>settings.tsv</c>, whose columns are separated by tabs: scope, name, type, default, valid values (<see cref="SettingRule"/>), status,
 /// the setting that it needs, aliases and a description. The first line is a heading. An alias such as <c>name*1024</c> has another unit.
 /// Immutable and read once.
