@@ -86,7 +86,7 @@ internal static class SettingsLoader
     {
         try
         {
-            BrokerSettings settings = BrokerSettings.Read(file, FindMachineName(output));
+            BrokerSettings settings = BrokerSettings.ReadLazily(file, FindMachineName(output));
             Print(settings.Warnings, output);
             return settings;
         }

@@ -122,7 +122,7 @@ public sealed class BrokerSettings
     public static BrokerSettings Read(ServerProperties properties, string machineName) => new(properties, new Lazy<string>(machineName));
 
     /// <summary>Checks all settings, and asks for the name of the machine only if a listener needs it, because that takes DNS.</summary>
-    public static BrokerSettings Read(ServerProperties properties, Lazy<string> machineName) => new(properties, machineName);
+    public static BrokerSettings ReadLazily(ServerProperties properties, Lazy<string> machineName) => new(properties, machineName);
 
     public int Int(string name) => _reader.Int(name);
 

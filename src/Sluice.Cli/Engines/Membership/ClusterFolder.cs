@@ -42,7 +42,7 @@ internal sealed class ClusterFolder(string path)
                 throw CommandFailedException.Usage($"{setting.Name} can't be set for all nodes. Change it in their files afterwards.");
             properties.Set(setting.Name, setting.Value, setting.Origin);
         }
-        return BrokerSettings.Read(properties, new Lazy<string>(node.Place.Host)).Warnings;
+        return BrokerSettings.Read(properties, node.Place.Host).Warnings;
     }
 
     public NodeFolder FolderOf(int nodeId) => new(_files[$"node-{nodeId}"]);

@@ -252,7 +252,7 @@ public sealed class BrokerSettingsTests
     public void DNS_is_not_asked_if_all_listeners_have_hosts()
     {
         var name = new Lazy<string>(static () => "here");
-        BrokerSettings.Read(Properties(Combined), name);
+        BrokerSettings.ReadLazily(Properties(Combined), name);
         Assert.False(name.IsValueCreated);
     }
 

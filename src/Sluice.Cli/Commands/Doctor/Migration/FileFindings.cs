@@ -55,7 +55,7 @@ internal static class FileFindings
         try
         {
             refusal = null;
-            return BrokerSettings.Read(properties, SettingsLoader.FindMachineName(Output.Nowhere));
+            return BrokerSettings.ReadLazily(properties, SettingsLoader.FindMachineName(Output.Nowhere));
         }
         catch (SettingsException e)
         {
