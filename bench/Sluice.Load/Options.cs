@@ -54,15 +54,18 @@ internal sealed class Options
     {
         var options = new Options();
         var words = new Queue<string>(args);
+        List<string> servers = []; // some are built first, which must not keep the user from learning of a mistake
         while (words.TryDequeue(out string? word))
         {
             if (word.StartsWith("--", StringComparison.Ordinal)) options.Set(word, words);
-            else if (word is "kafka" or "sluice" or Programs.ReadyToRun or "floor") options.Servers.Add(Programs.Default(word));
-            else if (word.Contains('=', StringComparison.Ordinal)) options.Servers.Add(ServerSource.Parse(word));
+            else if (word is "kafka" or "sluice" or Programs.ReadyToRun or "floor" || HasPlace(word)) servers.Add(word);
             else options.AddCells(word);
         }
         if (options.EarlierRuns.Count > 0) return options;
-        if (options.Servers.Count == 0) options.Servers.AddRange(((string[])["kafka", "sluice", "floor"]).Select(Programs.Default));
+        if (servers.Count == 0) servers = ["kafka", "sluice", "floor"];
+        if (options.Chart is not null && !servers.Exists(server => ServerSource.KindOf(server) == ServerKind.Kafka))
+            throw new ArgumentException("--chart compares with Apache Kafka, so name the server kafka too");
+        options.Servers.AddRange(servers.Select(server => HasPlace(server) ? ServerSource.Parse(server) : Programs.Default(server)));
         if (options.Cells.Count == 0) options.Cells.AddRange(Matrix.All);
         if (options.Servers.Select(server => server.Name).Distinct().Count() < options.Servers.Count)
             throw new ArgumentException("two servers of one name");
@@ -77,20 +80,23 @@ internal sealed class Options
 
     public double WarmSecondsFor(ServerSource server) => _ownWarmSeconds.GetValueOrDefault(server.Name, _warmSeconds);
 
+    private static bool HasPlace(string server) => server.Contains('=', StringComparison.Ordinal);
+
     private void Set(string name, Queue<string> words)
     {
         string Next() => words.TryDequeue(out string? value) ? value : throw new ArgumentException($"{name} wants a value");
+        int Number() => int.TryParse(Next(), out int number) ? number : throw new ArgumentException($"{name} wants a whole number");
         switch (name)
         {
             case "--quick":
                 Pairs = 3;
                 _warmSeconds = 2;
                 break;
-            case "--pairs": Pairs = int.Parse(Next(), CultureInfo.InvariantCulture); break;
-            case "--repeats": Repeats = int.Parse(Next(), CultureInfo.InvariantCulture); break;
+            case "--pairs": Pairs = Number(); break;
+            case "--repeats": Repeats = Number(); break;
             case "--warm": SetWarmSeconds(Next()); break;
-            case "--rate": Rate = int.Parse(Next(), CultureInfo.InvariantCulture); break;
-            case "--seed": Seed = int.Parse(Next(), CultureInfo.InvariantCulture); break;
+            case "--rate": Rate = Number(); break;
+            case "--seed": Seed = Number(); break;
             case "--tsv": Tsv = Next(); break;
             case "--chart": Chart = Next(); break;
             case "--from": EarlierRuns.Add(Next()); break;

@@ -9,6 +9,12 @@ if (args is [HostileCrowd.Argument, .. string[] numbers, string variesHellos])
     return new HostileCrowd(port: parsed[0], addresses: parsed[1], bool.Parse(variesHellos)).Run(connections: parsed[2]);
 }
 
+if (args.Contains("--help"))
+{
+    Console.WriteLine(Options.Usage);
+    return 0;
+}
+
 try
 {
     var options = Options.Parse(args);

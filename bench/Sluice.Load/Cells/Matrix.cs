@@ -25,6 +25,10 @@ internal static class Matrix
         new ClosedLoopCell("fetch-cold", true, 1 << 20, 4, 1, 256) { IsCold = true },
         new TailCell("tail", 15_000, 4) { Counted = "records" },
         new TailCell("latency", 1_250, 0) { Counted = "records", AlsoUnit = "ms p99 of the acknowledgement" },
+        new FirstReadCell("first-read-cold", IsCold: true) { AlsoUnit = "CPU-s/GiB of the second read", KeepsDiskBusy = true },
+        new FirstReadCell("first-read-cached", IsCold: false) { AlsoUnit = "CPU-s/GiB of the second read" },
+        new ScrubCell("scrub-weekly", MiBPerSecond: 4) { AlsoUnit = "ms p99 without it" },
+        new ScrubCell("scrub-fastest", MiBPerSecond: 32) { AlsoUnit = "ms p99 without it" },
         new StormCell("storm", 5_000, 32) { Counted = "conn" },
         new GroupCell("commit", IsHeartbeat: false, 64, 100_000),
         new GroupCell("heartbeat", IsHeartbeat: true, 64, 100_000),
@@ -73,9 +77,9 @@ internal static class Matrix
         // Three JVMs that share the cores compile for longer than the usual warm-up, so it has a least number of requests.
         new ClosedLoopCell("cluster-produce-1k", false, 1024, 9, 5, 10_000) { Nodes = 3, Partitions = 9, WarmRequests = 80_000 },
         new ClosedLoopCell("cluster-produce-16k", false, 16 << 10, 9, 5, 6 << 10) { Nodes = 3, Partitions = 9, WarmRequests = 12 << 10 },
-        new ClosedLoopCell("cluster-paced-16k", false, 16 << 10, 9, 5, 4_500)
+        new ClosedLoopCell("cluster-paced-16k", false, 16 << 10, 9, 5, 2_250)
         {
-            Title = "3 nodes: 16 KiB at 1,500/s", Nodes = 3, Partitions = 9, Rate = 1_500, WarmRequests = 6 << 10, WarmTimes = 7,
+            Title = "3 nodes: 16 KiB at 750/s", Nodes = 3, Partitions = 9, Rate = 750, WarmRequests = 6 << 10, WarmTimes = 7,
         },
         new ClosedLoopCell("cluster-write-300", false, 1024, 1, 1, 1_000)
         {

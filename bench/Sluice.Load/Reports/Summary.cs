@@ -45,7 +45,7 @@ internal sealed class Summary
         [
             .. from cell in _cells
                where cell.Unit.StartsWith("CPU-", StringComparison.Ordinal) && cell.Has(_kafka) && cell.Has(_sluice)
-               select (cell.Title, Ratio(cell)),
+               select (cell.Title + (IsWarming(cell, _kafka!) ? " (warming)" : ""), Ratio(cell)),
         ];
         if (bars.Length == 0) throw new ArgumentException("--chart: no cell has the CPU time of both Apache Kafka and Sluice");
         File.WriteAllText(chartPath, Chart.Draw(bars));
@@ -63,9 +63,11 @@ internal sealed class Summary
     {
         if (!cell.Has(server)) return "";
         if (cell.HasFailed(server)) return "failed";
-        bool isWarming = cell.Of(server, "compiling_share").Median > MostCompilingShare;
+        bool isWarming = IsWarming(cell, server);
         return Figures.Range(cell.Of(server, "cost")) + (cell.IsNoisy(server) ? ", noisy" : "") + (isWarming ? ", warming" : "");
     }
+
+    private static bool IsWarming(CellRuns cell, string server) => cell.Of(server, "compiling_share").Median > MostCompilingShare;
 
     private double Ratio(CellRuns cell) => cell.Cost(_kafka!) / cell.Cost(_sluice!);
 
