@@ -82,6 +82,22 @@ public sealed class BrokerLifeTests : IDisposable
     }
 
     [Fact]
+    public void Up_waits_for_the_end_of_the_node_that_has_used_its_directory()
+    {
+        using NodeProcess first = NodeProcess.Up(_directory["data"]);
+        using var second = new ChildProcess(first.Program, "up", "--port", "0", "--data", _directory["data"]);
+        second.OnLine = line =>
+        {
+            if (line.Contains("Another process uses", StringComparison.Ordinal)) first.Kill();
+        };
+
+        second.Start();
+
+        second.WaitUntilReady();
+        Assert.False(first.IsRunning);
+    }
+
+    [Fact]
     public void A_locked_directory_is_refused()
     {
         using NodeProcess node = NodeProcess.Up(_directory["data"]);

@@ -9,6 +9,35 @@ namespace Sluice.Cli.Hosting;
 /// <summary>Formats directories for <c>sluice up</c> and <c>kafka-storage format</c>.</summary>
 internal static class DevelopmentStorage
 {
+    private const int LockWaitMs = 5_000;
+    private const int LockPauseMs = 50;
+
+    /// <summary>Gives the last node in these directories some time to stop. Programs such as Aspire start the next one at once.</summary>
+    public static void AwaitUnlocked(BrokerSettings settings, Output output)
+    {
+        IDisk disk = Machine.Disk(settings);
+        for (int waitedMs = 0; waitedMs < LockWaitMs && settings.Disk.AllDirs.FirstOrDefault(IsLocked) is { } path; waitedMs += LockPauseMs)
+        {
+            if (waitedMs == 0) output.Warn($"Another process uses {path}. Waiting up to {LockWaitMs / 1000} s for its end.");
+            Thread.Sleep(LockPauseMs);
+        }
+
+        bool IsLocked(string directory)
+        {
+            try
+            {
+                string path = $"{directory}/{LogDirectory.LockName}";
+                if (!disk.FileExists(path)) return false;
+                using IDisposable? held = disk.TryLock(path);
+                return held is null;
+            }
+            catch (DiskException)
+            {
+                return false; // the start meets that again, and knows what it means
+            }
+        }
+    }
+
     /// <summary>Creates what formats the directories of a node on this machine.</summary>
     public static StorageFormatter CreateFormatter(BrokerSettings settings) => new(
         settings, Machine.Disk(settings), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), new SystemRandom(), ForbidWriting);

@@ -108,6 +108,7 @@ internal sealed class UpCommand(Output output)
         };
         try
         {
+            DevelopmentStorage.AwaitUnlocked(settings, output);
             DevelopmentStorage.Format(settings);
             return run.Run(settings);
         }
