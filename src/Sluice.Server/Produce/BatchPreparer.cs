@@ -141,7 +141,7 @@ internal static class BatchPreparer
         }
         if (!check.IsAccepted)
         {
-            Refuse(ref slot, check, partition);
+            Refuse(operation, ref slot, check, partition);
             return work;
         }
         // With LogAppendTime, the log sets the time again. It must be right here already, because the topic's setting may change until
@@ -172,8 +172,10 @@ internal static class BatchPreparer
     /// <summary>
     /// Like Kafka, sends a message only if single records are wrong, and the log start offset only if the batch as a whole is sound.
     /// </summary>
-    private static void Refuse(ref ProducePartition slot, in BatchVerdict check, Partition partition)
+    private static void Refuse(ProduceOperation operation, ref ProducePartition slot, in BatchVerdict check, Partition partition)
     {
+        if (check is { RecordErrors: null, ErrorMessage: { } reason })
+            operation.RefusedBatchLog?.Write(operation.Context, partition.Name, check.Error, reason);
         slot.Refuse(check.Error, check.RecordErrors is null ? null : check.ErrorMessage);
         slot.RecordErrors = check.RecordErrors;
         if (check.Error is not (ErrorCode.CorruptMessage or ErrorCode.MessageTooLarge or ErrorCode.UnsupportedCompressionType))

@@ -20,6 +20,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
     : RequestHandler
 {
     private readonly AllowedSchemas _schemas = new(seams);
+    private readonly RefusedBatchLog _refused = new(seams.Loggers.Logs);
     private readonly MemoryAccount _producers = transactions.Services.Memory.Producers;
     private readonly MemoryAccount _unconfirmed = transactions.Services.Memory.UnconfirmedBatches;
     private readonly ProducerIdQuota? _producerIds = ProducerIdQuota.Create(published.Current.Settings);
@@ -30,7 +31,7 @@ internal sealed class ProduceHandler(PublishedView published, BlockingPool pool,
     {
         ProduceOperation operation = loop.Produces.Rent();
         operation.Begin(context, published);
-        operation.AllowedSchemas = _schemas;
+        (operation.AllowedSchemas, operation.RefusedBatchLog) = (_schemas, _refused);
         try
         {
             ProduceRequestParser.Parse(ref body, context.ApiVersion, operation);

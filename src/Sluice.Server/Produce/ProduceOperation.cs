@@ -50,6 +50,8 @@ internal sealed class ProduceOperation(ProducePool pool) : LaneTimer, IStagedBat
 
     public AllowedSchemas? AllowedSchemas { get; set; }
 
+    public RefusedBatchLog? RefusedBatchLog { get; set; }
+
     /// <summary>Null until the operation has served a topic that demands a schema.</summary>
     public RequestSchemas? Schemas { get; set; }
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Sluice.Protocol;
 using Sluice.Protocol.Messages;
 using Sluice.Protocol.Records;
@@ -28,6 +29,19 @@ public sealed class ProduceRequestTests
 
         Assert.Equal((3L, -1L, 0L), (second.BaseOffset, second.LogAppendTimeMs, second.LogStartOffset));
         Assert.Equal(["a", "b", "c", "d"], _client.ReadAll("t").Select(r => r.Value));
+    }
+
+    [Fact]
+    public void The_log_says_why_a_batch_was_refused_but_not_for_each_of_many()
+    {
+        _node.Log.Level = LogLevel.Information;
+        byte[] batch = Batches.Of("a");
+        batch[^2] ^= 1;
+
+        for (int i = 0; i < 20; i++) Assert.Equal(ErrorCode.CorruptMessage, (ErrorCode)_client.Produce("t", 1, batch).ErrorCode);
+
+        const string Line = "for t-1 is refused with CORRUPT_MESSAGE. The checksum of the batch is wrong.";
+        Assert.Equal(5, _node.Log.Lines.Count(static line => line.Contains(Line, StringComparison.Ordinal)));
     }
 
     [Fact]
