@@ -44,6 +44,8 @@ internal sealed class FetchSession(int id, bool isPrivileged, bool usesTopicIds,
     /// <summary>When the last request arrived.</summary>
     public Instant LastUsed { get; private set; } = now;
 
+    public Instant CreatedAt { get; } = now;
+
     /// <summary>The number of partitions.</summary>
     public int Count => _partitions.Count;
 

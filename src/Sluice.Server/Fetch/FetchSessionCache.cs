@@ -6,8 +6,9 @@ namespace Sluice.Server.Fetch;
 
 /// <summary>
 /// All fetch sessions of the node (KIP-227), up to <c>max.incremental.fetch.session.cache.slots</c>, and up to a limit for their memory.
-/// In a full cache, a new session can replace one that was not used for two minutes, or one with fewer partitions. A follower's session can
-/// also replace any consumer's. If nothing can be replaced, the client goes on without a session. All loops share the cache and its lock.
+/// In a full cache, a new session can replace one that was not used for two minutes, or one that is so old and has fewer partitions. A
+/// follower's session can also replace any consumer's. If nothing can be replaced, the client goes on without a session. All loops share
+/// the cache and its lock.
 /// </summary>
 internal sealed class FetchSessionCache(int slots, IRandomSource random, MemoryAccount memory)
 {
@@ -93,12 +94,12 @@ internal sealed class FetchSessionCache(int slots, IRandomSource random, MemoryA
         }
     }
 
-    /// <summary>Closes the sessions that were unused for longest, until they have given back what others may need.</summary>
+    /// <summary>Closes the sessions that were unused for longest, those of followers last, until others have what they need.</summary>
     public void Shrink()
     {
         lock (_gate)
         {
-            foreach (FetchSession session in _sessions.Values.OrderBy(static session => session.LastUsed))
+            foreach (FetchSession session in _sessions.Values.OrderBy(static session => (session.IsPrivileged, session.LastUsed)))
             {
                 if (memory.HasRoom(0, MemoryNeed.Optional)) break;
                 _evictions++;
@@ -115,7 +116,8 @@ internal sealed class FetchSessionCache(int slots, IRandomSource random, MemoryA
         {
             bool evictable = now.MsSince(session.LastUsed) > EvictableAfterMs
                 || (isPrivileged && !session.IsPrivileged)
-                || (isPrivileged == session.IsPrivileged && session.CachedCount < partitionCount);
+                || (isPrivileged == session.IsPrivileged && session.CachedCount < partitionCount
+                    && now.MsSince(session.CreatedAt) > EvictableAfterMs);
             if (evictable && (victim is null || session.LastUsed < victim.LastUsed)) victim = session;
         }
         if (victim is null) return false;

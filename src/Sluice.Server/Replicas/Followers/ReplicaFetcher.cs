@@ -180,6 +180,13 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
         }
     }
 
+    /// <summary>True if a pause or the leader's throttle holds a partition back. It must not wait behind a long fetch as well.</summary>
+    private bool IsAnyHeldBack()
+    {
+        _lagging.RemoveWhere(static followed => followed.Partition.Lag == 0);
+        return _paused.Count + _lagging.Count > 0;
+    }
+
     private void NoteLag(FollowedPartition followed)
     {
         if (followed.Partition.Lag > 0) _lagging.Add(followed);
@@ -209,7 +216,7 @@ internal sealed class ReplicaFetcher(FollowerServices services, int leaderId, La
                 isIdle = false;
                 OnFetched(partition, response);
             }
-            _session.OnResponse(fetched.SessionId, isIdle);
+            _session.OnResponse(fetched.SessionId, isIdle && !IsAnyHeldBack());
         }
         finally
         {

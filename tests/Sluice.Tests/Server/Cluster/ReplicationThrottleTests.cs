@@ -77,6 +77,23 @@ public sealed class ReplicationThrottleTests
         Assert.InRange(_cluster.NowMs - startMs, 0, 1_000);
     }
 
+    [Theory]
+    [InlineData("leader")]
+    [InlineData("follower")]
+    public void A_throttled_replica_does_not_wait_behind_the_long_fetches_for_idle_partitions(string side)
+    {
+        (int leader, int added) = CreateFilledTopic(Topic);
+        SteppedClient client = Member(leader).Connect();
+        client.CreateTopic("idle", partitions: 3, replicas: 3);
+        client.AlterBrokers(($"{side}.replication.throttled.rate", "10000"));
+        client.AlterTopic(Topic, ($"{side}.replication.throttled.replicas", "*"));
+
+        AddReplica(Topic, leader, added);
+        _cluster.RunUntil(static () => false, maxMs: 60_000);
+
+        Assert.InRange(Replica(Topic, added)!.Log!.LogEndOffset, 11, 14);
+    }
+
     [Fact]
     public void A_follower_that_gets_nothing_waits_as_for_new_records()
     {

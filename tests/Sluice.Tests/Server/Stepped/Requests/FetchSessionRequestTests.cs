@@ -102,13 +102,24 @@ public sealed class FetchSessionRequestTests
     }
 
     [Fact]
+    public void A_larger_session_replaces_one_that_is_in_use_only_if_that_is_two_minutes_old()
+    {
+        int[] small = [Ask(0, 0, (0, 0)).SessionId, Ask(0, 0, (0, 0)).SessionId];
+        Assert.Equal(0, Ask(0, 0, (0, 0), (1, 0)).SessionId);
+
+        _node.RunFor(121_000);
+        Assert.All(small, id => Assert.Equal(ErrorCode.None, (ErrorCode)Ask(id, 1).ErrorCode));
+
+        Assert.NotEqual(0, Ask(0, 0, (0, 0), (1, 0)).SessionId);
+    }
+
+    [Fact]
     public void If_there_are_too_many_sessions_one_that_was_unused_for_two_minutes_is_replaced()
     {
         int first = Ask(0, 0, (0, 0), (1, 0)).SessionId;
         int second = Ask(0, 0, (0, 0), (1, 0)).SessionId;
         FetchResponse without = Ask(0, 0, (0, 0));
         Assert.Equal((0, 1), (without.SessionId, Partitions(without).Length));
-        Assert.NotEqual(0, Ask(0, 0, (0, 0), (1, 0), (2, 0)).SessionId);
 
         _node.RunFor(119_000);
         Assert.Equal(ErrorCode.None, (ErrorCode)Ask(second, 1).ErrorCode);
