@@ -29,4 +29,7 @@ public enum OpenFlags
     /// O_DIRECTORY, to flush a directory. <see cref="FileCalls.Open"/> translates it, because other processors use another number.
     /// </summary>
     Directory = 0x10000,
+
+    /// <summary>O_NOATIME, so that reading a file doesn't make the system write its inode. Only its owner may ask for that.</summary>
+    KeepsAccessTime = 0x40000,
 }

@@ -6,6 +6,7 @@ public static unsafe class PathCalls
     private const int AtCurrentDirectory = -100;
     private const int AtNoFollow = 0x100;
     private const int AtEmptyPath = 0x1000;
+    private const int RenameExchange = 2;
     private const int StatBytes = 144;
     private const int TypeMask = 0xF000;
     private const int TypeDirectory = 0x4000;
@@ -15,10 +16,15 @@ public static unsafe class PathCalls
     private const long CacheStatNumber = 451;
 
     private static readonly long StatNumber = Processor.IsX64 ? 262 : 79;
+    private static readonly long RenameNumber = Processor.IsX64 ? 316 : 276;
     private static readonly bool MayAskForPages = !IsFilteredBySystemd();
 
     /// <summary>Renames a file or directory. An existing target is replaced.</summary>
     public static Errno Rename(string from, string to) => Retried(from, to, static (a, b) => Libc.Rename(a, b));
+
+    /// <summary>Gives each of two files the name of the other, atomically. Not all file systems can do that.</summary>
+    public static Errno Exchange(string one, string other) => Retried(
+        one, other, static (a, b) => (int)Libc.RenameAt2(RenameNumber, AtCurrentDirectory, a, AtCurrentDirectory, b, RenameExchange));
 
     /// <summary>Deletes a file.</summary>
     public static Errno Unlink(string path) => Retried(path, "", static (a, _) => Libc.Unlink(a));

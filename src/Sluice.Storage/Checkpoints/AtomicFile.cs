@@ -39,8 +39,8 @@ public static class AtomicFile
     /// </summary>
     public static byte[]? Read(IDisk disk, string path, int maxBytes = MaxBytes)
     {
-        if (!disk.FileExists(path)) return null;
-        using IDiskFile file = disk.Open(path, DiskOpenMode.Read);
+        using IDiskFile? file = disk.OpenIfExists(path);
+        if (file is null) return null;
         long length = file.Length;
         if (length > maxBytes) throw new CheckpointFormatException(path, $"it has {length} bytes, more than any such file");
         byte[] content = new byte[length];

@@ -13,6 +13,9 @@ public interface IDisk
     /// <summary>Opens a file for reading and writing.</summary>
     IDiskFile Open(string path, DiskOpenMode mode);
 
+    /// <summary>Opens a file for reading. Returns null if <paramref name="path"/> is no file.</summary>
+    IDiskFile? OpenIfExists(string path) => FileExists(path) ? Open(path, DiskOpenMode.Read) : null;
+
     /// <summary>Returns true if <paramref name="path"/> is a file.</summary>
     bool FileExists(string path);
 

@@ -14,4 +14,7 @@ internal interface IVolume
     /// and would wait for the files of others, or because some write has failed, which only the single flushes can attribute.
     /// </summary>
     bool TryFlush(int folders);
+
+    /// <summary>Gives each of two files the name of the other, atomically. Returns false if nothing has changed.</summary>
+    bool TryExchange(string one, string other) => false;
 }

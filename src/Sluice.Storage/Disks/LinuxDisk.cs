@@ -20,6 +20,20 @@ public sealed class LinuxDisk : IDisk
         return new LinuxFile(OpenDescriptor(path, flags), path);
     }
 
+    /// <summary>Goes along the path only once, because a start reads several small files of each log.</summary>
+    public IDiskFile? OpenIfExists(string path)
+    {
+        SysResult opened = FileCalls.Open(path, OpenFlags.ReadOnly | OpenFlags.NonBlocking | OpenFlags.KeepsAccessTime);
+        if (opened.Ok)
+        {
+            var file = new LinuxFile((int)opened.Value, path);
+            if (PathCalls.Stat(file.Descriptor, out FileStat stat) == Errno.None && !stat.IsDirectory) return file;
+            file.Dispose();
+        }
+
+        return opened.Error != Errno.ENOENT && FileExists(path) ? Open(path, DiskOpenMode.Read) : null;
+    }
+
     /// <inheritdoc/>
     public bool FileExists(string path) => Follow(path) is { IsDirectory: false };
 

@@ -19,5 +19,7 @@ internal sealed class LinuxLock(LinuxFile file) : IVolume, IDisposable
         return !_hasFailed;
     }
 
+    public bool TryExchange(string one, string other) => PathCalls.Exchange(one, other) == Errno.None;
+
     public void Dispose() => file.Dispose();
 }

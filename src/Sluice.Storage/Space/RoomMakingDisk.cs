@@ -27,6 +27,8 @@ internal sealed class RoomMakingDisk(IDisk disk, DirectorySpace space) : IDisk
     /// <summary>The new name may need another block in the directory.</summary>
     public void Rename(string from, string to) => Repeat(() => disk.Rename(from, to));
 
+    public IDiskFile? OpenIfExists(string path) => disk.OpenIfExists(path);
+
     public bool FileExists(string path) => disk.FileExists(path);
 
     public bool DirectoryExists(string path) => disk.DirectoryExists(path);

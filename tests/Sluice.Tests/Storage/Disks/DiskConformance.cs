@@ -27,6 +27,17 @@ public abstract class DiskConformance
     }
 
     [Fact]
+    public void Only_a_file_is_opened_if_it_exists()
+    {
+        using (IDiskFile written = Disk.Open($"{Root}/f", DiskOpenMode.CreateNew)) written.WriteAt(0, "hello"u8);
+
+        using IDiskFile? file = Disk.OpenIfExists($"{Root}/f");
+
+        Assert.Equal("hello", Text(file!, 0, 100));
+        Assert.All([Root, $"{Root}/other", $"{Root}/f/below"], path => Assert.Null(Disk.OpenIfExists(path)));
+    }
+
+    [Fact]
     public unsafe void Slices_are_written_one_behind_the_other_even_more_than_one_call_takes()
     {
         using IDiskFile file = Disk.Open($"{Root}/f", DiskOpenMode.CreateNew);
