@@ -303,5 +303,6 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
     private bool IsEmpty(PartitionDirectoryEntry entry) =>
         directory.Disk.List(entry.Path).All(static file => !file.IsDirectory
             && ((file.Length == 0 && !(SegmentFiles.TryParseOffset(file.Name, out long offset) && offset > 0))
-                || file.Name is PartitionMetadataFile.Name or PartitionMetadataFile.Name + ".tmp" or "leader-epoch-checkpoint.tmp"));
+                || file.Name is PartitionMetadataFile.Name or PartitionMetadataFile.Name + ".tmp"
+                    or "leader-epoch-checkpoint.tmp" or "leader-epoch-checkpoint.spare"));
 }

@@ -13,13 +13,16 @@ public sealed class LeaderEpochCheckpointFile(IDisk disk, string path)
     /// <summary>Name of the file in the partition's directory.</summary>
     public const string Name = "leader-epoch-checkpoint";
 
+    /// <summary>The end of the name of the file that a stop writes into. Nobody reads it.</summary>
+    internal const string SpareSuffix = ".spare";
+
     /// <summary>The path of the file. It changes when the partition's directory is renamed.</summary>
     public string Path { get; set; } = path;
 
     /// <summary>What the name of the file has behind it until it is complete (<see cref="AtomicFile"/>).</summary>
     public string Stage { get; init; } = AtomicFile.StageSuffix;
 
-    internal string StagedPath => Path + Stage;
+    internal string StagedPath => Path + SpareSuffix;
 
     /// <summary>Returns the entries; none if the file is missing or empty. Throws <see cref="CheckpointFormatException"/>.</summary>
     public List<EpochEntry> Read()

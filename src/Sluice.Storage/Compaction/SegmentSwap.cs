@@ -25,7 +25,7 @@ internal static class SegmentSwap
     public static bool TryReplace(LogState state, ReadOnlySpan<LogSegment> old, CleanedSegment cleaned)
     {
         LogSegment segment = cleaned.Segment;
-        int at = state.Segments.FloorIndex(segment.BaseOffset);
+        int at = state.Segments.FloorIndex(old[0].BaseOffset);
         if (!state.Segments.HasAt(at, old)) return false;
         state.Inventory.Release(at, old.Length);
         Rename(state, segment, SegmentFiles.Cleaned, SegmentFiles.Swap);

@@ -51,7 +51,7 @@ public readonly struct LogRepair
     }
 
     /// <summary>Drops damaged records that this replica need not have. Returns false if it must have them.</summary>
-    /// <param name="deletedTo">All other replicas have deleted the records below this offset, or null.</param>
+    /// <param name="deletedTo">Another replica has deleted the records below this offset, and none has them. Or null.</param>
     /// <param name="endOffset">The end of the damaged segment, which tiered storage may have.</param>
     public bool TryDrop(long? deletedTo, long endOffset)
     {

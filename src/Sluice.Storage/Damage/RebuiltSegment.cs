@@ -1,6 +1,5 @@
 using Sluice.Protocol.Records;
 using Sluice.Storage.Compaction;
-using Sluice.Storage.Indexes;
 using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
 
@@ -8,15 +7,16 @@ namespace Sluice.Storage.Damage;
 
 /// <summary>Writes the segment that takes the place of a damaged one, with all its indexes.</summary>
 /// <param name="old">The damaged segment.</param>
+/// <param name="baseOffset">Its base offset, or that of the first batch if the log starts within that.</param>
 /// <param name="producers">The producers before it. They follow what is appended.</param>
-internal sealed class RebuiltSegment(SegmentView old, ProducerStates producers)
+internal sealed class RebuiltSegment(SegmentView old, long baseOffset, ProducerStates producers)
 {
     private const int BufferBytes = 256 << 10;
 
-    public CleanedSegment Files { get; } = new(old.State, old.BaseOffset, old.Segment.ModifiedMs, new byte[BufferBytes]);
+    public CleanedSegment Files { get; } = new(old.State, baseOffset, old.Segment.ModifiedMs, new byte[BufferBytes]);
 
     /// <summary>The offset behind the last batch.</summary>
-    public long NextOffset { get; private set; } = old.BaseOffset;
+    public long NextOffset { get; private set; } = baseOffset;
 
     public void Append(ReadOnlySpan<byte> bytes, in BatchEntry batch)
     {
@@ -31,7 +31,7 @@ internal sealed class RebuiltSegment(SegmentView old, ProducerStates producers)
     /// </summary>
     public void FillTo(long endOffset)
     {
-        if (endOffset <= NextOffset || endOffset - old.BaseOffset > int.MaxValue) return;
+        if (endOffset <= NextOffset || endOffset - Files.Segment.BaseOffset > int.MaxValue) return;
         Span<byte> batch = stackalloc byte[RecordBatchHeader.Size];
         var header = new RecordBatchHeader
         {
@@ -45,10 +45,14 @@ internal sealed class RebuiltSegment(SegmentView old, ProducerStates producers)
         NextOffset = endOffset;
     }
 
-    /// <summary>Keeps the aborted transactions whose markers are given up. Otherwise their records would become visible.</summary>
-    public void KeepAborted(IEnumerable<AbortedTxn> known, long endOffset)
+    /// <summary>Appends a transaction marker in the place of a lost one.</summary>
+    public void AppendMarker(long offset, byte[] marker)
     {
-        foreach (AbortedTxn aborted in known.Where(one => one.LastOffset >= NextOffset && one.LastOffset < endOffset))
-            Files.Segment.Aborted.Append(aborted);
+        FillTo(offset);
+        RecordBatchEdit.SetOffsetAndEpoch(marker, offset, old.EpochAt(offset));
+        if (BatchScan.TryDecode(marker, 0, out BatchEntry batch)) Append(marker, batch);
     }
+
+    /// <summary>Returns true for a batch that <see cref="FillTo"/> has written, here or on another replica.</summary>
+    public static bool IsFiller(BatchEntry batch) => batch is { Size: RecordBatchHeader.Size, MaxTimestampMs: 0 };
 }

@@ -3,7 +3,6 @@ using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Compaction;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Epochs;
-using Sluice.Storage.Indexes;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
@@ -22,7 +21,7 @@ public sealed class SegmentRebuild : IDisposable
     private readonly SegmentView _old;
     private readonly DamagedRange[] _ranges;
     private readonly DamagedRange[] _faults;
-    private readonly List<AbortedTxn> _aborted = [];
+    private readonly LostMarkers _lostMarkers;
     private readonly List<(EpochEntry Entry, long EndOffset)> _otherEpochs = []; // where fetched batches contradict the log's epochs
     private readonly bool _isCompacted;
     private readonly ProducerStates _producers;
@@ -43,7 +42,7 @@ public sealed class SegmentRebuild : IDisposable
             _isCompacted = state.Settings.IsCompact || state.CleanerOffset > _old.BaseOffset;
         }
 
-        if (!_old.Segment.HasWrongAborted) _old.Segment.Aborted.Collect(0, long.MaxValue, _aborted);
+        _lostMarkers = new LostMarkers(_old);
         _producers = LogTruncation.LoadProducers(state, _old.BaseOffset);
         _doneTo = _old.BaseOffset;
         _work = Run().GetEnumerator();
@@ -55,7 +54,7 @@ public sealed class SegmentRebuild : IDisposable
     /// <summary>The offsets that are needed next, after <see cref="RebuildStep.NeedsRecords"/>.</summary>
     public DamagedRange Wanted { get; private set; }
 
-    /// <summary>The offsets that were given up.</summary>
+    /// <summary>The offsets that were given up, here or by the replica that was asked for them.</summary>
     public List<DamagedRange> Lost { get; } = [];
 
     /// <summary>Why it was abandoned, if an operator has to do something about that.</summary>
@@ -101,15 +100,18 @@ public sealed class SegmentRebuild : IDisposable
         DamagedRange wanted = Wanted with { EndOffset = EndOfWanted(_ranges) };
         LogState state = _old.State;
         int epochBefore, epochBehind;
+        long lowest = _doneTo;
         using (state.Lock.EnterScope())
         {
+            // A segment that stands for a lost one may begin at the log start, and that may lie within a batch.
+            if (_new is null && _old.Segment == state.Segments[0] && !state.BeginsRemotely) lowest = Math.Max(0, EndOffset - int.MaxValue);
             epochBefore = state.Epochs.EpochAt(Wanted.FirstOffset - 1);
             epochBehind = state.Epochs.EpochAt(EndOfWanted(state.Damage.Ranges));
             committedEnd = Math.Min(committedEnd, state.HighWatermark); // above it, the epochs must show where the logs diverge
         }
 
         if (_otherEpochs is [.., var last] && last.EndOffset >= Wanted.FirstOffset) epochBefore = last.Entry.Epoch;
-        _answer = PeerBatches.Select(records, wanted, _doneTo, _old.EpochAt, IsBelieved, believesGaps || _isCompacted);
+        _answer = PeerBatches.Select(records, wanted, lowest, _old.EpochAt, IsBelieved, believesGaps || _isCompacted);
         return _answer is not null;
 
         bool IsBelieved(BatchEntry batch) => batch.LeaderEpoch == epochBehind
@@ -207,9 +209,9 @@ public sealed class SegmentRebuild : IDisposable
                 continue;
             }
 
-            _new ??= new RebuiltSegment(_old, _producers);
             long ownEnd = _lostTo is { } lostTo && !Wanted.IsCertain ? lostTo : Wanted.FirstOffset;
             if (_answer is { Batches: [var first, ..] }) ownEnd = Math.Min(ownEnd, first.BaseOffset);
+            _new ??= new RebuiltSegment(_old, Math.Min(_old.BaseOffset, ownEnd), _producers);
             for (int stepEnd = 0; hasOwn && own.Current.BaseOffset < ownEnd; hasOwn = own.MoveNext())
             {
                 if (own.Current.BaseOffset >= _doneTo) AppendOwn(own);
@@ -219,7 +221,7 @@ public sealed class SegmentRebuild : IDisposable
             }
 
             _doneTo = Math.Max(ownEnd, _new.NextOffset);
-            AppendAnswer();
+            AppendAnswer(file);
             while (hasOwn && own.Current.BaseOffset < _doneTo) hasOwn = own.MoveNext();
         }
 
@@ -257,13 +259,15 @@ public sealed class SegmentRebuild : IDisposable
         else _otherEpochs.Add((new EpochEntry(batch.LeaderEpoch, Math.Min(batch.BaseOffset, _new!.NextOffset)), batch.LastOffset + 1));
     }
 
-    private void AppendAnswer()
+    private void AppendAnswer(FileLease file)
     {
         if (_answer is { } answer)
         {
             foreach (BatchEntry batch in answer.Batches)
             {
                 NoteEpoch(batch);
+                if (Wanted.IsCertain && !_isCompacted && RebuiltSegment.IsFiller(batch))
+                    Lost.Add(Wanted with { FirstOffset = batch.BaseOffset, EndOffset = batch.LastOffset + 1 });
                 _new!.Append(answer.BytesOf(batch), batch);
             }
 
@@ -272,9 +276,10 @@ public sealed class SegmentRebuild : IDisposable
         }
         else if (_lostTo is { } lostTo && Wanted.IsCertain)
         {
-            _new!.KeepAborted(_aborted, lostTo);
-            _new.FillTo(lostTo);
             Lost.Add(Wanted with { EndOffset = lostTo });
+            foreach (var (offset, marker) in _lostMarkers.Make(Lost[^1] with { FirstOffset = _doneTo }, _producers, file))
+                _new!.AppendMarker(offset, marker);
+            _new!.FillTo(lostTo);
             _doneTo = lostTo;
         }
     }

@@ -1,7 +1,7 @@
 namespace Sluice.Storage.Damage;
 
 /// <summary>
-/// The parts of a segment that this process has written or checked. Only these are served. Owned by the lock of the log.
+/// The parts of a segment that this process has written or checked lately. Only these are served. Owned by the lock of the log.
 /// </summary>
 internal sealed class SoundRuns(long baseOffset)
 {
@@ -11,6 +11,15 @@ internal sealed class SoundRuns(long baseOffset)
     private List<SoundRun>? _checked;
     private int _writtenFrom;
     private long _writtenOffset = baseOffset;
+    private int _agedSize; // where the segment ended at the last call of Age
+    private long _agedOffset;
+
+    /// <summary>Forgets what was checked, and what was written before the last call. The arguments say where the segment ends.</summary>
+    public void Age(int sizeBytes, long endOffset)
+    {
+        if (_agedSize > _writtenFrom) (_writtenFrom, _writtenOffset) = (_agedSize, _agedOffset);
+        (_checked, _agedSize, _agedOffset) = (null, sizeBytes, endOffset);
+    }
 
     /// <summary>Forgets all that is known about a segment that ends here. What is appended later counts as written.</summary>
     public void Forget(int sizeBytes, long endOffset) => (_checked, _writtenFrom, _writtenOffset) = (null, sizeBytes, endOffset);
@@ -18,6 +27,7 @@ internal sealed class SoundRuns(long baseOffset)
     /// <summary>The segment was cut, and ends here now.</summary>
     public void OnCut(int sizeBytes, long endOffset)
     {
+        _agedSize = 0;
         if (sizeBytes <= _writtenFrom) (_writtenFrom, _writtenOffset) = (sizeBytes, endOffset);
         _checked = _checked?.Where(run => run.From < sizeBytes)
             .Select(run => run with { To = Math.Min(run.To, sizeBytes), EndOffset = Math.Min(run.EndOffset, endOffset) }).ToList();

@@ -66,11 +66,12 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
     }
 
     /// <summary>Before the recovery: asks the other replicas for a first segment that only the leader epochs remember.</summary>
-    public void DoubtStart()
+    /// <param name="areEpochsLost">True if these came from the batches, so that nothing remembers where the log began.</param>
+    public void DoubtStart(bool areEpochsLost)
     {
         bool mayAsk = state.Damage.IsTracked && opening is { CleanShutdown: true, IsOnlyReplica: false } && Closed is null;
         if (!mayAsk || state.Segments.Count == 0 || state.Epochs.Entries is not [var first, ..]) return;
-        long start = Math.Max(first.StartOffset, opening.LogStartOffset);
+        long start = Math.Max(areEpochsLost ? 0 : first.StartOffset, opening.LogStartOffset);
         if (start >= state.Segments[0].BaseOffset || state.Segments[0].BaseOffset - start > int.MaxValue) return;
         _doubts.Add(new DamagedRange(start, state.Segments[0].BaseOffset, IsCertain: false));
         AddEmpty(start, orphans: null).MustReachEnd = false;

@@ -33,7 +33,10 @@ public sealed class LogClosing
             if (_state.TopicIdIsUnsynced) LogClose.FlushFile(_state, _state.TopicIdPath);
             if (_hasNewEpochs) LogClose.FlushFile(_state, epochs.StagedPath);
         }
-        if (_hasNewEpochs) _state.Directory.Disk.Rename(epochs.StagedPath, epochs.Path);
+
+        // To free the old file may cost more than all the rest. So among many logs it stays, and the next stop writes into it.
+        if (!_hasNewEpochs || (isAllFlushed && _state.Directory.TryExchange(epochs.StagedPath, epochs.Path))) return;
+        _state.Directory.Disk.Rename(epochs.StagedPath, epochs.Path);
     }
 
     /// <summary>The last step: flushes the names, unless all were flushed after the second, and releases the log.</summary>

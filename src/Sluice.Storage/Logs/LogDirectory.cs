@@ -227,6 +227,9 @@ public sealed partial class LogDirectory : IDisposable
     /// <inheritdoc cref="IVolume.TryFlush"/>
     public bool TryFlushAll(int folders) => !IsOffline && _lock is IVolume volume && volume.TryFlush(folders);
 
+    /// <inheritdoc cref="IVolume.TryExchange"/>
+    internal bool TryExchange(string one, string other) => _lock is IVolume volume && volume.TryExchange(one, other);
+
     /// <summary>Returns true if <see cref="TryFlushAll"/> reaches the files of a folder.</summary>
     internal bool Holds(IReadOnlyList<DiskEntry> files) =>
         _lock is IVolume volume && files.Count > 0 && files.All(file => volume.Holds(file));

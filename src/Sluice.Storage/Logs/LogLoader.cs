@@ -49,16 +49,16 @@ internal sealed class LogLoader
         if (!isNew)
         {
             IReadOnlyList<DiskEntry> asLeft = disk.List(_state.Path);
-            IReadOnlyList<DiskEntry> listing = LogLeftovers.Tidy(_state, asLeft);
+            IReadOnlyList<DiskEntry> listing = LogLeftovers.Tidy(_state, asLeft, _opening.CleanShutdown);
             _state.MayBeOnOtherVolume = !_state.Directory.Holds(listing);
             if (LocalStartFile.BelongsTo(listing)) tiered = BeginAtLocalStart(ref listing);
             _check = new StartCheck(_state, _opening, asLeft, _nowMs);
             _opening = _opening with { RecoveryPoint = _check.RecoveryPoint, ListedEnd = _check.FlushedEnd };
             FindSegments(listing);
-            LoadEpochs();
+            LoadEpochs(out bool areLost);
             _opening = _opening with { HasListedEpochs = _check.CorrectEpochs() };
             _recovery = new LogRecovery(_state, _opening, _snapshots, _nowMs);
-            if (tiered is null) _check.DoubtStart();
+            if (tiered is null) _check.DoubtStart(areLost);
             _recovery.Run();
             if (_state.Segments.Count > 0) _state.Activate(_state.Segments.Active);
         }
@@ -157,7 +157,7 @@ internal sealed class LogLoader
         }
     }
 
-    private void LoadEpochs()
+    private void LoadEpochs(out bool areLost)
     {
         try
         {
@@ -169,7 +169,8 @@ internal sealed class LogLoader
             _state.Epochs.Clear();
         }
 
-        if (_state.Epochs.LatestEpoch < 0) EpochReplay.Run(_state, long.MaxValue);
+        areLost = _state.Epochs.LatestEpoch < 0;
+        if (areLost) EpochReplay.Run(_state, long.MaxValue);
         if (_opening.CleanShutdown || _state.Epochs.LatestEpoch < 0 || _state.Segments.Count == 0) return;
 
         // If the log start moved and its checkpoint was not written, records came back whose epochs are only in their batches.

@@ -36,6 +36,20 @@ public sealed partial class PartitionLog
         return true;
     });
 
+    /// <summary>
+    /// Writer: lets readers check all batches again, except those written since the last call. A process may run for months, and its bytes
+    /// lie on the disk meanwhile.
+    /// </summary>
+    public void AgeChecks()
+    {
+        using var held = Lock.EnterScope();
+        for (int i = 0; i < _state.Segments.Count; i++)
+        {
+            if (_state.Segments[i] is { Health: SegmentHealth.Sound } segment)
+                segment.Sound.Age(segment.SizeBytes, _state.Segments.EndOffset(i, LogEndOffset));
+        }
+    }
+
     /// <summary>Writer: takes a step of the repair. Returns the default if the log is closed, or a file has failed.</summary>
     public T? Repair<T>(Func<LogRepair, T> step)
     {

@@ -95,19 +95,21 @@ internal static class ProducerSnapshots
     }
 
     /// <summary>Returns the producers that are in a transaction according to a snapshot, if there is one. Needs no lock.</summary>
-    public static IEnumerable<long> ReadOpenTransactions(LogState state, long offset)
+    public static IEnumerable<long> ReadOpenTransactions(LogState state, long offset) =>
+        ReadInTransaction(state, offset)?.Select(static entry => entry.ProducerId) ?? [];
+
+    /// <summary>The same with their entries, or null if the snapshot is missing or damaged.</summary>
+    public static List<ProducerEntry>? ReadInTransaction(LogState state, long offset)
     {
         var entries = new List<ProducerEntry>();
         try
         {
-            if (!TryRead(state, offset, entries, isUnwanted: static entry => !entry.Data.InTransaction)) return [];
+            return TryRead(state, offset, entries, isUnwanted: static entry => !entry.Data.InTransaction) ? entries : null;
         }
         catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
         {
-            return []; // Its segment has just been deleted.
+            return null; // Its segment has just been deleted.
         }
-
-        return entries.Select(static entry => entry.ProducerId);
     }
 
     /// <summary>Returns the offset of the newest snapshot that can be read, or 0.</summary>
@@ -119,9 +121,8 @@ internal static class ProducerSnapshots
 
     private static bool TryRead(LogState state, long offset, List<ProducerEntry> into, Predicate<ProducerEntry>? isUnwanted = null)
     {
-        if (!state.Directory.Disk.FileExists(PathOf(state, offset))) return false;
-        using IDiskFile file = state.Directory.Disk.Open(PathOf(state, offset), DiskOpenMode.Read);
-        return file.Length <= MaxBytes && ProducerSnapshot.TryRead(file, into, isUnwanted);
+        using IDiskFile? file = state.Directory.Disk.OpenIfExists(PathOf(state, offset));
+        return file is { Length: <= MaxBytes } && ProducerSnapshot.TryRead(file, into, isUnwanted);
     }
 
     private static byte[]? Read(LogState state, long offset, int maxBytes = MaxBytes)

@@ -38,6 +38,27 @@ public sealed class ManyPartitionsTests : IDisposable
         foreach (NumberedProducer producer in producers) Assert.Equal(producer.AcknowledgedEnd, producer.Verify(check).End);
     }
 
+    [Fact]
+    public void Each_stop_with_many_partitions_leaves_the_leader_epochs_of_all_runs()
+    {
+        string[] command = CrashTests.Formatted(_directory);
+        List<NumberedProducer> producers = [.. Enumerable.Range(0, 120).Select(static i => new NumberedProducer("many", i, seed: i))];
+        List<string> starts = [];
+        for (int run = 0; run < 4; run++)
+        {
+            using NodeProcess node = NodeProcess.Serve(command);
+            using var connection = new RawConnection(node.Bootstrap);
+            if (run == 0) Assert.Equal(0, connection.Create("many", producers.Count));
+            starts.Add($"{producers[7].AcknowledgedEnd}");
+            SendToAll(producers, connection);
+            node.Stop();
+
+            string[] lines = File.ReadAllLines(_directory["data/many-7/leader-epoch-checkpoint"]);
+            Assert.Equal(starts, lines[2..].Select(static line => line.Split(' ')[1]));
+        }
+        Assert.Empty(LogFiles.Check(_directory["data"]));
+    }
+
     private static void SendToAll(List<NumberedProducer> producers, RawConnection connection)
     {
         foreach (NumberedProducer producer in producers) producer.SendUpTo(connection, producer.AcknowledgedEnd + 1);

@@ -51,7 +51,8 @@ internal sealed class AcceptLossCommand : FriendlyCommand
         if (failed is not []) return run.Report(failed);
         RequireLoss(watch, partition, away);
         run.Print(ToTable(watch, state, away));
-        if (away is not []) run.Warn($"{NameAway(away)} If one comes back with these records, they are repaired and nothing is lost.");
+        if (away is not [])
+            run.Warn($"{NameAway(away)} Start them first, because they may have these records. Afterwards, no broker fetches them.");
         if (FindSideEffect(topic.Name) is { } effect) run.Warn(effect);
         string loss = $"the damaged records of {partition} that no running broker has";
         if (run.IsDryRun) return run.Finish($"Would give up {loss}.");
@@ -74,12 +75,13 @@ internal sealed class AcceptLossCommand : FriendlyCommand
         if (watch.Damage.FirstOrDefault(one => isChosen(one.Broker)) is not (int left, { } damage)) return;
         throw new CommandFailedException(
             $"Broker {left} still has damage in {partition}: {StorageHealth.NameOffsets(damage.Ranges)}.\n"
-            + "Look at its log, and run this again.");
+            + (watch.ExplainLackOfRoom() ?? "Look at its log, and run this again."));
     }
 
     private static void RequireLoss(StorageWatch watch, TopicPartition partition, int[] away)
     {
         if (watch.Damage.Any(static one => one.Damage.IsBeyondRepair)) return;
+        if (watch.ExplainLackOfRoom() is { } full) throw new CommandFailedException($"Nothing was changed.\n{full}");
         if (watch.Damage.Any())
         {
             throw new CommandFailedException($"Nothing was changed, because the damage in {partition} is being repaired.\n"

@@ -57,6 +57,7 @@ internal sealed class ScrubCommand : FriendlyCommand
             run.Warn($"Broker {broker} {gap}");
             unfinished.Add(broker);
         }
+        if (watch.ExplainLackOfRoom() is { } full) run.Warn(full);
         RequireNoDamage(watch);
         return code != ExitCode.Ok || unfinished.Count > 0 ? ExitCode.PartlyDone : run.Finish("No damage remains.");
     }

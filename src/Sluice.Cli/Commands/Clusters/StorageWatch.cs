@@ -9,6 +9,7 @@ internal sealed class StorageWatch(IAdminClient admin, Func<TopicPartition, bool
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LongestStandstill = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan StandstillWithoutRoom = TimeSpan.FromSeconds(5);
 
     /// <summary>What each broker has said last.</summary>
     public SortedDictionary<int, StorageDescription> Brokers { get; } = [];
@@ -51,13 +52,21 @@ internal sealed class StorageWatch(IAdminClient admin, Func<TopicPartition, bool
     public async Task WaitForRepairsAsync(Func<int, DamageDescription, bool> isAwaited, CancellationToken stop)
     {
         var standstill = Stopwatch.StartNew();
-        while (Damage.Any(one => isAwaited(one.Broker, one.Damage)) && standstill.Elapsed < LongestStandstill)
+        while (Damage.Any(one => isAwaited(one.Broker, one.Damage)
+            && standstill.Elapsed < (IsFull(one.Broker) ? StandstillWithoutRoom : LongestStandstill)))
         {
             long before = SumWork();
             await ReadAgainAsync(stop);
             if (SumWork() != before) standstill.Restart();
         }
     }
+
+    /// <summary>Returns null unless a broker with damage has a full disk.</summary>
+    public string? ExplainLackOfRoom() => Damage.Select(static one => one.Broker).Where(IsFull).ToArray() is [int broker, ..]
+        ? $"Broker {broker} has no room for repairs in {string.Join(", ", Brokers[broker].FullDirectories)}. Free some, and run this again."
+        : null;
+
+    private bool IsFull(int broker) => Brokers[broker].FullDirectories.Count > 0;
 
     private long SumWork() => Brokers.Values.Sum(static storage => storage.RepairedCount + storage.FetchedBytes);
 }

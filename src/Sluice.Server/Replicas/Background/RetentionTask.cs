@@ -18,11 +18,15 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
     private const long MaxIdleMs = 24 * 3600 * 1000;
     private const long ShortestIdleMs = 15 * 60 * 1000; // by default, Java repeats a batch for two minutes, and librdkafka for five
 
+    /// <summary>For at least so long, written batches are served without a check, however often retention runs.</summary>
+    private const int ShortestTrustMs = 60_000;
+
     private readonly Dictionary<LogDirectory, StrongBox<int>> _unfinished = []; // the number of logs that are still to be visited
     private readonly LogLimit _warnings = new(lines: 1, periodMs: 60_000);
     private readonly LogLimit _blockedWarnings = new(lines: 10, periodMs: 3_600_000);
     private readonly ConditionalWeakTable<PartitionLog, object?> _warnedOf = []; // safe for the writers of all logs
     private (Instant Now, long NowMs)? _lastRound;
+    private Instant _checksAgeAt;
     private long _maxIdleMs = MaxIdleMs;
 
     public void DeleteOldSegments(IEnumerable<Partition> partitions, Lane lane)
@@ -31,8 +35,11 @@ internal sealed class RetentionTask(ExpiryClock clock, Action<PendingDeletion> d
         if (_lastRound is { } last) clock.EndRound(last.Now, last.NowMs);
         _lastRound = (lane.Now, lane.NowMs);
         long nowMs = clock.TimeMs(lane.Now, lane.NowMs);
+        bool agesChecks = lane.Now >= _checksAgeAt;
+        if (agesChecks) _checksAgeAt = lane.Now.PlusMs(ShortestTrustMs);
         VisitLogs(partitions, lane, (log, current) =>
         {
+            if (agesChecks) log.AgeChecks();
             DeleteOldSegments(log, nowMs);
             WarnIfBlocked(log, current);
             foreach (long baseOffset in log.TakeWrongTimeIndexes()) logger.TimeIndexDamaged(baseOffset, log.Partition);

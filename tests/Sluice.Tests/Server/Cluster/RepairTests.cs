@@ -202,9 +202,26 @@ public sealed class RepairTests
 
         cluster.WaitUntilSound();
         cluster.Pass(100);
-        Assert.Equal((1, replicas - 1), (cluster.CountLines("were given up"), cluster.CountLines("Repaired t-0")));
+        Assert.Equal((replicas, 0), (cluster.CountLines("were given up"), cluster.CountLines("Repaired t-0")));
         cluster.Written.RemoveAt(7);
         Assert.All(cluster.Replicas, one => Assert.Equal(cluster.Written, one.Connect().ReadAll(Topic)));
+    }
+
+    [Theory]
+    [InlineData(7, -3)]
+    [InlineData(7, 5)]
+    [InlineData(16, -3)]
+    public void Records_that_a_running_node_wrote_and_served_minutes_ago_are_checked_again(long offset, int position)
+    {
+        var cluster = new DamagedCluster(replicas: 3, ("retention.ms", "-1"));
+        cluster.Write(18);
+        SteppedMember harmed = cluster.Leader();
+        Scrub(harmed);
+        cluster.Pass(600_000);
+
+        Flip(harmed, offset, position);
+
+        cluster.AssertServesAll(harmed);
     }
 
     [Fact]

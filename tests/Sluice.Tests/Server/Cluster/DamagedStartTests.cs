@@ -1,0 +1,67 @@
+using Sluice.Storage.Damage;
+using Xunit;
+using static Sluice.Tests.Server.Cluster.DamagedCluster;
+using static Sluice.Tests.Server.Cluster.DamageScenes;
+
+namespace Sluice.Tests.Server.Cluster;
+
+/// <summary>The first records of a log are lost, where deleted ones would be gone too.</summary>
+public sealed class DamagedStartTests
+{
+    private readonly DamagedCluster _cluster = new();
+
+    [Fact]
+    public void A_lost_log_that_starts_within_a_batch_gets_that_batch_back()
+    {
+        SteppedClient client = _cluster.Leader().Connect();
+        Assert.Equal(0, client.Produce(Topic, 0, Batches.Of("a", "b", "c")).ErrorCode);
+        Assert.Equal(0, client.DeleteRecords(Topic, 0, 2).ErrorCode);
+        SteppedMember harmed = _cluster.Replicas[1];
+
+        _cluster.Restart(harmed, () => DeleteSegment(harmed, 0));
+        _cluster.WaitUntilSound();
+        _cluster.Restart(harmed, static () => { });
+        _cluster.WaitUntilSound();
+
+        Assert.Equal(Read(_cluster.Leader(), 0), Read(harmed, 0));
+        Assert.Equal(2, Replica(harmed).Log!.LogStartOffset);
+    }
+
+    [Fact]
+    public void A_first_segment_comes_back_although_the_inventory_and_the_epochs_are_lost_with_it()
+    {
+        _cluster.Write(18);
+        SteppedMember harmed = _cluster.Replicas[1];
+
+        _cluster.Restart(harmed, () =>
+        {
+            DeleteSegment(harmed, 0);
+            harmed.Disk.DeleteFile($"{Folder}/{InventoryFile.Name}");
+            harmed.Disk.DeleteFile(Epochs);
+        });
+
+        _cluster.WaitUntilSound();
+        AssertEqual(_cluster);
+    }
+
+    [Fact]
+    public void Records_that_have_expired_on_the_only_sound_replica_do_not_keep_the_others_damaged()
+    {
+        _cluster.Write(18);
+        var log = Replica(_cluster.Replicas[2]).Log!;
+        Assert.True(log.Repair(static repair => repair.TryDrop(deletedTo: 3, endOffset: 0)));
+        _cluster.Stop(_cluster.Replicas[2]);
+
+        foreach (SteppedMember harmed in _cluster.Replicas[..2])
+        {
+            for (int offset = PerSegment - 1; offset >= 0; offset--) Flip(harmed, offset);
+            using SegmentCheck check = Replica(harmed).Log!.BeginCheck(0)!;
+            check.Step(int.MaxValue);
+        }
+        _cluster.WaitFor(() => _cluster.Replicas[..2].All(static one => Replica(one).IsBeyondRepair));
+        _cluster.Start(_cluster.Replicas[2]);
+
+        _cluster.WaitUntilSound();
+        Assert.All(_cluster.Replicas, one => Assert.Equal(_cluster.Written[3..], one.Connect().ReadAll(Topic, from: 3)));
+    }
+}
