@@ -57,6 +57,9 @@ public sealed class SegmentRebuild : IDisposable
     /// <summary>The offsets that were given up, here or by the replica that was asked for them.</summary>
     public List<DamagedRange> Lost { get; } = [];
 
+    /// <inheritdoc cref="LostMarkers.Unknown"/>
+    public IReadOnlyCollection<long> UnknownTransactions => _lostMarkers.Unknown;
+
     /// <summary>Why it was abandoned, if an operator has to do something about that.</summary>
     public string? Problem { get; private set; }
 
@@ -100,7 +103,7 @@ public sealed class SegmentRebuild : IDisposable
         DamagedRange wanted = Wanted with { EndOffset = EndOfWanted(_ranges) };
         LogState state = _old.State;
         int epochBefore, epochBehind;
-        long lowest = _doneTo;
+        long lowest = _new is { Files.Segment.SizeBytes: 0 } ? _new.NextOffset : _doneTo;
         using (state.Lock.EnterScope())
         {
             // A segment that stands for a lost one may begin at the log start, and that may lie within a batch.
@@ -263,6 +266,7 @@ public sealed class SegmentRebuild : IDisposable
     {
         if (_answer is { } answer)
         {
+            if (!_isCompacted && answer.Batches is [var first, ..]) _new!.FillTo(Math.Min(first.BaseOffset, Wanted.FirstOffset));
             foreach (BatchEntry batch in answer.Batches)
             {
                 NoteEpoch(batch);

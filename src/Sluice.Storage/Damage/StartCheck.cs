@@ -71,7 +71,7 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
     {
         bool mayAsk = state.Damage.IsTracked && opening is { CleanShutdown: true, IsOnlyReplica: false } && Closed is null;
         if (!mayAsk || state.Segments.Count == 0 || state.Epochs.Entries is not [var first, ..]) return;
-        long start = Math.Max(areEpochsLost ? 0 : first.StartOffset, opening.LogStartOffset);
+        long start = Math.Max(areEpochsLost ? state.Segments[0].BaseOffset - int.MaxValue : first.StartOffset, opening.LogStartOffset);
         if (start >= state.Segments[0].BaseOffset || state.Segments[0].BaseOffset - start > int.MaxValue) return;
         _doubts.Add(new DamagedRange(start, state.Segments[0].BaseOffset, IsCertain: false));
         AddEmpty(start, orphans: null).MustReachEnd = false;

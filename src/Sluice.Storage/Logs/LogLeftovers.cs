@@ -12,16 +12,13 @@ namespace Sluice.Storage.Logs;
 /// </summary>
 internal static class LogLeftovers
 {
-    public static IReadOnlyList<DiskEntry> Tidy(LogState state, IReadOnlyList<DiskEntry> listing, bool wasClosed)
+    public static IReadOnlyList<DiskEntry> Tidy(LogState state, IReadOnlyList<DiskEntry> listing)
     {
         List<string> cleaned = WithSuffix(listing, SegmentFiles.Cleaned);
         List<string> swaps = WithSuffix(listing, SegmentFiles.Swap);
         List<string> deleted = WithSuffix(listing, SegmentFiles.Deleted);
         deleted.RemoveAll(static name => name.EndsWith(".checkpoint" + SegmentFiles.Deleted, StringComparison.Ordinal));
         deleted.AddRange(WithSuffix(listing, AtomicFile.StageSuffix).Where(BelongsToLog));
-
-        // After a crash, a power cut could still give the spare file its old name back. So nothing may be written into it.
-        if (!wasClosed) deleted.AddRange(WithSuffix(listing, LeaderEpochCheckpointFile.Name + LeaderEpochCheckpointFile.SpareSuffix));
         swaps.RemoveAll(static name => !SegmentFiles.TryParseOffset(name, out _));
         if (cleaned.Count + swaps.Count + deleted.Count == 0) return listing;
         UndoSwap(state, swaps, cleaned);

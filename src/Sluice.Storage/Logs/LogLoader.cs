@@ -49,7 +49,7 @@ internal sealed class LogLoader
         if (!isNew)
         {
             IReadOnlyList<DiskEntry> asLeft = disk.List(_state.Path);
-            IReadOnlyList<DiskEntry> listing = LogLeftovers.Tidy(_state, asLeft, _opening.CleanShutdown);
+            IReadOnlyList<DiskEntry> listing = LogLeftovers.Tidy(_state, asLeft);
             _state.MayBeOnOtherVolume = !_state.Directory.Holds(listing);
             if (LocalStartFile.BelongsTo(listing)) tiered = BeginAtLocalStart(ref listing);
             _check = new StartCheck(_state, _opening, asLeft, _nowMs);

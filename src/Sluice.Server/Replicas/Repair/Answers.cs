@@ -21,11 +21,12 @@ internal sealed class Answers(long offset)
     /// <summary>Records that did not fit, perhaps only because they begin behind a gap.</summary>
     public IEnumerable<byte[]> Records => _refusals.Select(static one => one.Records).OfType<byte[]>();
 
-    /// <summary>
-    /// The offset below which one other replica has deleted its records and no other has them, or null if none has deleted this one.
-    /// Retention doesn't come to all replicas at once.
-    /// </summary>
-    public long? DeletedTo => AreComplete && _refusals.Count > 0 && _refusals.TrueForAll(static one => one.ErrorCode != 0)
+    /// <summary>The offset below which all other replicas have deleted their records, or null if one has not deleted this one.</summary>
+    public long? DeletedTo =>
+        AreComplete && _refusals.Count > 0 && _refusals.Min(static one => one.LogStartOffset) is var start && start > offset ? start : null;
+
+    /// <summary>The same if some have deleted them, and the others are damaged there. Retention doesn't come to all at once.</summary>
+    public long? ExpiredTo => AreComplete && _refusals.Count > 0 && _refusals.TrueForAll(static one => one.ErrorCode != 0)
         && Math.Min(_refusals.Max(static one => one.LogStartOffset), NextChance) is var start && start > offset ? start : null;
 
     /// <summary>The next offset that one of them may have.</summary>

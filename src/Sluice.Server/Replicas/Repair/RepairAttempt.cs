@@ -154,8 +154,12 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
         }
         else
         {
+            // The word of a single replica must not cost a sound record.
+            long? deletedTo = answers.DeletedTo;
+            if (answers.ExpiredTo is { } expiredTo && rebuild.Wanted.FirstOffset == context.Log.LogStartOffset)
+                deletedTo ??= Math.Min(expiredTo, rebuild.Wanted.EndOffset);
             Hold(null);
-            AsWriter((repair, _) => repair.TryDrop(answers.DeletedTo, rebuild.EndOffset), isDropped =>
+            AsWriter((repair, _) => repair.TryDrop(deletedTo, rebuild.EndOffset), isDropped =>
             {
                 HasProgressed |= isDropped;
                 if (!isDropped) Hopeless = answers;
@@ -184,6 +188,8 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
             {
                 context.HasLost = true;
                 context.Services.Log.LossAccepted(string.Join(", ", rebuild.Lost), context.Partition.Name);
+                if (rebuild.UnknownTransactions.Count > 0)
+                    context.Services.Log.ResultsLost(string.Join(", ", rebuild.UnknownTransactions), context.Partition.Name);
             }
 
             if (!_isCancelled) RebuildFrom(rebuild.EndOffset);

@@ -31,4 +31,9 @@ internal static partial class RepairLogMessages
 
     [LoggerMessage(405, LogLevel.Warning, "The repair of {Partition} waits: {Problem}. Make room on its disk.")]
     public static partial void RepairWaits(this ILogger log, TopicPartition partition, string problem);
+
+    [LoggerMessage(406, LogLevel.Warning,
+        "The transactions that begin at offsets {Offsets} of {Partition} may have lost their results. Each counts as aborted, ends like "
+        + "its producer's next one, or hangs. Look at these records, and run 'kafka-transactions find-hanging'.")]
+    public static partial void ResultsLost(this ILogger log, string offsets, TopicPartition partition);
 }

@@ -28,6 +28,19 @@ public sealed class DamagedStartTests
     }
 
     [Fact]
+    public void Deleted_records_leave_no_gap_before_the_fetched_ones()
+    {
+        _cluster.Write(18);
+        Assert.Equal(0, _cluster.Leader().Connect().DeleteRecords(Topic, 0, 3).ErrorCode);
+        SteppedMember harmed = _cluster.Replicas[1];
+
+        _cluster.Restart(harmed, () => DeleteSegment(harmed, 0));
+
+        _cluster.WaitUntilSound();
+        Assert.Equal([0, 3, 4], Batches.Headers(Read(harmed, 0)).Select(static batch => batch.BaseOffset));
+    }
+
+    [Fact]
     public void A_first_segment_comes_back_although_the_inventory_and_the_epochs_are_lost_with_it()
     {
         _cluster.Write(18);

@@ -1,6 +1,7 @@
 using Sluice.Metadata;
 using Sluice.Protocol.Errors;
 using Sluice.Storage.Damage;
+using Sluice.Storage.Segments;
 using Xunit;
 using static Sluice.Tests.Server.Cluster.DamagedCluster;
 
@@ -9,6 +10,16 @@ namespace Sluice.Tests.Server.Cluster;
 /// <summary>A transaction keeps its result although its marker is given up.</summary>
 public sealed class LostMarkerTests
 {
+    private readonly DamagedCluster _cluster = new();
+
+    public LostMarkerTests()
+    {
+        _cluster.Leader().Connect().CreateTransactionTopic();
+        _cluster.WaitUntilSound(InternalTopics.Transactions);
+    }
+
+    private SteppedClient Coordinator => _cluster.Leader(InternalTopics.Transactions).Connect();
+
     [Theory]
     [InlineData("aborted", "committed", 1)]
     [InlineData("aborted", "committed", 3)]
@@ -16,37 +27,84 @@ public sealed class LostMarkerTests
     [InlineData("committed", "aborted", 3)]
     public void All_replicas_serve_only_the_committed_record_also_one_that_is_copied_later(string first, string second, long lost)
     {
-        var cluster = new DamagedCluster();
-        cluster.Leader().Connect().CreateTransactionTopic();
-        cluster.WaitUntilSound(InternalTopics.Transactions);
-        Transact(cluster, first);
-        Transact(cluster, second);
-        Assert.Equal(0, cluster.Leader().Connect().Produce(Topic, 0, Batches.Of("plain")).ErrorCode);
-        foreach (SteppedMember member in cluster.Replicas)
+        End(Begin("p", first), isCommit: first == "committed");
+        End(Begin("p", second), isCommit: second == "committed");
+        Assert.Equal(0, _cluster.Leader().Connect().Produce(Topic, 0, Batches.Of("plain")).ErrorCode);
+
+        Lose(lost);
+        SteppedMember copied = _cluster.Replicas.First(one => one != _cluster.Leader());
+        _cluster.Restart(copied, () => copied.Disk.DeleteDirectory(Folder));
+
+        AssertCommitted("committed", "plain");
+    }
+
+    [Fact]
+    public void Each_of_two_lost_commits_goes_to_its_own_producer()
+    {
+        TransactionRequests slow = Begin("p", "slow");
+        End(Begin("q", "quick"), isCommit: true);
+        End(Begin("q", "aborted"), isCommit: false);
+        End(slow, isCommit: true);
+
+        Lose(2, 5);
+
+        AssertCommitted("slow", "quick");
+        Assert.Equal(0, _cluster.CountLines("may have lost their results"));
+    }
+
+    [Fact]
+    public void A_transaction_whose_result_nobody_knows_is_aborted_and_named()
+    {
+        End(Begin("p", "aborted"), isCommit: false);
+        Assert.Equal(0, _cluster.Leader().Connect().Produce(Topic, 0, Batches.Of("plain")).ErrorCode);
+        _cluster.Roll();
+        Array.ForEach(_cluster.Replicas, _cluster.Stop);
+        foreach (SteppedMember member in _cluster.Replicas)
         {
-            Flip(member, lost);
+            Flip(member, 1);
+            member.Disk.DeleteFile(PathOf(0, SegmentFiles.TransactionIndex));
+        }
+        Array.ForEach(_cluster.Replicas, _cluster.Start);
+
+        Lose();
+
+        AssertCommitted("plain");
+        Assert.Equal(1, _cluster.CountLines("begin at offsets 0 of t-0 may have lost their results"));
+    }
+
+    private TransactionRequests Begin(string id, string value)
+    {
+        TransactionRequests producer = Coordinator.InitTransactions(id);
+        Assert.Equal(ErrorCode.None, _cluster.Leader().Connect().Ask(producer.Produce(Topic, 0, sequence: 0, value)));
+        return producer;
+    }
+
+    private void End(TransactionRequests producer, bool isCommit)
+    {
+        Assert.Equal(ErrorCode.None, Coordinator.Ask(producer.End(isCommit)));
+        _cluster.Pass(1_000);
+    }
+
+    private void Lose(params long[] offsets)
+    {
+        foreach (SteppedMember member in _cluster.Replicas)
+        {
+            foreach (long offset in offsets.OrderDescending())
+            {
+                int end = Batches.Headers(Read(member, 0)).Take((int)offset + 1).Sum(static batch => batch.TotalSize);
+                member.Disk.FlipBit(PathOf(0), end - 3, bit: 0);
+            }
             using SegmentCheck check = Replica(member).Log!.BeginCheck(0)!;
             check.Step(int.MaxValue);
         }
-        cluster.WaitFor(() => cluster.Replicas.All(static one => Replica(one).IsBeyondRepair) && cluster.State().Isr.Length == 3);
-
-        cluster.Leader().Broker!.Repairs.AcceptLoss(Replica(cluster.Leader()));
-        cluster.WaitUntilSound();
-        SteppedMember copied = cluster.Replicas.First(one => one != cluster.Leader());
-        cluster.Restart(copied, () => copied.Disk.DeleteDirectory(Folder));
-        cluster.WaitUntilSound();
-
-        Assert.All(cluster.Replicas, static one => Assert.Equal(["committed", "plain"], one.Connect().ReadCommitted(Topic)));
+        _cluster.WaitFor(() => _cluster.Replicas.All(static one => Replica(one).IsBeyondRepair) && _cluster.State().Isr.Length == 3);
+        _cluster.Leader().Broker!.Repairs.AcceptLoss(Replica(_cluster.Leader()));
+        _cluster.WaitUntilSound();
     }
 
-    private static void Transact(DamagedCluster cluster, string value)
+    private void AssertCommitted(params string[] values)
     {
-        long end = Replica(cluster.Leader()).Log!.LogEndOffset + 2;
-        SteppedClient coordinator = cluster.Leader(InternalTopics.Transactions).Connect();
-        TransactionRequests producer = coordinator.InitTransactions();
-        Assert.Equal(ErrorCode.None, cluster.Leader().Connect().Ask(producer.Produce(Topic, 0, sequence: 0, value)));
-        Assert.Equal(ErrorCode.None, coordinator.Ask(producer.End(isCommit: value == "committed")));
-        cluster.WaitFor(() => Replica(cluster.Leader()).Log!.HighWatermark == end);
-        cluster.Pass(1_000);
+        _cluster.WaitUntilSound();
+        Assert.All(_cluster.Replicas, one => Assert.Equal(values, one.Connect().ReadCommitted(Topic)));
     }
 }
