@@ -22,7 +22,8 @@ internal sealed class RecordWalk : IDisposable
     /// <param name="from">The offset that was asked for.</param>
     /// <param name="records">The batches.</param>
     /// <param name="mayHaveGaps">True if compaction may have removed records.</param>
-    public void Read(string partition, long from, ReadOnlySpan<byte> records, bool mayHaveGaps)
+    /// <param name="deletedTo">A client has deleted the records below it, so a repair may have put an empty batch in their place.</param>
+    public void Read(string partition, long from, ReadOnlySpan<byte> records, bool mayHaveGaps, long deletedTo = 0)
     {
         Found.Clear();
         NextOffset = from;
@@ -44,16 +45,16 @@ internal sealed class RecordWalk : IDisposable
             {
                 throw new ViolationException("int-poll-skip", $"{partition}: a batch at {header.BaseOffset} where {next} was next");
             }
+            NextOffset = next = header.NextOffset;
+            records = records[batch.Bytes.Length..];
+            if (header.RecordCount == 0 && next <= deletedTo) continue;
             if (header.PartitionLeaderEpoch < epoch)
             {
                 throw new ViolationException("epoch-falls",
                     $"{partition}: {header.PartitionLeaderEpoch} after {epoch} at {header.BaseOffset}");
             }
             epoch = header.PartitionLeaderEpoch;
-            next = header.NextOffset;
-            NextOffset = next;
             ReadBatch(partition, batch, mayHaveGaps);
-            records = records[batch.Bytes.Length..];
         }
     }
 

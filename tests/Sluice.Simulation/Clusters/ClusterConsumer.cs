@@ -85,7 +85,8 @@ internal sealed class ClusterConsumer(ClusterWorld world, string name, ClusterPa
 
         // Tiered storage may be slow.
         if (!FetchProgressCheck.HasNews(told) && !World.IsTiered) FetchProgressCheck.CheckEmpty(Partition.Model, _next, told.HighWatermark);
-        World.Records.Read(Partition.Model.Name, _next, told.Records, Partition.Model.IsCompact);
+        long deletedTo = World.Damage.HasBegun ? Partition.Model.DeletedUpTo : 0;
+        World.Records.Read(Partition.Model.Name, _next, told.Records, Partition.Model.IsCompact, deletedTo);
         foreach (FoundRecord record in World.Records.Found)
         {
             if (record.Offset < _next) continue;
