@@ -114,6 +114,14 @@ internal sealed class LogDamage(LogState state)
         return ErrorCode.None;
     }
 
+    /// <summary>
+    /// Returns true if a gap ends a doubt in a segment with damaged batches. Its records may be those before it, with a wrong offset. So
+    /// another replica must not take it for compaction.
+    /// </summary>
+    public bool IsGapInDoubt(LogSegment segment, long offset, long nextOffset) =>
+        segment.Health == SegmentHealth.Faulty && Array.Exists(segment.Faults, static fault => fault.IsCertain)
+        && Array.Exists(_ranges, range => range.FirstOffset < offset && offset < range.EndOffset && range.EndOffset <= nextOffset);
+
     private void Set(DamagedRange[] ranges)
     {
         _ranges = ranges.Within(state.LocalStartOffset, state.LogEndOffset);

@@ -143,6 +143,16 @@ public readonly struct LogRepair
         state.Damage.Suspect(rest);
     }
 
+    /// <summary>Before a roll. A start would take a segment that is deleted and not listed yet for one that retention removed.</summary>
+    internal static void SuspectIfDeleted(LogState state, LogSegment segment)
+    {
+        string path = SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.Log);
+        if (!state.Damage.IsTracked || state.Directory.Disk.FileExists(path)) return;
+        CreateMissingFiles(state, segment);
+        using var held = state.Lock.EnterScope();
+        state.Damage.Suspect(segment);
+    }
+
     /// <summary>Somebody may have deleted a log file, or the whole folder, while the log is open.</summary>
     internal static void CreateMissingFiles(LogState state, LogSegment segment)
     {

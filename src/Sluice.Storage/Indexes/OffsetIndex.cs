@@ -53,12 +53,16 @@ internal sealed class OffsetIndex(IndexEntries entries, long baseOffset)
         return at * EntrySize >= bytes.Length ? -1 : Field(bytes, at, 4);
     }
 
-    /// <summary>Returns the offset of the first entry at <paramref name="position"/> or behind it, or −1 if there is none.</summary>
+    /// <summary>
+    /// Returns an offset that lies at <paramref name="position"/> or behind it, or −1 if none is known. Two entries must show that,
+    /// because no checksum covers them, and an offset that is too low would make aborted records visible.
+    /// </summary>
     public long OffsetAtOrBehind(long position)
     {
         var bytes = Entries.Load();
         int at = LastNotAbove(bytes, 4, position - 1) + 1;
-        return at * EntrySize >= bytes.Length ? -1 : baseOffset + Field(bytes, at, 0);
+        if ((at + 1) * EntrySize >= bytes.Length || Field(bytes, at + 1, 4) < position) return -1;
+        return baseOffset + Math.Max(Field(bytes, at, 0), Field(bytes, at + 1, 0));
     }
 
     /// <summary>

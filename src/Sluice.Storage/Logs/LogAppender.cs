@@ -134,6 +134,13 @@ internal sealed class LogAppender(LogState state)
 
     private bool StageProducer(ref BatchAppend batch, AppendOrigin origin, long nowMs)
     {
+        // The last batches of the producer may be among the damaged ones. All clients repeat a batch after this error.
+        if (state.Damage is { ReplayFrom: not null, IsBeyondRepair: false } && origin == AppendOrigin.Client)
+        {
+            batch.Error = ErrorCode.NotEnoughReplicas;
+            return false;
+        }
+
         var info = ProducerBatches.From(in batch.Header, batch.BaseOffset, batch.LastOffset, MaxTimestampOf(in batch), nowMs);
         info.VerificationGuard = batch.VerificationGuard;
         info.NeedsKnownProducer = batch.NeedsKnownProducer;

@@ -41,7 +41,7 @@ internal sealed class LogReader(LogState state)
 
         ErrorCode error = state.Damage.Limit(offset, ref upperOffset, isForRepair);
         return error != ErrorCode.None ? new LogRead(error)
-            : Read(new ReadLimits(offset, maxBytes, wholeFirstBatch, upperOffset, loaded), mayWait: false, nowMs);
+            : Read(new ReadLimits(offset, maxBytes, wholeFirstBatch, upperOffset, loaded, isForRepair), mayWait: false, nowMs);
     }
 
     private LogRead Read(in ReadLimits limits, bool mayWait, long nowMs)
@@ -163,6 +163,12 @@ internal sealed class LogReader(LogState state)
                 return true;
             }
 
+            if (limits.IsForRepair && state.Damage.IsGapInDoubt(segment, offset, firstOffset))
+            {
+                read = new LogRead(ErrorCode.CorruptMessage);
+                return true;
+            }
+
             // A gap may be damage that has come since the bytes were written or checked. A compacted log has too many to check them again.
             if (firstOffset > offset && segment.Health == SegmentHealth.Sound)
             {
@@ -237,5 +243,6 @@ internal sealed class LogReader(LogState state)
         return batch.Position;
     }
 
-    private readonly record struct ReadLimits(long Offset, int MaxBytes, bool WholeFirstBatch, long UpperOffset, ColdBytes? Loaded = null);
+    private readonly record struct ReadLimits(
+        long Offset, int MaxBytes, bool WholeFirstBatch, long UpperOffset, ColdBytes? Loaded = null, bool IsForRepair = false);
 }

@@ -162,7 +162,7 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
             AsWriter((repair, _) => repair.TryDrop(deletedTo, rebuild.EndOffset), isDropped =>
             {
                 HasProgressed |= isDropped;
-                if (!isDropped) Hopeless = answers;
+                if (!isDropped && rebuild.Wanted.FirstOffset >= context.Log.LogStartOffset) Hopeless = answers;
                 RebuildFrom(rebuild.EndOffset);
             });
         }

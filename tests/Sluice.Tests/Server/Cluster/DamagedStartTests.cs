@@ -41,6 +41,21 @@ public sealed class DamagedStartTests
     }
 
     [Fact]
+    public void A_first_segment_that_is_deleted_while_it_is_written_is_not_taken_for_retention_after_a_roll_and_a_crash()
+    {
+        _cluster.Write(PerSegment);
+        SteppedMember harmed = _cluster.Replicas[1];
+
+        DeleteSegment(harmed, 0);
+        Replica(harmed).Log!.Roll(_cluster.Nodes.NowMs);
+        harmed.Kill();
+        _cluster.Start(harmed);
+
+        _cluster.WaitUntilSound();
+        AssertEqual(_cluster);
+    }
+
+    [Fact]
     public void A_first_segment_comes_back_although_the_inventory_and_the_epochs_are_lost_with_it()
     {
         _cluster.Write(18);

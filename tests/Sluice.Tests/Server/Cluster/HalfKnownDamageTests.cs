@@ -1,0 +1,85 @@
+using Sluice.Protocol.Errors;
+using Sluice.Storage.Damage;
+using Sluice.Storage.Logs;
+using Sluice.Storage.Segments;
+using Xunit;
+using static Sluice.Tests.Server.Cluster.DamagedCluster;
+
+namespace Sluice.Tests.Server.Cluster;
+
+/// <summary>A replica doesn't act on what it has concluded from damaged files.</summary>
+public sealed class HalfKnownDamageTests
+{
+    [Fact]
+    public void A_batch_that_is_sent_again_is_not_written_twice_while_its_first_copy_is_damaged()
+    {
+        var cluster = new DamagedCluster(replicas: 2);
+        (SteppedMember harmed, SteppedMember good) = (cluster.Replicas[0], cluster.Replicas[1]);
+        for (int i = 0; i < 2; i++) Assert.Equal(0, harmed.Connect().Produce(Topic, 0, Batches.Idempotent(7, 0, i, "v")).ErrorCode);
+        cluster.Stop(good);
+        cluster.Restart(harmed, () =>
+        {
+            Flip(harmed, 1);
+            harmed.Disk.DeleteFile(PathOf(2, SegmentFiles.ProducerSnapshot));
+        });
+        cluster.WaitFor(() => Replica(harmed).Leader is not null);
+        Replica(harmed).Log!.IsBeyondRepair = false; // as if it had been elected while it still waits for the other
+
+        var early = harmed.Connect().Produce(Topic, 0, Batches.Idempotent(7, 0, 1, "v"), acks: 1);
+        cluster.Start(good);
+        cluster.WaitUntilSound();
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, (ErrorCode)early.ErrorCode);
+        Assert.Equal(1, cluster.Leader().Connect().Produce(Topic, 0, Batches.Idempotent(7, 0, 1, "v")).BaseOffset);
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void No_wrong_index_entry_ends_the_search_for_aborted_transactions_within_a_response(int changedByte)
+    {
+        var cluster = new DamagedCluster(replicas: 1, ("index.interval.bytes", "1"));
+        for (int i = 0; i < 9; i++) cluster.WriteWithKey();
+        SteppedMember only = cluster.Replicas[0];
+
+        cluster.Restart(only, () => only.Disk.FlipBit(PathOf(0, SegmentFiles.OffsetIndex), (3 * 8) + changedByte, bit: 2));
+
+        PartitionLog log = Replica(only).Log!;
+        int batchBytes = Read(only, 0).Length / 9;
+        using var held = log.Lock.EnterScope();
+        for (int count = 1; count < 9; count++)
+        {
+            LogRead read = log.Read(0, count * batchBytes, wholeFirstBatch: true, long.MaxValue);
+            using ((IDisposable)read.Region!.Value.File) Assert.InRange(read.UpperOffset, count, 9);
+        }
+    }
+
+    [Fact]
+    public void A_gap_that_a_wrong_offset_beside_damage_has_opened_is_not_copied()
+    {
+        var cluster = new DamagedCluster(replicas: 3, ("cleanup.policy", "compact"), ("min.compaction.lag.ms", $"{long.MaxValue / 2}"));
+        for (int i = 0; i < 4; i++) cluster.WriteWithKey();
+        cluster.Roll();
+        cluster.WriteWithKey();
+        cluster.WaitUntilSound();
+        SteppedMember misleading = cluster.Replicas[0], harmed = cluster.Replicas[1], good = cluster.Replicas[2];
+        cluster.Stop(good);
+        Replica(misleading).Log!.OnDamageFound(static () => { });
+
+        Flip(misleading, 3, position: 7);
+        Flip(misleading, 2);
+        Flip(misleading, 1);
+        Check(Replica(misleading).Log!.BeginCheck(0)!);
+        Check(Replica(misleading).Log!.Repair(repair => repair.BeginSurvey(cluster.Nodes.NowMs))!);
+        Flip(harmed, 3);
+        Check(Replica(harmed).Log!.BeginCheck(0)!);
+        cluster.Pass(2_000);
+
+        Assert.Equal([new DamagedRange(3, 4, IsCertain: true)], Replica(harmed).Log!.Damage);
+
+        static void Check(SegmentCheck check)
+        {
+            using (check) check.Step(int.MaxValue);
+        }
+    }
+}
