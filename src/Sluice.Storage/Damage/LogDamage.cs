@@ -6,7 +6,7 @@ namespace Sluice.Storage.Damage;
 
 /// <summary>
 /// The one place where a log learns of damage. Whoever meets some makes the segment suspect. Its survey then names the offsets, and
-/// <see cref="SegmentRebuild"/> repairs them. Damage never moves the start, the end or the epochs of a log. Owned by its lock.
+/// <see cref="SegmentRebuild"/> repairs them. Damage alone never moves the start or the end of a log. Owned by its lock.
 /// </summary>
 internal sealed class LogDamage(LogState state)
 {
@@ -30,6 +30,9 @@ internal sealed class LogDamage(LogState state)
 
     /// <summary>Called under the lock when there is more to repair, so it must only post a message.</summary>
     public Action? OnFound { get; set; }
+
+    /// <summary>The first damaged offset, or null if there is none or if nobody will repair it.</summary>
+    public long? FirstAwaitedOffset => OnFound is not null && !IsBeyondRepair && _ranges is [var first, ..] ? first.FirstOffset : null;
 
     /// <summary>True while anything is to be surveyed or repaired.</summary>
     public bool IsPending => !AreSegmentsSound || ReplayFrom is not null;

@@ -161,6 +161,7 @@ public readonly struct LogRepair
         {
             disk.CreateDirectory(state.Path);
             new PartitionMetadataFile(disk, state.TopicIdPath).WriteUnsynced(state.TopicId);
+            state.LocalStartFile?.Write(disk, state.Path);
             state.SaveEpochs(state.EpochFile);
             for (int i = 0; i < state.Segments.Count; i++) DoubtIfUnlisted(state, i);
             state.Inventory.Rewrite();

@@ -75,8 +75,14 @@ internal sealed class OffsetIndex(IndexEntries entries, long baseOffset)
         return last.IsEmpty ? (baseOffset, 0) : (baseOffset + Field(last, 0, 0), Field(last, 0, 4));
     }
 
-    /// <summary>Removes the entries at <paramref name="offset"/> or above.</summary>
-    public void TruncateTo(long offset) => Entries.TruncateTo(LastNotAbove(Entries.Load(), 0, offset - baseOffset - 1) + 1);
+    /// <summary>Removes the entries at <paramref name="offset"/> or above. One damaged entry could mislead a binary search.</summary>
+    public void TruncateTo(long offset)
+    {
+        var bytes = Entries.Load();
+        int kept = 0;
+        while (kept * EntrySize < bytes.Length && Field(bytes, kept, 0) < offset - baseOffset) kept++;
+        Entries.TruncateTo(kept);
+    }
 
     private static int LastNotAbove(ReadOnlySpan<byte> bytes, int field, long value)
     {

@@ -20,6 +20,7 @@ public sealed class TimestampSearch
     private readonly int _activeSize;
     private readonly (long TimestampMs, long Offset) _activeMax;
     private readonly int _activePosition;
+    private readonly long _repairedFrom; // the first offset that is damaged, and may come back
 
     /// <summary>Searches for the first record of at least this timestamp; without one, for the record with the largest timestamp.</summary>
     internal TimestampSearch(LogState state, long? timestampMs)
@@ -31,6 +32,7 @@ public sealed class TimestampSearch
         _logStartOffset = state.LogStartOffset;
         _localStartOffset = state.LocalStartOffset;
         _timestampMs = timestampMs;
+        _repairedFrom = state.Damage.FirstAwaitedOffset ?? long.MaxValue;
         NeedsStore = state.BeginsRemotely && !(state.Remote?.Chain is { } chain && chain.ReadableEnd >= _localStartOffset
             && chain.Between(_logStartOffset, _localStartOffset).All(piece => piece.Segment.Name.LargestTimestampMs < timestampMs));
         if (_segments.Length == 0) return;
@@ -49,7 +51,7 @@ public sealed class TimestampSearch
     /// Returns the first record, from the log start on, whose timestamp is at least the one asked for, or the one with the largest
     /// timestamp; null if there is none. Waits for the disk. Searches again if compaction has replaced a segment meanwhile.
     /// </summary>
-    /// <exception cref="IOException">The remote store has failed, or is needed and was not passed.</exception>
+    /// <exception cref="IOException">The remote store has failed, or is needed and was not passed. Or a repair is awaited.</exception>
     public OffsetAtTimestamp? Run(RemoteLog? remote = null)
     {
         TimestampSearch search = this;
@@ -58,6 +60,8 @@ public sealed class TimestampSearch
             try
             {
                 OffsetAtTimestamp? found = search.NeedsStore ? search.RunWithStore(remote) : search.RunOnce();
+                if ((found?.Offset ?? long.MaxValue) > search._repairedFrom)
+                    throw new IOException($"The record may be among those of {_state.Partition} that are being repaired.");
                 if (!search.IsOutdated) return found;
             }
             catch (DiskException e) when (e.Failure == DiskFailure.NotFound && search.IsOutdated)

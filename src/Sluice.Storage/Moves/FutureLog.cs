@@ -198,6 +198,7 @@ public sealed class FutureLog
         active.SaveIndexes();
         bool isMore = true;
         while (isMore) isMore = CopyPiece(buffer, isLastStep: true);
+        foreach (SegmentCopy copy in _copies) copy.CheckAborted();
 
         EpochEntry[] epochs;
         using (_state.Lock.EnterScope()) epochs = _state.Epochs.Entries.ToArray();

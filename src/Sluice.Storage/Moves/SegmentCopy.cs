@@ -1,3 +1,4 @@
+using Sluice.Base;
 using Sluice.Base.Buffers;
 using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
@@ -22,6 +23,7 @@ internal sealed class SegmentCopy(LogSegment source, string from, string to, Log
         [SegmentFiles.OffsetIndex, SegmentFiles.TimeIndex, SegmentFiles.TransactionIndex, SegmentFiles.ProducerSnapshot];
 
     private readonly long[] _lengths = new long[SmallFiles.Length];
+    private uint _abortedSum;
 
     public LogSegment Source => source;
 
@@ -68,6 +70,13 @@ internal sealed class SegmentCopy(LogSegment source, string from, string to, Log
         IsComplete = true;
     }
 
+    /// <summary>Writer: throws if the transaction index was damaged or lost. The inventory of the copy would vouch for it.</summary>
+    public void CheckAborted()
+    {
+        if (_abortedSum != (source.Listed?.AbortedSum ?? source.Aborted.ComputeSum()))
+            throw new DiskException("read", source.Aborted.Entries.Path, "The file has changed", DiskFailure.NotFound);
+    }
+
     /// <summary>Deletes the files of the copy.</summary>
     public void Delete()
     {
@@ -91,7 +100,14 @@ internal sealed class SegmentCopy(LogSegment source, string from, string to, Log
         using IDiskFile original = target.Disk.Open(path, DiskOpenMode.Read);
         using IDiskFile copy = target.Disk.Open(SegmentFiles.Path(to, source.BaseOffset, suffix), DiskOpenMode.OpenOrCreate);
         long length = original.Length;
-        for (long position = 0; position < length;) position += CopyBytes(original, copy, position, length, buffer);
+        uint sum = 0;
+        for (long position = 0; position < length;)
+        {
+            int copied = CopyBytes(original, copy, position, length, buffer);
+            (sum, position) = (Crc32C.Append(sum, buffer.AsSpan(0, copied)), position + copied);
+        }
+
+        if (suffix == SegmentFiles.TransactionIndex) _abortedSum = sum;
         copy.Flush();
         return length;
     }

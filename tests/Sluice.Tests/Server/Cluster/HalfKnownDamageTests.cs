@@ -55,6 +55,37 @@ public sealed class HalfKnownDamageTests
     }
 
     [Fact]
+    public void A_wrong_index_entry_behind_a_truncation_keeps_no_others_alive()
+    {
+        var cluster = new DamagedCluster(replicas: 1, ("index.interval.bytes", "1"));
+        for (int i = 0; i < 9; i++) cluster.WriteWithKey();
+        SteppedMember only = cluster.Replicas[0];
+        string index = PathOf(0, SegmentFiles.OffsetIndex);
+        cluster.Restart(only, () => only.Disk.FlipBit(index, (3 * 8) + 3, bit: 2));
+
+        Replica(only).Log!.TruncateTo(2, cluster.Nodes.NowMs);
+        Replica(only).Log!.Roll(cluster.Nodes.NowMs);
+
+        Assert.Equal(8, only.Disk.Find(index)!.Value.Length);
+    }
+
+    [Fact]
+    public void A_search_by_time_does_not_pass_over_records_that_are_being_repaired()
+    {
+        var cluster = new DamagedCluster(replicas: 2);
+        cluster.Write(8);
+        (SteppedMember good, SteppedMember harmed) = (cluster.Replicas[0], cluster.Replicas[1]);
+        cluster.Stop(good);
+        cluster.Restart(harmed, () => DeleteSegment(harmed, 0));
+
+        Assert.Throws<IOException>(() => Replica(harmed).Log!.SearchTimestamp(0).Run());
+
+        cluster.Start(good);
+        cluster.WaitUntilSound();
+        Assert.Equal(0, Replica(harmed).Log!.SearchTimestamp(0).Run()?.Offset);
+    }
+
+    [Fact]
     public void A_gap_that_a_wrong_offset_beside_damage_has_opened_is_not_copied()
     {
         var cluster = new DamagedCluster(replicas: 3, ("cleanup.policy", "compact"), ("min.compaction.lag.ms", $"{long.MaxValue / 2}"));

@@ -25,6 +25,22 @@ public sealed class FutureLogTests
         moving.Check();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_log_with_a_damaged_transaction_index_stays_where_it_is_and_needs_a_repair(bool isDeleted)
+    {
+        using var moving = new MovingLog(_disk, new LogHistory());
+        moving.Append(20);
+        string name = _disk.List(moving.Log.Path).First(static file => Path.GetExtension(file.Name) == ".txnindex").Name;
+        if (isDeleted) _disk.DeleteFile($"{moving.Log.Path}/{name}");
+        else _disk.FlipBit($"{moving.Log.Path}/{name}", 9, 0);
+
+        Assert.False(moving.Move(moving.BeginMove()));
+
+        Assert.True(moving.Log.NeedsRepair);
+    }
+
     [Fact]
     public void A_log_can_be_moved_back()
     {

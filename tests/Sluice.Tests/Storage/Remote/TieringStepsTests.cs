@@ -28,6 +28,19 @@ public sealed class TieringStepsTests : IDisposable
     }
 
     [Fact]
+    public void A_folder_that_is_made_again_still_says_that_its_first_records_are_in_the_store()
+    {
+        TieredLog leader = Replica("11|1").Lead(1).DeleteLocal();
+        string path = $"{leader.Log.Path}/{LocalStartFile.Name}";
+        byte[] before = Assert.IsType<byte[]>(AtomicFile.Read(leader.Disk, path));
+
+        leader.Disk.DeleteDirectory(leader.Log.Path);
+        leader.Log.Roll(TieredLog.NowMs);
+
+        Assert.Equal(before, AtomicFile.Read(leader.Disk, path));
+    }
+
+    [Fact]
     public void A_new_leader_goes_on_in_the_middle_of_its_own_segment()
     {
         Replica("11|11").Lead(1);
