@@ -19,17 +19,18 @@ try
 {
     await RunAsync(null, offset: 0);
     await RunAsync(data.FullName, offset: 0);
-    await RunAsync(data.FullName, offset: 1);
+    await RunAsync(data.FullName, offset: 1, awaitsEnd: true); // its files are deleted next
 }
 finally
 {
     data.Delete(recursive: true);
 }
 
-static async Task RunAsync(string? directory, int offset)
+static async Task RunAsync(string? directory, int offset, bool awaitsEnd = false)
 {
     using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(10));
     var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });
+    builder.Configuration["DcpPublisher:WaitForResourceCleanup"] = $"{awaitsEnd}";
     var kafka = builder.AddSluice("kafka").WithSetting("sluice.console.read.only", "true");
     if (directory is not null) kafka.WithDataDirectory(directory);
     builder.AddExecutable("client", Environment.ProcessPath!, ".", "client", $"{offset}").WithReference(kafka).WaitFor(kafka);
