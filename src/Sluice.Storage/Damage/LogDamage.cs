@@ -118,8 +118,8 @@ internal sealed class LogDamage(LogState state)
     }
 
     /// <summary>
-    /// Returns true if a gap ends a doubt in a segment with damaged batches. Its records may be those before it, with a wrong offset. So
-    /// another replica must not take it for compaction.
+    /// Returns true if a gap reaches the end of a range in doubt, in a segment with damaged batches. The batch before the gap may have
+    /// too low an offset, and belong into it. So another replica must not take the gap for compaction.
     /// </summary>
     public bool IsGapInDoubt(LogSegment segment, long offset, long nextOffset) =>
         segment.Health == SegmentHealth.Faulty && Array.Exists(segment.Faults, static fault => fault.IsCertain)

@@ -143,7 +143,7 @@ public readonly struct LogRepair
         state.Damage.Suspect(rest);
     }
 
-    /// <summary>Before a roll. A start would take a segment that is deleted and not listed yet for one that retention removed.</summary>
+    /// <summary>Call it before a roll. Otherwise, the next start could take a deleted segment for the work of retention.</summary>
     internal static void SuspectIfDeleted(LogState state, LogSegment segment)
     {
         string path = SegmentFiles.Path(state.Path, segment.BaseOffset, SegmentFiles.Log);

@@ -48,7 +48,7 @@ internal sealed class LostMarkers
             if (later.Data.TransactionFirstOffset < lost.FirstOffset && !_wasReplayed) open.Remove(later.ProducerId);
         }
 
-        // The range may have fewer offsets than there are candidates. The one whose producer aborts another soonest needs it most.
+        // The range may have too few offsets for all. So a producer comes first if its next marker is nearer.
         bool isEndKnown = atEnd is not null && !_wasReplayed;
         long offset = lost.FirstOffset;
         foreach (var (producer, next) in open.Values.Select(one => (Producer: one, Next: FindNext(file, one.ProducerId, lost.EndOffset)))

@@ -154,7 +154,7 @@ internal sealed class RepairAttempt(RepairContext context, Action<bool> onSurvey
         }
         else
         {
-            // The word of a single replica must not cost a sound record.
+            // If only some replicas have deleted these records, this one drops its damaged first ones, but no sound ones.
             long? deletedTo = answers.DeletedTo;
             if (answers.ExpiredTo is { } expiredTo && rebuild.Wanted.FirstOffset == context.Log.LogStartOffset)
                 deletedTo ??= Math.Min(expiredTo, rebuild.Wanted.EndOffset);
