@@ -19,6 +19,7 @@ internal sealed class LogComparison
         _view = view;
         _partition = partition;
         _ends = [.. partition.Replicas.Select(replica => view.Reports.Find(topicId, partitionId, partition, replica))];
+        LimitEpochs();
         foreach (int replica in partition.Replicas)
         {
             if (EndOf(replica) is not { HasLog: true } end || !view.IsOnline(partition, replica)) continue;
@@ -73,6 +74,24 @@ internal sealed class LogComparison
     public IEnumerable<(int Broker, long LimitMs)> FindLimits(bool allowsUnclean, WaitLimits limits, Instant since) => Rivals
         .Where(IsRegistered)
         .Select(replica => (replica, allowsUnclean ? GetUncleanLimit(replica, limits, since) : GetLimit(replica, limits, since)));
+
+    /// <summary>
+    /// No checksum covers the epoch of a batch, so damage can feign a later one. But a holder has all committed records below its end, so
+    /// a shorter log of another replica has none that it lacks, whatever its epoch is.
+    /// </summary>
+    private void LimitEpochs()
+    {
+        ImmutableArray<int> holders = Holders;
+        for (int i = 0; i < _ends.Length; i++)
+        {
+            if (holders.Contains(_partition.Replicas[i])) continue;
+            foreach (int holder in holders)
+            {
+                if (_ends[i] is { } end && EndOf(holder) is { } held && held.EndOffset > end.EndOffset)
+                    _ends[i] = end with { LastEpoch = Math.Min(end.LastEpoch, held.LastEpoch) };
+            }
+        }
+    }
 
     private long GetLimit(int replica, WaitLimits limits, Instant since)
     {

@@ -54,6 +54,7 @@ internal sealed class InventoryFile
             foreach (string line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
             {
                 bool isIntact = line.Split(' ', 2) is [var sum, var rest] && sum == SumOf(state.Directory, rest);
+                if (!isIntact) file.Epochs.OnLostLine();
                 if (!isIntact || !file.TryAdd(line.Split(' '))) file.NeedlessLines++;
             }
         }
@@ -117,11 +118,13 @@ internal sealed class InventoryFile
         switch (fields[1], numbers)
         {
             case ("segment", [var first, var end, <= int.MaxValue and var size, var sum]):
+                Epochs.OnListed(end);
                 return Segments.TryAdd(first, new ListedSegment(first, end, (int)size, (uint)sum));
             case ("offsets", [var first, var size, var sum]) when Segments.TryGetValue(first, out var listed) && listed.SizeBytes == size:
                 Segments[first] = listed with { OffsetSum = (uint)sum };
                 return true;
             case ("closed", [var first, var end, <= int.MaxValue and var size, var sum, var epochSum]):
+                Epochs.OnListed(end);
                 bool isFirst = Closed is null;
                 Closed = (new ListedSegment(first, end, (int)size, (uint)sum), (uint)epochSum);
                 return isFirst;

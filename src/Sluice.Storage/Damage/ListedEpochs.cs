@@ -11,6 +11,8 @@ namespace Sluice.Storage.Damage;
 internal sealed class ListedEpochs
 {
     private readonly List<EpochEntry> _entries = []; // those behind the last lost line
+    private long _completeEnd; // no other epoch begins between the last entry and this offset
+    private bool _mayLackLast;
 
     public ReadOnlySpan<EpochEntry> Entries => CollectionsMarshal.AsSpan(_entries);
 
@@ -23,8 +25,18 @@ internal sealed class ListedEpochs
         bool follows = _entries.Count == 0 || (_entries[^1].Epoch == epochBefore && entry.Epoch != epochBefore);
         if (!follows) _entries.Clear();
         _entries.Add(entry);
+        _mayLackLast = false;
         return follows;
     }
+
+    /// <summary>Takes the end of the segment in the next line. The epochs that begin below it were listed before.</summary>
+    public void OnListed(long endOffset)
+    {
+        if (!_mayLackLast) _completeEnd = Math.Max(_completeEnd, endOffset);
+    }
+
+    /// <summary>The next line can't be read, and may have been that of an epoch.</summary>
+    public void OnLostLine() => _mayLackLast = true;
 
     /// <summary>Replaces what contradicts the list, from the first local offset on. Earlier and later epochs stay.</summary>
     public void Correct(LeaderEpochCache epochs, long localStart)
@@ -39,7 +51,7 @@ internal sealed class ListedEpochs
             .. found.Where(one => one.StartOffset < first.StartOffset && one.Epoch <= first.Epoch),
             first,
             .. _entries.Where(one => one.Epoch > first.Epoch),
-            .. found.Where(one => one.StartOffset > _entries[^1].StartOffset && one.Epoch > _entries[^1].Epoch),
+            .. found.Where(one => one.StartOffset >= Math.Max(EndOffset, _completeEnd) && one.Epoch > _entries[^1].Epoch),
         ]);
         if (right.Entries.SequenceEqual(found)) return;
         epochs.Clear();

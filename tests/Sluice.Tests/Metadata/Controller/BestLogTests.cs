@@ -51,6 +51,18 @@ public sealed class BestLogTests
         Assert.Equal(2, State.Leader);
     }
 
+    [Theory]
+    [InlineData(44, 3)]
+    [InlineData(50, 2)]
+    public void A_later_epoch_does_not_help_a_log_that_is_shorter_than_that_of_the_last_leader(long otherEnd, int leader)
+    {
+        BeginWithAllGone();
+        Return(1, Log(35, epoch: 1));
+        Return(2, Log(otherEnd, epoch: 0));
+        Return(3, Log(45, epoch: 0));
+        Assert.Equal(leader, State.Leader);
+    }
+
     [Fact]
     public void A_log_whose_records_were_all_deleted_is_compared_by_its_end()
     {

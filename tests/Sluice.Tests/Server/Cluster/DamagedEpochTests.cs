@@ -30,6 +30,21 @@ public sealed class DamagedEpochTests
     }
 
     [Fact]
+    public void The_last_batch_of_a_closed_log_gets_no_epoch_that_the_inventory_lacks()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(8);
+        SteppedMember harmed = cluster.Replicas[0];
+        Array.ForEach(cluster.Replicas, cluster.Stop);
+        harmed.Disk.DeleteFile(Epochs);
+        Flip(harmed, 7, position: 14);
+
+        cluster.Start(harmed);
+
+        Assert.Equal(0, Replica(harmed).Log!.EpochAt(7));
+    }
+
+    [Fact]
     public void An_epoch_that_only_unflushed_batches_show_does_not_begin_in_a_lost_segment()
     {
         var cluster = new DamagedCluster();
