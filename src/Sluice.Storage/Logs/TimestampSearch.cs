@@ -19,7 +19,7 @@ public sealed class TimestampSearch
     private readonly long? _timestampMs;
     private readonly int _activeSize;
     private readonly (long TimestampMs, long Offset) _activeMax;
-    private readonly int _activePosition;
+    private readonly IndexedPlace _activePlace;
     private readonly long _repairedFrom; // the first offset that is damaged, and may come back
 
     /// <summary>Searches for the first record of at least this timestamp; without one, for the record with the largest timestamp.</summary>
@@ -41,7 +41,7 @@ public sealed class TimestampSearch
         LogSegment active = _segments[^1];
         _activeSize = active.SizeBytes;
         _activeMax = active.MaxTimestamp();
-        _activePosition = active.Offsets.PositionFor(OffsetToBeginWith(active, timestampMs ?? _activeMax.TimestampMs));
+        _activePlace = IndexedPlace.Before(active, timestampMs ?? _activeMax.TimestampMs);
     }
 
     /// <summary>True if the record may be in the remote store, so that the search belongs on a lane that may wait for it.</summary>
@@ -117,9 +117,12 @@ public sealed class TimestampSearch
 
     private OffsetAtTimestamp? FindFirst(long timestampMs)
     {
-        foreach (LogSegment segment in _segments)
+        // The largest timestamp of a segment comes from its index. If damage has lowered it, the search would begin one segment too late.
+        LogSegment[] filled = Array.FindAll(_segments, segment => SizeOf(segment) > 0);
+        LogSegment? lastOlder = filled.TakeWhile(segment => MaxOf(segment).TimestampMs < timestampMs).LastOrDefault();
+        foreach (LogSegment segment in filled)
         {
-            if (SizeOf(segment) == 0 || MaxOf(segment).TimestampMs < timestampMs) continue;
+            if (MaxOf(segment).TimestampMs < (segment == lastOlder ? 0 : timestampMs)) continue;
             if (FindIn(segment, timestampMs, _logStartOffset, isExact: false) is { } found) return found;
         }
 
@@ -170,36 +173,26 @@ public sealed class TimestampSearch
 
     private (long TimestampMs, long Offset) MaxOf(LogSegment segment) => IsActive(segment) ? _activeMax : segment.MaxTimestamp();
 
-    /// <summary>If an index entry is older than the timestamp, so is everything up to its offset.</summary>
-    private static long OffsetToBeginWith(LogSegment segment, long timestampMs) => segment.Times.Lookup(timestampMs - 1).Offset;
-
     private OffsetAtTimestamp? FindIn(LogSegment segment, long timestampMs, long fromOffset, bool isExact)
     {
         try
         {
             using FileLease file = segment.Log.Acquire();
-            int position = IsActive(segment) ? _activePosition : segment.Offsets.PositionFor(OffsetToBeginWith(segment, timestampMs));
-            OffsetAtTimestamp? found = FindFrom(position);
-
-            // A damaged index may have led past the record.
-            return found is null && position > 0 ? FindFrom(0) : found;
-
-            OffsetAtTimestamp? FindFrom(int start)
+            int size = SizeOf(segment);
+            IndexedPlace place = IsActive(segment) ? _activePlace : IndexedPlace.Before(segment, timestampMs);
+            int start = place.IsRight(file, size) ? place.Position : 0;
+            using var batches = new SegmentBatches(file, segment.BaseOffset, start, size, checkSums: false);
+            for (long next = segment.BaseOffset; batches.MoveNext(); next = batches.Current.LastOffset + 1)
             {
-                int size = SizeOf(segment);
-                using var batches = new SegmentBatches(file, segment.BaseOffset, Math.Clamp(start, 0, size), size, checkSums: false);
-                for (long next = segment.BaseOffset; batches.MoveNext(); next = batches.Current.LastOffset + 1)
-                {
-                    BatchEntry batch = batches.Current;
-                    if (batch.LastOffset < fromOffset || batch.MaxTimestampMs < timestampMs) continue;
-                    OffsetAtTimestamp? record = batch.Magic < RecordBatchHeader.CurrentMagic
-                        ? FindInLegacy(batches.Bytes, timestampMs, Math.Max(fromOffset, next))
-                        : FindInBatch(batches.Bytes, timestampMs, fromOffset, isExact);
-                    if (record is not null) return record;
-                }
-
-                return null;
+                BatchEntry batch = batches.Current;
+                if (batch.LastOffset < fromOffset || batch.MaxTimestampMs < timestampMs) continue;
+                OffsetAtTimestamp? record = batch.Magic < RecordBatchHeader.CurrentMagic
+                    ? FindInLegacy(batches.Bytes, timestampMs, Math.Max(fromOffset, next))
+                    : FindInBatch(batches.Bytes, timestampMs, fromOffset, isExact);
+                if (record is not null) return record;
             }
+
+            return null;
         }
         catch (DiskException e) when (e.Failure == DiskFailure.NotFound)
         {

@@ -65,6 +65,33 @@ public sealed class TimeIndexDamageTests
         Assert.NotEqual(0, fixture.Log.MeasureDirtiness(Now + LimitMs, Now + LimitMs).DirtyBytes);
     }
 
+    [Theory]
+    [InlineData(SegmentFiles.TimeIndex, true)]
+    [InlineData(SegmentFiles.TimeIndex, false)]
+    [InlineData(SegmentFiles.OffsetIndex, true)]
+    public void No_wrong_bit_in_an_index_lets_a_search_by_time_miss_a_record(string suffix, bool isSealed)
+    {
+        using var fixture = new LogFixture(Settings);
+        for (int i = 0; i < 6; i++)
+        {
+            if (isSealed && i == 5) fixture.Log.Roll(Now);
+            fixture.AppendOk(new Batch { TimestampMs = Now + (10 * i) });
+        }
+        fixture.Log.Close(clean: true);
+        byte[] sound = fixture.File(0, suffix);
+
+        for (int bit = 0; bit < 8 * sound.Length; bit++)
+        {
+            byte[] index = [.. sound];
+            index[bit / 8] ^= (byte)(1 << (bit % 8));
+            fixture.WriteFile(SegmentFiles.Path(fixture.Path, 0, suffix), index);
+            PartitionLog log = fixture.Open(clean: true, recoveryPoint: 6, highWatermark: 6);
+
+            for (int i = 0; i < 6; i++) Assert.Equal((bit, i), (bit, log.SearchTimestamp(Now + (10 * i)).Run()?.Offset));
+            log.Close(clean: true);
+        }
+    }
+
     private static LogFixture Damaged(LogSettings settings, string damage, bool isSealed)
     {
         var fixture = new LogFixture(settings);
