@@ -108,7 +108,7 @@ public readonly struct LogRepair
             _state.SaveEpochs();
             _state.Inventory.Rewrite();
         }
-        if (replayFrom is { } offset) TransactionReplay.Run(_state, Math.Max(0, _state.Segments.FloorIndex(offset)));
+        if (replayFrom is { } offset) TransactionReplay.Run(_state, offset);
         using (_state.Lock.EnterScope())
         {
             if (_state.Damage.AreSegmentsSound) _state.Damage.ReplayFrom = null;

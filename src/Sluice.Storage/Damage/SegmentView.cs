@@ -16,6 +16,7 @@ internal sealed class SegmentView
         (State, Segment, Folder, _version) = (state, state.Segments[index], state.Path, state.Version);
         (SizeBytes, EndOffset) = (Segment.SizeBytes, state.Segments.EndOffset(index, logEnd ?? state.LogEndOffset));
         (IsSealed, MustReachEnd) = (index < state.Segments.Count - 1, Segment.MustReachEnd);
+        HasLostBytes = SizeBytes < Segment.Listed?.SizeBytes;
         OffsetSum = Segment.Listed is { } listed && listed.SizeBytes == SizeBytes ? listed.OffsetSum : null;
         ReadOnlySpan<EpochEntry> epochs = state.Epochs.Entries;
         while (epochs.Length > 1 && epochs[1].StartOffset <= BaseOffset) epochs = epochs[1..];
@@ -40,6 +41,9 @@ internal sealed class SegmentView
 
     /// <inheritdoc cref="LogSegment.MustReachEnd"/>
     public bool MustReachEnd { get; }
+
+    /// <summary>True if its file is shorter than the inventory says, whatever offset its last batch claims.</summary>
+    public bool HasLostBytes { get; }
 
     /// <inheritdoc cref="ListedSegment.OffsetSum"/>
     public uint? OffsetSum { get; }

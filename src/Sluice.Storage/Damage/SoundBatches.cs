@@ -97,7 +97,8 @@ internal sealed class SoundBatches : IDisposable
 
         if (_isAtEnd) return false;
         _isAtEnd = true;
-        bool isShort = Run.To < _segment.SizeBytes || (_segment.MustReachEnd && Run.EndOffset < _segment.EndOffset);
+        bool isShort = Run.To < _segment.SizeBytes || _segment.HasLostBytes
+            || (_segment.MustReachEnd && Run.EndOffset < _segment.EndOffset);
         EndLoose(_segment.EndOffset, _isInFault || isShort || _isLooseBehindFault);
         if (_isInFault || isShort) AddFault(_segment.SizeBytes, _segment.EndOffset, isCertain: true);
         else Run = Run with { EndOffset = _segment.EndOffset };

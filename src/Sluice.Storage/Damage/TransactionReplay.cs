@@ -12,11 +12,13 @@ namespace Sluice.Storage.Damage;
 /// </summary>
 internal static class TransactionReplay
 {
-    public static void Run(LogState state, int first)
+    public static void Run(LogState state, long fromOffset)
     {
+        int first = Math.Max(0, state.Segments.FloorIndex(fromOffset));
+
         // Deleted records are not repaired. A producer whose last batches were among them must be unknown, not behind.
         long start = state.LogStartOffset;
-        ProducerStates producers = state.Segments[first].BaseOffset < start
+        ProducerStates producers = Math.Min(fromOffset, state.Segments[first].BaseOffset) < start
             ? state.Directory.CreateProducerStates()
             : LogTruncation.LoadProducers(state, state.Segments[first].BaseOffset);
         state.Inventory.Release(first, state.Segments.Count - first, cutsEnd: true);
@@ -25,7 +27,7 @@ internal static class TransactionReplay
         for (int i = first; i < state.Segments.Count; i++)
         {
             LogSegment segment = state.Segments[i];
-            if (i > first) ProducerSnapshots.Write(state, segment.BaseOffset, producers);
+            if (segment.BaseOffset > fromOffset) ProducerSnapshots.Write(state, segment.BaseOffset, producers);
             List<AbortedTxn> aborted = [];
             List<AbortedTxn> known = [];
             segment.Aborted.Collect(0, long.MaxValue, known);

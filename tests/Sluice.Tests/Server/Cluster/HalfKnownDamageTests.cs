@@ -1,5 +1,6 @@
 using Sluice.Protocol.Errors;
 using Sluice.Storage.Damage;
+using Sluice.Storage.Disks;
 using Sluice.Storage.Logs;
 using Sluice.Storage.Segments;
 using Xunit;
@@ -31,6 +32,34 @@ public sealed class HalfKnownDamageTests
 
         Assert.Equal(ErrorCode.NotEnoughReplicas, (ErrorCode)early.ErrorCode);
         Assert.Equal(1, cluster.Leader().Connect().Produce(Topic, 0, Batches.Idempotent(7, 0, 1, "v")).BaseOffset);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_producer_goes_on_when_its_last_batches_were_deleted_before_their_repair(bool isKilledAfterwards)
+    {
+        var cluster = new DamagedCluster(replicas: 1, ("retention.ms", "-1"));
+        SteppedMember only = cluster.Replicas[0];
+        for (int i = 0; i < 3; i++) Assert.Equal(0, only.Connect().Produce(Topic, 0, Batches.Idempotent(7, 0, i, "v")).ErrorCode);
+        cluster.Restart(only, () =>
+        {
+            Flip(only, 2);
+            only.Disk.DeleteFile(PathOf(3, SegmentFiles.ProducerSnapshot));
+        });
+        cluster.WaitFor(() => Replica(only).Log!.IsBeyondRepair);
+
+        Replica(only).Log!.AdvanceLogStart(3);
+        Replica(only).Log!.DeleteOldSegments(cluster.Nodes.NowMs);
+        cluster.WaitUntilSound();
+        if (isKilledAfterwards)
+        {
+            only.Kill();
+            cluster.Start(only);
+            cluster.WaitUntilSound();
+        }
+
+        Assert.Equal(3, only.Connect().Produce(Topic, 0, Batches.Idempotent(7, 0, 3, "v")).BaseOffset);
     }
 
     [Theory]
@@ -83,6 +112,24 @@ public sealed class HalfKnownDamageTests
         cluster.Start(good);
         cluster.WaitUntilSound();
         Assert.Equal(0, Replica(harmed).Log!.SearchTimestamp(0).Run()?.Offset);
+    }
+
+    [Fact]
+    public void A_wrong_offset_does_not_hide_that_a_segment_has_lost_its_end()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(12);
+        SteppedMember harmed = cluster.Replicas[1];
+
+        cluster.Restart(harmed, () =>
+        {
+            Flip(harmed, 8, position: 7);
+            using IDiskFile file = harmed.Disk.Open(PathOf(5), DiskOpenMode.ReadWrite);
+            file.Truncate(file.Length / PerSegment * 4);
+        });
+
+        cluster.WaitUntilSound();
+        DamageScenes.AssertEqual(cluster);
     }
 
     [Fact]
