@@ -130,6 +130,19 @@ public static unsafe class PathCalls
         return Errno.None;
     }
 
+    /// <summary>Returns the random id that the kernel has made at its start, or null if this process may not read it.</summary>
+    public static string? ReadBootId()
+    {
+        try
+        {
+            return File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim() is { Length: > 0 } id ? id : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>
     /// Returns true if this is a service of systemd with a filter for system calls. Its usual filter (<c>@system-service</c>) ends the
     /// process if that asks for cached pages. Containers have filters, too, but these only refuse the call.

@@ -20,6 +20,7 @@ namespace Sluice.Server.Replicas;
 internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage image, LogDirectory directory, StoredTopicIds ids)
 {
     private readonly bool _isClean = directory.CleanShutdown.Exists;
+    private readonly bool _isSameBoot = new BootFile(directory.Disk, directory.Path).IsCurrent();
     private readonly CheckpointReader _checkpoints = new(directory, services.Log);
     private readonly HashSet<TopicPartition> _kept = []; // replicas whose offsets the checkpoints keep
     private readonly HashSet<TopicPartition> _replaced = []; // the checkpoints may have the offsets of earlier topics with these names
@@ -169,6 +170,7 @@ internal sealed class ReplicaFinder(ReplicaServices services, MetadataImage imag
             IsOnlyReplica = isOnly,
             HasOtherReplicas = !isOnly,
             IsRestored = isRestored,
+            IsSameBoot = _isSameBoot,
             DistrustsGaps = !isOnly && _checkpoints.HasRecoveryPoints,
         };
     }

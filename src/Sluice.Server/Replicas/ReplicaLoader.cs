@@ -4,6 +4,7 @@ using Sluice.Metadata.Images;
 using Sluice.Server.Replicas.Partitions;
 using Sluice.Server.Runtime;
 using Sluice.Server.Settings;
+using Sluice.Storage.Checkpoints;
 using Sluice.Storage.Damage;
 using Sluice.Storage.Directories;
 using Sluice.Storage.Disks;
@@ -84,7 +85,21 @@ internal sealed class ReplicaLoader(
         foreach (TopicPartition moved in _logs.Keys) _missing.Remove(moved); // the checkpoints of its old directory may still contain it
         foreach ((TopicPartition partition, string path, LogDirectory directory) in _leftBehind) RemoveOld(partition, path, directory);
         foreach ((PartitionDirectoryEntry copy, LogDirectory directory) in _unfinishedMoves) KeepIfNeeded(copy, directory);
+        foreach (LogDirectory directory in services.Directories) NoteBoot(directory);
         caller.Post(_ => onLoaded(new LoadedReplicas(image.Topics, _logs, _missing, _unfinishedMoves)));
+    }
+
+    private void NoteBoot(LogDirectory directory)
+    {
+        if (_isCancelled || directory.IsOffline || _missing.Values.Any(one => one.Directory == directory && one.NeedsRecovery)) return;
+        try
+        {
+            new BootFile(directory.Disk, directory.Path).Write();
+        }
+        catch (DiskException failure)
+        {
+            directory.TakeOffline(failure);
+        }
     }
 
     /// <summary>Deletes the old folder of an only replica that was moved, unless it may have records that the new one lacks.</summary>

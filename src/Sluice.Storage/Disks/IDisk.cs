@@ -10,6 +10,9 @@ public interface IDisk
     /// <summary>False if <see cref="IDiskFile.Allocate"/> is known to do nothing.</summary>
     bool CanAllocate => true;
 
+    /// <summary>Changes whenever the machine starts, which is when unflushed changes get lost. Null if the system doesn't tell.</summary>
+    string? BootId => null;
+
     /// <summary>Opens a file for reading and writing.</summary>
     IDiskFile Open(string path, DiskOpenMode mode);
 

@@ -8,6 +8,9 @@ namespace Sluice.Storage.Disks;
 public sealed class LinuxDisk : IDisk
 {
     /// <inheritdoc/>
+    public string? BootId => PathCalls.ReadBootId();
+
+    /// <inheritdoc/>
     public IDiskFile Open(string path, DiskOpenMode mode)
     {
         OpenFlags flags = mode switch

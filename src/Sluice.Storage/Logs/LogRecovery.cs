@@ -187,6 +187,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
             var recovery = new SegmentRecovery(state, segment, state.Producers)
             {
                 FlushedEnd = SoundEnd,
+                UntornEnd = opening.IsSameBoot ? opening.HighWatermark : 0,
                 HasOtherReplicas = opening.HasOtherReplicas,
                 EpochsEnd = EpochsEnd,
                 IsRestored = opening.IsRestored,

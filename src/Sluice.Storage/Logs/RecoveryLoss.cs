@@ -20,8 +20,7 @@ public readonly record struct RecoveryLoss(RecoveryLossKind Kind, long FirstOffs
         string what = Kind switch
         {
             RecoveryLossKind.Removed => "were removed, because the log was not stopped cleanly and does not continue in order there",
-            RecoveryLossKind.DamagedAndKept =>
-                "are damaged although they were flushed",
+            RecoveryLossKind.DamagedAndKept => "are damaged, and not by a crash",
             RecoveryLossKind.Covered =>
                 $"were in a segment that begins within the one before it; its file now ends with {SegmentFiles.Covered}, and is not read",
             RecoveryLossKind.EndsEarly =>

@@ -9,7 +9,7 @@ public enum RecoveryLossKind
     /// </summary>
     Removed,
 
-    /// <summary>Flushed bytes are damaged. They stay in the file, and consumers that read them get an error.</summary>
+    /// <summary>Bytes are damaged, and not by a crash. They stay in the file, and consumers that read them get an error.</summary>
     DamagedAndKept,
 
     /// <summary>Records are not in the files any more. Their offsets are not used again.</summary>

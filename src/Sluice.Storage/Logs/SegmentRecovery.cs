@@ -9,8 +9,8 @@ namespace Sluice.Storage.Logs;
 
 /// <summary>
 /// Reads the batches of one segment as if they were appended again: checks them and rebuilds the indexes, epochs and producers. Damaged
-/// bytes that were never known to be flushed are cut off with everything behind them. Flushed bytes are never removed: recovery passes over
-/// the damaged ones and goes on behind them. Used once, while a log is opened; a crash on the way leaves it to be done again.
+/// bytes that a crash may have torn are cut off with everything behind them. Others are never removed: recovery passes over them and goes
+/// on behind them. Used once, while a log is opened; a crash on the way leaves it to be done again.
 /// </summary>
 internal sealed class SegmentRecovery(LogState state, LogSegment segment, ProducerStates producers)
 {
@@ -21,6 +21,9 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
 
     /// <summary>Everything below this offset was flushed.</summary>
     public required long FlushedEnd { get; init; }
+
+    /// <summary>Everything below this offset was committed, and no power cut can have torn it, even if it was not flushed.</summary>
+    public long UntornEnd { get; init; }
 
     /// <summary>Offsets below this one were given to records, even if none of them is found. It is 0 if nothing is known.</summary>
     public long KnownEnd { get; init; }
@@ -61,13 +64,15 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
     /// </summary>
     public BatchEntry? Overflow { get; private set; }
 
+    private long WholeEnd => Math.Max(FlushedEnd, UntornEnd);
+
     public void Run()
     {
         using FileLease lease = segment.Log.Acquire();
         long end = Math.Min(lease.File.Length, int.MaxValue);
         segment.ResetIndexes();
         ReadWholeBatches(lease, end);
-        while (segment.SizeBytes < end && Overflow is null && (NextOffset < FlushedEnd || IsRestored) && PassOverDamage(lease, end))
+        while (segment.SizeBytes < end && Overflow is null && (NextOffset < WholeEnd || IsRestored) && PassOverDamage(lease, end))
         {
             ReadWholeBatches(lease, end);
         }
@@ -164,13 +169,14 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
         {
             NextOffset = NextOffset,
             OffsetLimit = OffsetLimit,
-            EnoughOffset = NextOffset < FlushedEnd ? FlushedEnd : long.MaxValue,
+            EnoughOffset = NextOffset < FlushedEnd ? FlushedEnd : NextOffset < UntornEnd ? UntornEnd : long.MaxValue,
             Epochs = state.Epochs,
         };
         int next = search.Find(damagedAt);
         if ((next < 0 && KnownEnd <= NextOffset) || (IsRestored && IsCopyTorn(lease, next, end))) return false;
+        if (NextOffset >= FlushedEnd && !IsRestored && (next < 0 || !EndsKnownDamage(BatchAt(lease, next, end)))) return false;
         int position = next < 0 ? (int)end : next;
-        long endOffset = next < 0 ? KnownEnd : FirstOffsetAt(lease, next, end);
+        long endOffset = next < 0 ? KnownEnd : BatchAt(lease, next, end).BaseOffset;
         state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.DamagedAndKept, NextOffset, endOffset, position - damagedAt));
         segment.PassOver(position - damagedAt, next < 0 ? null : endOffset);
         _isBehindDamage = true;
@@ -186,14 +192,21 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
         Span<byte> header = stackalloc byte[RecordBatchHeader.Size];
         if (lease.ReadAt(segment.SizeBytes, header) < header.Length) return true;
         return BatchScan.TryDecode(header, segment.SizeBytes, out BatchEntry damaged) && damaged.Size > end - segment.SizeBytes
-            && (next < 0 || FirstOffsetAt(lease, next, end) != damaged.LastOffset + 1);
+            && (next < 0 || BatchAt(lease, next, end).BaseOffset != damaged.LastOffset + 1);
     }
 
-    private static long FirstOffsetAt(FileLease lease, int position, long end)
+    /// <summary>
+    /// True if the unflushed batches before a sound one were committed, and are of its leader epoch. Only then can the other replicas be
+    /// expected to have them, and a repair tell them from others with these offsets.
+    /// </summary>
+    private bool EndsKnownDamage(BatchEntry sound) =>
+        sound.BaseOffset <= UntornEnd && state.Epochs.EpochAt(NextOffset) is var epoch && (epoch < 0 || epoch == sound.LeaderEpoch);
+
+    private static BatchEntry BatchAt(FileLease lease, int position, long end)
     {
         Span<byte> buffer = stackalloc byte[BatchScan.BufferSize];
         var scan = new BatchScan(lease, position, end, buffer);
-        return scan.MoveNext() ? scan.Current.BaseOffset : 0;
+        return scan.MoveNext() ? scan.Current : default;
     }
 
     /// <summary>
@@ -238,7 +251,7 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
             return;
         }
 
-        // Damaged batches that are passed over were flushed, so their epochs are known. Other replicas' batches must fit to those.
+        // The epochs of damaged batches that are passed over are known. Other replicas' batches must fit to those.
         state.Epochs.Assign(batch.LeaderEpoch, _isBehindDamage ? batch.BaseOffset : NextOffset);
     }
 }

@@ -12,6 +12,8 @@ internal sealed class RoomMakingDisk(IDisk disk, DirectorySpace space) : IDisk
 {
     public bool CanAllocate => disk.CanAllocate;
 
+    public string? BootId => disk.BootId;
+
     public IDiskFile Open(string path, DiskOpenMode mode)
     {
         if (mode == DiskOpenMode.Read) return disk.Open(path, mode);

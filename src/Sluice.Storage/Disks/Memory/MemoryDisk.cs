@@ -16,12 +16,16 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
     private long _usedBytes;
     private long _delayNs;
     private int _boot;
+    private int _crashes;
 
     /// <summary>Makes a disk whose clock always shows 0.</summary>
     public MemoryDisk()
         : this(StoppedClock.Instance)
     {
     }
+
+    /// <inheritdoc/>
+    public string? BootId => $"boot {_crashes}";
 
     /// <summary>The capacity for files in bytes.</summary>
     public long CapacityBytes { get; set; } = long.MaxValue;
@@ -226,6 +230,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
         lock (Gate)
         {
             _root = _root.AfterCrash("/", policy);
+            _crashes++;
             Restart();
         }
     }
@@ -245,6 +250,7 @@ public sealed class MemoryDisk(TimeProvider time) : IDisk
         {
             var image = new MemoryDisk(time) { CapacityBytes = CapacityBytes, _root = _root.AfterCrash("/", policy) };
             image.MinFoldersToFlushAll = MinFoldersToFlushAll;
+            image._crashes = _crashes + 1;
             image.Restart();
             return image;
         }

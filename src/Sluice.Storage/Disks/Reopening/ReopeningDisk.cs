@@ -30,6 +30,9 @@ public sealed class ReopeningDisk(IDisk disk) : IDisk
     /// <inheritdoc/>
     public bool CanAllocate => disk.CanAllocate;
 
+    /// <inheritdoc/>
+    public string? BootId => disk.BootId;
+
     /// <summary>A simulation must not run other lanes while this is true, because they would not wait for the locks.</summary>
     internal bool IsLockedByCurrentThread => _locks.IsAnyHeldByCurrentThread;
 

@@ -1,0 +1,69 @@
+using Sluice.Stepped;
+using Sluice.Storage.Damage;
+using Sluice.Storage.Disks.Memory;
+using Xunit;
+using static Sluice.Tests.Server.Cluster.DamagedCluster;
+using static Sluice.Tests.Server.Cluster.DamageScenes;
+
+namespace Sluice.Tests.Server.Cluster;
+
+/// <summary>A bad batch that was never flushed ends the log only if a power cut may have torn it.</summary>
+public sealed class UnflushedDamageTests
+{
+    [Theory]
+    [InlineData(-3)]
+    [InlineData(6)]
+    [InlineData(10)]
+    public void Replicas_that_are_killed_together_and_damaged_in_different_places_repair_one_another(int position)
+    {
+        DamagedCluster cluster = WriteUnflushed(replicas: 3);
+        foreach ((int i, SteppedMember member) in cluster.Replicas.Index())
+        {
+            member.Kill();
+            Flip(member, i, position);
+        }
+
+        Array.ForEach(cluster.Replicas, cluster.Start);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void An_only_replica_that_was_killed_keeps_the_records_behind_a_damaged_one()
+    {
+        DamagedCluster cluster = WriteUnflushed(replicas: 1);
+        SteppedMember only = cluster.Replicas[0];
+        only.Kill();
+        Flip(only, 1);
+
+        cluster.Start(only);
+
+        cluster.WaitFor(() => Replica(only) is { Leader: not null, Log.IsBeyondRepair: true });
+        Assert.Equal([new DamagedRange(1, 2, IsCertain: true)], Replica(only).Log!.Damage);
+        Assert.Equal(cluster.Written[2..], Batches.Read(only.Connect().Fetch(Topic, 0, 2).Records));
+    }
+
+    [Fact]
+    public void After_a_power_cut_the_log_ends_before_it_and_needs_no_operator()
+    {
+        DamagedCluster cluster = WriteUnflushed(replicas: 1);
+        SteppedMember only = cluster.Replicas[0];
+        only.Crash(CrashPolicies.KeepAll);
+        Flip(only, 1);
+
+        cluster.Start(only);
+
+        cluster.WaitUntilSound();
+        Assert.Equal((1, 0), (Replica(only).Log!.LogEndOffset, cluster.CountLines("Found damage")));
+    }
+
+    private static DamagedCluster WriteUnflushed(short replicas)
+    {
+        var cluster = new DamagedCluster(replicas);
+        cluster.Write(PerSegment);
+        cluster.Pass(12_000); // for the checkpoint of high watermarks
+        Assert.All(cluster.Replicas, static one => Assert.Equal(0, Replica(one).Log!.RecoveryPoint));
+        return cluster;
+    }
+}
