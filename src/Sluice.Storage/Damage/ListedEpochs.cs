@@ -39,9 +39,13 @@ internal sealed class ListedEpochs
     public void OnLostLine() => _mayLackLast = true;
 
     /// <summary>Replaces what contradicts the list, from the first local offset on. Earlier and later epochs stay.</summary>
-    public void Correct(LeaderEpochCache epochs, long localStart)
+    /// <param name="epochs">The epochs of the log.</param>
+    /// <param name="localStart">The base offset of its first segment.</param>
+    /// <param name="areGuessed">True if they come from the batches. Then none stays that begins within the listed segments.</param>
+    public void Correct(LeaderEpochCache epochs, long localStart, bool areGuessed)
     {
         if (_entries.Count == 0) return;
+        long knownEnd = areGuessed ? Math.Max(EndOffset, _completeEnd) : EndOffset;
         EpochEntry first = _entries[Math.Max(0, _entries.FindLastIndex(one => one.StartOffset <= localStart))];
         first = first with { StartOffset = Math.Max(first.StartOffset, localStart) };
         EpochEntry[] found = epochs.Entries.ToArray();
@@ -51,7 +55,7 @@ internal sealed class ListedEpochs
             .. found.Where(one => one.StartOffset < first.StartOffset && one.Epoch <= first.Epoch),
             first,
             .. _entries.Where(one => one.Epoch > first.Epoch),
-            .. found.Where(one => one.StartOffset >= Math.Max(EndOffset, _completeEnd) && one.Epoch > _entries[^1].Epoch),
+            .. found.Where(one => one.StartOffset >= knownEnd && one.Epoch > _entries[^1].Epoch),
         ]);
         if (right.Entries.SequenceEqual(found)) return;
         epochs.Clear();

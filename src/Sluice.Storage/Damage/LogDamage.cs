@@ -19,7 +19,7 @@ internal sealed class LogDamage(LogState state)
     public DamagedRange[] Ranges => _ranges;
 
     /// <summary>What is known about producers and transactions from this offset on was derived from damaged batches. Or null.</summary>
-    public long? ReplayFrom { get; set; }
+    public long? ReplayFrom { get; private set; }
 
     /// <summary>True if a marker may have ended a transaction whose own one is damaged, perhaps with the other result.</summary>
     public bool AreTransactionsInDoubt =>
@@ -70,8 +70,16 @@ internal sealed class LogDamage(LogState state)
     public void OnReplayedOver(LogSegment segment)
     {
         if (!IsTracked) return;
-        ReplayFrom = Math.Min(ReplayFrom ?? long.MaxValue, segment.BaseOffset);
+        DoubtProducers(segment.BaseOffset);
         if (segment.Health == SegmentHealth.Sound) Suspect(segment);
+    }
+
+    public void DoubtProducers(long fromOffset) => ReplayFrom = Math.Min(ReplayFrom ?? long.MaxValue, fromOffset);
+
+    /// <summary>The producers were computed again. That counts only if no more damage was met.</summary>
+    public void OnReplayed()
+    {
+        if (AreSegmentsSound) ReplayFrom = null;
     }
 
     public void Add(DamagedRange range) => Set(_ranges.With(range));

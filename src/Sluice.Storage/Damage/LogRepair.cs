@@ -109,11 +109,7 @@ public readonly struct LogRepair
             _state.Inventory.Rewrite();
         }
         if (replayFrom is { } offset) TransactionReplay.Run(_state, offset);
-        using (_state.Lock.EnterScope())
-        {
-            if (_state.Damage.AreSegmentsSound) _state.Damage.ReplayFrom = null;
-        }
-
+        using (_state.Lock.EnterScope()) _state.Damage.OnReplayed();
         _state.Inventory.SaveDamage();
         _state.Inventory.List();
         using var held = _state.Lock.EnterScope();

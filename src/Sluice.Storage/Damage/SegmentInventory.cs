@@ -18,7 +18,7 @@ internal sealed class SegmentInventory(LogState state)
     private (ListedSegment Active, uint EpochSum)? _closed;
     private (DamagedRange[] Ranges, long? ReplayFrom) _savedDamage = ([], null);
     private long _epochsEnd; // the epochs that begin below it are listed
-    private bool _mustRewrite; // because the file may end within a line
+    private bool _mustRewrite; // because the file lacks lines, or ends within one
 
     /// <summary>Under the lock: true if <see cref="List"/> has something to do.</summary>
     public bool IsBehind => IsKept && (HasUnlistedEpoch || (LastFlushed is >= 0 and int last && IsUnlisted(state.Segments[last])));
@@ -95,13 +95,24 @@ internal sealed class SegmentInventory(LogState state)
     /// <summary>Makes the damaged ranges durable, if they have changed.</summary>
     public void SaveDamage()
     {
-        if (!state.Damage.Ranges.SequenceEqual(_savedDamage.Ranges) || state.Damage.ReplayFrom != _savedDamage.ReplayFrom) Rewrite();
+        bool isSaved = state.Damage.Ranges.SequenceEqual(_savedDamage.Ranges) && state.Damage.ReplayFrom == _savedDamage.ReplayFrom;
+        if (!isSaved || _mustRewrite) TryWrite();
     }
 
-    /// <summary>Replaces the file durably.</summary>
+    /// <summary>Replaces the file durably, because it says something that is not true any more.</summary>
     public void Rewrite()
     {
-        if (!IsKept) return;
+        if (TryWrite()) return;
+
+        // Retention must go on, because nothing else makes room.
+        state.Directory.Disk.DeleteFile(Path);
+        state.Directory.Disk.SyncDirectory(state.Path);
+    }
+
+    /// <summary>Returns false, and leaves the old file, if the disk is full.</summary>
+    private bool TryWrite()
+    {
+        if (!IsKept) return true;
         var lines = new StringBuilder(TopicLine);
         using (state.Lock.EnterScope())
         {
@@ -126,11 +137,10 @@ internal sealed class SegmentInventory(LogState state)
         }
         catch (DiskException failure) when (failure.IsLackOfSpace)
         {
-            // Retention must go on, because nothing else makes room.
-            state.Directory.Disk.DeleteFile(Path);
-            state.Directory.Disk.SyncDirectory(state.Path);
             _mustRewrite = true;
         }
+
+        return !_mustRewrite;
     }
 
     private static bool IsUnlisted(LogSegment segment) => segment is { Listed: null, HasWrongAborted: false, MustReachEnd: false };
@@ -184,7 +194,7 @@ internal sealed class SegmentInventory(LogState state)
         if (lines.Length == 0) return;
         if (_mustRewrite)
         {
-            Rewrite();
+            TryWrite();
             return;
         }
 

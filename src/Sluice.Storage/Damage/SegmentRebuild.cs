@@ -184,7 +184,7 @@ public sealed class SegmentRebuild : IDisposable
         {
             state.Damage.Add(new DamagedRange(state.LogStartOffset, Math.Max(_doneTo, state.CleanerOffset), IsCertain: false));
             (state.CleanerOffset, _isDoubted) = (0, true);
-            state.Damage.ReplayFrom = state.LogStartOffset; // what is computed from the mixed records must not stay
+            state.Damage.DoubtProducers(state.LogStartOffset); // what is computed from the mixed records must not stay
         }
 
         state.Inventory.SaveDamage();

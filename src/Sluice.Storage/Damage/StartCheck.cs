@@ -33,9 +33,9 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
     public bool AreEpochsRight() => Closed is not { } closed || closed.EpochSum == InventoryFile.SumOf(state.Epochs.Entries);
 
     /// <summary>Before the recovery: corrects the leader epochs. Returns true if the inventory has them.</summary>
-    public bool CorrectEpochs()
+    public bool CorrectEpochs(bool areGuessed)
     {
-        _file.Epochs.Correct(state.Epochs, state.Segments.Count > 0 ? state.Segments[0].BaseOffset : 0);
+        _file.Epochs.Correct(state.Epochs, state.Segments.Count > 0 ? state.Segments[0].BaseOffset : 0, areGuessed);
         return _file.Epochs.EndOffset > 0;
     }
 
@@ -94,7 +94,7 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
         }
 
         foreach (DamagedRange doubt in _doubts) state.Damage.Add(doubt);
-        if (_file.ReplayFrom is { } replay) state.Damage.ReplayFrom = Math.Min(replay, state.Damage.ReplayFrom ?? replay);
+        if (_file.ReplayFrom is { } replay) state.Damage.DoubtProducers(replay);
         for (int i = 0; i < state.Segments.Count; i++)
         {
             if (state.Segments[i].Health == SegmentHealth.Suspect) LogRepair.SurveyNow(state, i);

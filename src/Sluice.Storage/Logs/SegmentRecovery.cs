@@ -174,7 +174,7 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
         };
         int next = search.Find(damagedAt);
         if ((next < 0 && KnownEnd <= NextOffset) || (IsRestored && IsCopyTorn(lease, next, end))) return false;
-        if (NextOffset >= FlushedEnd && !IsRestored && (next < 0 || !EndsKnownDamage(BatchAt(lease, next, end)))) return false;
+        if (NextOffset >= FlushedEnd && !IsRestored && (next < 0 || !EndsKnownDamage(lease, next, end))) return false;
         int position = next < 0 ? (int)end : next;
         long endOffset = next < 0 ? KnownEnd : BatchAt(lease, next, end).BaseOffset;
         state.RecoveryLosses.Add(new RecoveryLoss(RecoveryLossKind.DamagedAndKept, NextOffset, endOffset, position - damagedAt));
@@ -199,8 +199,15 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
     /// True if the unflushed batches before a sound one were committed, and are of its leader epoch. Only then can the other replicas be
     /// expected to have them, and a repair tell them from others with these offsets.
     /// </summary>
-    private bool EndsKnownDamage(BatchEntry sound) =>
-        sound.BaseOffset <= UntornEnd && state.Epochs.EpochAt(NextOffset) is var epoch && (epoch < 0 || epoch == sound.LeaderEpoch);
+    private bool EndsKnownDamage(FileLease lease, int position, long end)
+    {
+        BatchEntry damaged = BatchAt(lease, segment.SizeBytes, end), sound = BatchAt(lease, position, end);
+        int epoch = state.Epochs.EpochAt(NextOffset);
+        if (sound.BaseOffset > UntornEnd || (epoch >= 0 && epoch != sound.LeaderEpoch)) return false;
+        bool isAdjacent = damaged.End == position && NextOffset + (damaged.LastOffset - damaged.BaseOffset) + 1 == sound.BaseOffset;
+        if (isAdjacent) _confirmedBytes = Math.Max(_confirmedBytes, sound.End);
+        return !IsMisplaced(lease, sound, end);
+    }
 
     private static BatchEntry BatchAt(FileLease lease, int position, long end)
     {

@@ -180,7 +180,8 @@ public sealed class TimestampSearch
             using FileLease file = segment.Log.Acquire();
             int size = SizeOf(segment);
             IndexedPlace place = IsActive(segment) ? _activePlace : IndexedPlace.Before(segment, timestampMs);
-            int start = place.IsRight(file, size) ? place.Position : 0;
+            if (MaxOf(segment).TimestampMs < timestampMs && place.IsRight(file, size, IndexedPlace.BatchesBehindLast)) return null;
+            int start = place.TimestampMs < timestampMs && place.Position > 0 && place.IsRight(file, size) ? place.Position : 0;
             using var batches = new SegmentBatches(file, segment.BaseOffset, start, size, checkSums: false);
             for (long next = segment.BaseOffset; batches.MoveNext(); next = batches.Current.LastOffset + 1)
             {

@@ -13,8 +13,7 @@ internal static partial class RetentionLogMessages
 
     [LoggerMessage(77, LogLevel.Warning,
         "The time index of the segment at offset {BaseOffset} of {Partition} is damaged. The records are kept as long as their own "
-        + "timestamps say, but searches by time may miss them. If you delete its .timeindex file while the node is stopped, the next "
-        + "start builds it again.")]
+        + "timestamps say. The scrubber builds the index again, and `sluice cluster scrub` runs it now.")]
     public static partial void TimeIndexDamaged(this ILogger log, long baseOffset, TopicPartition partition);
 
     [LoggerMessage(524, LogLevel.Warning,

@@ -35,9 +35,10 @@ public sealed class HalfKnownDamageTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_producer_goes_on_when_its_last_batches_were_deleted_before_their_repair(bool isKilledAfterwards)
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void A_producer_goes_on_when_its_last_batches_were_deleted_before_their_repair(bool isCompacted, bool isKilledAfterwards)
     {
         var cluster = new DamagedCluster(replicas: 1, ("retention.ms", "-1"));
         SteppedMember only = cluster.Replicas[0];
@@ -50,7 +51,8 @@ public sealed class HalfKnownDamageTests
         cluster.WaitFor(() => Replica(only).Log!.IsBeyondRepair);
 
         Replica(only).Log!.AdvanceLogStart(3);
-        Replica(only).Log!.DeleteOldSegments(cluster.Nodes.NowMs);
+        if (isCompacted) Replica(only).Log!.Settings = Replica(only).Log!.Settings with { IsCompact = true };
+        else Replica(only).Log!.DeleteOldSegments(cluster.Nodes.NowMs);
         cluster.WaitUntilSound();
         if (isKilledAfterwards)
         {
@@ -130,6 +132,23 @@ public sealed class HalfKnownDamageTests
 
         cluster.WaitUntilSound();
         DamageScenes.AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void A_disk_without_room_for_a_note_of_damage_keeps_the_inventory()
+    {
+        var cluster = new DamagedCluster(replicas: 1);
+        cluster.Write(8);
+        SteppedMember only = cluster.Replicas[0];
+        cluster.Restart(only, () => Flip(only, 1));
+        PartitionLog log = Replica(only).Log!;
+        using (SegmentCheck check = log.BeginCheck(0)!) check.Step(int.MaxValue);
+        using (SegmentCheck survey = log.Repair(repair => repair.BeginSurvey(cluster.Nodes.NowMs))!) survey.Step(int.MaxValue);
+        only.Disk.CapacityBytes = 0;
+
+        log.Repair(repair => repair.BeginSurvey(cluster.Nodes.NowMs));
+
+        Assert.True(only.Disk.FileExists($"{Folder}/{InventoryFile.Name}"));
     }
 
     [Fact]

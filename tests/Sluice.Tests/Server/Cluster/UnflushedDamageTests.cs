@@ -1,6 +1,8 @@
 using Sluice.Stepped;
 using Sluice.Storage.Damage;
 using Sluice.Storage.Disks.Memory;
+using Sluice.Storage.Logs;
+using Sluice.Tests.Storage.Logs;
 using Xunit;
 using static Sluice.Tests.Server.Cluster.DamagedCluster;
 using static Sluice.Tests.Server.Cluster.DamageScenes;
@@ -27,6 +29,34 @@ public sealed class UnflushedDamageTests
 
         cluster.WaitUntilSound();
         AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void The_last_batch_stays_behind_a_damaged_one()
+    {
+        DamagedCluster cluster = WriteUnflushed(replicas: 2);
+        Array.ForEach(cluster.Replicas, static one => one.Kill());
+        Flip(cluster.Replicas[0], 3);
+        Flip(cluster.Replicas[1], 4);
+
+        Array.ForEach(cluster.Replicas, cluster.Start);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void Gaps_that_a_follower_has_copied_are_no_damage()
+    {
+        using var fixture = new LogFixture();
+        foreach (long offset in (long[])[10, 20, 30]) fixture.Append(AppendOrigin.Replica, new Batch { BaseOffset = offset }.Append());
+        Assert.Equal(31, fixture.Log.LogEndOffset);
+        fixture.Log.Close(clean: false);
+        var killed = new LogOpenState(LogFixture.TopicId, false, 0, 0, HighWatermark: 31) { HasOtherReplicas = true, IsSameBoot = true };
+
+        using var log = PartitionLog.Open(fixture.Directory, LogFixture.Name, fixture.Settings, killed, LogFixture.Now);
+
+        Assert.Equal((false, 0L), (log.NeedsRepair, log.SizeBytes));
     }
 
     [Fact]

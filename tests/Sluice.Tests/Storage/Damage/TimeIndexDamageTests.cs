@@ -92,6 +92,16 @@ public sealed class TimeIndexDamageTests
         }
     }
 
+    [Theory]
+    [InlineData("zeros")]
+    [InlineData("cut")]
+    public void A_search_by_time_finds_records_that_the_time_index_has_lost(string damage)
+    {
+        using LogFixture fixture = Damaged(Settings, damage, isSealed: true);
+
+        Assert.Equal(3, fixture.Log.SearchTimestamp(Now).Run()?.Offset);
+    }
+
     private static LogFixture Damaged(LogSettings settings, string damage, bool isSealed)
     {
         var fixture = new LogFixture(settings);
