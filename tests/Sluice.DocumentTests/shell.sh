@@ -8,7 +8,8 @@ export HOME=$SESSION/home TMPDIR=$SESSION/tmp PATH=$SESSION/bin:$PATH no_proxy=l
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountingDelayMs=100000 DOTNET_gcServer=0
 export DOTNET_EnableWriteXorExecute=0 DOTNET_EnableDiagnostics=0
 mkdir "$HOME" "$TMPDIR" "$SESSION/bin" "$SESSION/work"
-for _name in sluice kafka-console-{producer,consumer}.sh; do ln -s "$BUILT/sluice" "$SESSION/bin/$_name"; done
+_sluice=${SLUICE_TEST_PROGRAM_FOLDER:-$BUILT}/sluice
+for _name in sluice kafka-console-{producer,consumer}.sh; do ln -s "$_sluice" "$SESSION/bin/$_name"; done
 cd "$SESSION/work" || exit
 exec 2>"$SESSION/shell.out"
 _port=${SLUICE_BOOTSTRAP_SERVER#*:}
@@ -98,7 +99,7 @@ dotnet() {
     run) command dotnet "$_program" ;;
     "run -- "*) command dotnet "$_program" "${@:3}" ;;
     "run --project src/Sluice.Cli -c Release -- "*) sluice "${@:7}" ;;
-    "publish src/Sluice.Cli -c Release -o "*) mkdir -p "$6" && ln -s "$BUILT/sluice" "$6" ;;
+    "publish src/Sluice.Cli -c Release -o "*) mkdir -p "$6" && ln -s "$_sluice" "$6" ;;
     "pack "*) ls "$REPOSITORY/$2" && mkdir "${5#*=}" ;;
     "nuget add source "*) ls "$4" ;;
     "test --solution "*) ls "$REPOSITORY/$3" ;;
