@@ -38,7 +38,7 @@ internal sealed class PeerBatches(ReadOnlyMemory<byte> bytes) : IFileSource
             bool isEmpty = !isLegacy && batch.Size == RecordBatchHeader.Size;
             if (!isBelieved(batch) && !HasItsEpoch(batch, wanted, epochAt)) break;
             bool hasGap = batch.BaseOffset > fit.EndOffset && !isLegacy;
-            if (hasGap && (!believesGaps || batches.PeekNext()?.BaseOffset <= batch.LastOffset)) break;
+            if (hasGap && (!believesGaps || fit.DoubtsGap(batch, batches.PeekNext()))) break;
 
             // A batch without records that reaches beyond the range stands for a loss that was accepted, or for compaction.
             long lowest = fit.EndOffset == wanted.FirstOffset && !isEmpty ? lowestOffset : fit.EndOffset;
@@ -61,6 +61,10 @@ internal sealed class PeerBatches(ReadOnlyMemory<byte> bytes) : IFileSource
     }
 
     bool IFileSource.IsCached(long position, long length) => true;
+
+    /// <summary>If no batch confirms the offset, it becomes the first of the next fetch. The other replica checks that one.</summary>
+    private bool DoubtsGap(in BatchEntry batch, BatchEntry? next) =>
+        next is null ? Batches.Count > 0 : next.Value.BaseOffset <= batch.LastOffset;
 
     /// <summary>A batch that ends behind the range only shows a gap, and may be of a later epoch.</summary>
     private static bool HasItsEpoch(in BatchEntry batch, DamagedRange wanted, Func<long, int> epochAt)

@@ -44,6 +44,19 @@ internal static class EpochReplay
         state.Inventory.Rewrite();
     }
 
+    /// <summary>
+    /// Under the lock: a follower gets a batch of an earlier epoch than its latest. If that fits to the one before, the latest was damaged
+    /// on the leader, where a response has ended with it.
+    /// </summary>
+    public static void TakeBackLatest(LogState state, int epoch)
+    {
+        long start = state.Epochs.Entries[^1].StartOffset;
+        if (!state.Damage.IsTracked || start >= state.LogEndOffset || state.Epochs.EpochAt(start - 1) > epoch) return;
+        state.Epochs.TruncateFromEnd(start);
+        state.Epochs.Assign(epoch, start);
+        state.Damage.Suspect(state.Segments[Math.Max(0, state.Segments.FloorIndex(start))]);
+    }
+
     /// <summary>No checksum covers epochs, but they never decrease. So one that doesn't lie between its neighbours is damaged.</summary>
     public static bool IsOutOfLine(int before, int epoch, int next) =>
         next >= Math.Max(0, before) && (epoch < before || epoch > next);

@@ -2,6 +2,7 @@ using Sluice.Base.Buffers;
 using Sluice.Protocol.Errors;
 using Sluice.Protocol.Records;
 using Sluice.Storage.Disks;
+using Sluice.Storage.Epochs;
 using Sluice.Storage.Producers;
 using Sluice.Storage.Segments;
 using Sluice.Storage.Space;
@@ -148,6 +149,8 @@ internal sealed class LogAppender(LogState state)
         if (batch.Header.IsControl) ProducerBatches.ReadMarker(in batch.Header, batch.Bytes.Span, ref info);
         var original = default(BatchMetadata);
         batch.Error = state.Producers.Stage(in info, origin, state.Settings.VerifyTransactions, ref original, out batch.IsDuplicate);
+        if (batch.Error == ErrorCode.OutOfOrderSequenceNumber && state.Damage.ReplayFrom is not null)
+            batch.Error = ErrorCode.NotEnoughReplicas;
         if (!batch.IsDuplicate) return batch.Error == ErrorCode.None;
         batch.BaseOffset = original.FirstOffset;
         batch.LastOffset = original.LastOffset;
@@ -188,7 +191,9 @@ internal sealed class LogAppender(LogState state)
 
             // The leader may have compacted the first records of the epoch away. A replica that was away may have others in their place,
             // and removes them only if the epoch begins before them.
-            state.Epochs.Assign(EpochOf(in batch), end);
+            int epoch = EpochOf(in batch);
+            if (epoch < state.Epochs.LatestEpoch && epoch >= 0) EpochReplay.TakeBackLatest(state, epoch);
+            state.Epochs.Assign(epoch, end);
             end = batch.LastOffset + 1;
             segment.Advance(batch.Bytes.Length, batch.LastOffset, MaxTimestampOf(in batch), state.Settings.IndexIntervalBytes);
         }

@@ -214,6 +214,7 @@ internal sealed class LogReader(LogState state)
         (position, length, firstOffset) = (damagedAt, 0, isFound ? first.BaseOffset : long.MaxValue);
         if (!isFound) return false;
         int end = EndPosition(segment, file, run, limits.UpperOffset, out damagedAt);
+        if (first.LastOffset >= run.EndOffset) damagedAt = first.Position;
         if (damagedAt >= 0 && ReferenceEquals(file, _guard))
         {
             position = damagedAt;

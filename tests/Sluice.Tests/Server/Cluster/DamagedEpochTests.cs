@@ -210,6 +210,24 @@ public sealed class DamagedEpochTests
     }
 
     [Fact]
+    public void A_follower_takes_back_a_wrong_epoch_with_which_a_response_has_ended()
+    {
+        DamagedCluster cluster = WriteInTwoEpochs();
+        SteppedMember empty = cluster.Replicas.First(one => one != cluster.Leader());
+        cluster.AssertServesAll(cluster.Leader());
+
+        cluster.Restart(empty, () =>
+        {
+            Flip(cluster.Leader(), PerSegment - 1, position: 15);
+            empty.Disk.DeleteDirectory(Folder);
+        });
+
+        cluster.WaitUntilSound();
+        Assert.Equal(0, Batches.Headers(Read(empty, 0))[PerSegment - 1].PartitionLeaderEpoch);
+        AssertEqual(cluster);
+    }
+
+    [Fact]
     public void Compaction_does_not_copy_a_wrong_epoch()
     {
         var cluster = new DamagedCluster(configs: [("cleanup.policy", "compact"), ("min.cleanable.dirty.ratio", "0")]);

@@ -49,6 +49,8 @@ public sealed class HalfKnownDamageTests
             only.Disk.DeleteFile(PathOf(3, SegmentFiles.ProducerSnapshot));
         });
         cluster.WaitFor(() => Replica(only).Log!.IsBeyondRepair);
+        var early = only.Connect().Produce(Topic, 0, Batches.Idempotent(7, 0, 3, "v"));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, (ErrorCode)early.ErrorCode);
 
         Replica(only).Log!.AdvanceLogStart(3);
         if (isCompacted) Replica(only).Log!.Settings = Replica(only).Log!.Settings with { IsCompact = true };
@@ -151,8 +153,10 @@ public sealed class HalfKnownDamageTests
         Assert.True(only.Disk.FileExists($"{Folder}/{InventoryFile.Name}"));
     }
 
-    [Fact]
-    public void A_gap_that_a_wrong_offset_beside_damage_has_opened_is_not_copied()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_gap_that_a_wrong_offset_beside_damage_has_opened_is_not_copied(bool isAfterSurvey)
     {
         var cluster = new DamagedCluster(replicas: 3, ("cleanup.policy", "compact"), ("min.compaction.lag.ms", $"{long.MaxValue / 2}"));
         for (int i = 0; i < 4; i++) cluster.WriteWithKey();
@@ -163,16 +167,17 @@ public sealed class HalfKnownDamageTests
         cluster.Stop(good);
         Replica(misleading).Log!.OnDamageFound(static () => { });
 
-        Flip(misleading, 3, position: 7);
-        Flip(misleading, 2);
-        Flip(misleading, 1);
+        if (!isAfterSurvey) Flip(misleading, 3, position: 7);
+        foreach (int offset in isAfterSurvey ? [3] : (int[])[2, 1]) Flip(misleading, offset);
         Check(Replica(misleading).Log!.BeginCheck(0)!);
         Check(Replica(misleading).Log!.Repair(repair => repair.BeginSurvey(cluster.Nodes.NowMs))!);
-        Flip(harmed, 3);
+        if (isAfterSurvey) Flip(misleading, 2, position: 5);
+        int first = isAfterSurvey ? 1 : 3;
+        for (int offset = first; offset < 4; offset++) Flip(harmed, offset);
         Check(Replica(harmed).Log!.BeginCheck(0)!);
         cluster.Pass(2_000);
 
-        Assert.Equal([new DamagedRange(3, 4, IsCertain: true)], Replica(harmed).Log!.Damage);
+        Assert.Equal([new DamagedRange(first, 4, IsCertain: true)], Replica(harmed).Log!.Damage);
 
         static void Check(SegmentCheck check)
         {
