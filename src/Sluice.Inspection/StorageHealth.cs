@@ -61,7 +61,7 @@ public sealed record StorageHealth(IReadOnlyList<StorageProblem> Problems, IRead
             from one in read from path in one.Storage.FullDirectories select $"{path} on broker {one.Broker}",
             "Add space, or delete records or topics. Writing resumes by itself.");
         Add("damaged", false, "Damaged records that are being repaired from other replicas", NameDamage(isBeyondRepair: false),
-            "This ends by itself. If it happens again, test the disk.");
+            "This ends by itself, unless the disk is full. If it happens again, test the disk.");
         Add("store-failing", false, "Brokers that fail to use tiered storage",
             from one in read where one.Storage.IsTieredStorageFailing select $"broker {one.Broker}",
             "The disks fill up meanwhile. Look for \"Tiered storage could not\" in the log.");

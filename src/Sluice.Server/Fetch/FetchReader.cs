@@ -184,6 +184,11 @@ internal static class FetchReader
                 Target.Fail(ErrorCode.OffsetOutOfRange);
                 return false;
             }
+
+            // The epoch only begins here. If the follower's last batch has it, that is damage.
+            int before = _parameters.IsConsumer ? -1 : log.EpochAt(Target.FetchOffset - 1);
+            if (before >= 0 && before < end.Epoch && log.EpochAt(Target.FetchOffset) == Target.LastFetchedEpoch)
+                end = new EpochEnd(before, Target.FetchOffset);
             if (end.Epoch >= Target.LastFetchedEpoch && end.EndOffset >= Target.FetchOffset) return true;
             Target.Diverging = end;
             return false;

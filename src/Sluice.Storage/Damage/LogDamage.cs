@@ -28,6 +28,12 @@ internal sealed class LogDamage(LogState state)
     /// <summary>True if no replica that is alive has one of the ranges.</summary>
     public bool IsBeyondRepair { get; set; }
 
+    /// <summary>True if a replica that is away may have a range that is beyond repair.</summary>
+    public bool MayComeBack { get; set; }
+
+    /// <summary>True while the last batches of a producer may be among damaged ones that may return.</summary>
+    public bool AreProducersInDoubt => ReplayFrom is not null && (!IsBeyondRepair || MayComeBack);
+
     /// <summary>Called under the lock when there is more to repair, so it must only post a message.</summary>
     public Action? OnFound { get; set; }
 

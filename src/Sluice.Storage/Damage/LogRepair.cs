@@ -44,7 +44,12 @@ public readonly struct LogRepair
             bool isDamaged = segment.Health == SegmentHealth.Faulty || _state.Damage.Ranges.Within(segment.BaseOffset, end).Length > 0;
             if (!isDamaged || end <= offset || segment.Health == SegmentHealth.Suspect) continue;
             if (Seal(i, nowMs)) SurveyNow(_state, i);
-            if (i < _state.Segments.Count - 1) return new SegmentRebuild(_state, i);
+            if (i == _state.Segments.Count - 1) break;
+            if (end > _state.LogStartOffset) return new SegmentRebuild(_state, i);
+
+            // Deleted records are not fetched, and a recovery would take those that are left for the last ones of their producers.
+            LogRetention.DeleteFirst(_state, i + 1, areCopied: false);
+            i = -1;
         }
 
         return null;

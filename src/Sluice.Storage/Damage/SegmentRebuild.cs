@@ -137,7 +137,8 @@ public sealed class SegmentRebuild : IDisposable
         try
         {
             foreach (var (entry, endOffset) in _otherEpochs) EpochReplay.Correct(state, entry, endOffset);
-            DoubtCompaction(isSame: files.Segment.SizeBytes == (_old.Segment.Listed?.SizeBytes ?? _old.SizeBytes));
+            bool hasOtherOffsets = (_old.Segment.Listed?.OffsetSum ?? _old.Segment.OffsetSum) is { } sum && sum != files.Segment.OffsetSum;
+            DoubtCompaction(isSame: !hasOtherOffsets && files.Segment.SizeBytes == (_old.Segment.Listed?.SizeBytes ?? _old.SizeBytes));
             if (!ProducerSnapshots.IsValid(state, _doneTo)) ProducerSnapshots.Write(state, _doneTo, _producers);
             if (_doneTo < EndOffset) LogRepair.SplitAt(state, _doneTo, nowMs);
             SegmentSwap.TryReplace(state, [_old.Segment], files);

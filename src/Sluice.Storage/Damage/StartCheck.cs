@@ -32,11 +32,11 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
     /// <summary>Returns false if the checkpoint of leader epochs is not what the last run has left.</summary>
     public bool AreEpochsRight() => Closed is not { } closed || closed.EpochSum == InventoryFile.SumOf(state.Epochs.Entries);
 
-    /// <summary>Before the recovery: corrects the leader epochs. Returns true if the inventory has them.</summary>
-    public bool CorrectEpochs(bool areGuessed)
+    /// <summary>Before the recovery: corrects the leader epochs. Returns the offset below which they are certain.</summary>
+    public long CorrectEpochs(bool areGuessed)
     {
         _file.Epochs.Correct(state.Epochs, state.Segments.Count > 0 ? state.Segments[0].BaseOffset : 0, areGuessed);
-        return _file.Epochs.EndOffset > 0;
+        return _file.Epochs.EndOffset > 0 ? Math.Max(RecoveryPoint, _file.Epochs.EndOffset) : 0;
     }
 
     /// <summary>Before the recovery: brings back what is missing, and marks what differs.</summary>
@@ -100,6 +100,9 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
             if (state.Segments[i].Health == SegmentHealth.Suspect) LogRepair.SurveyNow(state, i);
         }
 
+        // Recovery may have taken missing records for a gap.
+        if (recoveredFrom >= 0 && state.Damage.Ranges.Any(range => range.EndOffset > recoveredFrom))
+            state.Damage.DoubtProducers(recoveredFrom);
         state.Inventory.Continue(_file, fits: listed == _file.Segments.Count && !(_file.Closed?.Active.EndOffset > state.LogEndOffset));
     }
 
@@ -113,6 +116,8 @@ internal sealed class StartCheck(LogState state, LogOpenState opening, IReadOnly
             if (segment.SizeBytes > listed.SizeBytes && isSealed) state.Damage.Suspect(segment);
             return false;
         }
+
+        if (segment.SizeBytes == listed.SizeBytes) segment.OffsetSum = listed.OffsetSum ?? segment.OffsetSum;
 
         // An index that was made again from damaged batches may lack transactions.
         segment.HasWrongAborted = HasOtherAborted(segment, listed);

@@ -54,6 +54,7 @@ internal static class TransactionReplay
 
         state.Directory.Disk.SyncDirectory(state.Path);
         using var held = state.Lock.EnterScope();
+        state.Version++; // a move may have copied the old snapshots
         state.ReplaceProducers(producers);
         state.SetHighWatermark(state.HighWatermark);
     }

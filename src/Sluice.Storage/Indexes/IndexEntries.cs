@@ -185,6 +185,14 @@ internal sealed class IndexEntries : IEvictableIndex
         _fileLength = length;
     }
 
+    /// <summary>Writes all entries of a pinned index, also those that the file should have already.</summary>
+    public void SaveAgain()
+    {
+        if (!_pinned || Count == 0) return;
+        _savedCount = 0;
+        Save();
+    }
+
     /// <summary>Drops entries if the file would grow by more than a block, so that it takes about one. Only for pinned indexes.</summary>
     public void ThinForFullDisk()
     {

@@ -135,8 +135,8 @@ internal sealed class LogAppender(LogState state)
 
     private bool StageProducer(ref BatchAppend batch, AppendOrigin origin, long nowMs)
     {
-        // The last batches of the producer may be among the damaged ones. All clients repeat a batch after this error.
-        if (state.Damage is { ReplayFrom: not null, IsBeyondRepair: false } && origin == AppendOrigin.Client)
+        // All clients repeat a batch after this error.
+        if (state.Damage.AreProducersInDoubt && origin == AppendOrigin.Client)
         {
             batch.Error = ErrorCode.NotEnoughReplicas;
             return false;

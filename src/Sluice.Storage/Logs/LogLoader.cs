@@ -56,7 +56,7 @@ internal sealed class LogLoader
             _opening = _opening with { RecoveryPoint = _check.RecoveryPoint, ListedEnd = _check.FlushedEnd };
             FindSegments(listing);
             LoadEpochs(out bool areLost);
-            _opening = _opening with { HasListedEpochs = _check.CorrectEpochs(areLost) };
+            _opening = _opening with { EpochsEnd = _check.CorrectEpochs(areLost) };
             _recovery = new LogRecovery(_state, _opening, _snapshots, _nowMs);
             if (tiered is null) _check.DoubtStart(areLost);
             _recovery.Run();

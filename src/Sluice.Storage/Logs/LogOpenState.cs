@@ -42,8 +42,8 @@ public readonly record struct LogOpenState(
     /// <summary>The inventory proves that the log had the offsets below this one.</summary>
     internal long ListedEnd { get; init; }
 
-    /// <summary>True if the inventory has confirmed the leader epochs, so that no flushed batch knows better.</summary>
-    internal bool HasListedEpochs { get; init; }
+    /// <summary>The inventory has confirmed the leader epochs below this offset, so that no batch knows better.</summary>
+    internal long EpochsEnd { get; init; }
 
     /// <summary>True if acknowledgements wait for the disk, so that recovery must flush what it finds.</summary>
     public bool FlushesRecovered { get; init; }

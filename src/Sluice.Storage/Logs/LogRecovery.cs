@@ -25,8 +25,6 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
     /// <summary>Damage below this offset is not from a crash, or from a backup that was made while the log was written.</summary>
     private long SoundEnd => opening.CleanShutdown ? long.MaxValue : _recoveryPoint;
 
-    private long EpochsEnd => opening.HasListedEpochs ? opening.RecoveryPoint : 0;
-
     /// <summary>The base offset of the first segment that was read to the end of the log, or −1 if that was not necessary.</summary>
     public long RecoveredFrom { get; private set; } = -1;
 
@@ -156,7 +154,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
             long next = state.Segments[i + 1].BaseOffset;
             var recovery = new SegmentRecovery(state, segment, producers)
             {
-                FlushedEnd = next, KnownEnd = next, OffsetLimit = next, MayHaveGaps = MayHaveGaps(next), EpochsEnd = EpochsEnd,
+                FlushedEnd = next, KnownEnd = next, OffsetLimit = next, MayHaveGaps = MayHaveGaps(next), EpochsEnd = opening.EpochsEnd,
             };
             recovery.Run();
             if (Split(i, recovery)) end++;
@@ -189,7 +187,7 @@ internal sealed class LogRecovery(LogState state, LogOpenState opening, List<lon
                 FlushedEnd = SoundEnd,
                 UntornEnd = opening.IsSameBoot ? opening.HighWatermark : 0,
                 HasOtherReplicas = opening.HasOtherReplicas,
-                EpochsEnd = EpochsEnd,
+                EpochsEnd = opening.EpochsEnd,
                 IsRestored = opening.IsRestored,
                 FlushesRest = opening.FlushesRecovered,
                 KnownEnd = state.Segments.EndOffset(i, KnownEnd),

@@ -23,6 +23,13 @@ public sealed partial class PartitionLog
         set => _state.Damage.IsBeyondRepair = value && Damage.Count > 0;
     }
 
+    /// <inheritdoc cref="LogDamage.MayComeBack"/>
+    public bool MayComeBack
+    {
+        get => _state.Damage.MayComeBack;
+        set => _state.Damage.MayComeBack = value;
+    }
+
     /// <summary>True if segments were flushed that <see cref="ListSegments"/> has not added to the inventory yet.</summary>
     public bool HasUnlistedSegments => !_state.IsClosed && _state.Inventory.IsBehind;
 

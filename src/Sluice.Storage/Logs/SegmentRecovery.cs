@@ -16,7 +16,7 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
 {
     private int _flushedBytes;
     private int _confirmedBytes; // the gaps before this position are real
-    private long _previousStart; // where the epoch of the batch before would begin
+    private long _previousStart = segment.BaseOffset; // where the epoch of the batch before would begin
     private bool _isBehindDamage;
 
     /// <summary>Everything below this offset was flushed.</summary>
@@ -141,9 +141,18 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
     private bool HasLostEpoch(in BatchEntry batch, BatchStream batches)
     {
         int known = state.Epochs.EpochAt(batch.LastOffset);
-        if (known < 0 || known == batch.LeaderEpoch || batch.LeaderEpoch == -1 || batch.LastOffset < EpochsEnd) return false;
-        int next = batches.PeekNext()?.LeaderEpoch ?? -1;
+        if (known < 0 || known == batch.LeaderEpoch || batch.LeaderEpoch == -1 || batch.BaseOffset < EpochsEnd) return false;
+        int next = batches.PeekNext()?.LeaderEpoch ?? ReadEpochBehind();
         return next > known && EpochReplay.IsOutOfLine(known, batch.LeaderEpoch, next);
+    }
+
+    /// <summary>Returns the leader epoch with which the next segment begins, or −1.</summary>
+    private int ReadEpochBehind()
+    {
+        int next = state.Segments.FloorIndex(segment.BaseOffset) + 1;
+        if (next >= state.Segments.Count) return -1;
+        using FileLease lease = state.Segments[next].Log.Acquire();
+        return BatchAt(lease, 0, state.Segments[next].SizeBytes) is { Size: > 0 } first ? first.LeaderEpoch : -1;
     }
 
     private bool BeginsSegment(long offset) => state.Segments[Math.Max(0, state.Segments.FloorIndex(offset))].BaseOffset == offset;
@@ -247,18 +256,20 @@ internal sealed class SegmentRecovery(LogState state, LogSegment segment, Produc
         _previousStart = NextOffset;
         if (batch.LastOffset < state.LogStartOffset || state.Epochs.EpochAt(batch.LastOffset) == batch.LeaderEpoch) return;
         int before = state.Epochs.EpochAt(NextOffset - 1);
-        int next = batches.PeekNext()?.LeaderEpoch ?? -1;
+        int next = batches.PeekNext()?.LeaderEpoch ?? ReadEpochBehind();
         bool isAlone = EpochReplay.IsOutOfLine(before, batch.LeaderEpoch, next);
 
         // A log without an epoch for its first batch could never tell that this one is wrong.
         if (isAlone && state.Epochs.LatestEpoch < 0) state.Epochs.Assign(next, NextOffset);
-        if (isAlone || batch.LastOffset < EpochsEnd || batch.LeaderEpoch < state.Epochs.EpochAt(previousStart - 1))
+        if (isAlone || batch.BaseOffset < EpochsEnd || batch.LeaderEpoch < state.Epochs.EpochAt(previousStart - 1))
         {
             if (batch.LeaderEpoch != -1) state.Damage.Suspect(segment);
             return;
         }
 
         // The epochs of damaged batches that are passed over are known. Other replicas' batches must fit to those.
-        state.Epochs.Assign(batch.LeaderEpoch, _isBehindDamage ? batch.BaseOffset : NextOffset);
+        long start = _isBehindDamage ? batch.BaseOffset : NextOffset;
+        if (batch.LeaderEpoch >= 0) state.Epochs.TruncateFromEnd(start); // an epoch that goes on keeps its start
+        state.Epochs.Assign(batch.LeaderEpoch, start);
     }
 }

@@ -90,6 +90,7 @@ internal sealed class SegmentCopy(LogSegment source, string from, string to, Log
         target, folder, source.BaseOffset, new SegmentFound(CopiedBytes, _lengths[0], _lengths[1], _lengths[2], source.ModifiedMs))
     {
         CreatedMs = source.CreatedMs,
+        OffsetSum = source.OffsetSum,
     };
 
     /// <summary>Returns the length of the file, or −1 if the segment has none of this kind.</summary>

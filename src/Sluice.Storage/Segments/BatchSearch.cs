@@ -47,7 +47,7 @@ internal readonly ref struct BatchSearch(LogSegment segment, IFileSource file, S
             damagedAt = shrunkAt;
             if (shrunkAt >= 0 && batch.BaseOffset > offset) return false;
             damagedAt = batch.Position;
-            if (batch.BaseOffset <= offset && HasGrown(scan, next, isEntry)) return false;
+            if (HasGrown(scan, next, isEntry)) return false;
             (found, damagedAt) = (batch, -1);
             return true;
         }

@@ -58,9 +58,9 @@ internal sealed partial class LogSegment
     public int SizeBytes { get; set; }
 
     /// <summary>
-    /// The sum of the last offsets of its batches, if this process has indexed them all. Beside a gap, nothing else confirms an offset.
+    /// The sum of the last offsets of its batches, as they were written, if that is known. Beside a gap, nothing else confirms an offset.
     /// </summary>
-    public uint? OffsetSum { get; private set; }
+    public uint? OffsetSum { get; set; }
 
     public long CreatedMs { get; init; }
 
@@ -204,6 +204,7 @@ internal sealed partial class LogSegment
     public void Save()
     {
         SaveIndexes();
+        Aborted.Entries.SaveAgain(); // nothing has checked the file while the segment was active
         CutSpare();
     }
 

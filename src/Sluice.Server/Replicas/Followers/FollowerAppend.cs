@@ -57,7 +57,9 @@ internal sealed class FollowerAppend : PartitionWork, ILaneWork
         {
             if (!RecordBatchView.TryRead(response.Frame.Span[at..end], out RecordBatchView batch) || !batch.ChecksumIsValid) break;
             if (!FetchedPartition.IsPlausible(batch.Header.BaseOffset)) break;
-            batches.Add(new BatchAppend { Bytes = response.Frame.Slice(at, batch.Bytes.Length), Header = batch.Header });
+            var append = new BatchAppend { Bytes = response.Frame.Slice(at, batch.Bytes.Length), Header = batch.Header };
+            if (batches.Count == 0 && followed.CheckedOffset == followed.RequestedOffset) ShortenGap(ref append, followed.RequestedOffset);
+            batches.Add(append);
             at += batch.Bytes.Length;
         }
         var tail = new FollowerEnd(followed.RequestedOffset, followed.RequestedLogEpoch, followed.LeaderEpoch)
@@ -90,6 +92,17 @@ internal sealed class FollowerAppend : PartitionWork, ILaneWork
 
     /// <inheritdoc/>
     void ILaneWork.Run(Lane lane) => Finish();
+
+    /// <summary>An empty batch that a repair has written stands for several, and this log may end between them.</summary>
+    private static void ShortenGap(ref BatchAppend batch, long logEnd)
+    {
+        RecordBatchHeader header = batch.Header;
+        if (header.TotalSize > RecordBatchHeader.Size || header.HasProducerId) return;
+        if (header.BaseOffset >= logEnd || header.LastOffset < logEnd) return;
+        batch.Header = header with { BaseOffset = logEnd, LastOffsetDelta = (int)(header.LastOffset - logEnd) };
+        batch.Header.Write(batch.Bytes.Span);
+        RecordBatchEdit.SetChecksum(batch.Bytes.Span);
+    }
 
     private void Finish()
     {

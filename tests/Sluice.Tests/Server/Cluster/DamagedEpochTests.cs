@@ -209,8 +209,11 @@ public sealed class DamagedEpochTests
         AssertEqual(cluster);
     }
 
-    [Fact]
-    public void A_follower_takes_back_a_wrong_epoch_with_which_a_response_has_ended()
+    [Theory]
+    [InlineData(4)]
+    [InlineData(6)]
+    [InlineData(7)]
+    public void A_follower_keeps_no_wrong_epoch_from_the_end_of_a_response_or_the_border_of_two_epochs(int offset)
     {
         DamagedCluster cluster = WriteInTwoEpochs();
         SteppedMember empty = cluster.Replicas.First(one => one != cluster.Leader());
@@ -218,12 +221,61 @@ public sealed class DamagedEpochTests
 
         cluster.Restart(empty, () =>
         {
-            Flip(cluster.Leader(), PerSegment - 1, position: 15);
+            Flip(cluster.Leader(), offset, position: 15);
             empty.Disk.DeleteDirectory(Folder);
         });
 
         cluster.WaitUntilSound();
-        Assert.Equal(0, Batches.Headers(Read(empty, 0))[PerSegment - 1].PartitionLeaderEpoch);
+        Assert.Equal(offset < 7 ? 0 : 1, Batches.Headers(Read(empty, 0))[offset].PartitionLeaderEpoch);
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void The_last_batch_of_a_killed_leader_does_not_keep_the_epoch_of_its_successor()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(3);
+        SteppedMember harmed = cluster.Leader();
+        harmed.Kill();
+        Flip(harmed, 2, position: 15);
+        cluster.WaitFor(() => cluster.State().LeaderEpoch == 1);
+
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void A_recovery_compares_the_epoch_at_the_end_of_a_segment_with_the_next_one()
+    {
+        var cluster = new DamagedCluster();
+        cluster.Write(8);
+        SteppedMember harmed = cluster.Replicas[1];
+        harmed.Kill();
+        Flip(harmed, 4, position: 13);
+
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
+        AssertEqual(cluster);
+    }
+
+    [Fact]
+    public void A_recovery_moves_no_epoch_that_is_listed_but_lies_behind_the_recovery_point()
+    {
+        var cluster = new DamagedCluster(configs: ("flush.messages", "1"));
+        cluster.Write(2);
+        cluster.Restart(cluster.Leader(), static () => { });
+        cluster.WaitUntilSound();
+        cluster.Write(3);
+        SteppedMember harmed = cluster.Leader();
+        harmed.Kill();
+        Flip(harmed, 2, position: 15);
+
+        cluster.Start(harmed);
+
+        cluster.WaitUntilSound();
         AssertEqual(cluster);
     }
 

@@ -41,6 +41,20 @@ public sealed class DamagedStartTests
     }
 
     [Fact]
+    public void A_damaged_segment_whose_records_are_all_deleted_is_removed()
+    {
+        _cluster.Write(8);
+        Assert.Equal(0, _cluster.Leader().Connect().DeleteRecords(Topic, 0, PerSegment).ErrorCode);
+        SteppedMember harmed = _cluster.Replicas[1];
+        Flip(harmed, 4);
+
+        using (SegmentCheck check = Replica(harmed).Log!.BeginCheck(0)!) check.Step(int.MaxValue);
+
+        _cluster.WaitUntilSound();
+        Assert.False(harmed.Disk.FileExists(PathOf(0)));
+    }
+
+    [Fact]
     public void A_first_segment_that_is_deleted_while_it_is_written_is_not_taken_for_retention_after_a_roll_and_a_crash()
     {
         _cluster.Write(PerSegment);

@@ -24,7 +24,7 @@ public sealed class HalfKnownDamageTests
             harmed.Disk.DeleteFile(PathOf(2, SegmentFiles.ProducerSnapshot));
         });
         cluster.WaitFor(() => Replica(harmed).Leader is not null);
-        Replica(harmed).Log!.IsBeyondRepair = false; // as if it had been elected while it still waits for the other
+        cluster.WaitFor(() => Replica(harmed).IsBeyondRepair);
 
         var early = harmed.Connect().Produce(Topic, 0, Batches.Idempotent(7, 0, 1, "v"), acks: 1);
         cluster.Start(good);

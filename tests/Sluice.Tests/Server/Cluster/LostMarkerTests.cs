@@ -39,6 +39,17 @@ public sealed class LostMarkerTests
     }
 
     [Fact]
+    public void A_transaction_index_that_is_lost_while_its_segment_is_active_is_written_again_at_the_roll()
+    {
+        End(Begin("p", "aborted"), isCommit: false);
+        _cluster.Leader().Disk.DeleteFile(PathOf(0, SegmentFiles.TransactionIndex));
+
+        _cluster.Roll();
+
+        Assert.Equal(34, _cluster.Leader().Disk.Find(PathOf(0, SegmentFiles.TransactionIndex))?.Length);
+    }
+
+    [Fact]
     public void Each_of_two_lost_commits_goes_to_its_own_producer()
     {
         TransactionRequests slow = Begin("p", "slow");
